@@ -24,8 +24,8 @@ export class Budget {
   /** Throws an error if fewer bytes are left. `what` begins the message: "the rows". @throws DbFileError `LIMIT` */
   check(bytes: number, what: string, offset?: number): void {
     if (this.has(bytes)) return;
-    const limit = `the limit of ${Math.floor(this.bytesMax / MIB)} MiB, half of the heap size of Node.js`;
-    const remedy = "raise it with node --max-old-space-size=MIB";
+    const limit = `the limit of ${Math.floor(this.bytesMax / MIB)} MiB (half of the Node.js heap)`;
+    const remedy = "raise the limit with node --max-old-space-size=MIB";
     throw new DbFileError("LIMIT", `${what} would need more memory than ${limit}; ${remedy}`, { offset });
   }
 

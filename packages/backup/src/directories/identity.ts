@@ -73,7 +73,7 @@ export function parseRemembered(text: string, path: string): Remembered {
   const read = schema.safeParse(json);
   if (read.success) return read.data;
   const [issue] = read.error.issues;
-  throw bad(`is not a remembered identity: ${issue?.path.join(".") || "the file"}: ${issue?.message ?? ""}`);
+  throw bad(`is not a valid identity file: ${issue?.path.join(".") || "the file"}: ${issue?.message ?? ""}`);
 }
 
 export function formatRemembered(remembered: Remembered): string {
@@ -99,10 +99,10 @@ export interface IdentityFinding {
 }
 
 const REJOIN =
-  "do not start the server on it; run ovnha recover, which gives this member a new file, or rebuilds from the newest one";
+  "do not start the server. Run ovnha recover, which gives this member a new database file or rebuilds the cluster from the newest file";
 const REJOINED =
-  "none is needed if this member has joined its cluster again; ovnha doctor shows whether the old id remains";
-const MADE = `none is needed if a start script such as ovn-ctl has converted it to a cluster; otherwise ${REJOIN}`;
+  "no action is needed if this member has rejoined its cluster. Run ovnha doctor to check for a stale server ID";
+const MADE = `no action is needed if a start script such as ovn-ctl converted the file to a cluster. Otherwise ${REJOIN}`;
 
 /**
  * Compares a file with what was remembered about it. `now` is undefined if the file does not exist. Returns nothing for the file of
@@ -115,43 +115,53 @@ export function compareIdentity(
 ): IdentityFinding[] {
   if (now === undefined) {
     const server = before.sid === undefined ? "" : ` of server ${before.sid}`;
-    const message = `${before.path} does not exist, but was remembered as the ${before.database} file${server}; this disk was wiped on boot, or another folder is mounted there`;
+    const message = `${before.path} is missing. An earlier check found the ${before.database} file${server} there, so the disk was wiped or the wrong volume is mounted`;
     return [{ change: "wiped", message, remedy: REJOIN, fatal: true }];
   }
   // A member that got its check from `protect` has no command `ovnha`.
-  const restored = `if a restore has written it, delete ${identityPath}, or repeat the check with --remember --accept new-identity; otherwise ${REJOIN}`;
+  const restored = `if you restored this database, either delete ${identityPath} or repeat the check with --remember --accept new-identity. Otherwise ${REJOIN}`;
   const findings: IdentityFinding[] = [];
   const find = (change: IdentityChange, message: string, remedy: string = restored, fatal = true): unknown =>
     findings.push({ change, message: `${before.path} ${message}`, remedy, fatal });
   if (now.database !== before.database) {
     find(
       "other-database",
-      `contains ${now.database}, and it was remembered with ${before.database}`,
-      "restore the right file",
+      `now contains ${now.database}, but previously contained ${before.database}`,
+      `put this member's ${before.database} file back`,
     );
     return findings;
   }
   if (now.model !== before.model) {
     // Start scripts convert standalone files to clustered ones, but never the other way round.
     const isMade = now.model === "clustered";
-    find("other-model", `is ${now.model}, and was ${before.model}`, isMade ? MADE : restored, !isMade);
+    find(
+      "other-model",
+      `has changed from a ${before.model} to a ${now.model} database`,
+      isMade ? MADE : restored,
+      !isMade,
+    );
   }
   // A file from `ovsdb-tool join-cluster` can only ask to join. It cannot bootstrap a cluster, or vote as the old server.
   const isJoining = now.model === "clustered" && now.cid === undefined;
   if (isJoining && before.sid !== undefined && now.sid !== before.sid) {
-    find("other-server", `is a join request of server ${now.sid}, and belonged to ${before.sid}`, REJOINED, false);
+    find(
+      "other-server",
+      `was replaced by the file of a new server that has not joined yet (server ID ${now.sid}, previously ${before.sid})`,
+      REJOINED,
+      false,
+    );
     return findings;
   }
   if (before.cid !== undefined && now.cid !== before.cid)
-    find("other-cluster", `belongs to cluster ${now.cid ?? "(none yet)"}, and belonged to ${before.cid}`);
+    find("other-cluster", `now has cluster ID ${now.cid ?? "(none yet)"}, but previously had ${before.cid}`);
   if (before.sid !== undefined && now.sid !== before.sid) {
     // A start script can let the member join again after the check. It then serves for months before the next check sees its id.
     const hasRejoined = now.cid !== undefined && now.cid === before.cid && now.address === before.address;
-    const message = `belongs to server ${now.sid ?? "(none)"}, and belonged to ${before.sid}`;
+    const message = `now has server ID ${now.sid ?? "(none)"}, but previously had ${before.sid}`;
     find("other-server", message, hasRejoined ? REJOINED : restored, !hasRejoined);
   }
   if (before.address !== undefined && now.address !== undefined && now.address !== before.address)
-    find("other-address", `has the address ${now.address}, and had ${before.address}`);
+    find("other-address", `now has the Raft address ${now.address}, but previously had ${before.address}`);
   if (findings.length === 0) {
     const older = wentBack(before, now);
     if (older !== undefined) find("went-back", older, REJOIN);
@@ -159,7 +169,7 @@ export function compareIdentity(
   if (now.fileSystem !== before.fileSystem)
     find(
       "other-file-system",
-      `is on ${now.fileSystem}, and was on ${before.fileSystem}: a mount may be missing`,
+      `is now on ${now.fileSystem}, but was previously on ${before.fileSystem}, so a mount may be missing`,
       "mount the right file system",
       false,
     );
@@ -169,9 +179,9 @@ export function compareIdentity(
 /** A server with an older state can vote twice in one term, or lack entries that it has acknowledged. */
 function wentBack(before: FileIdentity, now: FileIdentity): string | undefined {
   if (before.term !== undefined && now.term !== undefined && now.term < before.term)
-    return `has term ${now.term}, and had ${before.term}: an older file was restored`;
+    return `went back from Raft term ${before.term} to ${now.term}, so it was replaced by an older copy`;
   const sameTerm = before.term === now.term;
   if (sameTerm && before.lastIndex !== undefined && now.lastIndex !== undefined && now.lastIndex < before.lastIndex)
-    return `ends at index ${now.lastIndex}, and ended at ${before.lastIndex}: an older file was restored, or its end is lost`;
+    return `went back from log index ${before.lastIndex} to ${now.lastIndex}, so it was truncated or replaced by an older copy`;
   return undefined;
 }

@@ -119,8 +119,8 @@ export function checkFolders(rules: readonly DirectoryRule[], facts: CheckFacts)
       code: "STALE_PID",
       severity: "note",
       path,
-      message: `${path} has the process id ${pid}, but this process does not run`,
-      remedy: "none is needed: the server replaces the file when it starts",
+      message: `${path} is a stale PID file: process ${pid} is not running`,
+      remedy: "no action is needed. The server replaces the file when it starts",
     });
   findings.push(...checkFiles(facts, fine));
   return { host: facts.host, fit: findings.every(({ severity }) => severity !== "refuse"), findings, fine };
@@ -150,14 +150,14 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
     case "missing":
       return [one("MISSING", severity, "does not exist", missingRemedy(rule))];
     case "not a folder":
-      return [one("NOT_A_FOLDER", severity, `is ${directory.what}, not a folder`, "replace it by a folder")];
+      return [one("NOT_A_FOLDER", severity, `is ${directory.what}, not a directory`, "replace it with a directory")];
     case "unreadable":
       return [
         one(
           "UNREADABLE",
           "warn",
           `cannot be read: ${directory.reason}`,
-          "run the check as root, or as the owner of the folder",
+          "run the check as root, or as the directory's owner",
         ),
       ];
     case "present":
@@ -185,8 +185,8 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
     find(
       "SPACE",
       directory.freeBytes === 0 ? severity : "warn",
-      `has ${mebi(directory.freeBytes)} free, and needs ${mebi(rule.freeBytesMin)}`,
-      "free space before the server starts: on a full disk, a server can write a file that it cannot open again",
+      `has ${mebi(directory.freeBytes)} free, but needs ${mebi(rule.freeBytesMin)}`,
+      "free up disk space before the server starts. A full disk can corrupt the database file",
     );
   if (directory.freeInodes === 0)
     find(
@@ -197,14 +197,14 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
     );
   const { expected } = rule;
   if (expected !== undefined && !expected.anyOf.some((name) => directory.names.includes(name)))
-    find("EXPECTED_FILE", "warn", `has none of ${expected.anyOf.join(", ")}`, expected.why);
+    find("EXPECTED_FILE", "warn", `contains none of the expected files: ${expected.anyOf.join(", ")}`, expected.why);
   return findings;
 }
 
 function missingRemedy(rule: DirectoryRule): string {
   if (!rule.persistent)
-    return `none is needed if the start script creates it, as ovn-ctl does; otherwise: mkdir -p ${rule.path}`;
-  return "check whether its file system is mounted, and what deleted the folder at boot; do not create an empty folder";
+    return `no action is needed if the start script creates the directory, as ovn-ctl does. Otherwise run: mkdir -p ${rule.path}`;
+  return "check that the file system is mounted, and that nothing deletes the directory at boot. Do not create an empty directory";
 }
 
 function checkMount(
@@ -221,8 +221,8 @@ function checkMount(
     find(
       "VOLATILE",
       ifVolatile,
-      `does not survive a reboot: ${reason}`,
-      "move it to a disk or a persistent volume, and exclude it from any synchronization at boot",
+      `will not survive a reboot: ${reason}`,
+      "move the directory to a disk or a persistent volume, and exclude it from any file synchronization at boot",
     );
   if (kind === "network")
     find(
@@ -247,8 +247,8 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       code: "IDENTITY_INSIDE",
       severity: "warn",
       path: identityPath,
-      message: `${identityPath} is in a folder that is checked, so it would be deleted together with the databases`,
-      remedy: "keep it on another file system",
+      message: `the identity file ${identityPath} is in a database directory, so it would be wiped together with the databases`,
+      remedy: "keep the identity file on another file system",
     });
   if (identityPath !== undefined && identityError !== undefined)
     findings.push({
@@ -256,7 +256,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       severity: "warn",
       path: identityPath,
       message: identityError,
-      remedy: `until ${identityPath} is repaired or deleted, only a missing or damaged database file is detected`,
+      remedy: `repair or delete ${identityPath}. Until then, this check detects only a missing or damaged database file`,
     });
   for (const file of facts.files) {
     const path = pathOf(file);
@@ -267,8 +267,8 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       continue;
     }
     if (file.state === "missing" && identityError !== undefined) {
-      const message = `${path} does not exist, and the unreadable identity file suggests that this host had a database`;
-      const remedy = "do not start the server; run ovnha recover";
+      const message = `${path} is missing. This host probably had a database, because it has an identity file (which is unreadable)`;
+      const remedy = "do not start the server. Run ovnha recover";
       findings.push({ code: "FILE_MISSING", severity: "refuse", path, message, remedy });
       continue;
     }
@@ -280,7 +280,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
         path,
         message: `${path}: ${file.damage}`,
         remedy:
-          "copy the file before the server starts: the server ignores damage at the end, and its next write removes it",
+          "keep a copy of the file before the server starts. The server ignores a damaged end, and discards it at the next write",
       });
     if (file.state === "damaged") {
       findings.push({
@@ -289,7 +289,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
         path,
         message: `${path} cannot be read: ${file.reason}`,
         remedy:
-          "keep the file; if the cluster has a quorum, replace this member with ovnha replace; if not, compare the files of all members with ovnha file rank",
+          "keep the file. If the cluster has a quorum, replace this member with ovnha replace. Otherwise compare all members' files with ovnha file rank",
       });
       continue;
     }
@@ -306,7 +306,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
         message,
         remedy,
       });
-    if (changes.length === 0) fine.push(`${path}: same member as remembered (${before.sid ?? "standalone"})`);
+    if (changes.length === 0) fine.push(`${path}: matches the saved identity (${before.sid ?? "standalone"})`);
   }
   return findings;
 }
@@ -323,15 +323,21 @@ function unknown(
         code: "FILE_MISSING",
         severity: "warn",
         path,
-        message: `${path} does not exist, and no identity was remembered for it`,
+        message: `${path} does not exist, and there is no saved identity to show whether it existed before`,
         remedy:
-          "if this member belonged to a cluster before, do not start it: its start script could create a second cluster",
+          "if this member was in a cluster before, do not start its server. The start script could bootstrap a second cluster (split brain)",
       },
     ];
   if (identityPath === undefined) return [];
-  const remedy = "if this is the right file, remember it: ovnha backup check-dirs --remember";
+  const remedy = "if this is the correct database file, save its identity: ovnha backup check-dirs --remember";
   return [
-    { code: "IDENTITY_UNKNOWN", severity: "note", path, message: `no identity was remembered for ${path}`, remedy },
+    {
+      code: "IDENTITY_UNKNOWN",
+      severity: "note",
+      path,
+      message: `no identity is saved for ${path}, so this check cannot detect a wiped or replaced file`,
+      remedy,
+    },
   ];
 }
 

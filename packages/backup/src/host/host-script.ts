@@ -43,7 +43,7 @@ line_of() { dd "if=$1" bs=8192 count=1 2>/dev/null | tr -d '\\000\\n'; }
 unlock() {
   case $1 in */ovnha-restore-????????/*) ;; *) return ;; esac
   kept=\${1##*/ovnha-restore-} kept=\${1%/ovnha-restore-*}/ovnha-restore-\${kept%%/*}
-  [ -x "$kept" ] || [ ! -d "$kept" ] || chmod u+x -- "$kept" || die 1 "$kept cannot be entered"
+  [ -x "$kept" ] || [ ! -d "$kept" ] || chmod u+x -- "$kept" || die 1 "cannot access the directory $kept"
 }
 while [ $# -gt 0 ]; do
   verb=$1; shift
@@ -60,7 +60,7 @@ while [ $# -gt 0 ]; do
     elif there "$1"; then
       # Members on one host can share a file, and move it at the same moment.
       there "$2" || mv -n -- "$1" "$2" || { there "$2" && ! there "$1"; } || exit 1
-      ! there "$1" || die ${IN_THE_WAY} "both $1 and $2 exist, and no file is overwritten"
+      ! there "$1" || die ${IN_THE_WAY} "cannot move $1, because $2 already exists"
       folder_of "$1"; from=$folder; folder_of "$2"
       flush "$from" "$folder"
       echo moved
@@ -83,11 +83,11 @@ while [ $# -gt 0 ]; do
     { cat > "$part" && sum=$(sha256_of "$part"); } || { rm -f -- "$part"; exit 1; }
     set +C
     sum=\${sum%% *}
-    [ "$sum" = "$2" ] || { rm -f -- "$part"; die ${NOT_THE_SAME} "$1 arrived with the SHA-256 $sum instead of $2"; }
+    [ "$sum" = "$2" ] || { rm -f -- "$part"; die ${NOT_THE_SAME} "$1 was corrupted in transfer (SHA-256 $sum, expected $2)"; }
     chmod "$3" "$part" && { chown "$4" "$part" 2>/dev/null || chgrp "\${4#*:}" "$part" 2>/dev/null || [ "$(id -u)" != 0 ]; } ||
       { rm -f -- "$part"; die 1 "the owner of $1 cannot be set to $4"; }
     flush "$part"
-    ! there "$1" || { rm -f -- "$part"; die ${IN_THE_WAY} "$1 exists, and no file is overwritten"; }
+    ! there "$1" || { rm -f -- "$part"; die ${IN_THE_WAY} "$1 already exists and will not be overwritten"; }
     mv -n -- "$part" "$1" || exit 1
     folder_of "$1"; flush "$folder"
     echo done; shift 4 ;;
@@ -105,7 +105,7 @@ while [ $# -gt 0 ]; do
     echo $answer; shift 3 ;;
   claims)
     folder_of "$1"
-    [ -r "$folder" ] && [ -x "$folder" ] || die 1 "the folder does not exist, or this user may not read it"
+    [ -r "$folder" ] && [ -x "$folder" ] || die 1 "the directory does not exist, or this user may not read it"
     name=\${1##*/}
     for file in "$1"* "$folder/.$name"*; do
       suffix=\${file##*/} suffix=\${suffix#*"$name"}

@@ -39,8 +39,8 @@ export function checkPath(parts: readonly PathPart[], { uids, gids }: Trusted): 
       if (!isLink) return { kind: "owned", base: path, uid, gid };
       return {
         kind: "refused",
-        reason: `${path} is a symbolic link that belongs to user ${uid}, who can point it anywhere`,
-        remedy: "use the real path",
+        reason: `${path} is unsafe, because it is a symbolic link that user ${uid} can redirect`,
+        remedy: "use a path without symbolic links",
       };
     }
     if (isLink) return { kind: "link", at: path };
@@ -51,9 +51,9 @@ export function checkPath(parts: readonly PathPart[], { uids, gids }: Trusted): 
     if (!isSafe)
       return {
         kind: "refused",
-        reason: `${path} can be written by ${writers}, who could replace its files by links`,
+        reason: `${path} is unsafe, because ${writers} can write to it and replace its files with links`,
         // The server may need this right until the folder belongs to its user.
-        remedy: `give the folder to the user of the database server, and then take that right away: chown USER ${path} && chmod ${others === undefined ? "g" : "o"}-w ${path}`,
+        remedy: `make the database server's user the owner, and then remove the write permission: chown USER ${path} && chmod ${others === undefined ? "g" : "o"}-w ${path}`,
       };
   }
   return { kind: "trusted" };

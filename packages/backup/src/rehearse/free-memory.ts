@@ -43,7 +43,7 @@ export function freeMemory(read: ReadText): FreeMemory[] {
       // Version 1 does not say which part of the kernel's memory is a cache. Where that memory is large, nearly all of it is.
       const namesBytes = numberIn(stat, "slab_reclaimable") || number("kmem.usage_in_bytes") || 0;
       const left = Math.max(0, limitBytes - (number(used) || 0) + cacheBytes + namesBytes);
-      found.push(withReserve(`the control group ${folder}`, limitBytes, left));
+      found.push(withReserve(`the cgroup ${folder}`, limitBytes, left));
     }
   }
   return found;

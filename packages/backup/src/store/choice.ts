@@ -91,9 +91,9 @@ function newestWhole(backups: readonly Backup[]): { chosen: Backup[]; passedOver
   const sound = backups.filter(({ damagedAt }) => damagedAt === undefined);
   const present = new Set(sound.map(({ manifest }) => `${manifest.set.id} ${manifest.database}`));
   const flawOf = ({ manifest: { set }, damagedAt }: Backup): string | undefined => {
-    if (damagedAt !== undefined) return `the check of ${damagedAt} found damage`;
+    if (damagedAt !== undefined) return `verification found damage at ${damagedAt}`;
     const lacking = set.databases.find((database) => !present.has(`${set.id} ${database}`));
-    return lacking && `its set has no usable ${lacking}`;
+    return lacking && `the ${lacking} backup from the same run is missing or damaged`;
   };
   const whole = backups.filter((backup) => flawOf(backup) === undefined);
   const chosen = firstOfEach([...whole, ...sound, ...backups], ({ manifest }) => manifest.database);

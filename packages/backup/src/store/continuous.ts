@@ -31,14 +31,14 @@ export function syncedDamage(
   { syncedBytes }: StreamState,
 ): string | undefined {
   if (sizeBytes < syncedBytes)
-    return `it is truncated: it has ${sizeBytes} bytes, and the continuous backup had synced ${syncedBytes}`;
+    return `the file is truncated to ${sizeBytes} of the ${syncedBytes} bytes that the continuous backup wrote`;
   return damage !== undefined && damage.offset < syncedBytes ? damage.message : undefined;
 }
 
 /** Names the file that covers a moment, or else the nearest moments that are covered. The files are of one database. */
 export function coverageHint(streams: readonly Stream[], atMs: number): string {
   const covering = streams.find(({ state }) => coversMoment(state, atMs));
-  if (covering !== undefined) return `that moment is in ${covering.path}`;
+  if (covering !== undefined) return `that time is covered by ${covering.path}`;
   const bounds = streams
     .flatMap(({ path, state }) =>
       [state.startMs, state.currentMs, ...state.gaps.flatMap(({ fromMs, toMs }) => [fromMs, toMs])]
@@ -51,7 +51,7 @@ export function coverageHint(streams: readonly Stream[], atMs: number): string {
     .flatMap(([side, bound]) =>
       bound === undefined
         ? []
-        : `the nearest ${side} moment in the continuous backup is ${new Date(bound.ms).toISOString()} (${bound.path})`,
+        : `the nearest ${side} time covered by the continuous backup is ${new Date(bound.ms).toISOString()} (${bound.path})`,
     )
     .join("; ");
 }

@@ -27,7 +27,7 @@ const LEGACY_STALE_SUFFIX = "may be old";
 
 /** Returns the warning about a stale source. It keeps the legacy form, so that an older ovnha still rotates the backup correctly. */
 export function staleWarning(place: string, cause: string): string {
-  return `${place} ${cause}: its rows ${LEGACY_STALE_SUFFIX}`;
+  return `${place} ${cause}, so its rows ${LEGACY_STALE_SUFFIX}`;
 }
 
 /** Returns whether the rows were read from a relay, a standby or a member that was cut off. */
@@ -84,7 +84,7 @@ export type Manifest = {
   readonly nbCfg?: number | undefined;
 };
 
-const uuid = z.string().regex(/^[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}$/, "must be a uuid");
+const uuid = z.string().regex(/^[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}$/, "must be a UUID");
 const count = z.number().int().min(0);
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/, "must be 64 hexadecimal digits in lower case");
 
@@ -110,7 +110,10 @@ const manifestSchema: z.ZodType<Manifest> = z.object({
     name: z
       .string()
       .min(1)
-      .refine((name) => !/[/\\\0]/.test(name) && name !== "." && name !== "..", "must be a name without a folder"),
+      .refine(
+        (name) => !/[/\\\0]/.test(name) && name !== "." && name !== "..",
+        "must be a file name without a directory",
+      ),
     compression: z.enum(["none", "gzip"]),
     bytes: count,
     sha256,
@@ -146,7 +149,7 @@ export function parseManifest(text: string, path: string): Manifest {
   if (typeof version === "number" && version > FORMAT_VERSION)
     throw new BackupError(
       "MANIFEST",
-      `${path} has format version ${version}, and this program can read version ${FORMAT_VERSION}`,
+      `${path} has format version ${version}, but this ovnha supports only version ${FORMAT_VERSION}`,
       {
         path,
         remedy: "use a newer ovnha",
@@ -155,7 +158,7 @@ export function parseManifest(text: string, path: string): Manifest {
   const read = manifestSchema.safeParse(json);
   if (read.success) return read.data;
   const issues = read.error.issues.map((issue) => `${issue.path.join(".") || "the file"}: ${issue.message}`);
-  throw new BackupError("MANIFEST", `${path} is not the manifest of a backup: ${issues.slice(0, 5).join("; ")}`, {
+  throw new BackupError("MANIFEST", `${path} is not a valid backup manifest: ${issues.slice(0, 5).join("; ")}`, {
     path,
   });
 }

@@ -97,7 +97,7 @@ export function planRotation(sets: readonly RotationSet[], policy: RotationPolic
     }
   if (onlySize(policy)) for (const set of dated) keep(set, "size");
   if (policy.bytesMax !== undefined) fit(dated, reasons, policy.bytesMax);
-  for (const set of byTime) if (isFromFuture(set, nowMs)) keep(set, "dated in the future, so a clock was wrong");
+  for (const set of byTime) if (isFromFuture(set, nowMs)) keep(set, "dated in the future; check the clock");
   for (const members of histories) protect(members, policy, nowMs, keep);
 
   const isKept = (set: RotationSet): boolean => (reasons.get(set)?.size ?? 0) > 0;
@@ -174,8 +174,9 @@ function protect(members: readonly Member[], policy: RotationPolicy, nowMs: numb
   const database = members[0]?.backup.database;
   const verified = members.filter(({ backup }) => backup.isVerified);
   if (verified.length === 0 && policy.allowUnverified !== true)
-    for (const { set } of members) keep(set, `no backup of ${database} is verified`);
-  for (const [newest] of ordersOf(members, nowMs)) if (newest !== undefined) keep(newest.set, `newest of ${database}`);
+    for (const { set } of members) keep(set, `no verified ${database} backup yet`);
+  for (const [newest] of ordersOf(members, nowMs))
+    if (newest !== undefined) keep(newest.set, `newest ${database} backup`);
   const current = verified.filter(({ backup }) => trustOf(backup) === "current");
   for (const order of [...ordersOf(verified, nowMs), ...ordersOf(current, nowMs)]) {
     const seen = new Set<string>();
@@ -184,7 +185,7 @@ function protect(members: readonly Member[], policy: RotationPolicy, nowMs: numb
       if (seen.has(lineage)) continue;
       seen.add(lineage);
       const cluster = backup.cid === undefined ? "" : ` in cluster ${backup.cid.slice(0, 8)}`;
-      keep(set, `last verified of ${database}${cluster}`);
+      keep(set, `last verified ${database} backup${cluster}`);
     }
   }
 }
@@ -196,12 +197,12 @@ function onlySize(policy: RotationPolicy): boolean {
 function checkPolicy(policy: RotationPolicy): void {
   const counts = [...RULES, "bytesMax", "withinMs"] as const;
   if (counts.every((rule) => policy[rule] === undefined))
-    throw new BackupError("ARGUMENT", "the policy has no rule", {
+    throw new BackupError("ARGUMENT", "the retention policy has no rules", {
       remedy: `give at least one of ${counts.join(", ")}`,
     });
   for (const rule of counts) {
     const value = policy[rule];
     if (value !== undefined && !(Number.isSafeInteger(value) && value >= 0))
-      throw new BackupError("ARGUMENT", `${rule} must be a whole number from 0, not ${String(value)}`);
+      throw new BackupError("ARGUMENT", `${rule} must be a non-negative integer, not ${String(value)}`);
   }
 }

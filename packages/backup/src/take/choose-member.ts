@@ -83,27 +83,26 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
   const cids = [...new Set(servers.map(({ row }) => row.cid ?? "none"))];
   if (cids.length > 1)
     return none(
-      `the members belong to different clusters (${cids.join(", ")}); add cid: and the right id to the remotes`,
+      `the members belong to different clusters (${cids.join(", ")}). To choose one, add cid:CLUSTER_ID to the list of remotes`,
     );
   const isClustered = answers.some(({ row }) => row.model === "clustered");
   const doubt = isClustered ? undefined : whichIsActive(servers);
   if (doubt !== undefined) return none(doubt);
   if (!isClustered) warnings.push(...standaloneWarnings(members, servers));
   if (isClustered && size > 1 && answered < majorityOf(size)) {
-    const problem = `only ${answered} of ${size} members answer and are connected, so a newer member may exist`;
+    const problem = `only ${answered} of ${size} members ${answered === 1 ? "is" : "are"} reachable and connected to the cluster, so another member may have newer data`;
     // Two remotes can be those of one server.
     if (accept === "current" && size > 2) return none(problem);
     warnings.push(problem);
   }
-  if (isClustered && size === 1)
-    warnings.push("only one member was asked, so its answer could not be compared with others");
+  if (isClustered && size === 1) warnings.push("only one member was queried, so other members may have newer data");
   for (const { member, row } of answers)
     if (!row.connected)
       warnings.push(
         staleWarning(member.remote, `is disconnected from its ${row.model === "relay" ? "source" : "cluster"}`),
       );
   for (const { member, row } of answers)
-    if (row.model === "relay") warnings.push(`${member.remote} is a relay, which does not report how far it is behind`);
+    if (row.model === "relay") warnings.push(`${member.remote} is a relay, and may lag behind the cluster`);
 
   const leastIndex = isClustered ? Math.max(0, ...answers.map(({ row }) => row.index ?? 0)) : undefined;
   const rank = ({ member, row }: Answered): number =>
@@ -113,7 +112,8 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
   // If the active server fails while it is read, a standby must not take its place unnoticed.
   const hasActive = servers.some(({ member }) => member.role === "active");
   const isSpare = ({ member }: Answered): boolean => hasActive && member.role === "standby";
-  for (const { member } of answers.filter(isSpare)) refused.push({ remote: member.remote, reason: "it is a standby" });
+  for (const { member } of answers.filter(isSpare))
+    refused.push({ remote: member.remote, reason: "the server is a standby" });
   const ordered = answers
     .filter((answer) => !isSpare(answer))
     .toSorted((a, b) => rank(a) - rank(b) || (b.row.index ?? 0) - (a.row.index ?? 0));
@@ -143,17 +143,17 @@ export function voterCount(members: readonly MemberAnswer[]): number {
 function whichIsActive(servers: readonly Answered[]): string | undefined {
   const possible = servers.map(({ member }) => member).filter(({ role }) => role !== "standby");
   if (new Set(possible.map(({ processId, remote }) => processId ?? remote)).size < 2) return undefined;
-  const what = possible.every(({ role }) => role === "active") ? "take writes" : "may take writes";
-  return `the active server cannot be told: ${possible.map(({ remote }) => remote).join(" and ")} ${what}, and their rows may differ; back up each one by its own address`;
+  const what = possible.every(({ role }) => role === "active") ? "accept writes" : "may accept writes";
+  return `cannot tell which server is active: ${possible.map(({ remote }) => remote).join(" and ")} ${what}, and their data may differ. Back up each server separately, using its own address`;
 }
 
 function standaloneWarnings(members: readonly MemberAnswer[], servers: readonly Answered[]): string[] {
   const silent = servers.length === 0 ? [] : members.filter(({ row, isAbsent }) => row === undefined && !isAbsent);
   const hasActive = servers.some(({ member }) => member.role === "active");
   return [
-    ...silent.map(({ remote }) => `${remote} did not answer; if it is an active server, it may have newer rows`),
+    ...silent.map(({ remote }) => `${remote} did not respond. If it is an active server, it may have newer data`),
     ...servers.flatMap(({ member: { remote, role } }) => {
-      if (role === "unknown") return [`${remote} did not say whether it is active or a standby`];
+      if (role === "unknown") return [`cannot tell whether ${remote} is active or a standby`];
       return role === "standby" && !hasActive ? [staleWarning(remote, "is a standby")] : [];
     }),
   ];
@@ -182,16 +182,16 @@ function reasonAgainst(
   cid: string | undefined,
   accept: "current" | "any",
 ): string | undefined {
-  if (row === undefined) return problem ?? "it reports nothing about the database";
+  if (row === undefined) return problem ?? "the server did not report the database's state";
   if (!row.hasSchema)
     return row.model === "relay"
-      ? "it is a relay that has never reached its source"
-      : "it has not joined its cluster yet";
-  if (cid !== undefined && row.cid !== cid) return `it belongs to cluster ${row.cid ?? "(none)"}, not ${cid}`;
+      ? "the server is a relay that has never reached its source"
+      : "the server has not joined its cluster yet";
+  if (cid !== undefined && row.cid !== cid) return `the server belongs to cluster ${row.cid ?? "(none)"}, not ${cid}`;
   if (accept === "any") return undefined;
-  if (row.model === "relay") return "it is a relay, which does not report how far it is behind";
+  if (row.model === "relay") return "the server is a relay, and may lag behind the cluster";
   if (role === "standby")
-    return "it refuses writes, as a standby does, so its rows may be old; name the active server, or pass --accept disconnected";
-  if (!row.connected) return "it is disconnected from its cluster: its rows may be old";
+    return "the server is read-only (probably a standby), so its rows may be old. Use the active server's address, or pass --accept disconnected";
+  if (!row.connected) return "the server is disconnected from its cluster, so its rows may be old";
   return undefined;
 }

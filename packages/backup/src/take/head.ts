@@ -55,5 +55,5 @@ export function standaloneHead(
 function solve(bytes: number): number {
   for (let digits = 1; digits <= DIGITS_MAX; digits++)
     if (String(bytes - digits).length === digits) return bytes - digits;
-  throw new RangeError(`no length and its digits make ${bytes} bytes, so headRoom() was wrong`);
+  throw new RangeError(`internal error: headRoom() reserved ${bytes} bytes, which no schema record can fill exactly`);
 }

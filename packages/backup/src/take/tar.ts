@@ -10,7 +10,9 @@ const OCTAL_END = 8 ** 11;
 export function tarHeader(name: string, sizeBytes: number, modifiedMs: number): Uint8Array {
   const encoder = new TextEncoder();
   if (encoder.encode(name).length > NAME_BYTES_MAX)
-    throw new BackupError("LIMIT", `the name ${name} is too long for an archive`, { remedy: "back up into a folder" });
+    throw new BackupError("LIMIT", `the name ${name} is too long for an archive`, {
+      remedy: "back up into a directory",
+    });
   const block = new Uint8Array(BLOCK_BYTES);
   const put = (at: number, text: string): void => block.set(encoder.encode(text), at);
   const octal = (at: number, digits: number, value: number): void => put(at, value.toString(8).padStart(digits, "0"));

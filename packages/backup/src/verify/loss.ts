@@ -3,6 +3,7 @@
  * database after all disks were wiped, or from a file that lost most of its records.
  */
 import { isLearnedTable } from "@ovnha/cluster/core";
+import { rowCount } from "../counts.ts";
 import type { Manifest } from "../store/manifest.ts";
 
 /** Changes of smaller tables mean nothing, unless the whole database is empty. */
@@ -40,26 +41,27 @@ export function lossesSince(
   previous: Described,
   backup: Described,
 ): { readonly table?: string; readonly message: string }[] {
-  const before = `the backup before it, ${previous.file.name}`;
+  const before = `the previous backup (${previous.file.name})`;
   const losses: { table?: string; message: string }[] = [];
   const [old, now] = [previous.cluster, backup.cluster];
   const lastIndex = now?.indexMax ?? now?.index;
   if (old?.cid === now?.cid && old?.index !== undefined && lastIndex !== undefined && lastIndex < old.index)
     losses.push({
-      message: `its log ends at index ${lastIndex}, and ${before}, has index ${old.index}: it is older data`,
+      message: `this backup has older data than ${before}: the log index went back from ${old.index} to ${lastIndex}`,
     });
   const tables = Object.keys(previous.rows).filter((table) => !isLearnedTable(table));
   const sum = (rows: Described["rows"]): number => tables.reduce((total, table) => total + (rows[table] ?? 0), 0);
   const [rowsBefore, rowsNow] = [sum(previous.rows), sum(backup.rows)];
   if (isLarge(rowsBefore, rowsNow) || (rowsBefore > 0 && rowsNow === 0))
-    losses.push({ message: `it has ${rowsNow} rows, and ${before}, has ${rowsBefore}` });
+    losses.push({ message: `this backup has ${rowCount(rowsNow)}, down from ${rowsBefore} in ${before}` });
   for (const table of tables) {
     const [had, has] = [previous.rows[table] ?? 0, backup.rows[table] ?? 0];
-    if (isLarge(had, has)) losses.push({ table, message: `${table} has ${has} rows, and ${before}, has ${had}` });
+    if (isLarge(had, has))
+      losses.push({ table, message: `${table} has ${rowCount(has)}, down from ${had} in ${before}` });
   }
   if (losses.length > 0 && old?.cid !== now?.cid)
     losses.push({
-      message: `the cluster id has changed from ${old?.cid ?? "none"} to ${now?.cid ?? "none"}: this may be a new, empty cluster`,
+      message: `the cluster ID has changed from ${old?.cid ?? "none"} to ${now?.cid ?? "none"}, so this may be a newly bootstrapped empty cluster`,
     });
   return losses;
 }

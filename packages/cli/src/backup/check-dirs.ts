@@ -27,29 +27,35 @@ type Flags = RiskFlags & {
 };
 
 const HELP = `
-For ExecStartPre and init containers: a code other than 0 keeps the servers off.
-Check each server alone with --db. If they share a unit or pod, use --together.
+Run this in ExecStartPre or an init container, where a nonzero exit code
+prevents the database servers from starting.
+Use --db to check one server, or --together if the servers share a unit or pod.
 Example: ovnha backup check-dirs --profile debian --db nb --remember \\
            --identity /var/lib/ovnha/identity.json`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(command, "new-identity: after a restore, with --remember", ["new-identity"])
-    .argument("[member]", "default: this machine")
+  addRiskOption(command, "new-identity: let --remember save new IDs after a restore", ["new-identity"])
+    .argument("[member]", "the member to check (default: this machine)")
     .option("--site <file>", "the site file")
-    .option("--profile <name>", "instead of a site file: debian, rpm, kube-ovn, …")
+    .option("--profile <name>", "use a platform's paths instead of a site file: debian, rpm, kube-ovn, …")
     .option("--db <names...>", "only these databases: nb, sb")
     .option("--together", "refuse only if none of the servers may start")
-    .option("--identity <file>", "remembers who this member is; not in a checked folder")
-    .option("--remember", "write that file if all is well")
-    .option("--moved <from=to>", "a folder that is elsewhere here; can be repeated", readMoved)
-    .option("--refusal-code <n>", "exit code of a refusal (default: 1, as for a crash)", readExitCode)
+    .option(
+      "--identity <file>",
+      "file with this member's saved server and cluster IDs; keep it outside the checked directories",
+    )
+    .option("--remember", "write the identity file if the check passes")
+    .option("--moved <from=to>", "check directory TO in place of FROM (repeatable)", readMoved)
+    .option("--refusal-code <n>", "exit code if the start is refused (default: 1)", readExitCode)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (member: string | undefined, flags: Flags) => {
       const found = await siteToCheck(flags, terminal);
       const site = flags.identity === undefined ? found : { ...found, identity: flags.identity };
       if (flags.remember === true && site.identity === undefined)
-        throw new UsageError("--remember needs a file: add --identity FILE, or write identity: into the site file");
+        throw new UsageError(
+          '--remember needs an identity file. Add --identity FILE, or set "identity" in the site file',
+        );
       const wanted = flags.db?.map((name) => databaseNamed(name, site));
       const result = await checkDirectories({
         site,
@@ -64,7 +70,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (result.findings.some(({ severity }) => severity === "warn")) terminal.onOutcome?.("warned");
       end(result.fit ? EXIT.good : (flags.refusalCode ?? EXIT.warning));
       if (flags.json === true) printJson(terminal, result);
-      else printResult(terminal, result, wanted?.length === 1 ? `server of ${wanted[0]}` : "servers");
+      else printResult(terminal, result, wanted?.length === 1 ? `${wanted[0]} server` : "servers");
     });
 }
 
@@ -77,7 +83,7 @@ function readExitCode(text: string): number {
 function readMoved(text: string, before: Moved | undefined): Moved {
   const [from, to, ...more] = text.split("=");
   if (from?.startsWith("/") !== true || to?.startsWith("/") !== true || more.length > 0)
-    throw new InvalidArgumentError("Write two absolute paths with = between them.");
+    throw new InvalidArgumentError("Use FROM=TO with two absolute paths.");
   return { ...before, [from]: to };
 }
 
@@ -99,10 +105,10 @@ function printResult(terminal: Terminal, result: CheckedDirectories, servers: st
   const findings = result.findings.toSorted((a, b) => ORDER[a.severity] - ORDER[b.severity]);
   for (const finding of findings) print(terminal, line(finding));
   for (const text of result.fine) print(terminal, `ok ${text}\n`);
-  const remembered = result.remembered ? " The identity of the member was remembered." : "";
+  const remembered = result.remembered ? " The member's identity was saved." : "";
   const [spared] = result.fit ? [] : result.fitDatabases;
   if (spared !== undefined)
-    print(terminal, `Nothing speaks against ${DATABASE_NAMES[spared]}. To check it alone, add: --db ${spared}\n`);
+    print(terminal, `${DATABASE_NAMES[spared]} passed the check. To check only this database, add: --db ${spared}\n`);
   const verdict = result.fit ? `the ${servers} may start.${remembered}` : `do NOT start the ${servers}.`;
   print(terminal, `${result.host}: ${verdict}\n`);
 }

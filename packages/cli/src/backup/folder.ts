@@ -26,7 +26,7 @@ export async function backupFolder(
 /** Returns the error for a command that needs a backup directory and has none. */
 export function noBackupFolder(): UsageError {
   return new UsageError(
-    "no folder was given; name the folder of the backups, or write it as backups: into the site file",
+    'no backup directory was given. Pass one on the command line, or set "backups" in the site file',
   );
 }
 
@@ -53,25 +53,22 @@ export async function chooseIn(
   const choice = await chooseBackups(places, { wanted, isNamed, atMs, signal: terminal.signal });
   const { paths, passedOver, mayBeOld, leftOut, undecided } = choice;
   const say = (text: string): void => terminal.err(`ovnha: ${text}\n`);
-  for (const newer of passedOver) say(`a newer backup is passed over: ${newer}`);
+  for (const newer of passedOver) say(`skipping a newer backup: ${newer}`);
   for (const path of wanted === "certain" ? mayBeOld : [])
-    say(
-      `${path} was read from a standby, a relay or a member that was cut off, so an earlier backup may have newer rows`,
-    );
-  if (leftOut.length > 0)
-    say(`these files have no manifest and are left out; to use one, give its path:${listed(leftOut)}`);
+    say(`${path} was taken from a standby, a relay or a disconnected member, so an earlier backup may have newer data`);
+  if (leftOut.length > 0) say(`skipping files without a backup manifest. To use one, pass its path:${listed(leftOut)}`);
   if (undecided.length > 0) {
     const isMembers = undecided.filter(({ format }) => format === "clustered").length > 1;
     const rank = isMembers
-      ? `\nTo compare the files of members:\n  ovnha file rank ${places.map(quoted).join(" ")}`
+      ? `\nTo compare the members' database files:\n  ovnha file rank ${places.map(quoted).join(" ")}`
       : "";
     throw new UsageError(
-      `the files in ${places.join(", ")} have no manifest, so their age and origin are not known; give the path of one for each database:${listed(undecided)}${rank}`,
+      `cannot choose a backup: the files in ${places.join(", ")} have no manifest, so their age and origin are unknown. Pass the path of one file for each database:${listed(undecided)}${rank}`,
     );
   }
   if (paths.length > 0) return choice;
   terminal.onOutcome?.("no-backup");
-  throw new UsageError(`${places.join(", ")}: there is no backup; take one with: ovnha backup take`);
+  throw new UsageError(`no backups found in ${places.join(", ")}. To take one, run: ovnha backup take`);
 }
 
 function listed(files: readonly FoundDatabase[]): string {

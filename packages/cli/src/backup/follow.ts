@@ -13,7 +13,7 @@ type ShownEvent = Exclude<FollowEvent, { readonly type: "synced" }>;
 
 const REASONS: Readonly<Record<Extract<FollowEvent, { readonly type: "file" }>["reason"], string>> = {
   start: "",
-  "cannot-resume": ", because no member could resume the previous file",
+  "cannot-resume": ", because no member could send the changes since the previous file ended",
   schema: ", because the schema has changed",
   "new-cluster": ", because the cluster was rebuilt",
   "log-size": ", because the previous file's changes have outgrown its snapshot",
@@ -69,14 +69,14 @@ function printEvent(terminal: Terminal, event: ShownEvent): void {
 function eventText(event: ShownEvent): string {
   switch (event.type) {
     case "file":
-      return `started ${event.path}${REASONS[event.reason]}`;
+      return `started a new backup file ${event.path}${REASONS[event.reason]}`;
     case "resumed":
-      return `now following ${event.remote}`;
+      return `now receiving changes from ${event.remote}`;
     case "gap":
-      return `caught up after a gap of ${duration(event.toMs - event.fromMs)}; restore --at cannot use moments in the gap`;
+      return `caught up after a gap of ${duration(event.toMs - event.fromMs)}. You cannot restore to a time within this gap`;
     case "removed":
       return `deleted the expired file ${event.path}`;
     case "problem":
-      return `warning: ${event.error.message}. The backup keeps trying.`;
+      return `warning: ${event.error.message}. Retrying automatically.`;
   }
 }

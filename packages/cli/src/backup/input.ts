@@ -15,7 +15,9 @@ export async function withInput(
   if (!paths.includes("-")) return { paths, [Symbol.dispose]: () => {} };
   const input = terminal.pipeIn?.();
   if (input === undefined)
-    throw new UsageError("- reads an archive from standard input, which is a terminal; pipe it in, or name a file");
+    throw new UsageError(
+      '"-" reads an archive from standard input, but nothing is piped in. Pipe an archive in, or pass a file',
+    );
   const folder = makeFolder();
   const stored = join(folder.path, INPUT_FILE);
   await receiveArchive(input, stored, { signal: terminal.signal }).catch((error: unknown) => {

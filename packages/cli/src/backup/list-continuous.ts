@@ -8,10 +8,10 @@ const dateText = (ms: number): string => new Date(ms).toISOString();
 
 /** Prints each file with its reach and its gaps. The times keep their milliseconds, so that `--at` accepts them as printed. */
 export function printContinuous({ out }: Terminal, directory: string, streams: readonly ListedStream[]): void {
-  out("Continuous backup, the most recent file of each database first:\n");
+  out("Continuous backup files (newest first for each database):\n");
   for (const { path, state } of streams) {
     out(`${relative(directory, path)}\n`);
-    out(`  ${size(state.syncedBytes)}, cluster ${state.clusterId.slice(0, 8)}, entry ${state.index}\n`);
+    out(`  ${size(state.syncedBytes)}, cluster ${state.clusterId.slice(0, 8)}, log index ${state.index}\n`);
     out(`  covers ${dateText(state.startMs)} to ${dateText(state.currentMs)}\n`);
     for (const { fromMs, toMs } of state.gaps)
       out(`  gap    ${dateText(fromMs)} to ${dateText(toMs)} (${duration(toMs - fromMs)})\n`);

@@ -12,16 +12,16 @@ import { print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
 import { printContinuous } from "./list-continuous.ts";
 
-const HEAD = ["taken", "database", "rows", "size", "cluster", "entry", "checked", "file"] as const;
-const DISPENSABLE = ["entry", "cluster", "size", "database", "taken"] as const;
+const HEAD = ["taken", "database", "rows", "size", "cluster", "index", "checked", "file"] as const;
+const DISPENSABLE = ["index", "cluster", "size", "database", "taken"] as const;
 
 const HELP = `
-Reads manifests and marks, and the beginning of other files.
-"ovnha backup verify" checks the files.`;
+Shows the result of each backup's last verification.
+To verify the backups now, run "ovnha backup verify".`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[folder]", "a folder or an archive (default: backups of the site file)")
+    .argument("[folder]", 'a directory or an archive (default: "backups" in the site file)')
     .option("--site <file>", "the site file")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
@@ -45,16 +45,16 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (found.continuous !== undefined) printContinuous(terminal, folder, found.continuous);
       if (found.handMade.length > 0) printHandMade(terminal, found.handMade);
       else if (rows.length === 0 && found.continuous === undefined)
-        print(terminal, `${folder} has no backup; take one with: ovnha backup take\n`);
-      for (const { path, problem } of found.broken) terminal.err(`broken: ${path}: ${problem}\n`);
-      for (const { path } of found.debris) terminal.err(`left by an interrupted backup: ${path}\n`);
+        print(terminal, `No backups found in ${folder}. To take one, run: ovnha backup take\n`);
+      for (const { path, problem } of found.broken) terminal.err(`unusable backup: ${path}: ${problem}\n`);
+      for (const { path } of found.debris) terminal.err(`leftover file from an interrupted backup: ${path}\n`);
     });
 }
 
 function printHandMade(terminal: Terminal, files: readonly FoundDatabase[]): void {
   print(
     terminal,
-    "Without a manifest; give their paths to verify, rehearse or restore. Rotation never removes them.\n",
+    "Files without a backup manifest, which rotation never deletes. To verify or restore one, pass its path.\n",
   );
   const rows = files
     .filter(({ problem }) => problem === undefined)
@@ -64,7 +64,7 @@ function printHandMade(terminal: Terminal, files: readonly FoundDatabase[]): voi
       [format, ...packing].join(", "),
       path,
     ]);
-  const head = ["modified", "database", "form", "file"] as const;
-  if (rows.length > 0) terminal.out(table(terminal, head, rows, { dispensable: ["form", "modified"] }));
+  const head = ["modified", "database", "format", "file"] as const;
+  if (rows.length > 0) terminal.out(table(terminal, head, rows, { dispensable: ["format", "modified"] }));
   for (const { problem } of files) if (problem !== undefined) terminal.out(`${problem}\n`);
 }

@@ -5,7 +5,7 @@ import type { CommandContext } from "../command.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { duration, print, table } from "../terminal/text.ts";
+import { count, duration, print, table } from "../terminal/text.ts";
 import { chosenBackups } from "./folder.ts";
 import { withInput } from "./input.ts";
 import { exitOfReports, printReport } from "./report.ts";
@@ -13,22 +13,22 @@ import { exitOfReports, printReport } from "./report.ts";
 type Flags = { readonly site?: string; readonly json?: boolean };
 
 const HELP = `
-Verifies each backup, serves it with ovsdb-server on a local socket, and
-compares every row. Without ovsdb-server, it only verifies. No running server is
-touched. It refuses to start a server that would not fit into the memory;
-OVNHA_ACCEPT_LOW_MEMORY=1 tries it regardless.`;
+Verifies each backup, restores it to a temporary ovsdb-server, and compares
+every row. Your running servers are not affected. If ovsdb-server is not
+installed, the backup is only verified. The test refuses to run without enough
+free memory. To try anyway, set OVNHA_ACCEPT_LOW_MEMORY=1.`;
 
 const STEPS: { readonly [name in RehearsalStep["name"]]: string } = {
   copy: "copy the database into place",
-  convert: "make the first member of a cluster",
-  serve: "start ovsdb-server until it serves",
+  convert: "create a one-member cluster",
+  serve: "start a temporary ovsdb-server",
   compare: "read and compare every row",
 };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[backups...]", "files, or of a folder, archive or - the newest whole set")
-    .option("--site <file>", "the site file, whose backups are the default")
+    .argument("[backups...]", "backup files, or a directory, archive or - (tests the newest complete set)")
+    .option("--site <file>", "the site file, for the default backup directory")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (paths: readonly string[], { json, site }: Flags) => {
@@ -66,5 +66,8 @@ function printRehearsal(terminal: Terminal, { report, server, steps, restoreMs, 
   const rows = steps.map(({ name, durationMs }) => [STEPS[name], duration(durationMs)]);
   if (rows.length > 0) terminal.out(table(terminal, ["step", "took"], rows, { indent: "  " }));
   if (restoreMs !== undefined && difference !== undefined)
-    print(terminal, `  ovsdb-server ${server} serves all ${difference.rows} rows after ${duration(restoreMs)}\n`);
+    print(
+      terminal,
+      `  Restored ${count(difference.rows, "row")} to a temporary ovsdb-server ${server} in ${duration(restoreMs)}.\n`,
+    );
 }

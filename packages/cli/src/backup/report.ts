@@ -3,13 +3,13 @@ import type { LiveComparison, VerifyReport } from "@ovnha/backup";
 import { quoted } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { duration, print, size, table } from "../terminal/text.ts";
+import { count, duration, print, size, table } from "../terminal/text.ts";
 
 /** Returns the result in one or two words. */
 export function verdictOf({ ok, problems }: VerifyReport): string {
-  if (ok) return "whole";
-  if (problems.some(({ code }) => code === "UNOPENED")) return "NOT OPENED";
-  if (problems.some(({ code }) => code === "NOT_DATABASE")) return "NO DATABASE";
+  if (ok) return "intact";
+  if (problems.some(({ code }) => code === "UNOPENED")) return "CANNOT OPEN";
+  if (problems.some(({ code }) => code === "NOT_DATABASE")) return "NOT A DATABASE";
   const isWhole = problems.every(({ severity, code }) => severity === "warning" || code === "LOSS");
   return isWhole ? "ROWS LOST" : "DAMAGED";
 }
@@ -39,12 +39,12 @@ export function printReport(terminal: Terminal, report: VerifyReport): void {
     return;
   }
   say(
-    `  ${report.database ?? "unknown database"} ${report.schemaVersion ?? ""}, ${rows} rows, ${size(report.bytes)}, checked in ${duration(report.durationMs)}`,
+    `  ${report.database ?? "unknown database"} ${report.schemaVersion ?? ""}, ${count(rows, "row")}, ${size(report.bytes)}, checked in ${duration(report.durationMs)}`,
   );
   for (const { severity, message } of report.problems)
     say(`  ${severity === "error" ? red("problem") : yellow("warning")}  ${message}`);
   if (report.problemsLeftOut > 0) say(`  and ${report.problemsLeftOut} more`);
-  if (report.liveSkipped !== undefined) say(`  not compared: ${report.liveSkipped}`);
+  if (report.liveSkipped !== undefined) say(`  not compared with the live database: ${report.liveSkipped}`);
   if (report.live !== undefined) printComparison(terminal, report.live);
   printLossRemedy(terminal, report);
 }
@@ -52,12 +52,17 @@ export function printReport(terminal: Terminal, report: VerifyReport): void {
 /** If a backup only lost rows, the operator decides whether that was intended. */
 export function printLossRemedy(terminal: Pick<Terminal, "out">, { ok, path, problems }: VerifyReport): void {
   if (ok || !problems.some(({ code }) => code === "LOSS")) return;
-  terminal.out(`If the rows were deleted on purpose:\n  ovnha backup verify ${quoted(path)} --accept rows-lost\n`);
+  terminal.out(
+    `If the rows were deleted on purpose, mark the backup as verified:\n  ovnha backup verify ${quoted(path)} --accept rows-lost\n`,
+  );
 }
 
 function printComparison(terminal: Terminal, live: LiveComparison): void {
   const change = live.schemaChanged ? "; the schema has changed" : "";
-  print(terminal, `  ${live.remote} now: ${live.rows} rows, ${live.equal} of them as in the backup${change}\n`);
+  print(
+    terminal,
+    `  The live database at ${live.remote} has ${count(live.rows, "row")} (${live.equal} unchanged since the backup)${change}\n`,
+  );
   const rows = Object.entries(live.tables).map(([name, { added, removed, changed }]) => [
     name,
     `+${added}`,

@@ -10,24 +10,25 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { print, size, table } from "../terminal/text.ts";
+import { count, print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
 
 type Flags = ConfirmFlags &
   RiskFlags & { readonly site?: string; readonly keep?: RotationPolicy; readonly json?: boolean };
 
 const HELP = `
-Rules: last, hourly, daily, weekly, monthly, yearly (numbers), within (a time),
-size. A backup stays if one rule keeps it. The last verified backup of each
-database and the newest backup always stay.
+Rules: last=N, hourly=N, daily=N, weekly=N, monthly=N, yearly=N, within=DURATION
+and size=SIZE (a limit on the total). A backup is kept if any rule selects it.
+Each database's newest backup and last verified backup are always kept.
+
 Example: ovnha backup rotate /backup --keep daily=7,weekly=4,monthly=12`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addConfirmOptions(
-    addRiskOption(command, "unverified: also if no backup is verified", ["unverified"])
-      .argument("[folder]", "default: backups of the site file")
+    addRiskOption(command, "unverified: delete backups even if none is verified", ["unverified"])
+      .argument("[folder]", 'the backup directory (default: "backups" in the site file)')
       .option("--site <file>", "the site file")
-      .option("--keep <rules>", "rules with commas between them", readRules),
+      .option("--keep <rules>", "comma-separated retention rules (see below)", readRules),
   )
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
@@ -44,8 +45,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         if (isJson) printJson(terminal, plan);
         return end(EXIT.good);
       }
-      const declined = await confirm(terminal, flags, `Remove ${plan.files.length} files?`, (to) =>
-        printPlan(to, plan),
+      const declined = await confirm(
+        terminal,
+        flags,
+        `Delete ${count(plan.files.length + plan.debris.length, "file")}?`,
+        (to) => printPlan(to, plan),
       );
       if (declined !== undefined) {
         if (isJson) printJson(terminal, plan);
@@ -53,7 +57,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       }
       const done = await rotate({ ...options, dryRun: false });
       if (isJson) printJson(terminal, done);
-      else print(terminal, `Removed ${done.remove.length} backups, ${size(done.freedBytes)}.\n`);
+      else print(terminal, `Deleted ${count(done.remove.length, "backup")} and freed ${size(done.freedBytes)}.\n`);
       end(EXIT.good);
     });
 }
@@ -69,7 +73,7 @@ function readRules(text: string): RotationPolicy {
     if (COUNTS.includes(name)) rules[name] = integer(0)(value);
     else if (name === "within") rules["withinMs"] = time(value);
     else if (name === "size") rules["bytesMax"] = bytes(value);
-    else throw new InvalidArgumentError(`There is no rule "${name}"; use ${COUNTS.join(", ")}, within or size.`);
+    else throw new InvalidArgumentError(`Unknown rule "${name}". Use ${COUNTS.join(", ")}, within or size.`);
   }
   return rules;
 }
@@ -81,16 +85,24 @@ function printPlan(terminal: Terminal, plan: Rotated): void {
     what,
   ];
   const rows = [
-    ...plan.keep.map(({ set, reasons }) => row(set.createdMs, set.bytes, `stays: ${shortened(reasons)}`)),
-    ...plan.remove.map((set) => row(set.createdMs, set.bytes, "is removed")),
+    ...plan.keep.map(({ set, reasons }) => row(set.createdMs, set.bytes, `keep (${reasonsText(reasons)})`)),
+    ...plan.remove.map((set) => row(set.createdMs, set.bytes, "delete")),
   ];
-  if (rows.length > 0) terminal.out(table(terminal, ["taken", "size", "plan"], rows));
-  for (const { path, problem } of plan.broken) terminal.err(`left alone: ${path}: ${problem}\n`);
-  const total = plan.remove.length + plan.keep.length;
-  print(terminal, `${plan.remove.length} of ${total} backups are not needed, ${size(plan.freedBytes)}\n`);
+  print(terminal, `${summaryText(plan)}\n`);
+  if (plan.debris.length > 0)
+    print(terminal, `${count(plan.debris.length, "leftover file")} from interrupted backups to delete.\n`);
+  if (rows.length > 0) terminal.out(table(terminal, ["taken", "size", "action"], rows));
+  for (const { path, problem } of plan.broken) terminal.err(`skipping an unusable backup: ${path}: ${problem}\n`);
 }
 
-/** One line of a table has room for one reason; --json has them all. */
-function shortened([first = "", ...others]: readonly string[]): string {
-  return others.length === 0 ? first : `${first} and ${others.length} more`;
+function summaryText({ keep, remove, freedBytes }: Rotated): string {
+  if (remove.length === 0) return `No backups to delete, ${keep.length} to keep.`;
+  return `${count(remove.length, "backup")} to delete (${size(freedBytes)}), ${keep.length} to keep.`;
+}
+
+/** Names the rules that keep a backup, or else the first safeguard. `--json` lists every reason. */
+function reasonsText(reasons: readonly string[]): string {
+  const rules = reasons.filter((reason) => [...COUNTS, "within", "size"].includes(reason));
+  if (rules.length === 0) return reasons[0] ?? "";
+  return `${rules.length === 1 ? "rule" : "rules"}: ${rules.join(", ")}`;
 }

@@ -34,11 +34,11 @@ export async function findSources(flags: TakeFlags, terminal: Terminal): Promise
   });
   const into = flags.into ?? site?.backups;
   if (into === undefined)
-    throw new UsageError("--into is missing; name the folder, or write it as backups: into the site file");
+    throw new UsageError('no backup directory was given. Pass --into DIRECTORY, or set "backups" in the site file');
   // scp, rsync, rclone and restic write places on other machines in this way. A time of day, as in daily-02:30, is none.
   if (/^[^/:]*:(?!\d\d)/.test(into))
     throw new UsageError(
-      `${into} is no folder of this machine; for another place, pipe --into - to ssh, restic or rclone; for a folder here, write ./${into}`,
+      `${into} looks like a remote location, but the backup directory must be local. To store the backup remotely, pipe --into - to ssh, restic or rclone. If you mean a local directory, use ./${into}`,
     );
   const databases = sourcesOf(site, files, flags, terminal.isDeprecated === true);
   return { databases, into, site, tls: site === undefined ? undefined : tlsOf(site) };
@@ -81,7 +81,7 @@ function sourcesOf(
   const unreachable = sources.find(({ remote, file }) => remote === undefined && file === undefined);
   if (unreachable === undefined) return sources;
   throw new UsageError(
-    `${unreachable.database}: no member has an address for clients; write address: or ${unreachable.database === "OVN_Southbound" ? "sb" : "nb"}: for each member into ${site?.source ?? "the site file"}`,
+    `no member has a client address for ${unreachable.database}. Set "address" or "${unreachable.database === "OVN_Southbound" ? "sb" : "nb"}" for each member in ${site?.source ?? "the site file"}`,
   );
 }
 

@@ -28,20 +28,21 @@ import { unacceptedBackups } from "./unaccepted.ts";
 const HELP = `
 Each backup is verified, and gets a manifest and a copy of the site file.
 With --into -, the verified set goes to standard output as one tar archive.
-Risks: rows-lost (they were deleted on purpose), disconnected (read a member
-that is cut off, a standby or a relay), uncommitted (include perhaps uncommitted
-entries of a file).`;
+Risks for --accept:
+  rows-lost     rows missing since the previous backup were deleted on purpose
+  disconnected  allow reading a disconnected member, a standby or a relay
+  uncommitted   with --file, include log entries that may not be committed`;
 
 const RISKS = ["rows-lost", "disconnected", "uncommitted"];
 const HEAD = ["backup", "rows", "size", "took", "from", "checked"] as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(addSiteOptions(command), "go on in spite of a risk, see below", RISKS)
-    .option("--into <folder>", "the folder, or - (default: backups of the site file)")
-    .option("--file <files...>", "members' database files, if no server can be used")
-    .option("--gzip", "compress")
+  addRiskOption(addSiteOptions(command), "proceed despite a risk (see below)", RISKS)
+    .option("--into <folder>", 'the backup directory, or - for standard output (default: "backups" in the site file)')
+    .option("--file <files...>", "database files to read if no server is available")
+    .option("--gzip", "compress the backups")
     .option("--follow", "continuous backup: append changes until stopped")
-    .option("--keep-size <size>", "disk use of --follow per database (default: 1G)", bytes)
+    .option("--keep-size <size>", "disk space for --follow per database (default: 1G)", bytes)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: TakeFlags) => end(await run(flags, terminal)));
@@ -76,7 +77,7 @@ async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOpti
 async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const output = terminal.pipeOut?.();
   if (output === undefined)
-    throw new UsageError("--into - writes an archive, which a terminal cannot show; add > FILE, or a pipe");
+    throw new UsageError("--into - cannot write an archive to a terminal. Redirect the output to a file or a pipe");
   if (flags.json === true) throw new UsageError("--into - and --json both need standard output; leave out --json");
   const aside = { ...terminal, out: terminal.err };
   const options = await optionsOf(flags, aside);
@@ -91,7 +92,7 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const { signal } = terminal;
   const options = await optionsOf(flags, terminal);
   const taken = await takeBackup(options);
-  terminal.progress.setWork?.("checking the backups");
+  terminal.progress.setWork?.("verifying the backups");
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
   const doubts = acceptLoss ? new Map<string, string>() : await unacceptedBackups(taken, options);
@@ -122,7 +123,7 @@ function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports
       size(manifest.file.bytes),
       duration(manifest.durationMs),
       `${manifest.source.role ?? manifest.source.kind} ${manifest.source.place}`,
-      report?.ok === false ? verdictOf(report) : mayBeOld(manifest.source) ? "readable, may be old" : "whole",
+      report?.ok === false ? verdictOf(report) : mayBeOld(manifest.source) ? "readable, may be old" : "intact",
     ];
   });
   terminal.out(table(terminal, HEAD, rows, { dispensable: ["from", "took", "size"] }));

@@ -29,7 +29,7 @@ export async function unacceptedBackups(
       .filter(({ manifest }) => unaccepted.includes(manifest.cluster?.cid ?? ""))
       .map(({ path, manifest: { database, cluster } }) => [
         path,
-        `${database}: the keeper has recorded that ${cluster?.cid} is not the site's cluster, so this backup may be empty. Keep your earlier backups, and run: ovnha doctor`,
+        `${database}: this backup may be empty, because it comes from cluster ${cluster?.cid}. According to the keeper (ovnha keep), that is not your original cluster. Keep your earlier backups, and run: ovnha doctor`,
       ]),
   );
 }

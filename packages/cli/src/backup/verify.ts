@@ -13,15 +13,16 @@ import { exitOfReports, printReport } from "./report.ts";
 type Flags = RiskFlags & { readonly live?: boolean; readonly site?: string; readonly json?: boolean };
 
 const HELP = `
-Checks hash, size, compression, every record, schema, values, references,
-indexes and numbers of rows. A backup that lost half of the rows since the one
-before it gets no mark, so that rotate removes nothing because of it.`;
+Checks the hash, size, compression, records, schema, values, references, indexes
+and row counts. If over half of a table's rows have disappeared since the
+previous backup, the new backup is not marked as verified, so that rotation
+does not delete good backups in its favor.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(command, "rows-lost: the rows were deleted on purpose", ["rows-lost"])
-    .argument("[backups...]", "files, folders, archives or - (default: backups of the site file)")
-    .option("--live", "also compare with the databases of the site as they are now")
-    .option("--site <file>", "the site file, for its backups and for --live")
+    .argument("[backups...]", 'files, directories, archives or - (default: "backups" in the site file)')
+    .option("--live", "also compare with the running databases")
+    .option("--site <file>", "the site file, for the backup directory and --live")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (paths: readonly string[], flags: Flags) => {
@@ -31,15 +32,18 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const reports: VerifyReport[] = [];
       using input = await withInput(paths, terminal);
       const chosen = (await chosenBackups(input.paths, "all", terminal, flags.site)).paths;
-      terminal.progress.show(`checking ${chosen[0]} …`);
+      terminal.progress.show(`verifying ${chosen[0]} …`);
       for await (const report of verifyBackups(chosen, { record: true, acceptLoss, live, signal }))
-        if (reports.push(report) < chosen.length) terminal.progress.show(`checking ${chosen[reports.length]} …`);
+        if (reports.push(report) < chosen.length) terminal.progress.show(`verifying ${chosen[reports.length]} …`);
       terminal.progress.clear();
       const ok = reports.every((report) => report.ok);
       const isCompared = live === undefined || reports.some((report) => report.live !== undefined);
       end(ok ? (isCompared ? EXIT.good : EXIT.unknown) : exitOfReports(reports));
       if (flags.json === true) return printJson(terminal, { ok, backups: reports });
       for (const report of reports) printReport(terminal, report);
-      if (!isCompared) terminal.err("ovnha: no backup was compared, because the site serves none of these databases\n");
+      if (!isCompared)
+        terminal.err(
+          "ovnha: --live compared nothing, because the running servers have none of the databases in these backups\n",
+        );
     });
 }

@@ -9,13 +9,14 @@ import { dateText } from "./text.ts";
 export async function checkMoment(open: OpenFile, atMs: number, { err, signal }: Terminal): Promise<void> {
   const { file, stream, isRebuilt, beginsMs } = open;
   const { path } = file;
-  if (atMs > Date.now()) err(`warning: ${dateText(atMs)} is in the future; add your time zone, such as +01:00\n`);
+  if (atMs > Date.now())
+    err(`warning: ${dateText(atMs)} is in the future. Times are UTC unless you add a time zone, such as +01:00\n`);
   const uncovered = (hint: string): DbFileError =>
     new DbFileError("NOT_FOUND", `${path} does not cover ${dateText(atMs)}; ${hint}`);
   if (stream !== undefined && !coversMoment(stream, atMs))
     throw uncovered(coverageHint(await withSiblings({ path, state: stream }), atMs));
   if (isRebuilt && (beginsMs === undefined || atMs < beginsMs)) {
-    const since = beginsMs === undefined ? "has no write since then" : `begins at ${dateText(beginsMs)}`;
+    const since = beginsMs === undefined ? "has had no writes since then" : `begins at ${dateText(beginsMs)}`;
     throw uncovered(
       `its cluster was rebuilt, and its log ${since}. Use the continuous backup, or the previous cluster's file in ovnha-restore-ID/old on a member`,
     );
@@ -24,5 +25,7 @@ export async function checkMoment(open: OpenFile, atMs: number, { err, signal }:
   const survey = await file.survey({ signal });
   const lastMs = survey.format === "joining" ? undefined : survey.lastDateMs;
   if (lastMs !== undefined && lastMs < atMs)
-    err(`warning: these are the rows of ${dateText(lastMs)}, the file's last write; the cluster may have later ones\n`);
+    err(
+      `warning: showing the rows as of the file's last write, ${dateText(lastMs)}. The cluster may have newer data\n`,
+    );
 }

@@ -21,12 +21,13 @@ const SIGNS = { removed: "-", added: "+", changed: "~" } as const;
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("<before>", `a database file, a backup, or "${LIVE}" for the cluster`)
-    .argument("<after>", "the same")
+    .argument("<after>", `the file, backup or "${LIVE}" to compare with`)
     .option("--site <file>", `the site file, for "${LIVE}"`)
     .option("--json", "print JSON")
-    .addHelpText("after", "\nEnds with 0 if no row differs, and with 1 if one does.")
+    .addHelpText("after", "\nExits with 0 if all rows are equal, and with 1 if any row differs.")
     .action(async (before: string, after: string, flags: Flags) => {
-      if (before === LIVE && after === LIVE) throw new UsageError(`both sides are ${LIVE}; name a file or a backup`);
+      if (before === LIVE && after === LIVE)
+        throw new UsageError(`both arguments are "${LIVE}". At least one must be a database file or a backup`);
       // The file comes first, because it says which database of the cluster is meant.
       const [file, other] = before === LIVE ? [after, before] : [before, after];
       const rows = await withFile(file, undefined, terminal, (first) => {
@@ -36,7 +37,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
           );
         return other === LIVE ? withBackup(first.schema.name, flags, terminal, compare) : compare(other);
       });
-      if (flags.json !== true) terminal.out(rows === 0 ? "No row differs.\n" : `Different: ${count(rows, "row")}.\n`);
+      if (flags.json !== true)
+        terminal.out(rows === 0 ? "No differences.\n" : `Found differences in ${count(rows, "row")}.\n`);
       end(rows === 0 ? EXIT.good : EXIT.warning);
     });
 }
@@ -58,9 +60,12 @@ async function withBackup<T>(
 /** Returns the number of rows that differ. */
 function printChanges([old, now]: [OpenFile, OpenFile], { json }: Flags, terminal: Terminal): Promise<number> {
   const [a, b] = [old.schema, now.schema];
-  if (a.name !== b.name) throw new UsageError(`the files hold ${a.name} and ${b.name}; name two of the same database`);
+  if (a.name !== b.name)
+    throw new UsageError(`cannot compare ${a.name} with ${b.name}. Pass two files of the same database`);
   if (a.version !== b.version)
-    terminal.err(`note: the schemas are ${a.version} and ${b.version}; only the columns of both are compared\n`);
+    terminal.err(
+      `note: the schema versions differ (${a.version} and ${b.version}), so only the columns they share are compared\n`,
+    );
   const rows = changedRows(old.file, now.file, { signal: terminal.signal });
   return json === true
     ? printJsonRows(terminal, rows, toJson, { database: a.name })

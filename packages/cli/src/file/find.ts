@@ -23,8 +23,9 @@ export const LIVE = "live";
 
 const CANDIDATES_MAX = 20;
 const FILES_MAX = 3;
-const NO_LIVE = `there is no file "${LIVE}", and only file diff reads the cluster.
-Copy the database file of a member, or ask the members' logs for a deleted row:
+const NO_LIVE = `"${LIVE}" works only with ovnha file diff.
+Pass a copy of a member's database file instead.
+To search the running cluster for a deleted row, run:
   ovnha undelete TABLE ROW --dry-run`;
 
 export type OpenFile = LogStart & {
@@ -51,9 +52,9 @@ export function withFile<T>(
     refuseLostSnapshot(path, survey);
     const damage =
       stream === undefined ? survey.damage?.message : syncedDamage({ ...survey, sizeBytes: file.sizeBytes }, stream);
-    if (damage !== undefined) err(`warning: the end of ${path} is left out: ${damage}\n`);
+    if (damage !== undefined) err(`warning: ignoring the unreadable end of ${path}: ${damage}\n`);
     if (survey.format === "clustered" && survey.commitIndex < survey.logEnd - 1)
-      err(`warning: the last entries of ${path} may not be committed; only file history shows them\n`);
+      err(`warning: the last entries of ${path} may not be committed. Only ovnha file history shows these entries\n`);
     const start = await readLogStart(file, signal);
     return await work({ file, schema, stream, isDamaged: damage !== undefined, ...start }).catch((error: unknown) => {
       const meant = table === undefined ? undefined : nearestWord(table, [...schema.tables.keys()]);
@@ -81,7 +82,7 @@ async function explain(error: unknown, path: string, terminal: Terminal): Promis
       ...more,
     ];
   });
-  throw new DbFileError(error.code, `${path} is a folder; name one of its files:\n  ${lines.join("\n  ")}`);
+  throw new DbFileError(error.code, `${path} is a directory. Pass one of its files:\n  ${lines.join("\n  ")}`);
 }
 
 /** Returns the row that a name or a short uuid means: the one that exists, or else the deleted one. @throws UsageError */
@@ -94,9 +95,9 @@ export async function chooseRow(
   const [chosen, second] = existing.length > 0 ? existing : found;
   const row = JSON.stringify(wanted.row);
   if (second !== undefined)
-    throw new UsageError(`${row} means several rows of ${wanted.table}; name one by its uuid:${listed(found)}`);
+    throw new UsageError(`${row} matches several ${wanted.table} rows. Pass one of these UUIDs:${listed(found)}`);
   const others = found.filter((other) => other !== chosen);
-  if (others.length > 0) terminal.err(`note: ${row} also means deleted rows:${listed(others)}\n`);
+  if (others.length > 0) terminal.err(`note: ${row} also matches deleted rows:${listed(others)}\n`);
   return chosen;
 }
 
@@ -110,7 +111,7 @@ function listed(rows: readonly FoundRow[]): string {
 /** Says that a row is not in a file, and how far back the file knows. */
 export function missingText({ file, schema, beginsMs }: OpenFile, table: string, row: string): string {
   if (schema.tables.get(table)?.columns.has("name") === false && !/^[0-9a-f-]{4,36}$/i.test(row))
-    return `${table} has no column "name"; give the beginning of the row's uuid.\n`;
+    return `${table} has no "name" column. Pass the row's UUID or a UUID prefix.\n`;
   const since =
     beginsMs === undefined ? "" : `Its log begins at ${dateText(beginsMs)}; for earlier rows, use a backup.\n`;
   return `${file.path} has no ${table} ${JSON.stringify(row)}.\n${since}`;

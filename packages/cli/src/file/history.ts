@@ -16,14 +16,14 @@ import { dateText, listText, plainValue, UUID } from "./text.ts";
 const CHANGES_MAX = 100_000;
 
 const HELP = `
-A compaction of the file joins the older changes into one.
+Changes from before the file's last compaction appear as one snapshot.
 Example: ovnha file history /var/lib/ovn/ovnnb_db.db Logical_Router edge`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("<file>", "a standalone or clustered database file")
-    .argument("<table>", "such as Logical_Switch_Port")
-    .argument("<row>", "its name, or the beginning of its uuid; it may be deleted")
+    .argument("<table>", "a table name, such as Logical_Switch_Port")
+    .argument("<row>", "the name or UUID prefix of an existing or deleted row")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action((path: string, table: string, row: string, { json }: { readonly json?: boolean }) =>
@@ -47,7 +47,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
             beginsMs,
           });
         if (changes.length === 0) print(terminal, missingText(open, table, row));
-        if (leftOut > 0) print(terminal, `Left out: the oldest ${count(leftOut, "change")}.\n`);
+        if (leftOut > 0) print(terminal, `${count(leftOut, "older change")} not shown.\n`);
         if (changes[0]?.kind === "snapshot") print(terminal, `The log begins at ${dateText(beginsMs)}.\n`);
         await printEach(terminal, changes, (change) => wrap(terminal, changeText(change)));
       }),
@@ -71,7 +71,7 @@ function toJson({ columns, ...change }: RowChange): object {
 }
 
 function changeText({ kind, index, dateMs, comment, isCommitted, columns }: RowChange): string {
-  const note = isCommitted ? "" : "  (perhaps not committed)";
+  const note = isCommitted ? "" : "  (possibly uncommitted)";
   const head = `${dateText(dateMs)}  ${kind}  entry ${index}${note}${comment === undefined ? "" : `  ${visibleLine(comment)}`}\n`;
   const isNew = kind === "insert" || kind === "snapshot";
   const lines = Object.entries(columns).map(([name, { before, after }]) => {

@@ -5,17 +5,17 @@ import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
-import { print, size } from "../terminal/text.ts";
+import { count, print, size } from "../terminal/text.ts";
 import { databaseFiles } from "./paths.ts";
 import { dateText } from "./text.ts";
 import { onFile } from "../backup/on-file.ts";
 
 const HELP = `
-Checks every record of the file. A server can use the file meanwhile.`;
+Checks every record of the file. This is safe while the server is running.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("<files...>", "database files or backups, or folders or archives of them")
+    .argument("<files...>", "database files, backups, directories or archives")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (paths: readonly string[], { json }: { readonly json?: boolean }) => {
@@ -47,7 +47,7 @@ function inspectionText(file: Inspection): string {
     ["file", file.path],
     ["database", file.name],
     ["format", file.packing === undefined ? file.format : `${file.format}, packed with ${file.packing.join(", ")}`],
-    ["size", `${size(file.sizeBytes)}, ${file.records} records`],
+    ["size", `${size(file.sizeBytes)}, ${count(file.records, "record")}`],
   ];
   if (file.format !== "joining")
     lines.push(["schema", `${file.schemaVersion ?? "no version"}, cksum ${file.schemaCksum ?? "none"}`]);
@@ -56,14 +56,14 @@ function inspectionText(file: Inspection): string {
     lines.push(["transactions", `${file.transactions}, from ${dates}`]);
   } else
     lines.push(
-      ["cluster", file.clusterId ?? "not known yet"],
-      ["server", file.serverId],
+      ["cluster ID", file.clusterId ?? "not known yet"],
+      ["server ID", file.serverId],
       ["address", file.localAddress],
     );
-  if (file.format === "joining") lines.push(["joins through", file.remoteAddresses.join(", ")]);
+  if (file.format === "joining") lines.push(["joining via", file.remoteAddresses.join(", ")]);
   if (file.format === "clustered") lines.push(...clusterLines(file));
   if (file.damage !== undefined) lines.push(["DAMAGED", `at offset ${file.damage.offset}: ${file.damage.message}`]);
-  if (file.refusal !== undefined) lines.push(["REFUSED", `ovsdb-server does not open it: ${file.refusal}`]);
+  if (file.refusal !== undefined) lines.push(["REFUSED", `ovsdb-server will not open this file: ${file.refusal}`]);
   return lines.map(([name, text]) => `${name.padEnd(15)}${text}\n`).join("");
 }
 
@@ -71,14 +71,14 @@ function clusterLines(file: Extract<Inspection, { readonly format: "clustered" }
   const members = Object.entries(file.members).map(([sid, address]) => `${sid.slice(0, 4)} ${address}`);
   const vote = file.vote === undefined ? "" : `, voted for ${file.vote.slice(0, 4)}`;
   const { snapshot } = file;
-  const log = `entries ${file.logStart} to ${file.logEnd - 1}, committed to ${file.commitIndex}`;
+  const log = `entries ${file.logStart} to ${file.logEnd - 1}, committed up to ${file.commitIndex}`;
   const lines: [string, string][] = [
     ["members", members.join(", ")],
     ["term", `${file.term}${vote}`],
-    ["log", file.uncommitted === 0 ? log : `${log}, ${file.uncommitted} perhaps not committed`],
+    ["log", file.uncommitted === 0 ? log : `${log}, ${file.uncommitted} possibly uncommitted`],
     ["snapshot", `entry ${snapshot.index}, ${size(snapshot.bytes)}, ${dateText(snapshot.dateMs)}`],
     ["last change", dateText(file.lastDateMs)],
   ];
-  if (file.left) lines.push(["note", "this server has left its cluster; it cannot return"]);
+  if (file.left) lines.push(["note", "this server has left its cluster, and cannot rejoin with this file"]);
   return lines;
 }

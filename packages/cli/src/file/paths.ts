@@ -20,12 +20,13 @@ export async function databaseFiles(paths: readonly string[], terminal: Terminal
 
 async function inFolder(folder: string, { signal, err }: Terminal): Promise<NamedFile[]> {
   const { backups, broken, handMade, continuous = [] } = await searchBackups(folder, { signal });
-  for (const { path, problem } of broken) err(`broken: ${path}: ${problem}\n`);
+  for (const { path, problem } of broken) err(`unusable backup: ${path}: ${problem}\n`);
   const files = [
     ...backups.map(({ path, manifest }) => ({ path, database: manifest.database })),
     ...continuous.map(({ path, state }) => ({ path, database: state.database })),
     ...handMade,
   ];
-  if (files.length === 0) throw new UsageError(`${folder} is a folder without a database file; name the files`);
+  if (files.length === 0)
+    throw new UsageError(`no database files found in ${folder}. Check the directory, or pass the files' paths`);
   return files.toSorted((a, b) => a.path.localeCompare(b.path));
 }

@@ -10,14 +10,14 @@ import { databaseFiles, type NamedFile } from "./paths.ts";
 import { onFile } from "../backup/on-file.ts";
 
 const HELP = `
-Give the files of all members, or copies of them. Nothing is changed.
+Pass every member's database file, or a copy of it. The files are only read.
 Example: ovnha file rank node1/ovnnb_db.db node2/ovnnb_db.db node3/ovnnb_db.db`;
 
-const HEAD = ["rank", "fitness", "term", "last", "committed", "loses", "file"] as const;
+const HEAD = ["rank", "state", "term", "last", "committed", "loses", "file"] as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("<files...>", "clustered files of one database, or folders or archives")
+    .argument("<files...>", "clustered files of one database, or directories or archives")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (paths: readonly string[], { json }: { readonly json?: boolean }) => {
@@ -46,6 +46,22 @@ function byDatabase(files: readonly NamedFile[]): Map<string, string[]> {
 }
 
 function printRanking(terminal: Terminal, { files, missing, majority, best }: Ranking): void {
+  if (missing.length > 0) {
+    const warning = majority
+      ? ""
+      : " Find the missing files before you recover, because they may hold the only copy of some committed entries.";
+    print(
+      terminal,
+      `No usable file was given for ${missing.length === 1 ? "server" : "servers"} ${missing.join(", ")}.${warning}\n`,
+    );
+  }
+  const { bold } = colours(terminal);
+  print(
+    terminal,
+    best === undefined
+      ? "None of these files can be used to rebuild the cluster.\n"
+      : `Best file to recover from: ${bold(best.path)}\n`,
+  );
   const rows = files.map((file) => [
     String(file.rank ?? "-"),
     file.fitness,
@@ -57,12 +73,6 @@ function printRanking(terminal: Terminal, { files, missing, majority, best }: Ra
   ]);
   terminal.out(table(terminal, HEAD, rows, { dispensable: ["committed", "term"] }));
   for (const { path, reasons } of files) for (const reason of reasons) print(terminal, `${path}: ${reason}\n`);
-  if (missing.length > 0) {
-    const warning = majority ? "" : "; find these first, because only they may hold some committed entries";
-    print(terminal, `no usable file of ${missing.join(", ")}${warning}\n`);
-  }
-  const { bold } = colours(terminal);
-  print(terminal, best === undefined ? "Start from none of these files.\n" : `Start from ${bold(best.path)}\n`);
 }
 
 /** A file that a recovery cannot start from, or that cannot be compared, has no number. */

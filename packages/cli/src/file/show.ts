@@ -16,15 +16,15 @@ import { dateText, listText, plainColumns } from "./text.ts";
 type Flags = { readonly at?: number; readonly json?: boolean };
 
 const HELP = `
-A row that the log has deleted is shown as it was last.
+If you name a deleted row, its last values are shown.
 Example: ovnha file show ovnnb_db.db Logical_Router edge --at "10m ago"`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("<file>", "a database file or a backup")
-    .argument("[table]", "such as Logical_Router (default: count the rows of all)")
-    .argument("[row]", "its name, or the beginning of its uuid (default: all rows)")
-    .option("--at <time>", 'as it was then, such as "2026-12-27 09:00" (UTC)', moment)
+    .argument("[table]", "a table name, such as Logical_Router (default: count the rows in each table)")
+    .argument("[row]", "a row name or UUID prefix (default: all rows)")
+    .option("--at <time>", 'show the data at this time, such as "2026-12-27 09:00" (UTC)', moment)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action((path: string, table: string | undefined, row: string | undefined, flags: Flags) =>
@@ -40,7 +40,7 @@ async function showTables({ file, beginsMs }: OpenFile, { at, json }: Flags, ter
   if (json === true) printJson(terminal, { path: file.path, tables, index, dateMs, beginsMs });
   else {
     const lines = Object.entries(tables).map(([name, rows]) => [name, String(rows)]);
-    terminal.out(lines.length === 0 ? "No table has a row.\n" : tableText(terminal, ["table", "rows"], lines.sort()));
+    terminal.out(lines.length === 0 ? "All tables are empty.\n" : tableText(terminal, ["table", "rows"], lines.sort()));
     if (dateMs !== undefined) print(terminal, `As of ${dateText(dateMs)}. The log begins at ${dateText(beginsMs)}.\n`);
   }
   return EXIT.good;
@@ -72,7 +72,7 @@ async function showRows(
   const plain = ({ uuid, name, columns }: ListedRow): object => ({ uuid, name, columns: plainColumns(columns) });
   if (json === true) await printJsonRows(terminal, rows, plain, about);
   else if ((await printEach(terminal, rows, (listed, at) => (at === 0 ? "" : "\n") + listedText(listed))) === 0)
-    terminal.err(`note: ${table} has no rows; to see deleted ones, name one, or add --at TIME\n`);
+    terminal.err(`note: ${table} has no rows. To see a deleted row, pass its name or add --at TIME\n`);
   return EXIT.good;
 }
 

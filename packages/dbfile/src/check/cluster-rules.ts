@@ -15,7 +15,7 @@ export function* checkTogether(logs: readonly MemberLog[], entries: Entries): Ge
   const [first] = members;
   const findings: FileFinding[] = [...checkIdentities(members)];
   if (first !== undefined && members.every((log) => log.minTerm === undefined)) {
-    findings.push(finding("NO_RECORDS", first.path, "no file has any record behind its header"));
+    findings.push(finding("NO_RECORDS", first.path, "the files have no records after their headers"));
   }
   // The rules below do not apply to files of other clusters, nor to the second file of a server.
   const cluster = members.filter(
@@ -52,7 +52,7 @@ function checkIdentities(members: readonly MemberLog[]): FileFinding[] {
         finding(
           "CLUSTER_ID_MISMATCH",
           log.path,
-          `its cluster id is ${mine?.cluster_id}, that of ${first.path} is ${theirs?.cluster_id}`,
+          `the file has cluster ID ${mine?.cluster_id}, but ${first.path} has ${theirs?.cluster_id}`,
           place,
         ),
       );
@@ -61,7 +61,7 @@ function checkIdentities(members: readonly MemberLog[]): FileFinding[] {
         finding(
           "NAME_MISMATCH",
           log.path,
-          `its database is ${mine?.name}, that of ${first.path} is ${theirs?.name}`,
+          `the file contains ${mine?.name}, but ${first.path} contains ${theirs?.name}`,
           place,
         ),
       );
@@ -140,7 +140,7 @@ function checkMembership(cluster: readonly MemberLog[]): FileFinding[] {
     const sid = sidOf(log);
     const saysSo = log === by || log.left || log.servers[sid] === undefined;
     if (servers[sid] !== undefined || saysSo) continue;
-    const message = `server ${sid} is not in the newest list of members, which ${by.path} has`;
+    const message = `server ${sid} is not in the latest Raft configuration (found in ${by.path})`;
     findings.push(finding("REMOVED", log.path, message, { otherFile: by.path }));
   }
   for (const [at, log] of cluster.entries()) {
@@ -165,7 +165,7 @@ function checkMajority(cluster: readonly MemberLog[], servers: Servers): FileFin
   );
   const needed = majority(sids.length);
   if (sids.length - lacking.length >= needed) return [];
-  const message = `entry ${commitIndex} is committed, but ${lacking.map(({ path }) => path).join(", ")} lack it: fewer than ${needed} of ${sids.length} members can have it`;
+  const message = `committed entry ${commitIndex} is missing from ${lacking.map(({ path }) => path).join(", ")}, so less than a quorum (${needed} of ${sids.length}) can have it`;
   return [finding("COMMITTED_LOST", most.path, message, { otherFile: lacking[0]?.path, index: commitIndex })];
 }
 
@@ -188,7 +188,7 @@ function checkJoining(logs: readonly MemberLog[], cluster: readonly MemberLog[])
     const place = { otherFile: by.path };
     const clusterId = by.member?.cluster_id;
     if (header.name !== by.member?.name || (header.cluster_id !== undefined && header.cluster_id !== clusterId)) {
-      const message = `it is to join ${header.name} ${header.cluster_id ?? ""}, but the other files are members of ${by.member?.name} ${clusterId}`;
+      const message = `this server is set up to join ${header.name} ${header.cluster_id ?? ""}, but the other files belong to ${by.member?.name} ${clusterId}`;
       findings.push(finding("JOIN_WRONG_CLUSTER", log.path, message, place));
       continue;
     }
@@ -200,7 +200,7 @@ function checkJoining(logs: readonly MemberLog[], cluster: readonly MemberLog[])
         finding(
           "JOIN_ADDRESS_TAKEN",
           log.path,
-          `its address ${header.local_address} is that of member ${holder[0]}`,
+          `the joining server's address ${header.local_address} is already used by server ${holder[0]}`,
           place,
         ),
       );
@@ -209,7 +209,7 @@ function checkJoining(logs: readonly MemberLog[], cluster: readonly MemberLog[])
         finding(
           "JOIN_NO_MEMBER",
           log.path,
-          `no member has one of its remote addresses ${header.remote_addresses.join(", ")}`,
+          `this server is set up to join through ${header.remote_addresses.join(", ")}, but no member has such an address`,
           place,
         ),
       );

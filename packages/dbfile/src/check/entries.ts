@@ -68,7 +68,7 @@ export class EntryTable {
   }
 
   #grow(): void {
-    this.#budget.take(this.#length * ENTRY_BYTES, "a log of so many entries");
+    this.#budget.take(this.#length * ENTRY_BYTES, "a Raft log with this many entries");
     const capacity = 2 * this.#length;
     this.#terms = longer(this.#terms, new Float64Array(capacity));
     this.#offsets = longer(this.#offsets, new Float64Array(capacity));

@@ -56,9 +56,10 @@ type Kind = { readonly severity: Severity; readonly ovsdbTool: ToolVerdict; read
 const kind = (severity: Severity, ovsdbTool: ToolVerdict, remedy: string): Kind => ({ severity, ovsdbTool, remedy });
 
 const REJOIN =
-  "keep a copy of the file, move it away, remove this server from the cluster, and join it as a new server";
-const NOT_TO_START = `do not start a server on this file; ${REJOIN}`;
-const UNSAFE = "stop all members, keep copies of all files, rank them, and rebuild the cluster from the best";
+  "keep a copy of the file, and move the file out of the database directory. Then remove this server ID from the cluster, and rejoin the member as a new server";
+const NOT_TO_START = `do not start a server with this file. Instead, ${REJOIN}`;
+const UNSAFE =
+  "stop all members, and keep copies of all database files. Then compare the files with ovnha file rank, and rebuild the cluster from the best one";
 
 const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
   // The container.
@@ -70,53 +71,65 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
   ),
   DAMAGED_HEADER: kind("error", "error", NOT_TO_START),
   TORN_TAIL: kind("warning", "error", "no action is needed: the server removes the incomplete record when it starts"),
-  DAMAGED_RECORD: kind("error", "error", `ovsdb-server would start without the records behind the damage; ${REJOIN}`),
+  DAMAGED_RECORD: kind(
+    "error",
+    "error",
+    `ovsdb-server would start without the records after the damage. To repair the member, ${REJOIN}`,
+  ),
   // One file.
   BAD_HEADER: kind("error", "error", NOT_TO_START),
   BAD_RECORD: kind("error", "error", NOT_TO_START),
-  BAD_DATA: kind("error", "silent", `ovsdb-server starts, but transactions on it never finish; ${REJOIN}`),
+  BAD_DATA: kind(
+    "error",
+    "silent",
+    `ovsdb-server starts with this file, but its transactions never finish. To repair the member, ${REJOIN}`,
+  ),
   INDEX_GAP: kind("error", "error", NOT_TO_START),
   TRUNCATES_COMMITTED: kind("error", "error", UNSAFE),
   REPLACES_COMMITTED: kind("error", "notice", UNSAFE),
   TRUNCATED_LOG: kind(
     "notice",
     "notice",
-    "no action is needed: entries that no majority had were replaced after a leader was lost",
+    "no action is needed: uncommitted entries were replaced after a leader change",
   ),
   LEADER_TRUNCATED: kind("error", "error", UNSAFE),
   TERM_REGRESSION: kind("error", "error", NOT_TO_START),
   STALE_VOTE: kind("error", "error", NOT_TO_START),
   DOUBLE_VOTE: kind("error", "error", UNSAFE),
   COMMIT_REGRESSION: kind("error", "error", NOT_TO_START),
-  COMMIT_BEYOND_LOG: kind("error", "error", `free space on the disk first (a full disk causes this); ${REJOIN}`),
+  COMMIT_BEYOND_LOG: kind(
+    "error",
+    "error",
+    `free up disk space first, because a full disk causes this error. Next, ${REJOIN}`,
+  ),
   LEFT: kind(
     "warning",
     "notice",
-    "this server left the cluster and cannot return with this file; move the file away, and join a new server",
+    "a server that has left cannot rejoin with its old file. Move the file out of the database directory, and rejoin the member as a new server",
   ),
   NOT_A_MEMBER: kind("error", "silent", NOT_TO_START),
   NEVER_A_MEMBER: kind("error", "error", NOT_TO_START),
-  ADDRESS_CHANGED: kind(
-    "warning",
-    "silent",
-    "the other members connect to another address; remove this server, and join it again with its new address",
-  ),
+  ADDRESS_CHANGED: kind("warning", "silent", "remove this server from the cluster, and rejoin it with its new address"),
   ADDRESS_SHARED: kind(
     "warning",
     "silent",
-    "one of the two no longer exists, but counts for the quorum; kick the one that does not answer",
+    "one of these server IDs is stale, but still counts toward the quorum. Remove the ID that is not responding with ovnha kick",
   ),
-  BAD_ELECTION_TIMER: kind("warning", "silent", "set it on the leader with cluster/change-election-timer"),
+  BAD_ELECTION_TIMER: kind(
+    "warning",
+    "silent",
+    "set a valid election timer on the leader with cluster/change-election-timer",
+  ),
   // Several files.
   DUPLICATE_SERVER: kind(
     "error",
     "error",
-    "never start both; check only the newer file, and keep the older one as a copy",
+    "never start servers with both files. Check only the newer file, and keep the older one as a copy",
   ),
   CLUSTER_ID_MISMATCH: kind(
     "error",
     "error",
-    "these files belong to two clusters; find out which one you need, and stop the other",
+    "these files belong to two different clusters. Find out which cluster has the data that you need, and stop the other one",
   ),
   NAME_MISMATCH: kind("error", "error", "check the files of one database at a time"),
   TWO_LEADERS: kind("error", "error", UNSAFE),
@@ -127,25 +140,29 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
   COMMITTED_LOST: kind(
     "warning",
     "silent",
-    "if the files are copies from running servers, copy them again; otherwise an old file was restored or writes were lost: start the members that have the entries first",
+    "if you copied the files from running servers, copy them again. Otherwise an old file was restored or writes were lost, so first start the members that have the entry",
   ),
   REMOVED: kind(
     "warning",
     "silent",
-    "the cluster removed this server while it was down; move the file away, and join a new server",
+    "the cluster removed this server while it was down. Move the file out of the database directory, and rejoin the member as a new server",
   ),
   SERVER_ADDRESS_SHARED: kind("warning", "silent", "start only the server that is a member of the cluster"),
   JOINING: kind("notice", "notice", "the server has not joined yet, and has no data"),
   JOIN_WRONG_CLUSTER: kind(
     "warning",
     "silent",
-    "this server will never join; create its file again with the right cluster id",
+    "this server cannot join. Recreate its database file with the correct cluster ID",
   ),
-  JOIN_ADDRESS_TAKEN: kind("warning", "silent", "kick the old server with this address before you start this one"),
+  JOIN_ADDRESS_TAKEN: kind(
+    "warning",
+    "silent",
+    "remove the old server ID at this address with ovnha kick before you start the new server",
+  ),
   JOIN_NO_MEMBER: kind(
     "warning",
     "silent",
-    "this server will never join; create its file again with addresses of members",
+    "this server cannot join. Recreate its database file with the addresses of current members",
   ),
   NO_RECORDS: kind("notice", "error", "no action is needed: nothing was written since the files were created"),
 };

@@ -41,7 +41,12 @@ function* compareEntries(a: MemberLog, b: MemberLog, entries: Entries): Generato
     // ovsdb-tool compares only below an entry with equal terms; that both were committed is enough.
     if (!mustEqual) return [finding("COMMITTED_MISMATCH", a.path, `${message}, although both are committed`, place)];
     return [
-      finding("LOG_MISMATCH", a.path, `${message}, although an entry from ${index} on has equal terms in both`, place),
+      finding(
+        "LOG_MISMATCH",
+        a.path,
+        `${message}, although the logs agree on the term of this or a later entry`,
+        place,
+      ),
     ];
   }
   return [];
@@ -59,12 +64,22 @@ function* compareSnapshots(a: MemberLog, b: MemberLog, entries: Entries): Genera
   const what = `the snapshot of ${a.path} ends with entry ${prev_index}`;
   if (term !== prev_term)
     return [
-      finding("SNAPSHOT_MISMATCH", a.path, `${what} of term ${prev_term}, which in ${b.path} has term ${term}`, place),
+      finding(
+        "SNAPSHOT_MISMATCH",
+        a.path,
+        `${what} of term ${prev_term}, but ${b.path} has term ${term} for that entry`,
+        place,
+      ),
     ];
   const eid = yield* lastEid(b, prev_index, entries);
   if (eid === prev_eid) return [];
   return [
-    finding("SNAPSHOT_MISMATCH", a.path, `${what} and entry id ${prev_eid}, which in ${b.path} is ${eid}`, place),
+    finding(
+      "SNAPSHOT_MISMATCH",
+      a.path,
+      `${what} (entry ID ${prev_eid}), but ${b.path} has ID ${eid} for that entry`,
+      place,
+    ),
   ];
 }
 

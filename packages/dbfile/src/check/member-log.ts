@@ -153,7 +153,11 @@ export class MemberLog {
         return;
       case "vote":
         if (record.term < this.term)
-          this.#refuse("STALE_VOTE", `a vote in term ${record.term} is written in term ${this.term}`, placeOf(seen));
+          this.#refuse(
+            "STALE_VOTE",
+            `a vote for the earlier term ${record.term} was recorded in term ${this.term}`,
+            placeOf(seen),
+          );
         else if (this.vote !== ZERO_UUID && this.vote !== record.vote)
           this.#refuse(
             "DOUBLE_VOTE",
@@ -187,10 +191,13 @@ export class MemberLog {
       if (this.left) return;
       const isPrefix = (sid: string): boolean => sid.startsWith(member.server_id.slice(0, 4));
       const ever = this.allServers.some((servers) => Object.keys(servers).some(isPrefix));
-      const where = ever ? "in the newest list of members" : "in any list of members";
-      this.add(ever ? "NOT_A_MEMBER" : "NEVER_A_MEMBER", `the server's own id ${member.server_id} is not ${where}`);
+      const where = ever ? "in the latest Raft configuration" : "in any Raft configuration";
+      this.add(ever ? "NOT_A_MEMBER" : "NEVER_A_MEMBER", `the server's own ID ${member.server_id} is not ${where}`);
     } else if (own !== member.local_address) {
-      this.add("ADDRESS_CHANGED", `the members know this server at ${own}, but its file has ${member.local_address}`);
+      this.add(
+        "ADDRESS_CHANGED",
+        `the Raft configuration lists this server at ${own}, but its file has ${member.local_address}`,
+      );
     }
     for (const [address, sids] of sharedAddresses(this.servers))
       this.add("ADDRESS_SHARED", `members ${sids.join(" and ")} have the same address ${address}`);
@@ -207,13 +214,17 @@ export class MemberLog {
     if (index < this.commitIndex || index < this.logStart) {
       this.#refuse(
         "TRUNCATES_COMMITTED",
-        `entry ${index} is written again although all through ${this.commitIndex} are committed`,
+        `entry ${index} was overwritten, although entries up to ${this.commitIndex} were already committed`,
         placeOf(seen, entry),
       );
       return;
     }
     if (index > this.logEnd) {
-      this.#refuse("INDEX_GAP", `entry ${index} follows entry ${this.lastIndex}`, placeOf(seen, entry));
+      this.#refuse(
+        "INDEX_GAP",
+        `the Raft log has a gap: entry ${index} follows entry ${this.lastIndex}`,
+        placeOf(seen, entry),
+      );
       return;
     }
     if (index < this.logEnd) this.#truncate(index, placeOf(seen, entry));
@@ -222,7 +233,7 @@ export class MemberLog {
     if (term < before) {
       this.#refuse(
         "TERM_REGRESSION",
-        `entry ${index} has term ${term}, the one before it ${before}`,
+        `entry ${index} has term ${term}, lower than the previous entry's term ${before}`,
         placeOf(seen, entry),
       );
       return;
@@ -239,13 +250,14 @@ export class MemberLog {
   }
 
   #truncate(index: number, place: FindingPlace): void {
-    const what = `entry ${index} replaces the entries ${index} to ${this.lastIndex}`;
+    const what = `a new entry ${index} overwrote the log from index ${index} to ${this.lastIndex}`;
     if (this.#leader !== ZERO_UUID && this.#leader === this.member?.server_id) {
-      this.#refuse("LEADER_TRUNCATED", `${what} while this server is the leader, which only appends`, place);
+      this.#refuse("LEADER_TRUNCATED", `${what} while this server was the leader, which Raft forbids`, place);
       return;
     }
     // ovsdb-server's own test is "below", which lets the last committed entry be replaced.
-    if (index === this.commitIndex) this.add("REPLACES_COMMITTED", `${what}, of which ${index} is committed`, place);
+    if (index === this.commitIndex)
+      this.add("REPLACES_COMMITTED", `${what}, although entry ${index} was already committed`, place);
     else this.add("TRUNCATED_LOG", what, place);
     this.entries.truncate(index - this.logStart);
     // In the order of their indexes.
@@ -254,7 +266,7 @@ export class MemberLog {
 
   #takeLeader(leader: string, seen: Seen): void {
     if (this.#leader !== ZERO_UUID && this.#leader !== leader) {
-      this.#refuse("TWO_LEADERS", `term ${this.term} has the leaders ${this.#leader} and ${leader}`, {
+      this.#refuse("TWO_LEADERS", `term ${this.term} has two leaders: ${this.#leader} and ${leader}`, {
         ...placeOf(seen),
         term: this.term,
       });
@@ -294,13 +306,13 @@ export class MemberLog {
 
   /** Takes memory for what is kept besides entries. @throws DbFileError `LIMIT` */
   #keep(items: number): void {
-    this.#budget.take(ITEM_BYTES * items, "a log with so many terms and changes of members");
+    this.#budget.take(ITEM_BYTES * items, "a Raft log with this many terms and membership changes");
   }
 
   #checkTimer(ms: number, place: FindingPlace): void {
     if (ms >= ELECTION_TIMER_MIN_MS && ms <= ELECTION_TIMER_MAX_MS) return;
     const range = `${ELECTION_TIMER_MIN_MS} to ${ELECTION_TIMER_MAX_MS}`;
-    this.add("BAD_ELECTION_TIMER", `the election timer is ${ms} ms, outside of ${range}`, place);
+    this.add("BAD_ELECTION_TIMER", `the election timer is ${ms} ms, outside the valid range of ${range}`, place);
   }
 }
 

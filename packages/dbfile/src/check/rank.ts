@@ -160,18 +160,18 @@ function standing(
 ): string[] {
   if (at < 0 && log.findings.some(({ code }) => code === "NOT_CLUSTERED"))
     return [
-      "it is a standalone file, not a member's, so its age cannot be compared; check it, and restore it unchanged",
+      "this standalone file has no Raft log, so it cannot be ranked. To use it, verify it and restore it unchanged",
     ];
-  if (at < 0) return [EXCLUDED[fitness] ?? "the other files come first"];
-  const last = `its last entry is ${log.lastIndex} of term ${log.lastTerm}, ${log.commitIndex} is known to be committed`;
+  if (at < 0) return [EXCLUDED[fitness] ?? "the other files are better candidates"];
+  const last = `the log ends at entry ${log.lastIndex} (term ${log.lastTerm}), and is known to be committed up to entry ${log.commitIndex}`;
   const [best] = ranked;
   const reasons = [last];
   const open = log.lastIndex - log.commitIndex;
   if (open > 0)
     reasons.push(
-      `${open} more may be committed, because a crash can lose the commit index; include them when you recover from this file`,
+      `the log after entry ${log.commitIndex} may also be committed, because a crash can lose the commit index. Include that part when you recover from this file`,
     );
-  if (resort) reasons.push("there is no file of a present member; this one may lack much of what was written later");
+  if (resort) reasons.push("no current member's file is available, and this file may be missing many later writes");
   if (at === 0 || best === undefined) {
     const next = ranked[1];
     if (next !== undefined) reasons.push(whyBefore(log, next));
@@ -182,7 +182,7 @@ function standing(
 function whyBefore(better: MemberLog, worse: MemberLog): string {
   const [a, b] = [better.path, worse.path];
   if (better.lastTerm !== worse.lastTerm)
-    return `${a} ends in term ${better.lastTerm}, ${b} in ${worse.lastTerm}: a log that ends in a later term has everything that was committed before`;
+    return `${a} ranks above ${b}, because its log ends in a later term (${better.lastTerm} against ${worse.lastTerm})`;
   if (better.lastIndex !== worse.lastIndex) return `${a} and ${b} end in the same term, and ${a} is longer`;
   if (better.commitIndex !== worse.commitIndex)
     return `${a} and ${b} end with the same entry, and ${a} has the higher commit index`;
@@ -193,7 +193,7 @@ const EXCLUDED: Partial<Record<Fitness, string>> = {
   removed: "the cluster removed this server, so the file is outdated",
   left: "this server left the cluster, so the file is outdated",
   joining: "this server has not joined, so the file has no data",
-  foreign: "the file belongs to another cluster or database than most of the files",
+  foreign: "the file belongs to a different cluster or database than most of the files",
   unreadable: "the header of the file cannot be read",
 };
 
@@ -201,15 +201,15 @@ function warnings(log: MemberLog, fitness: Fitness, witness: MemberLog | undefin
   const reasons: string[] = [];
   if (log.damage !== undefined)
     reasons.push(
-      `${log.damage.lostBytes} bytes from byte ${log.damage.offset} on cannot be read (${log.damage.message})`,
+      `the file is unreadable from offset ${log.damage.offset} to ${log.damage.offset + log.damage.lostBytes} (${log.damage.message})`,
     );
   if (fitness === "damaged" || fitness === "refused")
     reasons.push(
-      "do not start a server with it; convert its readable part to a standalone database, and create a new cluster from that",
+      "do not start a server with this file. To recover from it, convert its readable part to a standalone database, and create a new cluster from that database",
     );
   const committed = witness?.commitIndex ?? 0;
   if (log.member !== undefined && committedIn(log, witness) < committed)
-    reasons.push(`it lacks entries through ${committed}, which are committed`);
+    reasons.push(`the file is missing committed entries up to index ${committed}`);
   return reasons;
 }
 

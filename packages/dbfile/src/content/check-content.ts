@@ -63,7 +63,7 @@ class TableCheck {
   *run(): Generator<Step, void> {
     const { name, size, schema } = this.#table;
     if (size > schema.maxRows) {
-      const message = `${name} has ${size} rows, and its schema allows ${schema.maxRows}`;
+      const message = `${name} has ${size} rows, but the schema allows at most ${schema.maxRows}`;
       yield { code: "ROWS", message, table: name };
     }
     for (const [uuid, bytes] of this.#table.entries()) {
@@ -136,7 +136,7 @@ class TableCheck {
       return;
     }
     if (count <= type.max) return;
-    const message = `${this.#table.name} ${uuid}: ${name} has ${count} elements, and its schema allows ${type.max}`;
+    const message = `${this.#table.name} ${uuid}: ${name} has ${count} elements, but the schema allows at most ${type.max}`;
     yield this.#fault("VALUE", uuid, message, name);
   }
 
@@ -181,7 +181,7 @@ class TableCheck {
           yield this.#fault(
             "INDEX",
             uuid,
-            `${this.#table.name} ${uuid} and ${other} have the same ${columns.join(", ")}`,
+            `${this.#table.name} ${uuid} and ${other} have the same ${columns.join(", ")}, which must be unique`,
           );
       } catch (error) {
         if (!(error instanceof DbFileError)) throw error;

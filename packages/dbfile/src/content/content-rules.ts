@@ -77,7 +77,7 @@ export class ContentRules {
       if (other !== undefined)
         throw new DbFileError(
           "BAD_TRANSACTION",
-          `row ${uuid} of table ${tableName}, column ${columns.join(", ")}: row ${other} has the same value, which the schema does not allow (index)`,
+          `row ${uuid} of table ${tableName}, column ${columns.join(", ")}: row ${other} has the same value, which violates a unique index`,
         );
       seen.set(key, uuid);
     }

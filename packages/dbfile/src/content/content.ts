@@ -139,7 +139,7 @@ export async function* transactionText(
     if (written >= table.maxRows)
       throw new DbFileError(
         "BAD_TRANSACTION",
-        `the schema allows ${table.maxRows} rows in table ${row.table}; row ${row.uuid} exceeds that`,
+        `row ${row.uuid} exceeds the schema's row limit of ${table.maxRows} for table ${row.table}`,
       );
     for (const piece of table.pieces(row, written === 0 ? "" : ",")) yield piece;
     counts.set(row.table, written + 1);

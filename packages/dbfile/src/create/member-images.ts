@@ -24,12 +24,12 @@ type Cluster = {
 /** Checks the arguments, and returns a function from the name of the database to the images. @throws DbFileError `ARGUMENT` */
 export function memberImages(cluster: Cluster): (name: string) => DiskImage[] {
   const { members } = cluster;
-  const [cid, eid] = [checkId(cluster.clusterId, "cluster id"), checkId(cluster.entryId, "entry id")];
+  const [cid, eid] = [checkId(cluster.clusterId, "cluster ID"), checkId(cluster.entryId, "entry ID")];
   const index = checkIndex(cluster.index) ?? 1;
   const timerMs = checkElectionTimer(cluster.electionTimerMs);
   const servers = Object.fromEntries(members.map(({ serverId, localAddress }) => [serverId, localAddress]));
   if (members.length === 0 || Object.keys(servers).length < members.length)
-    throw new DbFileError("ARGUMENT", "members is empty or has a server id twice; list each member once");
+    throw new DbFileError("ARGUMENT", '"members" is empty or has a duplicate server ID. List each member once');
   const checked = members.map((member) => ({ ...member, ...checkServers({ ...cluster, ...member, servers }) }));
   const timer = timerMs === undefined ? {} : { electionTimerMs: timerMs };
   return (name) =>

@@ -40,7 +40,8 @@ export function checkName(name: string): string {
  * @throws DbFileError `ARGUMENT`
  */
 export function checkRemotes(remotes: readonly string[], localAddress: string): string[] {
-  if (remotes.length === 0) throw new DbFileError("ARGUMENT", "the address of a member is missing; give at least one");
+  if (remotes.length === 0)
+    throw new DbFileError("ARGUMENT", '"remotes" is empty. Pass the address of at least one cluster member');
   for (const remote of remotes) {
     checkAddress(remote, "the remote address");
     if (remote === localAddress)
@@ -77,26 +78,26 @@ type Listed = {
  */
 export function checkServers(options: Listed): { servers: Record<string, string>; serverId: string } {
   const listed = Object.entries(options.servers)
-    .map(([id, address]) => [checkId(id, "server id"), checkAddress(address, `the address of server ${id}`)] as const)
+    .map(([id, address]) => [checkId(id, "server ID"), checkAddress(address, `the address of server ${id}`)] as const)
     .sort(([one], [other]) => (one < other ? -1 : 1));
   const words = listed.flat();
   const twice = words.find((word, at) => words.indexOf(word) !== at);
   if (twice !== undefined)
-    throw new DbFileError("ARGUMENT", `servers has ${twice} twice; give each member its own id and address`);
+    throw new DbFileError("ARGUMENT", `"servers" lists ${twice} twice. Give each member its own server ID and address`);
   const { localAddress } = options;
   const serverId = listed.find(([, address]) => address === localAddress)?.[0];
   if (serverId === undefined)
     throw new DbFileError(
       "ARGUMENT",
-      `servers lacks the local address ${localAddress}; list all members, this one too`,
+      `"servers" does not include the local address ${localAddress}. List all members, including this one`,
     );
   if (options.serverId !== undefined && options.serverId.toLowerCase() !== serverId)
     throw new DbFileError(
       "ARGUMENT",
-      `servers has the id ${serverId} for ${localAddress}, but serverId is ${options.serverId}; leave serverId out`,
+      `"servers" has the ID ${serverId} for ${localAddress}, but serverId is ${options.serverId}. Omit serverId`,
     );
   for (const name of ["clusterId", "entryId"] as const)
     if (listed.length > 1 && options[name] === undefined)
-      throw new DbFileError("ARGUMENT", `${name} is missing; give the same one for the files of all servers`);
+      throw new DbFileError("ARGUMENT", `${name} is missing. Pass the same ${name} for every member's file`);
   return { servers: Object.fromEntries(listed), serverId };
 }

@@ -105,7 +105,8 @@ function changedDatabase(text: string): Form | undefined {
   const start = record?.index ?? (gzip > 0 ? gzip : undefined);
   const before = text.slice(0, start);
   const hasCr = (record?.[1] ?? "") !== "";
-  if (start === 0) return unopened("has CR LF line ends, as from a terminal (kubectl exec -t, ssh -t)", "tr -d '\\r'");
+  if (start === 0)
+    return unopened("has CRLF line endings, probably from a terminal (kubectl exec -t, ssh -t)", "tr -d '\\r'");
   if (start !== undefined && !before.includes("\0") && !REMAINS.test(before) && (record !== null || isAscii(before)))
     return unopened(
       `has text before the database (${JSON.stringify(before.trim().slice(0, 60))})`,
@@ -122,7 +123,7 @@ function isAscii(text: string): boolean {
 function otherFile(text: string): Form {
   if (DUMP.test(text)) return other(`is the output of "ovsdb-client dump" or of a list command, ${NOT_RESTORABLE}`);
   if (/^\s*\{/.test(text) && /"tables"\s*:/.test(text) && /"columns"\s*:/.test(text))
-    return other("is a schema, which has no rows");
+    return other("is a schema file, not a database");
   if (/^\s*(?:\{\s*"|\[\s*[[{"])/.test(text)) return other(`is JSON, ${NOT_RESTORABLE}`);
   return other(`is not a database: ${beginningOf(text)}`);
 }
@@ -130,7 +131,7 @@ function otherFile(text: string): Form {
 function beginningOf(text: string): string {
   const line = text.slice(0, 60).split("\n")[0] ?? "";
   const shown = JSON.stringify(isAscii(line) && line !== "" ? line : text.slice(0, 8));
-  return `it begins with ${shown}, and a database file of OVSDB begins with "OVSDB JSON" or "OVSDB CLUSTER"`;
+  return `it begins with ${shown}, but an OVSDB database file begins with "OVSDB JSON" or "OVSDB CLUSTER"`;
 }
 
 /** Returns what the beginning of a database shows. The schema precedes all rows, and its columns are objects. */

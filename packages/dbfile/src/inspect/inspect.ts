@@ -165,10 +165,13 @@ function refusalOf(survey: Survey): Pick<Inspection, "refusal" | "refusalCode"> 
   if (survey.format !== "clustered") return { refusal: undefined };
   if (survey.left)
     return {
-      refusal: "the server has left its cluster, and cannot be added back under its server id",
+      refusal: "the server has left its cluster, and cannot rejoin with the same server ID",
       refusalCode: "left",
     };
   if (!Object.hasOwn(survey.servers, survey.header.server_id))
-    return { refusal: "the server is not in the newest configuration of its own log", refusalCode: "not-a-member" };
+    return {
+      refusal: "the server's own ID is not in the file's latest Raft configuration",
+      refusalCode: "not-a-member",
+    };
   return { refusal: undefined };
 }

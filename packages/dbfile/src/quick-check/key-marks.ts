@@ -111,5 +111,8 @@ export class KeyMarks {
 }
 
 function crowded(): DbFileError {
-  return new DbFileError("LIMIT", "too many keys have the same hash; the file was made to slow down readers");
+  return new DbFileError(
+    "LIMIT",
+    "too many keys have the same hash. The file may have been crafted to slow down readers",
+  );
 }

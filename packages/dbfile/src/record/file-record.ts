@@ -120,7 +120,9 @@ const NAME_BYTES_MAX = 1024;
 
 function limited({ start, end }: Span, bytesMax: number, what: string): void {
   if (end - start <= bytesMax) return;
-  throw new DbFileError("LIMIT", `${what} of ${end - start} bytes; at most ${bytesMax} can be read`, { offset: start });
+  throw new DbFileError("LIMIT", `${what} is too large to read (${end - start} bytes, limit ${bytesMax})`, {
+    offset: start,
+  });
 }
 
 /** Throws an error for a schema that is too long to be read. @throws DbFileError `LIMIT` */
@@ -148,7 +150,7 @@ function standIn(data: DataOutline): Json {
 
 function smallMembers(members: readonly MemberSpan[], window: Window): Record<string, Json> {
   const bytes = members.reduce((sum, { key, value }) => sum + value.end - key.start, 0);
-  limited({ start: 0, end: bytes }, MEMBERS_BYTES_MAX, "a record with members");
+  limited({ start: 0, end: bytes }, MEMBERS_BYTES_MAX, "a record's metadata");
   let text = "{";
   for (const { key, value } of members)
     text += `${text.length === 1 ? "" : ","}${decodeText(window.view({ start: key.start, end: value.end }))}`;
@@ -160,10 +162,10 @@ function placeData(data: DataOutline, place: RecordPlace, window: Window, isBrie
     throw new DbFileError("BAD_RECORD", `data must be [schema, transaction]; ${what}`, { offset: place.offset });
   };
   if (data.elements === undefined || data.schema === undefined || data.second === undefined)
-    return fail("this is not an array");
-  if (data.elements !== 2) return fail(`this has ${data.elements} elements`);
+    return fail("found a value that is not an array");
+  if (data.elements !== 2) return fail(`found an array of length ${data.elements}`);
   const transaction = data.transaction === undefined ? undefined : placeTransaction(data.transaction, window, isBrief);
-  if (transaction === undefined && !isNull(window, data.second)) fail("the second is neither an object nor null");
+  if (transaction === undefined && !isNull(window, data.second)) fail("the transaction is neither an object nor null");
   const schema = isNull(window, data.schema) ? undefined : data.schema;
   if (schema !== undefined) limitSchema(schema);
   return { span: data.span, schema, transaction };

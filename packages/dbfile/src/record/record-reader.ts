@@ -156,7 +156,7 @@ export class RecordReader {
     );
     if (header === undefined) return yield* this.#damaged("header", "has no valid header line");
     if (header.magic !== (this.#magic ?? header.magic) || !isMagic(header.magic))
-      return yield* this.#damaged("magic", `has the magic ${JSON.stringify(header.magic)}`);
+      return yield* this.#damaged("magic", `has the unexpected record type ${JSON.stringify(header.magic)}`);
     this.#magic = header.magic;
     const bodyOffset = offset + header.headerBytes;
     const endOffset = bodyOffset + header.bodyBytes;
@@ -208,7 +208,8 @@ export class RecordReader {
       if (at < endOffset) yield undefined;
     }
     const found = hash?.digest("hex") ?? sha1;
-    if (found !== sha1) return yield* this.#damaged("hash", `has the SHA-1 ${found}, but its header line has ${sha1}`);
+    if (found !== sha1)
+      return yield* this.#damaged("hash", `has a checksum mismatch (SHA-1 ${found}, expected ${sha1})`);
     return undefined;
   }
 

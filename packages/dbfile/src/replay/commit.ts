@@ -96,7 +96,7 @@ export class Committer {
     for (const { table, before } of this.#changes) {
       const { name, size, schema } = table.rows;
       if (before === undefined && size > schema.maxRows)
-        return `table ${name} would have ${size} rows, and its schema allows ${schema.maxRows}`;
+        return `table ${name} would have ${size} rows, but the schema allows at most ${schema.maxRows}`;
     }
     return (yield* this.#clearWeak()) ?? (yield* this.#brokenIndex());
   }
@@ -174,7 +174,7 @@ export class Committer {
       });
       for (const [uuid, row, kept] of cleared) {
         if (kept.length < (type?.min ?? 0))
-          return `column ${column} of row ${uuid} of table ${from.rows.name} would lose a row of table ${target} that it needs`;
+          return `column ${column} of row ${uuid} of table ${from.rows.name} would lose a required reference to table ${target}`;
         yield* this.#put(from, uuid, { ...row, [column]: [type?.value === undefined ? "set" : "map", kept] });
       }
     }

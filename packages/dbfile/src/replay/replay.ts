@@ -77,7 +77,7 @@ export function refuseJoining(survey: Survey): asserts survey is ClusterSurvey |
   if (survey.format !== "joining") return;
   throw new DbFileError(
     "JOINING",
-    "this server has not joined its cluster yet, so its file has no schema and no rows; use the file of a member",
+    "the file has no data, because its server has not joined a cluster yet. Use another member's file",
   );
 }
 
@@ -178,7 +178,7 @@ export function limitOf(survey: ClusterSurvey | StandaloneSurvey, options: Repla
   const committed = isClustered && options.includeUncommitted !== true ? survey.commitIndex : last;
   if (index === undefined) return committed;
   if (!Number.isSafeInteger(index) || index < first || index > last)
-    throw new DbFileError("NOT_FOUND", `index ${index} is not in the file; it has ${first} to ${last}`);
+    throw new DbFileError("NOT_FOUND", `index ${index} is not in the file, which covers indexes ${first} to ${last}`);
   if (index > committed)
     throw new DbFileError(
       "ARGUMENT",
@@ -254,7 +254,8 @@ export function* indexAt(
   const { dateMs } = options;
   const limit = limitOf(survey, options);
   if (dateMs === undefined) return limit;
-  if (survey.firstDateMs === undefined) throw new DbFileError("NOT_FOUND", "no transaction of the file has a time");
+  if (survey.firstDateMs === undefined)
+    throw new DbFileError("NOT_FOUND", "cannot look up a time, because the file's transactions have no timestamps");
   if (dateMs < survey.firstDateMs) throw tooEarly(survey.firstDateMs);
   for (const item of steps(survey, reread)) {
     if (item !== undefined && (item.step.transaction?.dateMs ?? 0) > dateMs)
@@ -267,7 +268,10 @@ export function* indexAt(
 /** The moment that was asked for is before the first state that the file holds. */
 export function tooEarly(date: number): DbFileError {
   const since = new Date(date).toISOString();
-  return new DbFileError("NOT_FOUND", `the file begins at ${since}; earlier states were removed when it was compacted`);
+  return new DbFileError(
+    "NOT_FOUND",
+    `the file's history begins at ${since}, because compaction removed earlier changes. For an earlier time, use a backup`,
+  );
 }
 
 /** The content after a step. Stops with the reason if it cannot be applied; see {@link replay}. */

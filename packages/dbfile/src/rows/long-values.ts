@@ -54,7 +54,7 @@ export function mayRepeat({ column }: ColumnCodec): boolean {
 }
 
 export function repeated({ column }: ColumnCodec): DbFileError {
-  return new DbFileError("BAD_TRANSACTION", `column ${column.name} holds an element twice`);
+  return new DbFileError("BAD_TRANSACTION", `column ${column.name} has a duplicate element`);
 }
 
 /** Keys and values of a slice. In a set, the value is the element. */
@@ -102,7 +102,7 @@ export function* diffInSlices(codec: ColumnCodec, old: Json | undefined, diff: J
   if (elements.length < type.min || elements.length > type.max)
     throw new DbFileError(
       "BAD_TRANSACTION",
-      `column ${codec.column.name} has ${elements.length} elements after the change; it holds ${type.min} to ${type.max}`,
+      `column ${codec.column.name} has size ${elements.length} after the change, but the schema allows ${type.min} to ${type.max} elements`,
     );
   return elements.length === 1 && kind === "set" ? (elements[0] as Json) : [kind, elements];
 }

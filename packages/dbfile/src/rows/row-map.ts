@@ -216,7 +216,10 @@ export class RowMap {
       while (word < 4 && page[first + word] === uuid[word]) word++;
       if (word === 4) return slot;
       if (++probes > PROBES_MAX)
-        throw new DbFileError("LIMIT", "too many row uuids have the same hash; the file was made to slow down readers");
+        throw new DbFileError(
+          "LIMIT",
+          "too many row UUIDs have the same hash. The file may have been crafted to slow down readers",
+        );
     }
   }
 

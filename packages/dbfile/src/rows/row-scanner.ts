@@ -74,7 +74,7 @@ export function* scanRows(window: Window, name: string, table: Span, sink: RowSi
       const view = window.view({ start: keyStart, end: isOwned ? keyStart + keyBytes : end });
       const isUuid =
         keyBytes === UUID_CHARS + 2 ? readUuid(view, 1, uuid) : readEscaped(view.subarray(0, keyBytes), uuid);
-      if (!isUuid) throw bad("the name of a row is not a UUID");
+      if (!isUuid) throw bad("a row's key is not a UUID");
       const bytes = isOwned ? yield* window.read({ start, end }) : view.subarray(start - keyStart);
       const work = sink.take(uuid, bytes, isOwned, start);
       if (typeof work === "number") cost += work + ROW_COST;
@@ -87,7 +87,7 @@ export function* scanRows(window: Window, name: string, table: Span, sink: RowSi
     at = to;
     yield undefined;
   }
-  if (!spans.isObject) throw bad("rows must be members of an object");
+  if (!spans.isObject) throw bad("the rows are not a JSON object");
 }
 
 /** A name in which characters are escaped; of a UUID, at most six bytes for each. */

@@ -66,7 +66,7 @@ export class StringScanner {
     }
     if (this.#high) return this.#fail("half of a surrogate pair in a string");
     if (byte === 0x22) this.done = true;
-    else if (byte < 0x20) return this.#fail("a control character in a string that is not escaped");
+    else if (byte < 0x20) return this.#fail("an unescaped control character in a string");
     return true;
   }
 
@@ -78,7 +78,7 @@ export class StringScanner {
       return true;
     }
     if (this.#high) return this.#fail("half of a surrogate pair in a string");
-    if (!SIMPLE_ESCAPES.has(byte)) return this.#fail("an escape in a string that JSON does not know");
+    if (!SIMPLE_ESCAPES.has(byte)) return this.#fail("an invalid escape sequence in a string");
     this.#state = TEXT;
     return true;
   }

@@ -68,7 +68,7 @@ export class EntryPlaces {
       this.abandon();
       return false;
     }
-    this.#budget.take(more, "the places of entries");
+    this.#budget.take(more, "the log entry offsets");
     const longer = (from: Float64Array): Float64Array<ArrayBuffer> => {
       const to = new Float64Array(2 * from.length);
       to.set(from);

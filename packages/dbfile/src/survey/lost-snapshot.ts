@@ -12,7 +12,7 @@ export function lostSnapshotError(path: string, { format, records, damage }: Sur
   if (damage === undefined || format !== "standalone" || records > 1) return undefined;
   return new DbFileError(
     "DAMAGED",
-    `${path} is ${damage.isTorn ? "cut off" : "damaged"} before the end of its first rows: ${damage.message}; copy it again, or use another backup`,
+    `${path} is ${damage.isTorn ? "truncated" : "damaged"} within its initial snapshot: ${damage.message}. Copy the file again, or use another backup`,
     { path, offset: damage.offset },
   );
 }

@@ -107,7 +107,7 @@ export function* survey(
   }
   const record = decodeOutlined("CLUSTER", first, reader.window);
   if (record.type === "invalid") throw record.error;
-  if (record.type !== "header") throw new DbFileError("FORMAT", "the file does not begin with the header of a cluster");
+  if (record.type !== "header") throw new DbFileError("FORMAT", "the file does not begin with a Raft header");
   if (record.header.remote_addresses !== undefined) return yield* surveyJoining(reader, first.place, record.header);
   const log = new LogState(
     record.header,
@@ -289,7 +289,10 @@ export class LogState {
         if (record.term < this.#term)
           return refuse(place, `votes in term ${record.term}, but the term is ${this.#term}`);
         if (this.#vote !== undefined && this.#vote !== record.vote)
-          return refuse(place, `votes for ${record.vote} in term ${record.term}, but the vote went to ${this.#vote}`);
+          return refuse(
+            place,
+            `votes for ${record.vote} in term ${record.term}, but the server already voted for ${this.#vote}`,
+          );
         this.#vote = record.vote;
         return undefined;
       case "leader":
@@ -297,7 +300,7 @@ export class LogState {
         return undefined;
       case "commit_index":
         if (record.commit_index < this.#commitIndex)
-          return refuse(place, `takes the commit index back from ${this.#commitIndex} to ${record.commit_index}`);
+          return refuse(place, `lowers the commit index from ${this.#commitIndex} to ${record.commit_index}`);
         if (record.commit_index >= this.#logEnd)
           return refuse(place, `commits index ${record.commit_index}, but the log ends at ${this.#logEnd - 1}`);
         this.#commitIndex = record.commit_index;
@@ -314,14 +317,17 @@ export class LogState {
   #takeEntry(record: EntryRecord, place: RecordPlace, data: DataPlace | undefined): DbFileError | undefined {
     const { index, term } = record;
     if (index <= this.#header.prev_index)
-      return refuse(place, `has index ${index}, but the snapshot holds all up to ${this.#header.prev_index}`);
+      return refuse(
+        place,
+        `has index ${index}, but the snapshot already covers entries up to ${this.#header.prev_index}`,
+      );
     if (index < this.#commitIndex)
       return refuse(
         place,
         `overwrites index ${index}, but the entries up to ${this.#commitIndex} are committed`,
         CommittedOverwriteError,
       );
-    if (index > this.#logEnd) return refuse(place, `has index ${index} where ${this.#logEnd} is next`);
+    if (index > this.#logEnd) return refuse(place, `has index ${index}, but ${this.#logEnd} was expected`);
     if (index < this.#logEnd) {
       this.#overwritten += this.#logEnd - index;
       this.#truncations.add(place.ordinal, index);
@@ -343,7 +349,7 @@ export class LogState {
 
   #set<Value>(list: Setting<Value>[], index: number, value: Value, { offset }: RecordPlace): void {
     const size = typeof value === "object" && value !== null ? Object.keys(value).length : 1;
-    this.#budget.take(SETTING_BYTES * size, "a log with so many terms and changes of members", offset);
+    this.#budget.take(SETTING_BYTES * size, "a Raft log with this many terms and membership changes", offset);
     list.push({ index, value });
   }
 

@@ -24,7 +24,7 @@ export class Truncations {
       this.#indexes.pop();
       this.#budget.give(TRUNCATION_BYTES);
     }
-    this.#budget.take(TRUNCATION_BYTES, "a log that is overwritten so often");
+    this.#budget.take(TRUNCATION_BYTES, "a Raft log with this many truncations");
     this.#ordinals.push(ordinal);
     this.#indexes.push(index);
   }

@@ -78,13 +78,13 @@ export async function checkMember(
 ): Promise<CheckedDirectories> {
   const { site, signal } = options;
   if (!inspector.isHere && options.remember === true)
-    throw new BackupError("ARGUMENT", `the identity of ${member.name} can only be remembered on its own host`, {
-      remedy: "run the check there",
+    throw new BackupError("ARGUMENT", `cannot save the identity of ${member.name} from another host`, {
+      remedy: `run the check on ${member.name} itself`,
     });
   const keys = member.serves.filter((key) => options.databases?.includes(key) !== false);
   if (keys.length === 0)
-    throw new BackupError("ARGUMENT", `${member.name} serves none of the databases that are to be checked`, {
-      remedy: `it serves ${member.serves.join(" and ")}`,
+    throw new BackupError("ARGUMENT", `${member.name} serves none of the selected databases`, {
+      remedy: `select ${member.serves.join(" or ")}`,
     });
   const placesFor = (serves: readonly DatabaseKey[]): Places =>
     placesOf(site, { ...member, serves }, inspector.isHere, options.moved ?? {});
@@ -104,7 +104,7 @@ export async function checkMember(
   };
   // A question that was canceled must not count as "does not exist".
   if (signal?.aborted === true)
-    throw new BackupError("ABORTED", "the check of the folders was canceled", { cause: signal.reason });
+    throw new BackupError("ABORTED", "the directory check was canceled", { cause: signal.reason });
   const found = checkFolders(rules, facts);
   const refusalsOf = (key: DatabaseKey): CheckFinding[] => {
     const own = placesFor([key]);
@@ -133,8 +133,8 @@ export async function checkMember(
     return { ...verdict, remembered: true };
   } catch (error) {
     // The databases may be on another disk than this file. Their servers must start even if this one is full.
-    const message = `the identity was not remembered: ${reasonOf(error)}`;
-    const remedy = `make ${dirname(path)} writable, and free space there`;
+    const message = `cannot save the member's identity file: ${reasonOf(error)}`;
+    const remedy = `make sure that ${dirname(path)} is writable and has free space`;
     const finding = { code: "NOT_REMEMBERED", severity: "warn", path, message, remedy } as const;
     return { ...verdict, findings: [...verdict.findings, finding], remembered: false };
   }

@@ -99,7 +99,7 @@ async function nativeIdentity(
   const found = await inspect(path, { signal, unpack: false });
   const damage =
     found.refusal ??
-    (found.damage === undefined ? undefined : `its end is damaged from offset ${found.damage.offset} on`);
+    (found.damage === undefined ? undefined : `the file is damaged from offset ${found.damage.offset} to its end`);
   if (found.format === "standalone") return { database: found.name, model: "standalone", damage };
   const cid = found.clusterId === ZERO_UUID ? undefined : found.clusterId;
   const common = {
@@ -128,9 +128,10 @@ export function remoteInspector(runner: Runner, servers: readonly DatabaseLayout
     // env(1) reports a program that does not exist with the exit code 127.
     if (exitCode === 127)
       throw new BackupError("NO_TOOL", `${runner.name}: ${stderr.trim()}`, {
-        remedy: "install the program there, or run the check on that host",
+        remedy: "install the missing tool on that host, or run the check directly on that host",
       });
-    if (exitCode !== 0) throw new Error(`${runner.name}: ${stderr.trim() || `${command[0]} ended with ${exitCode}`}`);
+    if (exitCode !== 0)
+      throw new Error(`${runner.name}: ${stderr.trim() || `${command[0]} exited with code ${exitCode}`}`);
     return stdout;
   };
   return {

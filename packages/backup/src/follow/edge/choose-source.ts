@@ -47,8 +47,8 @@ export function noSourceError(answers: readonly MemberAnswer[]): BackupError {
     return new BackupError("UNSUPPORTED", "a continuous backup needs a clustered database", {
       remedy: "schedule ordinary backups for a standalone server",
     });
-  const reasons = answers.map(({ remote, row, problem = "no answer" }) => {
-    if (row !== undefined) return `${remote}: ${row.connected ? "answers" : "disconnected from its cluster"}`;
+  const reasons = answers.map(({ remote, row, problem = "not responding" }) => {
+    if (row !== undefined) return `${remote}: ${row.connected ? "responding" : "disconnected from its cluster"}`;
     return problem.startsWith(remote) ? problem : `${remote}: ${problem}`;
   });
   return new BackupError("NO_SOURCE", `no cluster with a quorum can be reached (${reasons.join("; ")})`, {
@@ -116,7 +116,7 @@ function otherClusterError(clusterId: string, expectedId: string | undefined): B
   const expected = expectedId === undefined ? "the site's cluster" : `cluster ${expectedId}`;
   return new BackupError(
     "REFUSED",
-    `cluster ${clusterId} is not backed up, because it was not made from ${expected} and may be newly bootstrapped`,
+    `refusing to back up cluster ${clusterId}, because it may be a newly bootstrapped empty cluster (it was not rebuilt from ${expected})`,
     {
       remedy:
         "run ovnha doctor. If you created this cluster on purpose, add its ID to expected.clusterIds in the site file, and restart the backup",

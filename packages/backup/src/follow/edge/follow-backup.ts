@@ -72,7 +72,7 @@ export async function followBackup(options: FollowOptions): Promise<void> {
 function reachableMembers(servers: Servers | undefined, database: string, connectMs: number): Members {
   const members = servers && membersOf(servers, database, { connectMs });
   if (members !== undefined && members.remotes.length > 0) return members;
-  throw new BackupError("ARGUMENT", `no member of ${database} has an address for clients`, {
+  throw new BackupError("ARGUMENT", `no member has a client address for ${database}`, {
     remedy: 'add "address" to each member in the site file, or pass a remote',
   });
 }

@@ -221,6 +221,6 @@ export async function createStreamDirectory({
     await syncFolder(backups);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "EEXIST")
-      throw ioError(cause, backups, "mount its disk, or create it");
+      throw ioError(cause, backups, "mount the backup disk, or create the directory");
   }
 }

@@ -5,7 +5,7 @@ import type { Members } from "../../take/edge/ask.ts";
 import { RowSession } from "../../take/edge/row-session.ts";
 import type { MemberReport } from "../progress.ts";
 
-const NO_ANSWER = "it does not answer";
+const NO_ANSWER = "the server is not responding";
 const POLL_MS = 250;
 /** An older answer no longer counts. */
 const FRESH_MS = 3_000;

@@ -17,7 +17,7 @@ export async function freeBytesIn(directory: string): Promise<number> {
 
 export function lowSpaceError(directory: string, freeBytes: number): BackupError {
   const free = `${Math.floor(freeBytes / 2 ** 20)} MiB`;
-  return new BackupError("IO", `${directory} has only ${free} free, which is left for the disk's other users`, {
+  return new BackupError("IO", `the continuous backup needs more disk space: ${directory} has only ${free} free`, {
     path: directory,
     remedy: "free some space, or move the backups to a larger disk",
   });

@@ -90,7 +90,7 @@ export class StreamFile implements Disposable {
       this.hasFailed = true;
       throw new BackupError(
         "IO",
-        `another process has moved, deleted or changed ${this.path}, so a new file is needed`,
+        `another process has moved, deleted or changed ${this.path}, so the continuous backup must start a new file`,
       );
     }
     if (this.#state === this.#saved) return undefined;

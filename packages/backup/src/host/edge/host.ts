@@ -79,10 +79,10 @@ export class Host {
     if (exitCode === 0) return stdout.replace(/\n$/, "").split("\n");
     const reason = stderr.trim() || `exit code ${exitCode ?? result.signal}`;
     if (exitCode === IN_THE_WAY)
-      throw this.error("EXISTS", folder, reason, "decide which file is needed, and move the other one");
+      throw this.error("EXISTS", folder, reason, "check which file you need, and move the other one elsewhere");
     if (exitCode === NOT_THE_SAME) throw this.error("DAMAGED", folder, reason, "try again");
     const remedy = /No space left|quota/i.test(reason) ? `free space on ${this.name}` : undefined;
-    throw this.error("IO", folder, `cannot work on files in ${folder}: ${reason}`, remedy);
+    throw this.error("IO", folder, `a file operation failed in ${folder}: ${reason}`, remedy);
   }
 
   /** Runs a program with the rights of a folder's owner. Arguments that are paths in the folder are adapted to that. */

@@ -56,7 +56,12 @@ export async function placeOf(host: HostCommands, folder: string): Promise<Place
         const { stdout } = await host.run(["readlink", "-n", "--", verdict.at]);
         const next = followLink(path, verdict.at, stdout);
         if (next === undefined)
-          throw host.error("IO", folder, `${verdict.at} points to ${stdout}`, "use the real path");
+          throw host.error(
+            "IO",
+            folder,
+            `cannot safely follow the symbolic link ${verdict.at} to ${stdout}`,
+            "use a path without symbolic links",
+          );
         path = next;
         break;
       }
@@ -96,12 +101,12 @@ async function asUser(host: HostCommands, uid: number, gid: number): Promise<str
   for (const way of ways) {
     const test = await host.run([...way, "true"]);
     if (test.exitCode === 0) return way;
-    reasons.push(test.stderr.trim() || `${way[0]} ended with exit code ${test.exitCode}`);
+    reasons.push(test.stderr.trim() || `${way[0]} exited with code ${test.exitCode}`);
   }
   throw new BackupError(
     "UNSUPPORTED",
-    `${host.name} (${host.runner.name}): files of user ${uid} must be changed with the rights of that user, but neither setpriv nor chroot can do so: ${reasons.join("; ")}`,
-    { remedy: `install util-linux there, or let the runner log in as user ${uid}` },
+    `${host.name} (${host.runner.name}): cannot switch to user ${uid}, who owns the files, because both setpriv and chroot failed: ${reasons.join("; ")}`,
+    { remedy: `install util-linux on that host, or connect as user ${uid}` },
   );
 }
 

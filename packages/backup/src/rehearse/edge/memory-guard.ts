@@ -5,7 +5,7 @@ import { type FreeMemory, freeMemory, type ReadText } from "../free-memory.ts";
 
 /** A server takes less than 100 MB in this time. */
 const WATCH_MS = 50;
-const ELSEWHERE = "rehearse on a machine with more memory, or only verify the backup";
+const ELSEWHERE = "run the restore test on a machine with more memory, or only verify the backup";
 
 const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6).toLocaleString("en")} MB`;
 
@@ -30,13 +30,13 @@ export class MemoryGuard {
   check(neededBytes: number, path: string): void {
     const short = this.#atStart.find(({ freeBytes, reserveBytes }) => neededBytes > freeBytes - reserveBytes);
     if (short === undefined) return;
-    const free = `${megabytes(short.freeBytes)} available, of which ${megabytes(short.reserveBytes)} are left to other processes`;
+    const free = `${megabytes(short.freeBytes)} available, of which ${megabytes(short.reserveBytes)} are reserved for other processes`;
     throw new BackupError(
       "REFUSED",
-      `the rehearsal of ${path} needs about ${megabytes(neededBytes)} of memory, and ${short.place} has ${free}`,
+      `the restore test of ${path} needs about ${megabytes(neededBytes)} of memory, but ${short.place} has ${free}`,
       {
         path,
-        remedy: `${ELSEWHERE}; to try it here, set OVNHA_ACCEPT_LOW_MEMORY=1 (in a program, the option acceptLowMemory)`,
+        remedy: `${ELSEWHERE}. To try anyway, set OVNHA_ACCEPT_LOW_MEMORY=1 (library option: acceptLowMemory)`,
       },
     );
   }
@@ -49,7 +49,7 @@ export class MemoryGuard {
       );
       if (short === undefined) return;
       clearInterval(timer);
-      const what = `the scratch server was stopped, because ${short.place} had only ${megabytes(short.freeBytes)} of memory left`;
+      const what = `the restore test was stopped, because ${short.place} had only ${megabytes(short.freeBytes)} of memory left`;
       onShortage(new BackupError("REFUSED", what, { remedy: ELSEWHERE }));
     }, WATCH_MS);
     return { [Symbol.dispose]: () => clearInterval(timer) };

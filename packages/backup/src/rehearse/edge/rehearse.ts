@@ -96,7 +96,7 @@ async function serveAndCompare(
 ): Promise<Difference | undefined> {
   const { signal } = options;
   const folder = await mkdtemp(join(options.scratch ?? tmpdir(), "ovnha-rehearse-")).catch((cause: unknown) => {
-    throw ioError(cause, options.scratch ?? tmpdir(), "create the folder first, or use another one");
+    throw ioError(cause, options.scratch ?? tmpdir(), "create the directory first, or use another one");
   });
   const timed = async <T>(name: RehearsalStep["name"], work: () => Promise<T>): Promise<T> => {
     options.onStep?.(name);
@@ -137,10 +137,7 @@ async function serveAndCompare(
       );
       const difference = comparison.finish();
       if (!isSame(difference))
-        problems.add(
-          "SERVED",
-          `ovsdb-server serves other rows than the backup has: ${JSON.stringify(difference.tables)}`,
-        );
+        problems.add("SERVED", `the restored rows differ from the backup: ${JSON.stringify(difference.tables)}`);
       return difference;
     });
   } catch (cause) {
@@ -169,7 +166,7 @@ async function createMember(source: string, path: string, { engine, signal }: Re
 /** After the signal was aborted, every error is a result of that. */
 function givenUp(signal: AbortSignal | undefined, error: unknown): unknown {
   if (signal?.aborted !== true) return error;
-  return new BackupError("ABORTED", "the rehearsal was canceled", { cause: signal.reason });
+  return new BackupError("ABORTED", "the restore test was canceled", { cause: signal.reason });
 }
 
 /** Returns the memory that the files will take, which is none on a disk. */
@@ -179,8 +176,8 @@ async function checkRoom(folder: string, content: DatabaseContent): Promise<numb
   const { bavail, bsize, type } = await statfs(folder);
   const [free, needed] = [bavail * bsize, Math.ceil(bytes * ROOM_FACTOR)];
   if (free >= needed) return type === TMPFS ? needed : 0;
-  throw new BackupError("IO", `${folder} has ${free} bytes free, and the rehearsal needs about ${needed}`, {
+  throw new BackupError("IO", `${folder} has ${free} bytes free, but the restore test needs about ${needed}`, {
     path: folder,
-    remedy: "free space there, or use another folder",
+    remedy: "free space there, or use another directory",
   });
 }

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { formatDuration } from "@ovnha/cluster/core";
 import { localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { RowSession } from "../../take/edge/row-session.ts";
@@ -91,23 +92,23 @@ export class ScratchServer implements AsyncDisposable {
   /** Returns a session when the server serves the database. @throws BackupError `TOOL_FAILED`, `LIMIT`, `ABORTED` */
   async serving({ database, startMs, signal }: ScratchOptions): Promise<RowSession> {
     const endMs = performance.now() + startMs;
-    for (let last = "it does not answer"; ; ) {
+    for (let last = "the server is not responding"; ; ) {
       if (this.#end !== undefined)
         throw new BackupError(
           "TOOL_FAILED",
-          `ovsdb-server did not start on the backup: ${this.#end}\n${await this.#tail()}`,
+          `the temporary ovsdb-server failed to start with the backup: ${this.#end}\n${await this.#tail()}`,
         );
-      if (signal?.aborted) throw new BackupError("ABORTED", "the rehearsal was canceled", { cause: signal.reason });
+      if (signal?.aborted) throw new BackupError("ABORTED", "the restore test was canceled", { cause: signal.reason });
       if (performance.now() > endMs)
         throw new BackupError(
           "LIMIT",
-          `ovsdb-server did not serve the backup within ${startMs} ms: ${last}\n${await this.#tail()}`,
+          `the temporary ovsdb-server did not load the backup within ${formatDuration(startMs)}: ${last}\n${await this.#tail()}`,
         );
       const session = new RowSession(`unix:${this.socket}`, { connectMs: 30_000, signal });
       try {
         const row = await session.serverRow(database);
         if (row.connected && row.leader && row.hasSchema) return session;
-        last = "it is not connected yet";
+        last = "the database is not ready yet";
       } catch (error) {
         last = (error as Error).message;
       }

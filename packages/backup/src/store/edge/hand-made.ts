@@ -24,7 +24,7 @@ export async function listHandMade(
   if (names.length > FILES_MAX)
     throw new BackupError("LIMIT", `${folder} has more than ${FILES_MAX} files without a manifest`, {
       path: folder,
-      remedy: "name the files",
+      remedy: "pass the paths of the files that you need",
     });
   const found: FoundDatabase[][] = [];
   for (const name of names) found.push(await databasesIn(join(folder, name), signal));

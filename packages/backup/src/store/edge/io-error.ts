@@ -2,13 +2,13 @@
 import { BackupError } from "../../error.ts";
 
 const REMEDIES: { readonly [code: string]: string } = {
-  ENOSPC: "free space there, or use another folder",
-  EDQUOT: "raise the quota, or use another folder",
-  EROFS: "the file system is mounted read-only; use another folder",
+  ENOSPC: "free space there, or use another directory",
+  EDQUOT: "raise the quota, or use another directory",
+  EROFS: "the file system is mounted read-only; use another directory",
   EACCES: "run the command as a user with access, or change the permissions",
   EPERM: "run the command as a user with access, or change the permissions",
   ENOENT: "check the path",
-  ENOTDIR: "use the path of a folder",
+  ENOTDIR: "use the path of a directory",
   EIO: "the disk may be failing: check the kernel log, and use another disk",
 };
 
@@ -17,10 +17,10 @@ export function ioError(cause: unknown, path: string, missing?: string): unknown
   if (!(cause instanceof Error) || !("code" in cause) || !("syscall" in cause)) return cause;
   const code = String(cause.code);
   if (code === "EEXIST")
-    return new BackupError("EXISTS", `${path} already exists, and no file is overwritten`, {
+    return new BackupError("EXISTS", `${path} already exists and will not be overwritten`, {
       path,
       cause,
-      remedy: "use another name or folder",
+      remedy: "use another name or directory",
     });
   if (code === "ENOENT")
     return new BackupError("NOT_FOUND", `${path} does not exist`, { path, cause, remedy: missing ?? REMEDIES[code] });

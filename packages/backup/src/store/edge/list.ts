@@ -47,7 +47,7 @@ const ENTRIES_MAX = 100_000;
 export async function listBackups(folder: string, nowMs: number = Date.now()): Promise<BackupFolder> {
   const names = await namesIn(folder);
   if (names.length > ENTRIES_MAX)
-    throw new BackupError("LIMIT", `${folder} has ${names.length} entries, and the limit is ${ENTRIES_MAX}`, {
+    throw new BackupError("LIMIT", `${folder} has too many files to list (${names.length}, limit ${ENTRIES_MAX})`, {
       path: folder,
     });
   const backups: ListedBackup[] = [];
@@ -67,7 +67,7 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
         backups.push(listed);
         continue;
       }
-      broken.push({ path, problem: "the backup that it describes does not exist" });
+      broken.push({ path, problem: "the manifest exists, but its backup file is missing" });
       debris.push({ path, modifiedMs: (await modified(path)) ?? 0 });
     } catch (error) {
       broken.push({ path, problem: (error as Error).message });
@@ -90,12 +90,15 @@ async function readOne(folder: string, name: string, names: ReadonlySet<string>)
   const manifest = await readManifest(join(folder, name));
   const { file } = manifest;
   if (manifestName(file.name) !== name)
-    throw new BackupError("MANIFEST", `${name} describes ${file.name}, which must have a manifest of its own name`);
+    throw new BackupError(
+      "MANIFEST",
+      `the manifest ${name} describes ${file.name}, so it must be named ${manifestName(file.name)}`,
+    );
   const path = join(folder, file.name);
   const bytes = (await aboutFile(path))?.sizeBytes;
   if (bytes === undefined) return undefined;
   if (bytes !== file.bytes)
-    throw new BackupError("DAMAGED", `${file.name} has ${bytes} bytes, and its manifest says ${file.bytes}`, { path });
+    throw new BackupError("DAMAGED", `${file.name} has ${bytes} bytes, but its manifest says ${file.bytes}`, { path });
   const sitePath = names.has(siteName(file.name)) ? siteName(path) : undefined;
   const mark = await readMark(path, manifest);
   if (mark?.level === "damaged") return { path, manifest, sitePath, verified: undefined, damagedAt: mark.verifiedAt };

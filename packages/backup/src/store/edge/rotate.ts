@@ -40,7 +40,9 @@ const DAY_MS = 86_400_000;
 export async function rotate(options: RotateOptions): Promise<Rotated> {
   const { folder, policy, dryRun = true, nowMs = Date.now(), signal } = options;
   if ((await archiveAround(`${folder}/`, signal)) !== undefined)
-    throw new BackupError("ARGUMENT", `no file can be removed from the archive ${folder}`, { remedy: "name a folder" });
+    throw new BackupError("ARGUMENT", `cannot rotate backups inside the archive ${folder}`, {
+      remedy: "pass a directory",
+    });
   const { backups, broken, debris } = await listBackups(folder, nowMs);
   const bySet = new Map<string, ListedBackup[]>();
   for (const backup of backups) {
@@ -103,10 +105,14 @@ async function checkPillars(
   for (const { path, manifest, verified } of pillars) {
     const { sha256 } = await digestFile(path, signal);
     if (sha256 === manifest.file.sha256) continue;
-    throw new BackupError("DAMAGED", `${path} was verified on ${verified?.verifiedAt}, and has changed since then`, {
-      path,
-      remedy: "no file was removed; check the disk, verify the other backups, and take a new one",
-    });
+    throw new BackupError(
+      "DAMAGED",
+      `${path} has changed since it was verified at ${verified?.verifiedAt}, so no backups were deleted`,
+      {
+        path,
+        remedy: "check the disk, verify the other backups, and take a new backup",
+      },
+    );
   }
 }
 

@@ -33,7 +33,11 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
   let names = 0;
   const visit = async (path: string): Promise<void> => {
     signal?.throwIfAborted();
-    if (++names > NAMES_MAX) throw new BackupError("LIMIT", `${place} has more than ${NAMES_MAX} files; name a part`);
+    if (++names > NAMES_MAX)
+      throw new BackupError(
+        "LIMIT",
+        `${place} has too many files to search (more than ${NAMES_MAX}). Pass a subdirectory or a file`,
+      );
     // A link to a folder can lead in a circle.
     const isLink = path !== place && (await lstat(path).catch(() => undefined))?.isSymbolicLink() === true;
     const isFile = isLink || !(await isFolder(path, signal).catch(() => false));
@@ -109,7 +113,7 @@ export async function chooseBackups(
     if (wanted === "certain" && folders !== undefined)
       throw new BackupError(
         "ARGUMENT",
-        `${path} has backups in ${folders.length} folders; name one, such as ${folders[0]}`,
+        `${path} has backups in ${folders.length} directories. Pass one of them, such as ${folders[0]}`,
       );
     choices.push(found === undefined ? { ...NOTHING, paths: [path] } : choose(found, wanted, isNamed, atMs));
   }

@@ -54,7 +54,7 @@ export async function namesIn(folder: string, signal?: AbortSignal): Promise<str
   const paths = archive?.folders.get(normalize(`${folder}/`).slice(0, -1));
   if (paths !== undefined) return [...paths].map((path) => basename(path));
   return readdir(folder).catch((cause: unknown) => {
-    throw ioError(cause, folder, "use the folder that the backups were written to");
+    throw ioError(cause, folder, "pass the directory that contains the backups");
   });
 }
 

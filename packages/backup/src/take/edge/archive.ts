@@ -60,12 +60,12 @@ export async function takeArchive(
     if (problem !== undefined)
       throw new BackupError(
         "DAMAGED",
-        `nothing was written, because ${basename(path)} is not whole: ${problem.message}`,
+        `no archive was written, because ${basename(path)} failed verification: ${problem.message}`,
       );
   }
   await writeAll(tarOf(folder.path), output, signal).catch((cause: Error) => {
     aborted(signal);
-    throw new BackupError("IO", `the archive was not written to its end: ${cause.message}`, { cause });
+    throw new BackupError("IO", `the archive is incomplete, because a write failed: ${cause.message}`, { cause });
   });
   const backups = taken.backups.map(({ path, manifestPath, manifest }) => ({
     path: basename(path),
@@ -125,8 +125,9 @@ export async function receiveArchive(
     await file.sync();
     const archive = await archiveAround(`${path}/`, signal);
     if (archive !== undefined && archive.damage === undefined) return;
-    const what = bytes === 0 ? "is empty" : `is not a whole archive (${bytes} bytes)`;
-    const remedy = "check the program that wrote it; a single database is given as a file";
+    const what = bytes === 0 ? "is empty" : `is not a complete archive (${bytes} bytes)`;
+    const remedy =
+      "check the command that produced the input. If the input is a single database file, pass its path instead";
     throw new BackupError("DAMAGED", `the input ${what}`, { cause: archive?.damage, remedy });
   } catch (cause) {
     rmSync(path, { force: true });
@@ -141,6 +142,6 @@ function freeBytes(path: string): number {
 }
 
 function noRoom(folder: string): BackupError {
-  const remedy = "free space there, or choose another folder: TMPDIR, or --work for a restore";
-  return new BackupError("LIMIT", `the archive would nearly fill the disk of ${folder}`, { remedy });
+  const remedy = "free space there, or choose another directory with TMPDIR (for a restore, with --work)";
+  return new BackupError("LIMIT", `not enough free space for the archive in ${folder}`, { remedy });
 }

@@ -116,7 +116,7 @@ function ofSite(site: Site, database: string): Found {
     })),
     unreadable: targets.map(({ member, remotes }, index) =>
       isDistant[index] === true
-        ? `its rows cannot be read from here, because ${remotes.join(",")} is a socket on another host; add "address" to member ${member} in ${site.source}`
+        ? `cannot read the database from here, because ${remotes.join(",")} is a socket on another host. Add "address" to member ${member} in ${site.source}`
         : undefined,
     ),
   };
@@ -128,7 +128,7 @@ function ofRemotes(text: string, database: string): Found {
     const remotes = [...new Set(endpoints.map(formatEndpoint))];
     const passive = remotes.find((remote) => remote.startsWith("p"));
     if (passive !== undefined)
-      throw new BackupError("ARGUMENT", `${passive} is where a server waits for connections`, {
+      throw new BackupError("ARGUMENT", `cannot connect to ${passive}, which is a listening address`, {
         remedy: "use the address that clients use, which starts with tcp:, ssl: or unix:",
       });
     return {
@@ -171,11 +171,11 @@ async function answerOf(
     return {
       remote,
       role: member.asked.isRelay ? "relay" : undefined,
-      problem: member.server?.error.message ?? "it has no remote",
+      problem: member.server?.error.message ?? "the member has no client address",
     };
   // The remotes of the northbound and the southbound database are easily exchanged.
   const others = await otherDatabases(remote, options);
-  const instead = others.length === 0 ? "" : `, but ${others.slice(0, 5).join(", ").slice(0, 200)}`;
+  const instead = others.length === 0 ? "" : ` (it serves ${others.slice(0, 5).join(", ").slice(0, 200)})`;
   return { remote, problem: `${remote} does not serve ${database}${instead}`, isAbsent: true };
 }
 

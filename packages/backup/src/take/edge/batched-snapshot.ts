@@ -7,6 +7,7 @@
  */
 import { OvsdbError } from "@ovnha/ovsdb";
 import { type DatabaseSchema, type Json, type JsonObject, stringifyJson, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { ChangedRows } from "../changed-rows.ts";
 import { isObject, withoutDefaults } from "../rows.ts";
@@ -121,7 +122,10 @@ export class BatchedSnapshot {
       const uuids = await this.uuids(table);
       const found = await this.readRows(table, uuids, onRow);
       if (found !== uuids.length)
-        throw new BackupError("NO_SOURCE", `the server listed ${uuids.length} rows of ${table}, but returned ${found}`);
+        throw new BackupError(
+          "NO_SOURCE",
+          `the server listed ${rowCount(uuids.length)} of ${table}, but returned ${found}`,
+        );
     }
     return this.finish();
   }

@@ -1,5 +1,6 @@
 /** Chooses the database file that a backup is read from, and finds out which of its entries are committed. */
 import { type Inspection, inspect, rank, type RankedFile } from "@ovnha/dbfile";
+import { entryCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import type { StreamState } from "../../follow/state.ts";
 import { syncedDamage } from "../../store/continuous.ts";
@@ -32,10 +33,14 @@ export async function chooseFile(
   const ranking = await rank(files, { signal });
   const standalone = ranking.check.findings.find(({ code }) => code === "NOT_CLUSTERED");
   if (standalone !== undefined)
-    throw new BackupError("ARGUMENT", `${standalone.file} is a standalone database, which has no other members`, {
-      path: standalone.file,
-      remedy: "use one file of a standalone database",
-    });
+    throw new BackupError(
+      "ARGUMENT",
+      `${standalone.file} is a standalone database, so it cannot be compared with the other files`,
+      {
+        path: standalone.file,
+        remedy: "pass only one file for a standalone database",
+      },
+    );
   const isUsable = ({ rank: place, fitness }: RankedFile): boolean =>
     place !== undefined && (accept === "any" || fitness === "good" || fitness === "torn");
   const usable = ranking.files.filter(isUsable);
@@ -43,15 +48,16 @@ export async function chooseFile(
   if (best === undefined)
     throw new BackupError(
       "NO_SOURCE",
-      `no file can be used:\n  ${ranking.files.map(({ path, fitness, reasons }) => `${path}: ${fitness}: ${reasons.join("; ")}`).join("\n  ")}`,
-      { remedy: "add the files of the other members, or save what is readable: --accept disconnected" },
+      `none of the database files is usable:\n  ${ranking.files.map(({ path, fitness, reasons }) => `${path}: ${fitness}: ${reasons.join("; ")}`).join("\n  ")}`,
+      { remedy: "add the other members' files, or pass --accept disconnected to back up the readable part" },
     );
-  const warnings = [`read from ${best.path}, which has the newest log of ${files.length} files`];
+  const warnings = [`read from ${best.path}, which has the most recent Raft log of the ${files.length} files`];
   const lost = Math.max(0, ...best.loses.map(({ committed }) => committed));
-  if (lost > 0) warnings.push(`another file has ${lost} committed entries that are missing here`);
+  if (lost > 0)
+    warnings.push(`the backup is missing ${entryCount(lost)} that another member's file shows as committed`);
   if (!ranking.majority)
     warnings.push(
-      `no usable file of ${ranking.missing.join(", ")}: entries that only these members have are missing; add their files`,
+      `the backup may be missing recent writes. Add usable database files for these server IDs: ${ranking.missing.join(", ")}`,
     );
   return { path: best.path, committedIndex: best.committedIndex, given: files.length, usable: usable.length, warnings };
 }
@@ -73,13 +79,16 @@ export function warningsAbout(
     if (accept === "any") return;
     throw new BackupError("NO_SOURCE", `${path}: ${problem}`, {
       path,
-      remedy: "use the file of another member, or save the readable part: --accept disconnected",
+      remedy: "use another member's file, or pass --accept disconnected to back up the readable part",
     });
   };
   const warnings: string[] = [];
   if (about.format === "clustered") {
-    warnings.push("taken from one member's file: what the others have committed since then is not in it");
-    if (about.left) warnings.push("this member was removed from its cluster, so its rows are those of that time");
+    warnings.push(
+      "the backup was taken from one member's file, so it lacks any later writes that the other members committed",
+    );
+    if (about.left)
+      warnings.push("this member was removed from its cluster, so the backup has no writes made after the removal");
   }
   const streamDamage = stream && syncedDamage(about, stream);
   if (streamDamage !== undefined) {
@@ -88,10 +97,10 @@ export function warningsAbout(
   }
   if (damage?.isTorn === true)
     warnings.push(
-      `the last write to the file was interrupted and is left out: ${damage.message}; if this is a copy, compare its size with the original`,
+      `the file's last record is incomplete and was skipped (${damage.message}). If the file is a copy, compare its size with the original`,
     );
   if (damage?.isTorn === false) {
-    const lost = `the file is damaged: ${damage.message}; the ${damage.lostBytes} bytes from there on cannot be used`;
+    const lost = `the file is damaged, and its last ${damage.lostBytes} bytes are unusable (${damage.message})`;
     refuse(lost);
     warnings.push(lost);
   }
@@ -108,7 +117,7 @@ export async function inspectSource(
 ): Promise<Exclude<Inspection, { format: "joining" }>> {
   const about = await inspect(file, { signal });
   if (about.name !== database)
-    throw new BackupError("ARGUMENT", `${path} is a file of ${about.name}, not of ${database}`, { path });
+    throw new BackupError("ARGUMENT", `${path} contains ${about.name}, not ${database}`, { path });
   if (about.format !== "joining") return about;
   throw new BackupError("NO_SOURCE", `${path}: this server has not joined its cluster yet, so the file has no rows`, {
     path,

@@ -1,6 +1,7 @@
 /** Reads one database from a member's file into a file that has a temporary name. */
 import { type DbFile, type Inspection, openDbFile } from "@ovnha/dbfile";
 import { countRows, type CountRowsOptions, refuseLostSnapshot } from "@ovnha/dbfile/stream";
+import { entryCount } from "../../counts.ts";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { readStreamState } from "../../follow/edge/streams.ts";
@@ -98,10 +99,10 @@ export async function takeFromFile(source: FileSource, partial: string, options:
 /** Returns a warning. @throws BackupError `DAMAGED` unless any copy will do */
 function acceptGarbled(row: string, path: string, { accept }: FromFileOptions): string {
   const fault = `${path}: ${row} contains text that is not valid UTF-8`;
-  if (accept === "any") return `${fault}; the backup has U+FFFD in place of all such bytes`;
+  if (accept === "any") return `${fault}. The backup replaces the invalid bytes with U+FFFD`;
   throw new BackupError("DAMAGED", fault, {
     path,
-    remedy: "use the file of another member, or save what is readable: --accept disconnected",
+    remedy: "use another member's file, or pass --accept disconnected to back up the readable part",
   });
 }
 
@@ -132,16 +133,16 @@ async function readContent(
   );
   if (Object.keys(rows).length === 0) refuseEmpty(about, accept);
   if (stoppedBy !== undefined)
-    warnings.push(`everything from the first bad record on is missing: ${stoppedBy.message}`);
+    warnings.push(`the backup omits the first invalid record and everything after it: ${stoppedBy.message}`);
   for (const entry of skipped.slice(0, SKIPPED_MAX))
-    warnings.push(`the backup leaves out entry ${entry.index}, as ovsdb-server does: ${entry.reason}`);
-  if (skipped.length > SKIPPED_MAX) warnings.push("ovsdb-server skips more entries, which the backup leaves out too");
+    warnings.push(`the backup skips invalid log entry ${entry.index}, as ovsdb-server does: ${entry.reason}`);
+  if (skipped.length > SKIPPED_MAX) warnings.push("the backup skips further invalid log entries, as ovsdb-server does");
   const open = about.format === "clustered" ? about.logEnd - 1 - (committed ?? 0) : 0;
-  const unproved = `${open} entries that this file does not show to be committed`;
+  const unproved = `${entryCount(open)} that may not be committed`;
   if (open > 0 && isAll) warnings.push(`the backup includes ${unproved}, up to index ${index}`);
   else if (open > 0)
     warnings.push(
-      `the backup leaves out ${unproved}; its newest entry is ${index}. If the whole cluster is lost, clients may have received confirmations for them: give the files of all members, and include these entries (--accept uncommitted)`,
+      `the backup ends at index ${index}, and omits ${unproved}. Clients may have been told that those writes succeeded. If the whole cluster is lost, take the backup again with all members' files and --accept uncommitted`,
     );
   return { about, rows, index, warnings };
 }
@@ -152,12 +153,12 @@ function refuseEmpty(about: Inspection, accept: FromFileOptions["accept"]): void
   if (damage !== undefined)
     throw new BackupError("DAMAGED", `the readable part of ${path} has no rows: ${damage.message}`, {
       path,
-      remedy: "copy it again, or use the file of another member",
+      remedy: "copy the file again, or use another member's file",
     });
   if (about.format === "standalone" && about.transactions === 0 && accept !== "any")
     throw new BackupError("NO_SOURCE", `${path} has only a schema, so it may be an incomplete copy`, {
       path,
-      remedy: "copy it again; to back up an empty database, add --accept disconnected",
+      remedy: "copy the file again. If the database really is empty, add --accept disconnected",
     });
 }
 

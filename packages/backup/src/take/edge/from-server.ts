@@ -1,6 +1,7 @@
 /** Reads one database from the best member of a cluster into a file that has a temporary name. */
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
+import { formatDuration } from "@ovnha/cluster/core";
 import type { ServerRow } from "@ovnha/cluster";
 import { type Json, OvsdbError } from "@ovnha/ovsdb";
 import { parseSchema, stringifyJson } from "@ovnha/ovsdb/core";
@@ -82,7 +83,7 @@ export async function takeFromServer(
       reasons.push(`${member.remote}: ${(error as Error).message}`);
     }
   }
-  throw new BackupError("NO_SOURCE", `no server can be read for a backup of ${database}:\n  ${reasons.join("\n  ")}`);
+  throw new BackupError("NO_SOURCE", `cannot back up ${database} from any server:\n  ${reasons.join("\n  ")}`);
 }
 
 /** Leaves out members that report a log index which no other member reaches; see {@link memberFarAhead}. */
@@ -105,8 +106,8 @@ async function withoutFalseIndex(
       if (performance.now() > endMs) break;
       await delay(POLL_MS, undefined, { signal });
     }
-    const problem = `it reports log index ${index}, which no other member reached within ${catchUpMs} ms`;
-    warnings.push(`${remote} was left out: ${problem}`);
+    const problem = `the server reports log index ${index}, which no other member reached within ${formatDuration(catchUpMs)}`;
+    warnings.push(`${remote} was skipped: ${problem}`);
     answers = answers.map((each) => (each === ahead.member ? { remote, problem } : each));
   }
 }
@@ -181,7 +182,7 @@ async function readOnce(
         : await batched.readAll((table, uuid, row) => write(table, uuid, stringifyJson(row)));
     const after = await session.serverRow(database);
     if (after.cid !== before.cid || after.sid !== before.sid)
-      throw new BackupError("NO_SOURCE", "its database was replaced while it was read");
+      throw new BackupError("NO_SOURCE", "the server's database was replaced during the backup");
     const isSame = stringifyJson(await session.session.call("get_schema", [database])) === schemaJson;
     if (!isSame) return undefined;
     const written = await writer.finish(createdAt.getTime(), `backup of ${database} by ovnha`);
@@ -212,13 +213,13 @@ async function awaitIndex(
   const endMs = performance.now() + catchUpMs;
   for (;;) {
     const row = await session.serverRow(database);
-    if (!row.connected) throw new BackupError("NO_SOURCE", "it was disconnected from its cluster");
+    if (!row.connected) throw new BackupError("NO_SOURCE", "the server was disconnected from its cluster");
     const index = row.index ?? 0;
     if (index >= least) return;
     if (performance.now() > endMs)
       throw new BackupError(
         "NO_SOURCE",
-        `it is behind: it has log index ${index}, and another member had index ${least} ${catchUpMs} ms ago`,
+        `the server is lagging at log index ${index}, and did not catch up to ${least} within ${formatDuration(catchUpMs)}`,
       );
     await delay(POLL_MS, undefined, { signal });
   }

@@ -39,7 +39,7 @@ export async function readLiveRows(servers: Servers, database: string, options: 
     if (absent.length > 0 && answers.every(({ row }) => row === undefined))
       throw new BackupError("NOT_FOUND", absent.map(({ problem = "" }) => problem).join("; "));
     const reasons = refused.map(({ remote, reason }) => `${remote}: ${reason}`);
-    throw new BackupError("NO_SOURCE", `no server can be read for the comparison:\n  ${reasons.join("\n  ")}`);
+    throw new BackupError("NO_SOURCE", `cannot read the live database from any server:\n  ${reasons.join("\n  ")}`);
   }
   await using session = new RowSession(best.member.remote, { ...members.way, signal });
   const schema = parseSchema(await session.session.call("get_schema", [database]));

@@ -1,6 +1,6 @@
 /** One connection to one server. Whole tables are read from it row by row, in memory that does not grow with them. */
 import { ClusterError, type ServerRow } from "@ovnha/cluster";
-import { selectServer } from "@ovnha/cluster/core";
+import { formatDuration, selectServer } from "@ovnha/cluster/core";
 import { isUuid, type JsonObject, type RowSink } from "@ovnha/ovsdb/core";
 import { type Json, openSession, OvsdbError, type RawSession, type TlsSource } from "@ovnha/ovsdb";
 import { type Dialer, socketDialer } from "@ovnha/ovsdb/transport";
@@ -145,7 +145,10 @@ export class RowSession implements AsyncDisposable {
   }
 
   #noRow(table: string, uuid: string): BackupError {
-    return new BackupError("INCONSISTENT", `${this.remote}: ${table} ${uuid} is not a row of a first reply`);
+    return new BackupError(
+      "INCONSISTENT",
+      `${this.remote}: the initial monitor reply has an invalid row (${table} ${uuid})`,
+    );
   }
 
   async #snapshot(
@@ -202,8 +205,7 @@ export class RowSession implements AsyncDisposable {
     try {
       const result = await this.#long("monitor_cond_since", [database, monitor, requests, ZERO_UUID]);
       const [, last, tables] = Array.isArray(result) ? result : [];
-      if (!isObject(tables))
-        throw new BackupError("INCONSISTENT", `${this.remote}: the reply of a monitor has no tables`);
+      if (!isObject(tables)) throw new BackupError("INCONSISTENT", `${this.remote}: the monitor reply has no tables`);
       return [tables, typeof last === "string" ? last : undefined];
     } catch (error) {
       if (!(error instanceof OvsdbError) || error.code !== "UNKNOWN_METHOD") throw error;
@@ -230,10 +232,10 @@ export class RowSession implements AsyncDisposable {
     this.#heardMs = performance.now();
     const check = (): void => {
       if (performance.now() - this.#heardMs < this.silenceMs) return;
-      const what = `${this.remote} sent nothing for ${this.silenceMs} ms during ${method}`;
+      const what = `${this.remote} sent nothing for ${formatDuration(this.silenceMs)} during ${method}`;
       silence.abort(
         new BackupError("NO_SOURCE", what, {
-          remedy: "check whether the server hangs, or raise silenceMs",
+          remedy: "check whether the server is hung, or raise silenceMs",
         }),
       );
     };

@@ -95,7 +95,7 @@ export class StandaloneWriter {
     if (head.length !== this.#headBytes)
       throw new BackupError(
         "IO",
-        `${this.#path}: the head has ${head.length} bytes, but there is room for ${this.#headBytes}`,
+        `${this.#path}: internal error: the file header has ${head.length} bytes, but there is room for ${this.#headBytes}`,
       );
     this.#write(head, 0);
     try {
@@ -123,7 +123,7 @@ export class StandaloneWriter {
     if (this.#tables.has(table))
       throw new BackupError(
         "INCONSISTENT",
-        `the rows of ${table} arrived in two parts, so they may not be from one moment`,
+        `the server sent table ${table} in two parts, so the backup may not be a consistent snapshot`,
       );
     this.#put(this.#table === undefined ? `"${table}":{` : `},"${table}":{`);
     this.#table = table;

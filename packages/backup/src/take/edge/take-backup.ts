@@ -87,7 +87,7 @@ export type TakenSet = {
 const BYTES_MAX = 16 * 2 ** 30;
 const CATCH_UP_MS = 5_000;
 const NO_COPY =
-  "the site file is not copied, because a command or value in it has a URL of the keeper or one with a password; a restore needs --site";
+  'the site file was not copied into the backup, because it may contain a secret (a URL with a password, or a URL from its "keeper" section). Pass --site when you restore this backup';
 
 type Source = { readonly database: string; readonly servers: Servers | undefined; readonly files: readonly string[] };
 
@@ -159,7 +159,9 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
         manifest,
       })),
       warnings: [
-        ...(isNew ? [`created the folder ${into}; if it belongs on another disk, check that this is mounted`] : []),
+        ...(isNew
+          ? [`created the directory ${into}. If it should be on a separate disk, check that the disk is mounted`]
+          : []),
         ...(site?.text !== undefined && copy === undefined ? [NO_COPY] : []),
         ...finished.flatMap(({ manifest }) => manifest.source.warnings.map((text) => `${manifest.database}: ${text}`)),
       ],
@@ -266,7 +268,7 @@ export function sourcesOf({ site, databases, tls, filesOnly }: TakeOptions): Sou
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(database))
       throw invalid(`${JSON.stringify(database)} is not the name of a database`, "use a name such as OVN_Northbound");
     if (servers === undefined && files.length === 0)
-      throw invalid(`${database} has no source`, "pass a site, a remote, or a file");
+      throw invalid(`no server or file to back up ${database} from`, "pass a site, a remote, or a file");
     return { database, servers, files };
   });
 }
@@ -286,7 +288,7 @@ async function createLastPart(folder: string): Promise<boolean> {
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     if (code === "EEXIST") return false;
-    const remedy = "mount its disk, or create it; only the last part of the path is created";
+    const remedy = "mount the backup disk, or create this directory (parent directories are not created automatically)";
     throw ioError(cause, code === "ENOENT" ? dirname(folder) : folder, remedy);
   }
 }
@@ -298,14 +300,11 @@ export async function folderOf({
   createFolder,
 }: TakeOptions): Promise<{ into: string; isNew: boolean }> {
   if (into === undefined)
-    throw invalid(
-      "no folder for the backups",
-      'pass "into", or add "backups" with the path of a folder to the site file',
-    );
+    throw invalid("no backup directory was given", 'pass "into", or set "backups" in the site file');
   const isNew = createFolder === true && (await createLastPart(into));
   const found = await stat(into).catch((cause: unknown) => {
-    throw ioError(cause, into, "create the folder first");
+    throw ioError(cause, into, "create the directory first");
   });
   if (found.isDirectory()) return { into, isNew };
-  throw new BackupError("ARGUMENT", `${into} is not a folder`, { path: into });
+  throw new BackupError("ARGUMENT", `${into} is not a directory`, { path: into });
 }

@@ -22,6 +22,7 @@ import {
   parseSchema,
   stringifyJson,
 } from "@ovnha/ovsdb/core";
+import { entryCount } from "../../counts.ts";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { compareVersions } from "../compare-versions.ts";
@@ -101,11 +102,11 @@ export function nativeTool(): OvsdbTool {
         const notices: string[] = [];
         if (about.format === "clustered" && about.left) notices.push(`${source}: the server left the cluster`);
         if (made.uncommitted > 0)
-          notices.push(`${source}: ${made.uncommitted} entries that it does not show to be committed were left out`);
+          notices.push(`${source}: skipped ${entryCount(made.uncommitted)} that may not be committed`);
         if (made.overwritten > 0)
-          notices.push(`${source}: ${made.overwritten} entries that a later leader replaced were left out`);
+          notices.push(`${source}: skipped ${entryCount(made.overwritten)} that a later leader replaced`);
         if (made.damage !== undefined)
-          notices.push(`${source}: its last write was interrupted and is left out: ${made.damage.message}`);
+          notices.push(`${source}: skipped the incomplete last record: ${made.damage.message}`);
         return { notices };
       }),
 
@@ -164,7 +165,7 @@ export function nativeTool(): OvsdbTool {
           typeof name !== "string" ||
           /^[0-]+$/.test(cluster_id)
         )
-          throw new BackupError("ARGUMENT", `${header} has no server id, cluster id or database name`, {
+          throw new BackupError("ARGUMENT", `${header} is missing the server ID, cluster ID or database name`, {
             path: header,
           });
         const ids = { serverId: server_id, clusterId: cluster_id };
@@ -177,7 +178,7 @@ export function nativeTool(): OvsdbTool {
 
 async function unsupported(subcommand: string): Promise<never> {
   throw new BackupError("UNSUPPORTED", `the native engine does not support ${subcommand}`, {
-    remedy: "use engine ovsdb-tool",
+    remedy: 'set the engine option to "ovsdb-tool"',
   });
 }
 
@@ -191,7 +192,7 @@ async function standalone(
 ): Promise<Extract<Inspection, { format: "standalone" }>> {
   const found = await about(file, call);
   if (found.format === "standalone") return found;
-  throw new BackupError("ARGUMENT", `${file} is a clustered file, and this call needs a standalone one`, {
+  throw new BackupError("ARGUMENT", `${file} is a clustered file, but this call needs a standalone one`, {
     path: file,
   });
 }
@@ -202,7 +203,7 @@ async function clustered(
 ): Promise<Exclude<Inspection, { format: "standalone" }>> {
   const found = await about(file, call);
   if (found.format !== "standalone") return found;
-  throw new BackupError("ARGUMENT", `${file} is a standalone file, and this call needs a clustered one`, {
+  throw new BackupError("ARGUMENT", `${file} is a standalone file, but this call needs a clustered one`, {
     path: file,
   });
 }

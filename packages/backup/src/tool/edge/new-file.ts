@@ -33,7 +33,7 @@ async function refuseExisting(tool: ToolRunner, target: string): Promise<void> {
     await tool.other("test", ["-L", plain(target)]),
   ];
   if (exists.exitCode !== 0 && isLink.exitCode !== 0) return;
-  throw new BackupError("EXISTS", `${target} already exists, and no file is overwritten`, {
+  throw new BackupError("EXISTS", `${target} already exists and will not be overwritten`, {
     path: target,
     remedy: "use another name, or move the file",
   });

@@ -53,7 +53,7 @@ export function programTool(options: ToolOptions): OvsdbTool {
     if (bytes > ARGUMENT_BYTES_MAX)
       throw new BackupError(
         "LIMIT",
-        `the transaction has ${bytes} bytes of JSON, and ovsdb-tool accepts at most ${ARGUMENT_BYTES_MAX}`,
+        `the transaction has ${bytes} bytes of JSON, but ovsdb-tool accepts at most ${ARGUMENT_BYTES_MAX}`,
         {
           path: file,
           remedy: "split it into several transactions, or send it to an ovsdb-server that serves the file",
@@ -77,7 +77,7 @@ export function programTool(options: ToolOptions): OvsdbTool {
       {
         path: source,
         remedy:
-          "copy the file to this machine and use engine native, or install ovsdb-tool 2.17.7, 3.0.5, 3.1.2 or newer",
+          "copy the file to this machine and use the native engine, or install ovsdb-tool 2.17.7, 3.0.5, 3.1.2 or newer",
       },
     );
   };
@@ -161,7 +161,10 @@ export function programTool(options: ToolOptions): OvsdbTool {
     needsConversion: async ({ file, schema }, call) => {
       const answer = await tool.text(["needs-conversion", plain(file), plain(schema)], call);
       if (answer === "yes" || answer === "no") return answer === "yes";
-      throw new BackupError("TOOL_FAILED", `ovsdb-tool needs-conversion printed ${JSON.stringify(answer)}`);
+      throw new BackupError(
+        "TOOL_FAILED",
+        `ovsdb-tool needs-conversion printed unexpected output: ${JSON.stringify(answer)}`,
+      );
     },
     databaseName: (file, call) => tool.text(["db-name", plain(file)], call),
     databaseVersion: (file, call) => optional(["db-version", plain(file)], call),

@@ -6,7 +6,7 @@ import type { CallOptions, ToolOptions, ToolVersion } from "./types.ts";
 const TIMEOUT_MS = 600_000;
 const OUTPUT_BYTES_MAX = 256 * 2 ** 20;
 const INSTALL =
-  "install Open vSwitch (on Debian: openvswitch-common), set `command` to the path of the program, or use engine native";
+  "install Open vSwitch (on Debian: openvswitch-common), set `command` to the path of ovsdb-tool, or use the native engine";
 
 export class ToolRunner {
   readonly runner: Runner;
@@ -78,8 +78,8 @@ export class ToolRunner {
   async needs(subcommand: string, options: CallOptions = {}): Promise<void> {
     const { version, commands } = await this.version(options);
     if (commands.has(subcommand)) return;
-    throw new BackupError("UNSUPPORTED", `ovsdb-tool ${version} has no ${subcommand}`, {
-      remedy: KUBE_OVN.has(subcommand) ? "only Kube-OVN's build has it" : NEWER,
+    throw new BackupError("UNSUPPORTED", `ovsdb-tool ${version} does not support ${subcommand}`, {
+      remedy: KUBE_OVN.has(subcommand) ? "use Kube-OVN's build of ovsdb-tool" : NEWER,
     });
   }
 
@@ -136,5 +136,5 @@ export class ToolRunner {
   }
 }
 
-const NEWER = "use a newer Open vSwitch, or engine native";
+const NEWER = "use a newer Open vSwitch, or the native engine";
 const KUBE_OVN = new Set(["fix-cluster", "db-raft-header", "rejoin-cluster"]);

@@ -23,7 +23,7 @@ export function ovsdbTool(options: ToolOptions = {}): OvsdbTool {
     if (runner === undefined) return native;
     throw new BackupError(
       "ARGUMENT",
-      "the native engine works only on this machine; remove the runner, or use engine ovsdb-tool",
+      "the native engine works only on this machine; remove the runner, or use the ovsdb-tool engine",
     );
   }
   const { query, transact, fixCluster } = programTool(options);

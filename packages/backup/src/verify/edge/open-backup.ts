@@ -25,7 +25,7 @@ export async function openBackup(
   try {
     const file = await openDbFile(path, forwarded({ ...options, bytesMax: Math.min(options.bytesMax, expected) }));
     if (manifest !== undefined && file.sizeBytes !== expected)
-      problems.add("MANIFEST", `the unpacked database has ${file.sizeBytes} bytes, and the manifest has ${expected}`);
+      problems.add("MANIFEST", `the unpacked database has ${file.sizeBytes} bytes, but the manifest says ${expected}`);
     return file;
   } catch (error) {
     if (!(error instanceof DbFileError)) throw error;

@@ -13,6 +13,7 @@ import type { DatabaseSchema } from "@ovnha/ovsdb/core";
 import { rename, rm, stat } from "node:fs/promises";
 import { randomBytes } from "node:crypto";
 import { basename, dirname, join } from "node:path";
+import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readStreamState } from "../../follow/edge/streams.ts";
 import type { Manifest } from "../../store/manifest.ts";
@@ -127,13 +128,13 @@ export async function examineBackup(
   const before = await stateOf(path);
   const about = await aboutFile(path);
   if (about !== undefined && about.sizeBytes > bytesMax)
-    throw new BackupError("LIMIT", `${path} has ${about.sizeBytes} bytes, and the limit is ${bytesMax}`, {
+    throw new BackupError("LIMIT", `${path} has ${about.sizeBytes} bytes, but the limit is ${bytesMax}`, {
       path,
       remedy: "raise bytesMax",
     });
   const manifest = stream === undefined ? await manifestOf(path, problems) : undefined;
   const isLost = about === undefined && (manifest !== undefined || !problems.ok);
-  if (isLost) problems.add("MANIFEST", "the file does not exist, although its manifest does");
+  if (isLost) problems.add("MANIFEST", "the manifest exists, but its backup file is missing");
   // What lies deeper in an archive than its list of entries goes has only the hash of the unpacked database.
   const isHashed = !isLost && (about !== undefined || (await archiveAround(path, signal)) === undefined);
   let digest = isHashed && stream === undefined ? await digestFile(path, signal).catch(unlessDamage) : undefined;
@@ -155,7 +156,12 @@ export async function examineBackup(
     if (content !== undefined) summary ??= await checkFully(content, problems, signal).catch(fail);
     if (manifest !== undefined && summary !== undefined) checkContentAgainst(manifest, summary, problems);
     if (manifest === undefined && problems.ok && summary !== undefined && ![...summary.rows.values()].some(Boolean))
-      problems.add("ROWS", "it has no rows; if it is a copy, compare its size with the original", {}, "warning");
+      problems.add(
+        "ROWS",
+        "the database has no rows. If the file is a copy, compare its size with the original",
+        {},
+        "warning",
+      );
     if (content !== undefined) {
       if (options.live !== undefined)
         ({ live, liveSkipped } = await compareIfServed(content, options.live, signal).catch(fail));
@@ -164,9 +170,9 @@ export async function examineBackup(
   }
   digest ??= { bytes: 0, sha256: "" };
   if (stream === undefined && (await stateOf(path)) !== before)
-    throw new BackupError("INCONSISTENT", `${path} changed during the check`, {
+    throw new BackupError("INCONSISTENT", `${path} changed while it was being verified`, {
       path,
-      remedy: "check it again when no process writes to it",
+      remedy: "try again when no process is writing to the file",
     });
   if (manifest !== undefined && problems.ok) {
     const isAccepted = options.acceptLoss ?? options.record !== true;
@@ -251,9 +257,10 @@ async function manifestOf(path: string, problems: Problems): Promise<Manifest | 
 }
 
 function checkFile({ file }: Manifest, { bytes, sha256 }: Digest, problems: Problems): void {
-  if (bytes !== file.bytes) problems.add("MANIFEST", `the file has ${bytes} bytes, and its manifest has ${file.bytes}`);
+  if (bytes !== file.bytes)
+    problems.add("MANIFEST", `the file has ${bytes} bytes, but its manifest says ${file.bytes}`);
   else if (sha256 !== file.sha256)
-    problems.add("MANIFEST", `the SHA-256 of the file is ${sha256}, and its manifest has ${file.sha256}`);
+    problems.add("MANIFEST", `the SHA-256 of the file is ${sha256}, but its manifest says ${file.sha256}`);
 }
 
 /** The schema of a backup, and the number of rows in each table. */
@@ -283,7 +290,10 @@ function placeOf({ table, uuid, column }: ContentFault): Pick<Problem, "table" |
 function checkContentAgainst(manifest: Manifest, { schema, rows }: Summary, problems: Problems): void {
   const compare = (what: string, found: string | undefined, expected: string | undefined): void => {
     if ((found ?? "") !== (expected ?? ""))
-      problems.add("MANIFEST", `its ${what} is ${found ?? "missing"}, and the manifest has ${expected ?? "none"}`);
+      problems.add(
+        "MANIFEST",
+        `the backup's ${what} is ${found ?? "missing"}, but the manifest says ${expected ?? "none"}`,
+      );
   };
   compare("database", schema.name, manifest.database);
   compare("schema version", schema.version, manifest.schema.version);
@@ -291,7 +301,7 @@ function checkContentAgainst(manifest: Manifest, { schema, rows }: Summary, prob
   for (const table of new Set([...rows.keys(), ...Object.keys(manifest.rows)])) {
     const [found, expected] = [rows.get(table) ?? 0, manifest.rows[table] ?? 0];
     if (found !== expected)
-      problems.add("ROWS", `${table} has ${found} rows, and the manifest has ${expected}`, { table });
+      problems.add("ROWS", `${table} has ${rowCount(found)}, but the manifest says ${expected}`, { table });
   }
 }
 
@@ -306,7 +316,7 @@ async function readContent(
     await file.survey({ signal });
     const about = await inspect(file, { signal });
     if (about.format === "joining") {
-      problems.add("NOT_DATABASE", "it is the file of a server that has not joined its cluster, and has no rows");
+      problems.add("NOT_DATABASE", "the file has no data, because its server has not joined a cluster yet");
       return undefined;
     }
     if (about.damage !== undefined)
@@ -360,6 +370,9 @@ async function leaveMark(
   } catch (error) {
     await rm(partial, { force: true }).catch(() => {});
     const { message } = ((error as Error).cause ?? error) as Error;
-    problems.add("MARK", `no mark was written, so list and rotate do not know this result (${message.split(",")[0]})`);
+    problems.add(
+      "MARK",
+      `cannot save the verification result (${message.split(",")[0]}), so ovnha backup list and ovnha backup rotate will not see it`,
+    );
   }
 }

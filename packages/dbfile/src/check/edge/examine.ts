@@ -159,7 +159,7 @@ class Examination {
       if (ordinal > 0) return this.#damage("magic", offset, `the record is of kind ${header.magic}, not CLUSTER`);
       this.#log.add(
         header.magic === "JSON" ? "NOT_CLUSTERED" : "NOT_A_DATABASE",
-        `its records are of kind ${header.magic}`,
+        `the file has ${header.magic} records, not CLUSTER records`,
         { offset },
       );
       return "stop";
@@ -170,7 +170,7 @@ class Examination {
       return this.#damage(
         "length",
         offset,
-        `the record ends ${end - this.#file.sizeBytes} bytes behind the end of the file`,
+        `the record is truncated: it should end at offset ${end}, but the file ends at ${this.#file.sizeBytes}`,
       );
     const isShort = header.bodyBytes <= WINDOW_BYTES - HEADER_LINE_BYTES_MAX;
     if (isShort) return this.#judge(this.#shortBody(header, bodyOffset), ordinal, offset, header.sha1, end);
@@ -253,7 +253,7 @@ class Examination {
 }
 
 const DAMAGES = {
-  hash: "the hash of the body does not match the header line",
-  json: "the hash is right, but the body is not valid JSON",
-  object: "the hash is right, but the body is not a JSON object",
+  hash: "the record's checksum does not match its contents",
+  json: "the checksum matches, but the record is not valid JSON",
+  object: "the checksum matches, but the record is not a JSON object",
 } as const;

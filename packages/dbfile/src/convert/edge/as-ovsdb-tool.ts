@@ -126,6 +126,6 @@ export function refuseStandalone(format: string, path: string): void {
 function joining(): DbFileError {
   return new DbFileError(
     "JOINING",
-    "this server has not joined its cluster yet, so its file has no schema and no rows; use the file of a member",
+    "the file has no data, because its server has not joined a cluster yet. Use another member's file",
   );
 }

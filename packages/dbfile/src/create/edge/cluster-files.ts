@@ -222,5 +222,9 @@ async function compare(pieces: AsyncIterable<Buffer>, files: readonly Written[])
 }
 
 function notAsWritten({ path }: DbFile, why: string): DbFileError {
-  return new DbFileError("IO", `${path} is not as it was written: ${why}; check the disk, and try again`, { path });
+  return new DbFileError(
+    "IO",
+    `${path} failed verification after it was written: ${why}. Check the disk, and try again`,
+    { path },
+  );
 }

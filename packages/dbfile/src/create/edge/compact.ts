@@ -46,8 +46,8 @@ export async function compact(options: CompactOptions): Promise<Created> {
   using file = await openDbFile(source);
   const { damage } = await file.survey({ signal });
   if (damage !== undefined) {
-    const remedy = "if the rest may be lost, copy the readable part with createStandalone";
-    throw new DbFileError("DAMAGED", `${source} is not compacted, because ${damage.message}; ${remedy}`, {
+    const remedy = "If you can accept losing the rest, copy the readable part with createStandalone";
+    throw new DbFileError("DAMAGED", `cannot compact ${source}, because ${damage.message}. ${remedy}`, {
       path: source,
       offset: damage.offset,
     });
@@ -98,14 +98,14 @@ function refuseFaults(source: string, findings: readonly FileFinding[]): void {
   const fault = findings.find(({ severity, code }) => severity === "error" || code === "LEFT" || code === "TORN_TAIL");
   if (fault === undefined) return;
   const damaged = fault.code === "TORN_TAIL" || fault.code === "DAMAGED_RECORD" || fault.code === "DAMAGED_HEADER";
-  const message = `${source} is not compacted, because of a fault (${fault.code}): ${fault.message}; ${fault.remedy}`;
+  const message = `cannot compact ${source} (${fault.code}): ${fault.message}; ${fault.remedy}`;
   throw new DbFileError(damaged ? "DAMAGED" : "BAD_RECORD", message, { path: source, offset: fault.offset });
 }
 
 function* snapshotHeader(log: MemberLog, reader: EntryReader): Generator<undefined, MemberHeader> {
   const old = log.member;
   if (old === undefined)
-    throw new DbFileError("WRONG_FORMAT", `${log.path} is not a member's file`, { path: log.path });
+    throw new DbFileError("WRONG_FORMAT", `${log.path} is not a clustered database file`, { path: log.path });
   return {
     ...old,
     prev_servers: log.serversAt(log.commitIndex),

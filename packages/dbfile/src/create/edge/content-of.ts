@@ -39,7 +39,7 @@ export function refuseLost(source: string, damage: Damage | undefined): void {
   if (damage?.isTorn === false)
     throw new DbFileError(
       "DAMAGED",
-      `${source} has lost records: ${damage.message}; use the file of another member, or convert the readable part with clusterToStandalone first`,
+      `${source} is corrupt: ${damage.message}. Use another member's file, or convert the readable part with clusterToStandalone first`,
       { path: source, offset: damage.offset },
     );
 }

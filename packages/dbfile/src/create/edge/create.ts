@@ -107,9 +107,9 @@ export async function createCluster(options: CreateClusterOptions): Promise<Crea
   const electionTimerMs = checkElectionTimer(options.electionTimerMs);
   const index = checkIndex(options.index);
   const listed = options.servers === undefined ? undefined : checkServers({ ...options, servers: options.servers });
-  const serverId = listed?.serverId ?? checkId(options.serverId ?? drawUuid(), "server id");
-  const eid = checkId(options.entryId ?? drawUuid(), "entry id");
-  const clusterId = options.clusterId === undefined ? drawUuid() : checkId(options.clusterId, "cluster id");
+  const serverId = listed?.serverId ?? checkId(options.serverId ?? drawUuid(), "server ID");
+  const eid = checkId(options.entryId ?? drawUuid(), "entry ID");
+  const clusterId = options.clusterId === undefined ? drawUuid() : checkId(options.clusterId, "cluster ID");
   // What takes long comes after what is refused quickly.
   await refuseTaken(options.path);
   const read = "source" in options ? await readContent(options, options.signal) : undefined;
@@ -153,8 +153,8 @@ export type JoinClusterOptions = MemberOptions & {
  */
 export async function joinCluster(options: JoinClusterOptions): Promise<CreatedMember> {
   const localAddress = checkAddress(options.localAddress, "the local address");
-  const serverId = options.serverId === undefined ? drawUuid() : checkId(options.serverId, "server id");
-  const clusterId = options.clusterId === undefined ? undefined : checkId(options.clusterId, "cluster id");
+  const serverId = options.serverId === undefined ? drawUuid() : checkId(options.serverId, "server ID");
+  const clusterId = options.clusterId === undefined ? undefined : checkId(options.clusterId, "cluster ID");
   const pace = new Pace(options.signal);
   const { header } = joinClusterImage({
     sid: serverId,

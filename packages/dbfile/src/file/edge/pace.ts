@@ -29,7 +29,7 @@ export class Pace {
   /** @throws DbFileError `ABORTED` */
   check(): void {
     if (this.#signal?.aborted !== true) return;
-    throw new DbFileError("ABORTED", "the work was aborted", { cause: this.#signal.reason });
+    throw new DbFileError("ABORTED", "the file operation was canceled", { cause: this.#signal.reason });
   }
 }
 

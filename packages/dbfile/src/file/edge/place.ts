@@ -112,7 +112,7 @@ async function syncFolder(folder: string): Promise<void> {
 function existsError(path: string): DbFileError {
   return new DbFileError(
     "EXISTS",
-    `${path} exists, and files are never overwritten; choose another name, or move the file away`,
+    `${path} already exists and will not be overwritten. Choose another name, or move the existing file`,
   );
 }
 

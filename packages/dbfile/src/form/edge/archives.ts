@@ -12,7 +12,7 @@ export type Entry = {
   readonly content: AsyncIterable<Uint8Array> | string;
 };
 
-const CUT_OFF = "the archive is cut off";
+const CUT_OFF = "the archive is truncated";
 const HEADER_DAMAGED = "a header of the archive is damaged";
 /** Limit for a long name or a pax header. */
 const DESCRIPTION_BYTES_MAX = 1 << 20;
@@ -117,7 +117,7 @@ export function* zipEntries(file: ReadableFile, range: Range, count: () => void)
     const access = { mode: header.readUInt16LE(40), uid: 0, gid: 0 };
     if ((header.readUInt16LE(8) & 1) === 1) yield { name, modifiedMs, content: "is encrypted" };
     else if (method === STORED || method === DEFLATED) yield { name, modifiedMs, access, content: content() };
-    else yield { name, modifiedMs, content: `is compressed with method ${method} of zip` };
+    else yield { name, modifiedMs, content: `uses the unsupported zip compression method ${method}` };
   }
 }
 

@@ -24,7 +24,7 @@ export async function copyOf(
   const noRoom = (reason: string, cause?: unknown): DbFileError =>
     new DbFileError(
       "IO",
-      `cannot unpack ${path} into ${scratch}: ${reason}; free space there, or set TMPDIR to another folder`,
+      `cannot unpack ${path} into ${scratch}: ${reason}; free space there, or set TMPDIR to another directory`,
       { path, cause },
     );
   let fd: number | undefined;

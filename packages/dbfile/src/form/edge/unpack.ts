@@ -36,7 +36,7 @@ export async function openUnpacked(path: string, options: UnpackOptions): Promis
 }
 
 function packed(path: string): DbFileError {
-  const message = `${path} is compressed or in an archive, and a server reads only plain files; unpack it first`;
+  const message = `${path} is compressed or in an archive, but ovsdb-server reads only plain files. Unpack it first`;
   return new DbFileError("FORMAT", message, { path, offset: 0, found: "unopened" });
 }
 
@@ -83,5 +83,9 @@ async function unpack(outer: ReadableFile, path: string, options: UnpackOptions)
 
 function several(path: string, names: readonly string[]): DbFileError {
   const shown = names.slice(0, NAMES_SHOWN_MAX).map((name) => `\n  ${name}`);
-  return new DbFileError("ARGUMENT", `${path} has ${names.length} databases; name one:${shown.join("")}`, { path });
+  return new DbFileError(
+    "ARGUMENT",
+    `${path} contains ${names.length} databases. Pass one of these paths:${shown.join("")}`,
+    { path },
+  );
 }

@@ -229,7 +229,7 @@ class Walk {
 
   #limit(what: string): DbFileError {
     const { path } = this.#file;
-    return new DbFileError("LIMIT", `${path} ${what}; if you trust it, unpack it by hand`, { path });
+    return new DbFileError("LIMIT", `${path} ${what}. If you trust the file, unpack it manually`, { path });
   }
 
   #refused(place: Place, form: Form): Inside {
@@ -239,7 +239,8 @@ class Walk {
     const isOpenable = form.kind === "unopened" && this.#options.isPipe !== true;
     const command = isOpenable ? unpackCommand(this.#file.path, path, layers, form) : undefined;
     const filter = form.kind === "unopened" && form.filter !== undefined ? `; pass it through "${form.filter}"` : "";
-    const message = what + (command === undefined ? filter : `; use the file that this command writes:\n  ${command}`);
+    const message =
+      what + (command === undefined ? filter : `. Run this command, and use the resulting file:\n  ${command}`);
     const found = form.kind === "unopened" || form.kind === "damaged" ? form.kind : "other";
     return { ...place, bytes: new DbFileError("FORMAT", message, { path, offset: 0, found, command }) };
   }

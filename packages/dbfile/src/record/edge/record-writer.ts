@@ -102,7 +102,7 @@ class Draft {
     this.#held.push(bytes);
     this.#heldBytes += bytes.length;
     this.#bodyBytes += bytes.length;
-    if (!Number.isSafeInteger(this.#bodyBytes)) throw new DbFileError("LIMIT", "a record cannot be this long");
+    if (!Number.isSafeInteger(this.#bodyBytes)) throw new DbFileError("LIMIT", "the record is too large to write");
   }
 
   async #spill(): Promise<void> {
