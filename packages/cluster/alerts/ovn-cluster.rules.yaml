@@ -12,7 +12,7 @@ groups:
           command: ovnha recover
         annotations:
           summary: "{{ $labels.database }} has no quorum"
-          description: "No write is committed. Start a member that is down, with the file that it has. `ovnha runbook` prints the steps."
+          description: "The database cannot commit writes. Start a stopped member only with its existing database file. `ovnha runbook` prints the recovery steps."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#no-quorum"
       - alert: OvnClusterCannotTell
         expr: ovn_cluster_health == 3
@@ -22,7 +22,7 @@ groups:
           command: ovnha status
         annotations:
           summary: "The state of {{ $labels.database }} is unknown"
-          description: "Too few members answer the exporter. Perhaps the exporter itself is disconnected: check from another machine first."
+          description: "Too few members are responding to the exporter. The exporter itself may be disconnected, so run `ovnha status` from another machine first."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#no-answer"
       - alert: OvnClusterNoLeader
         expr: ovn_cluster_leaders == 0 and on (database) ovn_cluster_health < 3
@@ -32,7 +32,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "{{ $labels.database }} has no leader"
-          description: "No member that answers reports that it leads."
+          description: "None of the responding members is the leader. Run `ovnha doctor` to find the cause."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#no-leader"
       - alert: OvnClusterTwoLeaders
         expr: ovn_cluster_leaders > 1 and on (database) ovn_cluster_health < 4
@@ -42,7 +42,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "{{ $labels.database }} has {{ $value }} leaders"
-          description: "This has lasted longer than two election timers. Compare their cluster ids and terms, and restart neither."
+          description: "Several members have claimed leadership for longer than two election timeouts. Do not restart them. Compare their cluster IDs and terms, and run `ovnha doctor`."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#two-leaders"
       - alert: OvnClusterTwoClusterIds
         expr: ovn_cluster_ids > 1
@@ -52,7 +52,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "The members of {{ $labels.database }} belong to {{ $value }} clusters"
-          description: "A server lost its file and created a cluster of its own. Clients are divided between the clusters."
+          description: "Split brain: a server lost its database file and bootstrapped a new cluster. Clients are divided between the clusters. Run `ovnha doctor`."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#cluster-id-mismatch"
       - alert: OvnClusterNoFaultTolerance
         expr: ovn_cluster_fault_tolerance == 0 and on (database) ovn_cluster_voters_configured > 1 and on (database) ovn_cluster_health < 3
@@ -61,8 +61,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "The next failure stops {{ $labels.database }}"
-          description: "Stop no member. Run `ovnha recover`, which checks the files of the missing members before it starts them."
+          summary: "{{ $labels.database }} cannot tolerate another failure"
+          description: "Do not stop any member. Run `ovnha recover`, which checks the database files of the missing members before it starts them."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#no-fault-tolerance"
       - alert: OvnClusterGhost
         expr: ovn_cluster_voters_ghost > 0
@@ -71,8 +71,8 @@ groups:
           severity: warning
           command: ovnha recover
         annotations:
-          summary: "{{ $value }} replaced servers still count for the quorum of {{ $labels.database }}"
-          description: "`ovnha kick` removes their ids while there is a leader."
+          summary: "Stale server IDs count toward the quorum of {{ $labels.database }} (count: {{ $value }})"
+          description: "The old ID of a replaced server can never vote, which reduces fault tolerance. Run `ovnha recover`, or remove the ID with `ovnha kick` while there is a leader."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#duplicate-address"
       - alert: OvnClusterMemberDown
         expr: ovn_cluster_member_up == 0
@@ -81,8 +81,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "{{ $labels.member }} does not answer for {{ $labels.database }}"
-          description: "Neither its control socket nor its port for clients answers."
+          summary: "The {{ $labels.database }} server on {{ $labels.member }} is not responding"
+          description: "The server responds on neither its control socket nor its client port. Run `ovnha doctor` to find the cause."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#peer-down"
       - alert: OvnClusterMemberNotMember
         expr: ovn_cluster_status == 0
@@ -91,8 +91,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "{{ $labels.member }} is not a member of {{ $labels.database }}"
-          description: "It has been joining, leaving or disconnected for two minutes."
+          summary: "{{ $labels.member }} is not an active member of the {{ $labels.database }} cluster"
+          description: "The server has been joining, leaving or disconnected for two minutes. Run `ovnha doctor` to find the cause."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#not-a-member"
       - alert: OvnClusterEvenMembers
         expr: ovn_cluster_voters_configured % 2 == 0 and on (database) ovn_cluster_voters_configured > 0
@@ -102,7 +102,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "{{ $labels.database }} has an even number of members"
-          description: "{{ $value }} members tolerate no more failures than one member fewer."
+          description: "A cluster of {{ $value }} members tolerates no more failures than a cluster with one member fewer. Run `ovnha doctor` for advice."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#even-members"
       - alert: OvnClusterPeerSilent
         expr: ovn_cluster_peer_last_message_seconds > ignoring (peer) group_left () (ovn_cluster_election_timer / 1000)
@@ -111,8 +111,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "The leader of {{ $labels.database }} does not hear {{ $labels.peer }}"
-          description: "This has lasted longer than an election timer. Check whether the server runs, and its network."
+          summary: "The {{ $labels.database }} leader is receiving no messages from server {{ $labels.peer }}"
+          description: "The server's last message is older than the election timer. Check that the server is running and reachable."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#peer-hung"
       - alert: OvnClusterPeerLag
         expr: ovn_cluster_peer_lag_entries > 1000
@@ -121,8 +121,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "{{ $labels.peer }} is {{ $value }} entries behind in {{ $labels.database }}"
-          description: "Check its disk first. Take no backup from it."
+          summary: "Server {{ $labels.peer }} is {{ $value }} Raft log entries behind in {{ $labels.database }}"
+          description: "Check the lagging server's disk first. Do not take backups from this server."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#follower-lagging"
       - alert: OvnClusterNotCommitting
         expr: (ovn_cluster_log_not_committed > 0 and changes((ovn_cluster_log_index_next - ovn_cluster_log_not_committed)[2m:15s]) == 0) and on (database, member) ovn_cluster_leader_self == 1
@@ -131,8 +131,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "The leader of {{ $labels.database }} does not commit its entries"
-          description: "Too few members acknowledge them."
+          summary: "The {{ $labels.database }} leader is not committing writes"
+          description: "Too few members are acknowledging the leader's Raft log entries. Run `ovnha doctor` to find the cause."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#replication-stalled"
       - alert: OvnClusterTermsDiffer
         expr: max by (database) (ovn_cluster_term) - min by (database) (ovn_cluster_term) > 0
@@ -141,8 +141,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "The members of {{ $labels.database }} have different terms"
-          description: "A member is disconnected. When it is connected again, it causes an election."
+          summary: "The members of {{ $labels.database }} have different Raft terms"
+          description: "A member is disconnected, and will cause an election when it reconnects. Run `ovnha doctor` to find the member."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#term-ahead"
       - alert: OvnClusterFrequentElections
         expr: changes(ovn_cluster_term[1h]) >= 5
@@ -150,8 +150,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "The term of {{ $labels.database }} rose {{ $value }} times within the hour"
-          description: "The election timer may be too short. Check disks, processors and what requests compactions."
+          summary: "The Raft term of {{ $labels.database }} changed {{ $value }} times in the last hour"
+          description: "Elections are frequent, so the election timer may be too short. Check disk latency, CPU load and any job that requests compactions."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#frequent-elections"
       - alert: OvnClusterLinksMissing
         expr: ovn_cluster_outbound_connections_error > 0
@@ -160,8 +160,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "{{ $labels.member }} has {{ $value }} broken links in {{ $labels.database }}"
-          description: "It cannot connect to other members. Check network, ports and certificates."
+          summary: "{{ $labels.member }} has failed Raft connections in {{ $labels.database }} (count: {{ $value }})"
+          description: "The member cannot connect to one or more other members. Check the network, ports and certificates."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#peer-link-down"
       - alert: OvnClusterLinkFlapping
         # ovn_cluster_disconnections also counts health checks and scanners at the Raft port.
@@ -171,7 +171,7 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "Members of {{ $labels.database }} lose their links repeatedly"
+          summary: "Members of {{ $labels.database }} keep losing their Raft connections"
           description: "Look for packet loss, a short probe interval, or a member that restarts. `ovnha doctor` names the member."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#link-flapping"
       - alert: OvnClusterStorage
@@ -181,8 +181,8 @@ groups:
           severity: critical
           command: ovnha doctor
         annotations:
-          summary: "The storage of {{ $labels.member }} is inconsistent in {{ $labels.database }}"
-          description: "It could not apply an entry. Let it join again with a new file."
+          summary: "The {{ $labels.database }} storage on {{ $labels.member }} is inconsistent"
+          description: "The server could not apply a Raft log entry, and must rejoin with a new database file. Run `ovnha doctor` for the steps."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#storage-inconsistent"
       - alert: OvnClusterFileMissing
         expr: ovn_cluster_finding{code="file-missing"} > 0
@@ -201,8 +201,8 @@ groups:
           severity: "{{ $labels.severity }}"
           command: ovnha doctor
         annotations:
-          summary: "The disk of a member of {{ $labels.database }} is full or nearly full"
-          description: "Free space on that disk, and keep the database file. `ovnha doctor` names the member."
+          summary: "A member of {{ $labels.database }} has a full or nearly full disk"
+          description: "Free up disk space, but do not delete the database file. `ovnha doctor` names the member."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#disk-full"
       - alert: OvnClusterCriticalFinding
         expr: ovn_cluster_finding{severity="critical", code!~"disk-full|file-missing|link-flapping"} > 0
@@ -211,8 +211,8 @@ groups:
           severity: critical
           command: ovnha doctor
         annotations:
-          summary: "{{ $labels.code }} in {{ $labels.database }}"
-          description: "`ovnha doctor` shows the evidence and the remedy."
+          summary: "{{ $labels.database }} has the critical problem {{ $labels.code }}"
+          description: "Run `ovnha doctor` to see the details and how to fix the problem."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#{{ $labels.code }}"
       - alert: OvnClusterFinding
         expr: ovn_cluster_finding{severity="warning", code!~"disk-full|file-missing|link-flapping"} > 0
@@ -221,8 +221,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "{{ $labels.code }} in {{ $labels.database }}"
-          description: "`ovnha doctor` shows the evidence and the remedy."
+          summary: "{{ $labels.database }} has the warning {{ $labels.code }}"
+          description: "Run `ovnha doctor` to see the details and how to fix the problem."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#{{ $labels.code }}"
       - alert: OvnClusterWriteFails
         expr: ovn_cluster_probe_success == 0
@@ -231,8 +231,8 @@ groups:
           severity: critical
           command: ovnha doctor --probe
         annotations:
-          summary: "A write to {{ $labels.database }} is not committed"
-          description: "The test write failed, even if all members report that they are healthy."
+          summary: "A test write to {{ $labels.database }} was not committed"
+          description: "Writes can fail even if all members report that they are healthy. Run `ovnha doctor --probe`, and check the leader's log."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#replication-stalled"
       - alert: OvnClusterWriteSlow
         expr: ovn_cluster_probe_seconds > 1
@@ -242,8 +242,8 @@ groups:
           severity: warning
           command: ovnha doctor --probe
         annotations:
-          summary: "A write to {{ $labels.database }} takes {{ $value }} s"
-          description: "A majority of the members has slow disks, or the leader is busy."
+          summary: "A test write to {{ $labels.database }} took {{ $value }} s"
+          description: "Check disk latency on the members and the load on the leader."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#slow-disk"
       - alert: OvnClusterNotObserved
         expr: time() - ovn_cluster_observed_timestamp_seconds > 120
@@ -252,8 +252,8 @@ groups:
           severity: warning
           command: ovnha metrics
         annotations:
-          summary: "The exporter has not observed the cluster for {{ $value }} s"
-          description: "The other metrics are out of date."
+          summary: "The exporter has not queried the cluster for more than 2 minutes"
+          description: "The cluster metrics are out of date. Check the log of the exporter (`ovnha metrics`)."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-exporter"
   - name: ovn-surroundings
     interval: 5s
@@ -265,8 +265,8 @@ groups:
           severity: warning
           command: ovnha metrics
         annotations:
-          summary: "The exporter {{ $labels.instance }} does not answer"
-          description: "No other alert of this file can fire."
+          summary: "The ovnha exporter {{ $labels.instance }} is not responding"
+          description: "No other ovnha alert can fire. Check that the exporter (`ovnha metrics`) is running and that Prometheus can reach it."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-exporter"
       - alert: OvnExporterSourceFails
         expr: ovn_exporter_source_up == 0
@@ -275,8 +275,8 @@ groups:
           severity: warning
           command: ovnha metrics
         annotations:
-          summary: "The exporter cannot read the source {{ $labels.source }}"
-          description: "The alerts about this source cannot fire. The exporter prints the reason."
+          summary: "The exporter cannot read the data source {{ $labels.source }}"
+          description: "Alerts that depend on this data cannot fire. Check the exporter's log for the reason."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-exporter"
       - alert: OvnBackupStale
         expr: time() - ovn_backup_timestamp_seconds > ovn_backup_age_limit_seconds
@@ -298,8 +298,8 @@ groups:
           severity: warning
           command: ovnha backup list
         annotations:
-          summary: "The last backup of {{ $labels.database }} has less than half of the earlier rows"
-          description: "If the rows were not deleted on purpose, copy the older backups before a rotation removes them."
+          summary: "The last backup of {{ $labels.database }} has fewer than half as many rows as an earlier one"
+          description: "If the rows were not deleted on purpose, copy the older backups to a safe place before rotation deletes them."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#backups"
       - alert: OvnBackupLagging
         expr: ovn_backup_continuous_lag_seconds > 30
@@ -309,7 +309,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "The continuous backup of {{ $labels.database }} is behind, or has no file"
-          description: "Recent changes are not backed up. Read the log of the unit ovnha-continuous-backup or the container continuous-backup."
+          description: "Recent changes are not backed up. Check the log of the ovnha-continuous-backup unit or the continuous-backup container."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-continuous-backup"
       - alert: OvnNorthdDown
         expr: ovn_northd_up == 0
@@ -318,8 +318,8 @@ groups:
           severity: critical
           command: ovnha doctor
         annotations:
-          summary: "ovn-northd works on no member"
-          description: "Changes do not reach Southbound, so new ports get no network. `ovnha doctor` shows why, and what to do."
+          summary: "ovn-northd is not working on any member"
+          description: "Changes do not reach Southbound, so new ports get no connectivity. Run `ovnha doctor` to find the cause."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#ovn-northd"
       - alert: OvnNorthdNotActive
         expr: count without (member, state) (ovn_northd_state{state=~"standby|silent"}) unless count without (member, state) (ovn_northd_state{state=~"active|unknown"})
@@ -329,7 +329,7 @@ groups:
           command: ovn-appctl -t ovn-northd status
         annotations:
           summary: "No ovn-northd reports that it is active"
-          description: "It cannot reach Southbound, a dead instance still has the lock, or it hangs."
+          description: "ovn-northd is hung or cannot reach Southbound, or a dead instance still holds the Southbound lock. Check the status of each instance."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#ovn-northd"
       - alert: OvnNorthdBehind
         expr: ovn_northd_sb_cfg < ovn_northd_nb_cfg offset 1m and ovn_northd_sb_cfg < ovn_northd_nb_cfg
@@ -349,8 +349,8 @@ groups:
           severity: "{{ $labels.severity }}"
           command: ovnha doctor
         annotations:
-          summary: "{{ $labels.code }}"
-          description: "`ovnha doctor` shows the evidence and the remedy."
+          summary: "ovnha found the problem {{ $labels.code }}"
+          description: "Run `ovnha doctor` to see the details and how to fix the problem."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#{{ $labels.code }}"
       - alert: OvnChassisStale
         expr: ovn_chassis_stale > 0
@@ -359,8 +359,8 @@ groups:
           severity: warning
           command: ovn-sbctl show
         annotations:
-          summary: "{{ $value }} chassis are stale ({{ $labels.reason }})"
-          description: "Their hosts are down or gone. Delete a chassis only if its host will not come back."
+          summary: "Southbound has stale chassis (count: {{ $value }}, reason: {{ $labels.reason }})"
+          description: "The chassis hosts are down or were removed. Check the hosts, and delete a chassis only if its host is permanently gone."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#chassis"
       - alert: OvnCertificateExpires
         expr: (ovn_certificate_expiry_timestamp_seconds - time()) / 86400 < 21
@@ -369,7 +369,7 @@ groups:
           command: openssl x509 -noout -subject -enddate -in FILE
         annotations:
           summary: "The certificate {{ $labels.certificate }} expires in {{ $value | printf \"%.0f\" }} days"
-          description: "Renew it. After that day, members and clients cannot connect again."
+          description: "Renew the certificate. Once it expires, members and clients cannot reconnect."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#certificates"
       - alert: OvnDrillFailed
         expr: ovn_drill_outcome{outcome=~"failed|slower"} == 1
@@ -377,8 +377,8 @@ groups:
           severity: warning
           command: ovnha doctor
         annotations:
-          summary: "The last drill had the outcome {{ $labels.outcome }}"
-          description: "A real fail-over may go the same way. Repair the cause, and run `ovnha drill` again."
+          summary: "The last failover drill did not pass (outcome: {{ $labels.outcome }})"
+          description: "A real failover may have the same problem. Find the cause in the drill's output, fix it, and run `ovnha drill` again."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#drills"
       - alert: OvnDrillOverdue
         expr: time() - ovn_drill_timestamp_seconds > 35 * 86400
@@ -386,8 +386,8 @@ groups:
           severity: warning
           command: ovnha drill
         annotations:
-          summary: "The last drill is more than 35 days old"
-          description: "Check the job that runs the drills. A drill that is refused leaves no record."
+          summary: "The last failover drill was more than 35 days ago"
+          description: "Check the scheduled job that runs `ovnha drill`. A drill that refuses to start is not recorded."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#drills"
       - alert: OvnKeeperNeedsPerson
         expr: ovn_keeper_state{state=~"stopped|needs-person"} == 1
@@ -397,7 +397,7 @@ groups:
           command: ovnha recover
         annotations:
           summary: "The keeper cannot repair the cluster ({{ $labels.state }})"
-          description: "Its log has the reason. `ovnha recover` shows a plan and asks before it changes anything."
+          description: "Check the log of the keeper (`ovnha keep`) for the reason. Then run `ovnha recover`, which shows a repair plan and asks for confirmation."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-keeper"
       - alert: OvnKeeperWritesSetAside
         expr: ovn_keeper_set_aside_rows > 0
@@ -406,7 +406,7 @@ groups:
           severity: warning
           command: ovnha file show --help
         annotations:
-          summary: "The keeper set aside acknowledged writes (rows: {{ $value }}) in {{ $labels.file }}"
+          summary: "The keeper discarded a cluster with acknowledged writes (rows: {{ $value }}), saved in {{ $labels.file }}"
           description: "Clients wrote these rows to a discarded Northbound cluster. Resynchronize Neutron or the network controller. `ovnha file show --help` explains how to list the rows."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-keeper"
       - alert: OvnKeeperProposes
@@ -417,7 +417,7 @@ groups:
           command: ovnha recover
         annotations:
           summary: "The keeper proposes a repair"
-          description: "The site file does not allow this action. Its log has the proposal."
+          description: "The site file does not allow the keeper (`ovnha keep`) to make this repair. Review the proposal in the keeper's log, and run `ovnha recover` to repair the cluster."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-keeper"
       - alert: OvnKeeperSilent
         expr: (time() - ovn_keeper_timestamp_seconds > 300 unless ignoring (state) ovn_keeper_state{state="acting"}) or time() - ovn_keeper_timestamp_seconds > 3600
@@ -426,6 +426,6 @@ groups:
           severity: warning
           command: ovnha status
         annotations:
-          summary: "The keeper has stopped making decisions"
-          description: "It has ended or it hangs. Read its log, and start it again."
+          summary: "The keeper has stopped checking the cluster"
+          description: "The keeper (`ovnha keep`) has exited or is hung. Check its log, and start it again."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-keeper"

@@ -7,7 +7,7 @@ export const NOT_RESPONDING = "the server is busy, frozen or stopped";
 
 /** Returns the error for a socket whose queue is full: a process listens, but has not accepted the earlier calls. */
 export function queueIsFull(where: string): ClusterError {
-  return new ClusterError("TIMEOUT", `${where}: its queue of connections is full; ${NOT_RESPONDING}`, {
+  return new ClusterError("TIMEOUT", `${where}: the socket's connection queue is full; ${NOT_RESPONDING}`, {
     reason: "NOT_RESPONDING",
   });
 }

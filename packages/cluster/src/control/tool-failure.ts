@@ -35,7 +35,7 @@ export function noAnswerReason(outcome: RunResult | RunnerError): NoAnswerReason
 }
 
 /** The remedy for a user without rights on a member. */
-export const USE_SUDO = 'log in as root, or write "sudo: true" in the site file';
+export const USE_SUDO = 'log in as root, or set "sudo: true" in the site file';
 
 /** Returns the last line of a tool's error output, with the remedy if the tool lacks a right. */
 export function lastWords(stderr: string): string {
@@ -46,5 +46,5 @@ export function lastWords(stderr: string): string {
 /** Returns how a command ended, for a message. */
 export function endingOf(result: RunResult): string {
   const signal = signalOf(result);
-  return signal === undefined ? `exited with ${result.exitCode}` : `was ended by ${signal}`;
+  return signal === undefined ? `exited with code ${result.exitCode}` : `was killed by ${signal}`;
 }

@@ -18,9 +18,10 @@ const noListener: NoticeDefinition = {
   code: "no-listener",
   severity: "critical",
   title: "Southbound has no listener for the chassis",
-  explanation: "Its servers accept only Unix sockets. A new, empty Southbound lacks the row of the table Connection.",
+  explanation:
+    "The Southbound servers listen only on Unix sockets, so remote chassis cannot connect. A new, empty Southbound has no listener in its Connection table.",
   remedy:
-    "A person must decide on the protocol and the address, and set them: `ovn-sbctl set-connection pssl:6642`, for example.",
+    "Add a listener with the protocol and address that your chassis use, for example `ovn-sbctl set-connection pssl:6642`.",
   command: ["ovn-sbctl", "get-connection"],
   check(facts) {
     const { limits, chassis } = facts;
@@ -32,18 +33,20 @@ const noListener: NoticeDefinition = {
         ? limits?.connections?.every(isLocal) === true
         : remote.startsWith("punix:");
     if (!servers.every(({ remotes }) => remotes?.every(isLocal))) return undefined;
-    return { text: `No server of Southbound listens on the network, and it has ${chassis?.rows} chassis.` };
+    return {
+      text: `No Southbound server is listening on the network, although ${chassis?.rows} chassis are registered.`,
+    };
   },
 };
 
 function complaintOf(who: string, log: ClientLog | undefined, followedMs: number): Occurrence | undefined {
   const current = (withinMs: number) => linesOf(log, withinMs).filter(({ atMs = 0 }) => atMs > followedMs);
-  const start = `${who} logs`;
+  const start = `${who} logged`;
   const last = current(RETRY_MS).findLast(({ text }) => /: connected$|has stale data|Resetting /.test(text));
   if (last?.text.includes("has stale data") === true)
     return {
       text: `${start} ${quoteOf(last)}.`,
-      remedy: `It refuses a Southbound that was rebuilt. A person must make sure that Southbound has its rows. Then reset ${who}, and on the other chassis in groups.`,
+      remedy: `ovn-controller is rejecting a rebuilt Southbound. First verify that Southbound contains the expected rows. Then reset the cluster state of ${who}, and repeat on the other chassis in batches.`,
       command: ["ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset"],
       explains: ["clients-see-stale-data"],
     };
@@ -57,23 +60,23 @@ function complaintOf(who: string, log: ClientLog | undefined, followedMs: number
     return {
       text: `${who} cannot register, because another chassis has its tunnel address ${address}.`,
       remedy:
-        "Usually that is the same host with its earlier system-id. A person must decide: give the host that system-id again, or delete the old chassis with `ovn-sbctl chassis-del NAME`. This command shows the name.",
+        "The other chassis is usually the same host under its previous system-id. If the system-id changed by mistake, restore it. Otherwise delete the old chassis with `ovn-sbctl chassis-del NAME`. The following command shows its name.",
       command: ["ovn-sbctl", "--columns=chassis_name", "find", "Encap", `ip="${address}"`],
     };
   if (!error.text.includes('"permission error"')) return undefined;
   const remedy =
-    "Southbound refuses its writes. A person must make the name in its certificate equal to its system-id, or finish the upgrade of ovn-northd, which writes the permissions.";
+    "Southbound is denying writes from this chassis. If the name in the chassis certificate differs from its system-id, make them match. Otherwise finish upgrading ovn-northd, which writes the RBAC permissions.";
   return { text: `${start} ${quoteOf(error)}.`, remedy, command };
 }
 
 const controllerBlocked: NoticeDefinition = {
   code: "controller-blocked",
   severity: "warning",
-  title: "the ovn-controller of a member does not follow Southbound",
+  title: "ovn-controller on a member is not applying Southbound changes",
   explanation:
-    "It refuses a rebuilt Southbound, lacks a permission, finds its tunnel address taken, or waits for an ovn-northd of its own release. Other chassis probably do the same.",
+    "ovn-controller is rejecting a rebuilt Southbound, lacks an RBAC permission, has a duplicate tunnel address, or is waiting for a matching ovn-northd version. Other chassis are probably affected too.",
   remedy:
-    "With ovn-match-northd-version, it applies no change until the releases are equal. A person must decide which side to upgrade.",
+    "If ovn-match-northd-version is set, ovn-controller applies no changes until its version matches ovn-northd. Upgrade whichever is older.",
   command: ["ovnha", "doctor"],
   inLog: (who, log) => complaintOf(who, log, Number.NEGATIVE_INFINITY),
   check(facts) {
@@ -89,29 +92,37 @@ const controllerBlocked: NoticeDefinition = {
 const chassisStale: NoticeDefinition = {
   code: "chassis-stale",
   severity: "warning",
-  title: "chassis do not follow Southbound, or are gone",
+  title: "some chassis are not applying Southbound changes, or no longer exist",
   explanation:
-    "Their hosts are down, cannot reach Southbound, or were installed again. It is critical if none follows.",
+    "The chassis hosts are down, cannot reach Southbound, or were reinstalled. This is critical if no chassis is applying changes.",
   remedy:
-    "If the host exists, start its ovn-controller and read its log. A person must decide whether a host is gone for good; only then delete its chassis.",
+    "If the chassis host still exists, start ovn-controller there and check its log. Delete a chassis only if its host is permanently gone.",
   command: ["ovn-sbctl", "list", "Chassis_Private"],
   alerts: { OvnChassisStale: [] },
   check(facts) {
     if (facts.chassis === undefined || !canCommit(facts)) return undefined;
     const { rows, stale, late = [], awaited = [] } = facts.chassis;
     const parts = [
-      ...(late.length > 0 ? [`Changes do not reach ${late.length} of ${rows} chassis (${listOf(late)}).`] : []),
-      ...(stale.duplicate > 0 ? [`Chassis with the host name of another one: ${stale.duplicate}.`] : []),
-      ...(stale.orphan > 0 ? [`Rows of Chassis_Private without a chassis: ${stale.orphan}.`] : []),
+      ...(late.length > 0
+        ? [`Southbound changes are not reaching ${late.length} of ${rows} chassis (${listOf(late)}).`]
+        : []),
+      ...(stale.duplicate > 0
+        ? [
+            `${stale.duplicate} chassis ${stale.duplicate === 1 ? "has" : "have"} the same host name as another chassis.`,
+          ]
+        : []),
+      ...(stale.orphan > 0
+        ? [`${stale.orphan} Chassis_Private ${stale.orphan === 1 ? "row has" : "rows have"} no matching chassis.`]
+        : []),
     ];
     if (late.length + stale.duplicate === 0 && awaited.length > 0)
       return {
         text: [
-          `${awaited.length} of ${rows} chassis (${listOf(awaited)}) have not confirmed the last change yet.`,
+          `${awaited.length} of ${rows} chassis (${listOf(awaited)}) ${awaited.length === 1 ? "has" : "have"} not confirmed the last change yet.`,
           ...parts,
         ].join(" "),
         severity: "info",
-        remedy: "Their ovn-controller may be busy, stopped or cut off. Ask again in 5 minutes.",
+        remedy: "ovn-controller may be busy, stopped or disconnected there. Check again in 5 minutes.",
         command: ["ovnha", "doctor"],
       };
     if (parts.length === 0) return undefined;
@@ -119,7 +130,7 @@ const chassisStale: NoticeDefinition = {
     if (late.length + stale.duplicate === 0) return { text: parts.join(" "), severity: "info" };
     if (rows === 0 || late.length < rows) return { text: parts.join(" ") };
     const remedy =
-      "A person must find what they have in common, in ovn-controller.log of one: the listener, a certificate, a rebuilt Southbound, or ovn-match-northd-version. Restart no ovn-controller before that.";
+      "All chassis are affected. Check ovn-controller.log on one of them for a common cause: the Southbound listener, a certificate, a rebuilt Southbound, or ovn-match-northd-version. Do not restart any ovn-controller until you know the cause.";
     return { text: parts.join(" "), severity: "critical", remedy };
   },
 };
@@ -127,11 +138,11 @@ const chassisStale: NoticeDefinition = {
 const portContested: NoticeDefinition = {
   code: "port-contested",
   severity: "warning",
-  title: "chassis take a port from each other again and again",
+  title: "a port binding is flapping between chassis",
   explanation:
-    "Several hosts have an interface with its iface-id, or its gateways cannot reach each other. The port loses traffic, and each claim is a write that all chassis process.",
+    "Several hosts have an interface with the port's iface-id, or the port's gateway chassis cannot reach each other. The port loses traffic, and every chassis must process each binding change.",
   remedy:
-    "A person must decide where the port belongs. On the other chassis, remove the interface with that iface-id. For a port that begins with cr-, repair the tunnels between the gateways.",
+    "Find the chassis that should host the port. On the other chassis, remove the interface with the port's iface-id. If the port name starts with cr-, repair the tunnels between the gateway chassis instead.",
   command: ["ovs-vsctl", "list", "Interface"],
   check({ contested = [] }) {
     const [first] = contested;
@@ -140,9 +151,9 @@ const portContested: NoticeDefinition = {
       .slice(0, NAMES_MAX)
       .map(
         ({ port, chassis }) =>
-          `The port ${port} moves between ${chassis.slice(0, NAMES_MAX).join(" and ")} without end.`,
+          `Port ${port} keeps moving between chassis ${chassis.slice(0, NAMES_MAX).join(" and ")}.`,
       );
-    const more = contested.length > NAMES_MAX ? ` So do ${contested.length - NAMES_MAX} more.` : "";
+    const more = contested.length > NAMES_MAX ? ` In total, ${contested.length} ports are affected.` : "";
     const command = [
       "ovs-vsctl",
       "--columns=name",

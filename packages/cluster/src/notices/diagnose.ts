@@ -21,7 +21,9 @@ export function diagnose(judged: Verdict, notices: readonly FoundNotice[], isCha
   const remedyOf = ({ code, remedy }: Finding): Remedy => {
     const notice = notices.find(({ explains }) => explains?.includes(code));
     if (!isChanging && notice === undefined) return remedy;
-    const text = isChanging ? "An operation is under way." : `See ${notice?.code}.`;
+    const text = isChanging
+      ? "An ovnha operation is in progress. Wait for it to finish."
+      : `Follow the remedy for ${notice?.code}.`;
     return { kind: "none", text, isDestructive: false, isIrreversible: false };
   };
   const databases = judged.databases.map((each) => ({

@@ -27,6 +27,6 @@ export function earlyConversion(
   if (upgraded[0] === undefined || ended.length === 0) return undefined;
   return {
     text: `ovn-ctl may convert the schema when it starts Open vSwitch ${upgraded[0].release}, and the older servers on ${ended.join(", ")} would crash`,
-    remedy: `add --db-cluster-schema-upgrade=no to the options of ovn-ctl on ${converting.join(", ")}. Before OVN 24.03 it has no effect; then install the packages on all members, and run \`ovnha convert\` before any restart`,
+    remedy: `add --db-cluster-schema-upgrade=no to the ovn-ctl options on ${converting.join(", ")}. OVN versions before 24.03 ignore this option. With those versions, install the new packages on all members, and run \`ovnha convert\` before any restart`,
   };
 }

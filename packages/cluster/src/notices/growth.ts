@@ -15,18 +15,18 @@ const REPORTED_ROWS_MAX = 3;
 const AGEING_REMEDIES: ReadonlyMap<string, string> = new Map([
   [
     "MAC_Binding",
-    "Enable ageing on each router, or shorten it: `ovn-nbctl set Logical_Router ROUTER options:mac_binding_age_threshold=300`.",
+    "Enable MAC binding ageing on each router, or lower its threshold: `ovn-nbctl set Logical_Router ROUTER options:mac_binding_age_threshold=300`.",
   ],
   [
     "FDB",
-    "Enable ageing on each switch, or shorten it: `ovn-nbctl set Logical_Switch SWITCH other_config:fdb_age_threshold=300`. Older OVN versions, such as 23.03, ignore this option.",
+    "Enable FDB ageing on each switch, or lower its threshold: `ovn-nbctl set Logical_Switch SWITCH other_config:fdb_age_threshold=300`. Older OVN versions, such as 23.03, ignore this option.",
   ],
 ]);
 const FIND_WRITER =
   "If you do not expect that many rows, find the client that creates them and check that it also deletes them.";
 
 /** The notices do not suggest `ovn-sbctl list`, because it downloads the whole table, which can cause an election. */
-const CHECK_AGAIN = "To see whether it continues, ask again in a few minutes.";
+const CHECK_AGAIN = "Check again in a few minutes to see whether the problem persists.";
 
 const formatCount = (count: number): string => count.toLocaleString("en");
 

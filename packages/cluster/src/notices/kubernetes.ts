@@ -3,7 +3,7 @@ import type { NoticeDefinition } from "./types.ts";
 
 /** What to do when the API server rejects a pod. */
 export const REJECTION_REMEDY: string =
-  "exempt this namespace from the admission webhook, quota or Pod Security level that the answer names. If the webhook is down, set its failurePolicy to Ignore until the network works again";
+  "exempt this namespace from the admission webhook, quota or Pod Security level named in the API server's error. If the webhook is down, set its failurePolicy to Ignore until the network works again";
 
 const WEBHOOKS_SHOWN_MAX = 10;
 
@@ -13,7 +13,7 @@ export const KUBERNETES_NOTICES: readonly NoticeDefinition[] = [
     severity: "critical",
     title: "the API server rejects the pods that a repair needs",
     explanation:
-      "A server-side dry run failed, so no repair can read the disks or stop a member. It is a warning while the databases have no critical finding.",
+      "ovnha needs helper pods to read disks and stop members, but the API server rejected them in a dry run. This is only a warning while the databases have no critical finding.",
     remedy: `Before any repair, ${REJECTION_REMEDY}.`,
     command: ["ovnha", "doctor"],
     check({ kubernetes, verdict }) {
@@ -59,7 +59,9 @@ export const KUBERNETES_NOTICES: readonly NoticeDefinition[] = [
       if (webhooks.length === 0) return undefined;
       const more = webhooks.length > WEBHOOKS_SHOWN_MAX ? ` and ${webhooks.length - WEBHOOKS_SHOWN_MAX} more` : "";
       const names = webhooks.slice(0, WEBHOOKS_SHOWN_MAX).join(", ");
-      return { text: `These admission webhooks reject the pods of a repair while they are down: ${names}${more}.` };
+      return {
+        text: `The following admission webhooks would block ovnha's repair pods if their backends went down: ${names}${more}.`,
+      };
     },
   },
 ];

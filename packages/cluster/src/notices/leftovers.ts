@@ -3,31 +3,39 @@ import { isBroken } from "./databases.ts";
 import { isRunning } from "./readings.ts";
 import type { Leftovers, NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 
-const FINISH = "A recovery finishes the plan from any machine, and asks before it acts.";
-const KEEP_PODS = "Do not delete these pods: a server that starts without its file can create an empty cluster.";
+const FINISH = "Run `ovnha recover` from any machine to finish the operation. It asks for confirmation first.";
+const KEEP_PODS =
+  "Do not delete the ovnha-hold or ovnha-freeze pods, because a server that starts without its database file can bootstrap an empty cluster.";
 
 function awaitingResync(plan: string, { readings }: NoticeFacts): Occurrence {
-  const text = `The ${plan} has restored Northbound first, and leaves Southbound as it is, so that the chassis keep their flows.`;
+  const text = `The operation "${plan}" has restored Northbound. It has not changed Southbound yet, so that the chassis keep their flows.`;
   const running = (readings?.at(-1)?.members ?? []).filter(isRunning).map(({ member }) => member);
   if (running.length > 0)
-    return { text: `${text} But ovn-northd runs on ${running.join(", ")}.`, remedy: "A recovery pauses it again." };
+    return {
+      text: `${text} ovn-northd should be paused, but is running on ${running.join(", ")}.`,
+      remedy: "Run `ovnha recover` to pause ovn-northd again.",
+    };
   return {
     text,
     remedy:
-      "Restart no ovn-controller and no ovn-northd. When Neutron or Kubernetes has written its ports again, confirm that.",
+      "Do not restart any ovn-controller or ovn-northd. Wait until Neutron or Kubernetes has recreated its ports in Northbound, and then run the following command.",
     command: ["ovnha", "recover", "--resynchronized"],
   };
 }
 
 function planSentence({ name, by, atMs }: Leftovers["plans"][number]): string {
-  const time = atMs === undefined ? "" : ` of ${new Date(atMs).toISOString().slice(0, 19)}Z`;
-  return `The ${name}${time}${by === undefined ? "" : `, by ${JSON.stringify(by)},`} is not finished, and no process is seen to work on it.`;
+  const time = atMs === undefined ? "" : ` from ${new Date(atMs).toISOString().slice(0, 19)}Z`;
+  return `The operation "${name}"${time}${by === undefined ? "" : `, started by ${JSON.stringify(by)},`} is unfinished, and no process appears to be running it.`;
 }
 
 function podSentences({ pods }: Leftovers, away: "databases" | "controllers"): string[] {
   const names = pods.filter(({ keepsAway }) => keepsAway === away).map(({ name }) => name);
-  const kept = away === "databases" ? "database pods" : "the controllers";
-  return names.length === 0 ? [] : [`Pods of ovnha keep ${kept} Pending: ${names.join(", ")}.`];
+  const kept = away === "databases" ? "the database pods" : "the controller pods";
+  return names.length === 0
+    ? []
+    : [
+        `ovnha is keeping ${kept} Pending with its placeholder ${names.length === 1 ? "pod" : "pods"} ${names.join(", ")}.`,
+      ];
 }
 
 /** A plan that has ended may have left an instance paused too. On a site that no plan has touched, an operator did it. */
@@ -39,9 +47,9 @@ function pausedMembers({ leftovers, readings }: NoticeFacts): string[] {
 export const planUnfinished: NoticeDefinition = {
   code: "plan-unfinished",
   severity: "critical",
-  title: "a plan was interrupted, or still holds something",
+  title: "an ovnha operation was interrupted or is unfinished",
   explanation:
-    "The members' records or the pods ovnha-hold and ovnha-freeze show it, and no operation is under way. This does not expire. It is a warning if the databases work, and the plan has stopped neither ovn-northd nor the controllers.",
+    "No operation is running, but an earlier one left its records on the members, or left ovnha-hold or ovnha-freeze pods. These do not expire. This is only a warning if the databases work and the operation stopped neither ovn-northd nor the controllers.",
   remedy: `${KEEP_PODS} ${FINISH}`,
   command: ["ovnha", "recover"],
   isRecoverable: true,
@@ -58,15 +66,15 @@ export const planUnfinished: NoticeDefinition = {
     const sentences = [
       ...plans.map(planSentence),
       ...podSentences(leftovers, "databases"),
-      ...(isFrozen && frozen.length === 0 ? ["It has stopped the controllers."] : frozen),
-      ...(paused.length > 0 ? [`A plan has left ovn-northd paused on ${paused.join(", ")}.`] : []),
-      ...(hasPaused && paused.length === 0 ? ["It has paused or stopped ovn-northd."] : []),
+      ...(isFrozen && frozen.length === 0 ? ["The operation has stopped the controllers."] : frozen),
+      ...(paused.length > 0 ? [`An ovnha operation has left ovn-northd paused on ${paused.join(", ")}.`] : []),
+      ...(hasPaused && paused.length === 0 ? ["The operation has paused or stopped ovn-northd."] : []),
     ];
     if (sentences.length === 0) return undefined;
     return {
       text: sentences.join(" "),
       severity: hasPaused || isFrozen || verdict.databases.some(isBroken) ? "critical" : "warning",
-      remedy: `${pods.length > 0 ? KEEP_PODS : "Start and resume nothing by hand."} ${FINISH}`,
+      remedy: `${pods.length > 0 ? KEEP_PODS : "Do not start or resume any service manually."} ${FINISH}`,
     };
   },
 };

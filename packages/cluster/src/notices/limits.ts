@@ -17,8 +17,8 @@ const certificateExpires: NoticeDefinition = {
   code: "certificate-expires",
   severity: "warning",
   title: `a certificate expires within ${CERTIFICATE_DAYS.warning} days`,
-  explanation: `After that, members and clients cannot connect again. It is critical in the last ${CERTIFICATE_DAYS.critical} days.`,
-  remedy: "A person must have it renewed. ovsdb-server reads the new files automatically.",
+  explanation: `Once the certificate expires, members and clients cannot reconnect. This is critical in the last ${CERTIFICATE_DAYS.critical} days.`,
+  remedy: "Renew the certificate. ovsdb-server reloads the new files automatically.",
   command: ["ovnha", "doctor"],
   alerts: {
     OvnCertificateExpires: [`/ 86400 < ${CERTIFICATE_DAYS.warning}`, `lt $value ${CERTIFICATE_DAYS.critical}.0`],
@@ -40,8 +40,8 @@ const schemaMismatch: NoticeDefinition = {
   severity: "warning",
   title: "a database's schema differs from what a member has installed or a client expects",
   explanation:
-    "An upgrade is not finished. A newer ovn-northd cannot use an older database, and the start script of an older member may convert the database back.",
-  remedy: "A person must decide which release is meant, and install it on all members.",
+    "An OVN upgrade is unfinished. A newer ovn-northd cannot use the older schema, and the start script of an older member may downgrade the schema.",
+  remedy: "Install the same OVN version on all members.",
   command: ["ovnha", "doctor"],
   inLog: (who, log) => missingSchemaIn(who, linesOf(log, Number.POSITIVE_INFINITY)),
   check({ limits, verdict, observation, readings }) {
@@ -52,13 +52,13 @@ const schemaMismatch: NoticeDefinition = {
     const parts = [...new Set(differing.map(({ database }) => database))].map((name) => {
       const own = differing.filter(({ database }) => database === name);
       const installed = own.map((each) => `${each.installed} on ${each.member}`).join(", ");
-      return `${name} has the schema ${own[0]?.served}; installed is ${installed}.`;
+      return `${name} uses schema version ${own[0]?.served}, but the installed version is ${installed}.`;
     });
     const [early] = observation.databases.flatMap((seen) => earlyConversion(seen, limits?.servers ?? []) ?? []);
     if (early !== undefined)
       return {
         text: `${parts.join(" ")} ${early.text}.`,
-        remedy: `Before any server restarts, a person must ${early.remedy}.`,
+        remedy: `Before any server restarts, ${early.remedy}.`,
       };
     const all = limits?.servers.filter(({ database }) => database === first.database) ?? [];
     const isReady = all.every(({ schema }) => schema?.installed === first.installed);
@@ -66,18 +66,22 @@ const schemaMismatch: NoticeDefinition = {
     // A conversion keeps every server busy and disconnects all clients, which a cluster with a fault may not survive.
     const { health, layout } = verdict.databases.find(({ database }) => database === first.database) ?? {};
     if (health !== "ok" && health !== "not-applicable")
-      return { text: parts.join(" "), remedy: "A person must repair the database first. Do not convert it before." };
+      return {
+        text: parts.join(" "),
+        remedy: "Repair the database first. Do not convert its schema until the database is healthy.",
+      };
     const { members = [] } = observation.databases.find(({ database }) => database === first.database) ?? {};
     if (new Set(members.flatMap((seen) => releaseOf(seen) ?? []).map(branchOf)).size > 1)
       return {
         text: parts.join(" "),
-        remedy: "A person must restart the older servers first, with `ovnha restart`. Do not convert before.",
+        remedy:
+          "Some servers are still running an older version. Restart them with `ovnha restart` before you convert the schema.",
       };
     if (health === "ok")
       return {
         text: parts.join(" "),
         remedy:
-          "A person must decide when to convert it, which disconnects all clients. The command takes a backup first.",
+          "Convert the schema with `ovnha convert`, which takes a backup first. The conversion disconnects all clients, so choose a suitable time.",
         command: ["ovnha", "convert"],
       };
     // A standby and a relay take no writes of their own.
@@ -88,7 +92,7 @@ const schemaMismatch: NoticeDefinition = {
     if (writer?.socket === undefined) return { text: parts.join(" ") };
     return {
       text: parts.join(" "),
-      remedy: `A conversion deletes what the new schema lacks, and disconnects all clients. So upgrade ovn-controller on the chassis first, and run \`ovnha backup take\`. Then convert the database, on ${writer.member}.`,
+      remedy: `A schema conversion disconnects all clients, and deletes tables and columns that the new schema lacks. First upgrade ovn-controller on the chassis and run \`ovnha backup take\`. Then convert the database on ${writer.member}.`,
       command: ["ovsdb-client", "convert", writer.socket, writer.path],
     };
   },
@@ -106,9 +110,9 @@ function reportedByController(readings: NoticeFacts["readings"]): Occurrence | u
 const descriptorsLow: NoticeDefinition = {
   code: "descriptors-low",
   severity: "warning",
-  title: `a server uses ${FULL_PERCENT} % of its file descriptors`,
-  explanation: "Without a free one, it accepts no connection and cannot compact its file.",
-  remedy: "Raise the limit of the process, and that of its service (LimitNOFILE).",
+  title: `a server is using at least ${FULL_PERCENT}% of its file descriptors`,
+  explanation: "A server that runs out of file descriptors cannot accept connections or compact its database file.",
+  remedy: "Raise the open file limit of the ovsdb-server process, and LimitNOFILE in its systemd unit.",
   command: ["ovnha", "doctor"],
   check({ limits }) {
     const low = (limits?.servers ?? []).flatMap(({ descriptors, ...server }) =>
@@ -117,11 +121,11 @@ const descriptorsLow: NoticeDefinition = {
     const [first] = low;
     if (first === undefined) return undefined;
     const parts = low.map(
-      (one) => `${one.database} on ${one.member} uses ${one.open} of ${one.limit} file descriptors.`,
+      (one) => `${one.database} on ${one.member} is using ${one.open} of ${one.limit} file descriptors.`,
     );
     return {
       text: parts.join(" "),
-      remedy: `Raise the limit of the process on ${first.member}, and that of its service (LimitNOFILE).`,
+      remedy: `On ${first.member}, raise the open file limit of the ovsdb-server process, and LimitNOFILE in its systemd unit.`,
       command: ["prlimit", `--pid=${first.pid}`, `--nofile=${4 * first.limit}`],
     };
   },
@@ -130,17 +134,19 @@ const descriptorsLow: NoticeDefinition = {
 const poolNearlyFull: NoticeDefinition = {
   code: "pool-nearly-full",
   severity: "warning",
-  title: `${FULL_PERCENT} % of the tunnel keys or of the dynamic addresses of a switch are in use`,
+  title: `tunnel keys or a switch's dynamic addresses are at least ${FULL_PERCENT}% used`,
   explanation:
-    "With VXLAN, OVN has 4,095 keys for switches and routers, and 2,047 instead of 32,767 for the ports of a switch. Without a free key or address, a new one gets no network.",
+    "When tunnel keys or addresses run out, new switches, routers or ports get no connectivity. VXLAN limits OVN to 4,095 switches and routers, and to 2,047 ports per switch instead of 32,767.",
   remedy:
-    "A person must decide: delete what is unused, widen the subnet, split the switch, or remove VXLAN from all chassis.",
+    "Delete unused ports, switches and routers. If you need more addresses, widen the subnet. If you need more tunnel keys, remove VXLAN from all chassis, or split a switch that has too many ports.",
   command: ["ovn-nbctl", "show"],
   check({ limits }) {
     const full = (limits?.pools ?? []).filter(({ used, size }) => isNearlyFull(used, size));
-    const parts = full.slice(0, POOLS_MAX).map(({ name, used, size }) => `${name}: ${used} needed, ${size} exist.`);
-    const more = full.length > POOLS_MAX ? ` So are ${full.length - POOLS_MAX} more.` : "";
-    return full.length === 0 ? undefined : { text: `Nearly or fully used up. ${parts.join(" ")}${more}` };
+    const parts = full.slice(0, POOLS_MAX).map(({ name, used, size }) => `${name}: ${used} needed, capacity ${size}.`);
+    const more = full.length > POOLS_MAX ? ` In total, ${full.length} pools are affected.` : "";
+    return full.length === 0
+      ? undefined
+      : { text: `OVN is running out of tunnel keys or addresses. ${parts.join(" ")}${more}` };
   },
 };
 

@@ -23,16 +23,19 @@ const SILENT_ENDS_LEAST = 5;
 
 /** The unit of the packages runs `ovn-ctl stop_northd` whenever the process ends, and its start leaves the databases alone. */
 export const RESTART_NORTHD =
-  "Restarting the ovn-northd service can stop both databases of its host and leave them down; on Debian and Ubuntu, restart ovn-central instead. Take one member at a time: run `ovnha gate --wait` before each restart, and `ovnha recover` after it.";
+  "Restarting the ovn-northd service can stop both databases on its host and leave them down. On Debian and Ubuntu, restart ovn-central instead. Restart one member at a time: run the safety check `ovnha gate --wait` before each restart, and `ovnha recover` after it.";
 
 export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>> = {
   schema:
-    "The database has an older schema than ovn-northd needs. Finish the upgrade on all members before you convert it, or install the earlier release again.",
-  tls: "Its TLS connections fail. Check the dates and the issuer of its certificate, and its options -p, -c and -C.",
-  "other database": "Its addresses lead to the other database. Correct --ovnnb-db and --ovnsb-db.",
-  follower: "It works only with the leader. Give it the addresses of all members in --ovnnb-db and --ovnsb-db.",
-  probe: "The servers answer its probes too late. Raise options:northd_probe_interval in NB_Global.",
-  address: "It finds no server. Check --ovnnb-db and --ovnsb-db, the listeners of the servers, and the firewall.",
+    "The database schema is older than ovn-northd needs. To complete the upgrade, upgrade all members and then convert the schema. Otherwise reinstall the previous OVN version.",
+  tls: "ovn-northd cannot establish TLS connections. Check the validity dates and issuer of its certificate, and its -p, -c and -C options.",
+  "other database": "ovn-northd is connecting to the wrong database. Correct its --ovnnb-db and --ovnsb-db options.",
+  follower:
+    "ovn-northd must connect to the leader. List the addresses of all members in its --ovnnb-db and --ovnsb-db options.",
+  probe:
+    "The servers respond too slowly to ovn-northd's inactivity probes. Raise options:northd_probe_interval in NB_Global.",
+  address:
+    "ovn-northd cannot reach a server. Check its --ovnnb-db and --ovnsb-db options, the servers' listeners, and the firewall.",
 };
 
 /** Returns the remedy for a refusal. A failed connection is explained by its error. */
@@ -44,7 +47,7 @@ export function remedyFor(reason: keyof typeof CURES, line: Line | undefined): s
 export function crashesIn(who: string, log: ClientLog | undefined): { loop: CrashLoop; text: string } | undefined {
   const loop = log && crashLoopOf(log.text, log.hostMs);
   if (loop === undefined || (loop.error === undefined && loop.ends < SILENT_ENDS_LEAST)) return undefined;
-  const why = loop.error === undefined ? "" : ` Its last error is "${loop.error.message}".`;
+  const why = loop.error === undefined ? "" : ` Its last error was "${loop.error.message}".`;
   return { loop, text: `${who} ${loop.text}.${why}` };
 }
 
@@ -52,32 +55,31 @@ export function crashesIn(who: string, log: ClientLog | undefined): { loop: Cras
 export function fatalEndIn(who: string, log: ClientLog): Occurrence | undefined {
   const error = lastErrorOf(log.text);
   if (error?.isFatal !== true) return undefined;
-  const remedy = "If no instance is active, `ovnha recover` starts one once that is safe.";
-  return { text: `${who} has ended. Its last error is "${error.message}".`, remedy };
+  const remedy = "If no ovn-northd instance is active, run `ovnha recover`, which starts one when it is safe to do so.";
+  return { text: `${who} has exited. Its last error was "${error.message}".`, remedy };
 }
 
 export function dropsIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
   const drops = (withinMs: number): number =>
     linesOf(log, withinMs).filter(({ text }) => text.includes("no response to inactivity probe")).length;
   if (drops(PATTERN_MS) < DROPS_LEAST || drops(REPEATS_MS) === 0) return undefined;
-  return { text: `${who} has lost ${drops(PATTERN_MS)} connections to probes in 10 minutes.` };
+  return { text: `${who} lost ${drops(PATTERN_MS)} connections to inactivity probe timeouts in 10 minutes.` };
 }
 
 export function theftsIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
   const thefts = lockTheftsIn(log, PATTERN_MS);
   if (thefts < DROPS_LEAST || lockTheftsIn(log, REPEATS_MS) === 0) return undefined;
-  return { text: `${who} has lost its lock ${thefts} times in 10 minutes while it was connected.` };
+  return { text: `${who} lost its Southbound lock ${thefts} times in 10 minutes while it was connected.` };
 }
 
 /** The caller knows that the commits keep failing. */
 export function commitErrorIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
   const error = transactionError(log, 2 * REPEATS_MS);
   if (error === undefined) return undefined;
-  const text = `Each transaction of ${who} fails, so changes do not reach Southbound. It logs ${quoteOf(error)}.`;
-  if (/"(syntax error|unknown column)"/.test(error.text))
-    return { text, remedy: `${CURES.schema} A person must decide that. ${RESTART_NORTHD}` };
+  const text = `Every transaction from ${who} is failing, so changes do not reach Southbound. Its log shows ${quoteOf(error)}.`;
+  if (/"(syntax error|unknown column)"/.test(error.text)) return { text, remedy: `${CURES.schema} ${RESTART_NORTHD}` };
   if (!/"(permission error|not allowed)"/.test(error.text)) return { text };
-  const remedy = `Its listener has a role or is read-only. A person must decide which listener without those limits it uses instead. ${RESTART_NORTHD}`;
+  const remedy = `ovn-northd is connected to a listener that is read-only or has an RBAC role. Point ovn-northd at an unrestricted listener. ${RESTART_NORTHD}`;
   return { text, remedy };
 }
 
@@ -99,5 +101,5 @@ export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
   const wasBrief = reason === "other database" && lastMs(/lock lost|connection attempt/) >= successMs;
   if (reason !== "schema" && !wasBrief && successMs > (line.atMs ?? 0)) return undefined;
   const severity = reason === "schema" || reason === "other database" ? "warning" : "info";
-  return { text: `${who} logs ${quoteOf(line)}.`, severity, remedy: `${remedyFor(reason, line)} ${RESTART_NORTHD}` };
+  return { text: `${who} logged ${quoteOf(line)}.`, severity, remedy: `${remedyFor(reason, line)} ${RESTART_NORTHD}` };
 }

@@ -41,14 +41,14 @@ const SILENT_MINUTES = 5;
 /** An instance that has run this long since its last crash has translated what waited. In ms. */
 const STEADY_MS = 30_000;
 
-const ELSEWHERE = 'If it runs on other hosts, write "layout: { northd: false }" into the site file.';
+const ELSEWHERE = 'If ovn-northd is meant to run on other hosts, add "layout: { northd: false }" to the site file.';
 const NO_CHANGE = "so changes do not reach Southbound";
 const DOCTOR = ["ovnha", "doctor"];
 
 const membersOf = ({ readings }: NoticeFacts): readonly MemberClients[] => readings?.at(-1)?.members ?? [];
 const namesOf = (members: readonly MemberClients[]): string => members.map(({ member }) => member).join(", ");
 const statesOf = (members: readonly MemberClients[]): string =>
-  members.map(({ member, state }) => `${member}: ${state}`).join(", ");
+  members.map(({ member, state }) => `${member}: ${state === "silent" ? "not responding" : state}`).join(", ");
 const readLog = (one: MemberClients): string[] => ["tail", "-n", "50", one.northdLog?.path ?? "ovn-northd.log"];
 
 /** Returns the instances that run, if it is confirmed that none of them works. */
@@ -66,21 +66,22 @@ function inRunning(facts: NoticeFacts, rule: typeof dropsIn): Occurrence | undef
 const isStale = (one: MemberClients): boolean => one.cutOff.length > 0 && refusalIn(one.northdLog)?.reason === "stale";
 
 function waitForLeader(text: string): Occurrence {
-  const remedy = "A leader is new, and ovn-northd needs some time to find it. Ask again in half a minute.";
+  const remedy = "The leader changed recently, and ovn-northd needs time to reconnect. Check again in 30 seconds.";
   return { text, severity: "info", remedy, command: DOCTOR };
 }
 
 const elsewhere: NoticeDefinition = {
   code: "northd-elsewhere",
   severity: "info",
-  title: "ovn-northd runs on no member, but changes arrive",
-  explanation: "It probably runs on another host, where it is not watched. A change that waits is still reported.",
-  remedy: `A person must decide where it belongs. ${ELSEWHERE}`,
+  title: "ovn-northd is not running on any member, but changes still reach Southbound",
+  explanation:
+    "ovn-northd is probably running on a host that ovnha does not monitor. Delayed changes are still reported.",
+  remedy: `Find out where ovn-northd is running. ${ELSEWHERE}`,
   command: ["ovn-nbctl", "--timeout=30", "--wait=sb", "sync"],
   excludes: ["northd-down"],
   check: (facts) =>
     canCommit(facts) && worksElsewhere(facts)
-      ? { text: "ovn-northd runs on no member, but the last change has reached Southbound." }
+      ? { text: "ovn-northd is not running on any member, but the last change has reached Southbound." }
       : undefined,
 };
 
@@ -97,9 +98,11 @@ function worksElsewhere({ readings = [], isInPods }: NoticeFacts): boolean {
 const crashes: NoticeDefinition = {
   code: "northd-crashes",
   severity: "critical",
-  title: "ovn-northd ends again and again",
-  explanation: "Its monitor or its service starts it again each time. This is a warning while an instance can work.",
-  remedy: "Another start does not help. A person must find the cause in its log; often it is one row of Northbound.",
+  title: "ovn-northd is crashing repeatedly",
+  explanation:
+    "ovn-northd keeps exiting and being restarted by its monitor process or service manager. This is only a warning while an instance can still process changes.",
+  remedy:
+    "Find the cause in the ovn-northd log. A single Northbound row often triggers the crash. Another restart will not help.",
   command: DOCTOR,
   inLog: (who, log) => {
     const text = crashesIn(who, log)?.text;
@@ -126,9 +129,9 @@ const down: NoticeDefinition = {
   code: "northd-down",
   severity: "critical",
   title: "ovn-northd is stopped or paused on every member",
-  explanation: "Changes do not reach Southbound, so new ports get no network.",
+  explanation: "Northbound changes do not reach Southbound, so new ports get no connectivity.",
   // Only a survey of the files shows whether ovn-northd would meet an accidental Northbound, and erase Southbound from it.
-  remedy: `A recovery starts or resumes it once that is safe. ${ELSEWHERE}`,
+  remedy: `Run \`ovnha recover\`, which starts or resumes ovn-northd when it is safe to do so. ${ELSEWHERE}`,
   command: ["ovnha", "recover"],
   isRecoverable: true,
   alerts: { OvnNorthdDown: [] },
@@ -140,13 +143,17 @@ const down: NoticeDefinition = {
     if (members.some((one) => isRunning(one) || one.state === "unknown") || worksElsewhere(facts)) return undefined;
     const [why = ""] = members.flatMap(({ member, state, northdLog }) => {
       const error = state === "stopped" ? lastErrorOf(northdLog?.text ?? "") : undefined;
-      return error === undefined ? [] : ` On ${member}, its last error is "${error.message}".`;
+      return error === undefined ? [] : ` Its last error on ${member} was "${error.message}".`;
     });
-    const text = `ovn-northd works on no member (${statesOf(members)}), ${NO_CHANGE}.${why}`;
+    const text = `ovn-northd is not active on any member (${statesOf(members)}), ${NO_CHANGE}.${why}`;
     const isAllUp = facts.observation.databases.every((each) => each.members.every((seen) => serverRowOf(seen)));
     // In a pod, only the start script of the servers knows the options of ovn-northd.
     return facts.isInPods === true && isAllUp && members.every(({ state }) => state === "stopped")
-      ? { text, remedy: `Restart a member. ${ELSEWHERE}`, command: ["ovnha", "restart", first.member] }
+      ? {
+          text,
+          remedy: `Restart one member with the following command, so that its pod starts ovn-northd. ${ELSEWHERE}`,
+          command: ["ovnha", "restart", first.member],
+        }
       : { text };
   },
 };
@@ -154,9 +161,9 @@ const down: NoticeDefinition = {
 const hung: NoticeDefinition = {
   code: "northd-hung",
   severity: "critical",
-  title: "ovn-northd does not answer, and no other instance is active",
-  explanation: `It is frozen, waits for a disk, or computes without end. While it uses the processor, this is only an info for the first ${SILENT_MINUTES} minutes.`,
-  remedy: `A person must decide: find out what holds the process, or restart it. ${RESTART_NORTHD}`,
+  title: "ovn-northd is not responding, and no other instance is active",
+  explanation: `ovn-northd is frozen, blocked on disk I/O, or stuck in a computation. While it is using CPU, this is reported as info for the first ${SILENT_MINUTES} minutes.`,
+  remedy: `Find out what is blocking the ovn-northd process. If you cannot unblock it, restart it. ${RESTART_NORTHD}`,
   command: DOCTOR,
   alerts: { OvnNorthdNotActive: [`for: ${SILENT_MINUTES}m`] },
   check(facts) {
@@ -172,14 +179,19 @@ const hung: NoticeDefinition = {
     if (first === undefined) return undefined;
     const busy = stories.find(({ isHung }) => !isHung)?.one;
     if (busy !== undefined) {
-      const remedy = "A large network can take that long. Leave it running, and ask again in a minute.";
-      return { text: `ovn-northd on ${busy.member} computes, and does not answer.`, severity: "info", remedy };
+      const remedy =
+        "Long computations are normal in a large network. Leave ovn-northd running, and check again in a minute.";
+      return {
+        text: `ovn-northd on ${busy.member} is busy computing and is not responding.`,
+        severity: "info",
+        remedy,
+      };
     }
     const { member, process: held } = first.one;
-    const text = `ovn-northd hangs on ${namesOf(silent)}, and no other instance is active, ${NO_CHANGE}.`;
+    const text = `ovn-northd is hung on ${namesOf(silent)}, and no other instance is active, ${NO_CHANGE}.`;
     if (held?.state !== "T") return { text, command: readLog(first.one) };
-    const others = silent.length > 1 ? " Then do the same for the others, which have other process ids." : "";
-    const remedy = `A signal has stopped the process. Let it continue, on ${member}.${others}`;
+    const others = silent.length > 1 ? " Then resume each other hung instance, using its own process ID." : "";
+    const remedy = `The process was suspended by a signal. Resume it with the following command on ${member}.${others}`;
     return { text, remedy, command: ["kill", "-CONT", `${held.pid}`] };
   },
 };
@@ -187,10 +199,11 @@ const hung: NoticeDefinition = {
 const stale: NoticeDefinition = {
   code: "northd-stale",
   severity: "critical",
-  title: "ovn-northd refuses a database that was rebuilt",
+  title: "ovn-northd is rejecting a rebuilt database as stale",
   explanation:
-    "It remembers a higher log index than the new cluster has, and takes every server for outdated. This is a warning if only a standby does so.",
-  remedy: "A recovery resets it (sb-cluster-state-reset, nb-cluster-state-reset). Each ovn-controller needs that too.",
+    "ovn-northd remembers a higher Raft log index than the rebuilt cluster has, so it treats every server as out of date. This is only a warning if just a standby instance is affected.",
+  remedy:
+    "Run `ovnha recover` to reset the log index that ovn-northd remembers (sb-cluster-state-reset, nb-cluster-state-reset). Each ovn-controller also needs a reset.",
   command: ["ovnha", "recover"],
   isRecoverable: true,
   explains: ["clients-see-stale-data"],
@@ -199,21 +212,21 @@ const stale: NoticeDefinition = {
     const refusing = members.filter(isStale);
     const [first] = refusing;
     if (first === undefined || !bothWork(facts)) return undefined;
-    const what = `ovn-northd on ${namesOf(refusing)} refuses ${first.cutOff.join(" and ")} as stale`;
+    const what = `ovn-northd on ${namesOf(refusing)} is rejecting ${first.cutOff.join(" and ")} as stale`;
     if (first.cutOff.includes("Northbound") && facts.readings?.at(-1)?.north?.hadNorthd !== true)
       return {
-        text: `${what}. It has never worked on this Northbound, which may be empty by accident.`,
+        text: `${what}. ovn-northd has never processed this Northbound, which may be a newly bootstrapped empty database.`,
         remedy:
-          "Do not reset or restart ovn-northd: it would erase Southbound. A person must decide which backup of Northbound to restore.",
+          "Do not reset or restart ovn-northd: it would erase Southbound. List the backups, and restore a Northbound backup that contains your data.",
         command: ["ovnha", "backup", "list"],
       };
-    if (idleInstances(facts).length > 0) return { text: `${what}. No ovn-northd works, ${NO_CHANGE}.` };
+    if (idleInstances(facts).length > 0) return { text: `${what}. No ovn-northd instance is working, ${NO_CHANGE}.` };
     if (!members.some(isWorking) || first.folder === undefined) return undefined;
     const reset = `${first.cutOff[0] === "Northbound" ? "nb" : "sb"}-cluster-state-reset`;
     return {
       text: `${what}, so it cannot take over from the active instance.`,
       severity: "warning",
-      remedy: `Reset it, on ${first.member}.`,
+      remedy: `Reset ovn-northd's cluster state with the following command on ${first.member}.`,
       command: ["env", `OVN_RUNDIR=${first.folder}`, "ovn-appctl", "-t", "ovn-northd", reset],
     };
   },
@@ -244,8 +257,8 @@ const cutOff: NoticeDefinition = {
   severity: "critical",
   title: "no ovn-northd is connected to both databases",
   explanation:
-    "It has a wrong address or only that of a follower, its TLS fails, or it needs a newer schema. An instance without Northbound can keep the lock from the others.",
-  remedy: `A person must decide how to correct its configuration. ${RESTART_NORTHD}`,
+    "ovn-northd has a wrong address, knows only a follower's address, cannot establish TLS, or needs a newer schema. An instance that is disconnected from Northbound can still hold the Southbound lock, which blocks the other instances.",
+  remedy: `Find the connection error in the ovn-northd log, and correct the configuration. ${RESTART_NORTHD}`,
   command: DOCTOR,
   inLog: refusalOf,
   check(facts) {
@@ -258,16 +271,16 @@ const cutOff: NoticeDefinition = {
     const first = holder ?? idle.find(({ northdLog }) => refusalIn(northdLog)) ?? idle[0];
     if (first === undefined || !isCause) return undefined;
     const refusal = refusalIn(first.northdLog);
-    const parts = idle.flatMap((one) => one.cutOff.map((database) => `${one.member} not to ${database}`));
+    const parts = idle.flatMap((one) => one.cutOff.map((database) => `${one.member} is disconnected from ${database}`));
     const text = [
-      `No ovn-northd that can take the lock is connected to both databases (${parts.join(", ")}), ${NO_CHANGE}.`,
-      ...(holder === undefined ? [] : [`The one on ${holder.member} has the lock.`]),
-      ...(refusal === undefined ? [] : [`On ${first.member} it logs ${quoteOf(refusal.line)}.`]),
+      `No ovn-northd that can become active is connected to both databases (${parts.join(", ")}), ${NO_CHANGE}.`,
+      ...(holder === undefined ? [] : [`The instance on ${holder.member} holds the Southbound lock.`]),
+      ...(refusal === undefined ? [] : [`The log on ${first.member} shows ${quoteOf(refusal.line)}.`]),
     ].join(" ");
     const reason = refusal === undefined || refusal.reason === "stale" ? "address" : refusal.reason;
     const maySearch = hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
     if (maySearch && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
-    const cure = `${remedyFor(reason, refusal?.line)} A person must decide that, on ${first.member}.`;
+    const cure = `${remedyFor(reason, refusal?.line)} The affected instance is on ${first.member}.`;
     const remedy = reason === "probe" ? cure : `${cure} ${RESTART_NORTHD}`;
     const isExplained = refusal !== undefined && !idle.some(isStale);
     return { text, remedy, command: readLog(first), excludes: isExplained ? ["northd-stale"] : undefined };
@@ -277,33 +290,33 @@ const cutOff: NoticeDefinition = {
 const standby: NoticeDefinition = {
   code: "northd-standby",
   severity: "warning",
-  title: "every ovn-northd waits for the lock",
+  title: "every ovn-northd is on standby, waiting for the Southbound lock",
   explanation:
-    "Another client has the lock ovn_northd of Southbound: an instance on another host, or a dead one whose connection is still open. This is critical if a change waits.",
-  remedy: `A person must find that client among those of the Southbound leader. Pause it if it is an ovn-northd (ovn-appctl -t ovn-northd pause), and otherwise end it. ${ELSEWHERE}`,
+    "Another client holds the ovn_northd lock in Southbound. It may be an instance on another host, or a dead instance whose connection is still open. This is critical if a change is pending.",
+  remedy: `Find the lock holder among the clients of the Southbound leader. If it is an ovn-northd, pause it with \`ovn-appctl -t ovn-northd pause\`. Otherwise terminate that client. ${ELSEWHERE}`,
   command: ["ss", "--processes", "--tcp", "--unix"],
   alerts: { OvnNorthdNotActive: [] },
   check(facts) {
     const idle = idleInstances(facts);
     if (idle.length === 0 || idle.some(({ state }) => state !== "standby")) return undefined;
-    const text = `No ovn-northd of the members has the lock (${statesOf(membersOf(facts))}).`;
+    const text = `No ovn-northd on the members holds the Southbound lock that makes it active (${statesOf(membersOf(facts))}).`;
     const isStalled = stalled(facts.readings ?? []) !== undefined;
     // The instance of a member that was not asked has the lock, and does its work.
     if (!isStalled && hasUnaskedMembers(facts)) return undefined;
     if (hasNewLeader(facts)) return waitForLeader(text);
     if (!isStalled) return { text };
-    return { text: `${text} A change waits, and does not reach Southbound.`, severity: "critical" };
+    return { text: `${text} A pending change is not reaching Southbound.`, severity: "critical" };
   },
 };
 
 const commitFails: NoticeDefinition = {
   code: "northd-commit-fails",
   severity: "critical",
-  title: "every transaction of ovn-northd fails",
+  title: "every ovn-northd transaction is failing",
   explanation:
-    "It writes all changes in one transaction, so one row that a database refuses stops all of them. This is a warning if only the log shows it.",
+    "ovn-northd writes all changes in one transaction, so one rejected row blocks them all. This is only a warning if the log is the only evidence.",
   remedy:
-    "A person must decide which of the rows that the error names to rename or delete in Northbound. ovn-northd then continues automatically.",
+    "Look up the rows named in the error, and rename or delete the incorrect one in Northbound. ovn-northd then continues automatically.",
   command: DOCTOR,
   inLog: repeatedCommitErrorIn,
   check(facts) {
@@ -320,9 +333,8 @@ const behind: NoticeDefinition = {
   code: "northd-behind",
   severity: "warning",
   title: "a change has not reached Southbound",
-  explanation: `A client has raised nb_cfg, and ovn-northd does not follow. This is only an info until the change is known to have waited ${BEHIND_MINUTES} minute.`,
-  remedy:
-    "ovn-northd is overloaded, disconnected or stopped. A person must read its status and its log, where it runs.",
+  explanation: `A client incremented nb_cfg in Northbound, and ovn-northd has not caught up. This is reported as info until the change is known to have waited ${BEHIND_MINUTES} minute.`,
+  remedy: "ovn-northd is overloaded, disconnected or stopped. Check its status and log on the host where it runs.",
   command: ["ovn-appctl", "-t", "ovn-northd", "status"],
   alerts: { OvnNorthdBehind: [`offset ${BEHIND_MINUTES}m`] },
   check(facts) {
@@ -333,9 +345,10 @@ const behind: NoticeDefinition = {
     // No row records when a client raised nb_cfg, only when ovn-northd saw that.
     const seenMs = nbCfgMs > sbCfgMs ? nbCfgMs : last.atMs;
     const waitedMs = Math.max(spanMs(run), last.atMs - seenMs);
-    const text = `A change has waited at least ${facts.duration(waitedMs)} for ovn-northd: nb_cfg is ${nbCfg}, and Southbound has ${reachedCfg(last)}.`;
+    const text = `A change has waited at least ${facts.duration(waitedMs)} for ovn-northd: nb_cfg is ${nbCfg} in Northbound, but ${reachedCfg(last)} in Southbound.`;
     if (waitedMs >= BEHIND_MINUTES * 60_000) return { text };
-    const remedy = "That is normal in a large network. Ask again in a minute, or watch it for that long.";
+    const remedy =
+      "A short delay is normal in a large network. Check again in a minute, or watch with the following command.";
     return { text, severity: "info", remedy, command: [...DOCTOR, "--samples", `${BEHIND_MINUTES * 60 + 5}`] };
   },
 };
@@ -343,9 +356,10 @@ const behind: NoticeDefinition = {
 const reconnects: NoticeDefinition = {
   code: "northd-reconnects",
   severity: "warning",
-  title: "ovn-northd loses its connections to inactivity probes",
-  explanation: "Each time, it loses the lock and computes everything again, so changes arrive late.",
-  remedy: `${CURES.probe} A person must decide on the time; a minute suits most networks.`,
+  title: "ovn-northd keeps disconnecting because inactivity probes time out",
+  explanation:
+    "After each disconnection, ovn-northd loses its Southbound lock and recomputes everything, which delays changes.",
+  remedy: `${CURES.probe} One minute suits most networks.`,
   command: ["ovn-nbctl", "set", "NB_Global", ".", "options:northd_probe_interval=60000"],
   inLog: dropsIn,
   check: (facts) => inRunning(facts, dropsIn),
@@ -354,11 +368,11 @@ const reconnects: NoticeDefinition = {
 const losesLock: NoticeDefinition = {
   code: "northd-loses-lock",
   severity: "warning",
-  title: "ovn-northd loses its lock again and again",
+  title: "ovn-northd keeps losing its Southbound lock",
   explanation:
-    "Another client steals the lock ovn_northd of Southbound. Each time, ovn-northd computes everything again, so changes arrive late.",
+    "Another client is stealing the ovn_northd lock in Southbound. Each time, ovn-northd recomputes everything, which delays changes.",
   remedy:
-    "A person must find that client among those of the Southbound leader. Usually it is a health check that finds no active instance.",
+    "Find out which client of the Southbound leader is stealing the lock. It is usually a health check that finds no active ovn-northd.",
   command: ["ss", "--processes", "--tcp", "--unix"],
   inLog: theftsIn,
   check: (facts) => inRunning(facts, theftsIn),

@@ -26,26 +26,28 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
   {
     code: "write-failed",
     severity: "critical",
-    title: "the test write of --probe was not committed",
-    explanation: "The members may report that they are healthy all the same.",
-    remedy: "A person must check whether the listener is read-only or has a role, and read the log of the leader.",
+    title: "the --probe test write was not committed",
+    explanation: "A database can fail to commit writes even though its members report that they are healthy.",
+    remedy: "Check whether the listener is read-only or has an RBAC role, and check the leader's log.",
     command: ["ovnha", "doctor", "--probe"],
     alerts: { OvnClusterWriteFails: [] },
     check: (facts) =>
-      occurrence(probesOf(facts).flatMap((one) => (one.isCommitted ? [] : `${one.database} commits no test write.`))),
+      occurrence(
+        probesOf(facts).flatMap((one) => (one.isCommitted ? [] : `${one.database} did not commit the test write.`)),
+      ),
   },
   {
     code: "write-slow",
     severity: "warning",
     title: `test writes take more than ${SLOW_WRITE_MS / 1_000} s`,
     explanation: "A majority of the members has slow disks, or the leader is busy.",
-    remedy: "A person must check the disks of the members and the load of the leader.",
+    remedy: "Check disk latency on the members and the load on the leader.",
     command: ["ovnha", "doctor", "--probe"],
     alerts: { OvnClusterWriteSlow: [`ovn_cluster_probe_seconds > ${SLOW_WRITE_MS / 1_000}`] },
     check: (facts) =>
       occurrence(
         probesOf(facts).flatMap(({ database, latencyMs = 0 }) =>
-          latencyMs > SLOW_WRITE_MS ? `A write to ${database} takes ${facts.duration(latencyMs)}.` : [],
+          latencyMs > SLOW_WRITE_MS ? `A test write to ${database} took ${facts.duration(latencyMs)}.` : [],
         ),
       ),
   },
@@ -53,9 +55,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     code: "content-differs",
     severity: "critical",
     title: "members have different rows after the same transaction",
-    explanation: "Clients get different answers from different members. `doctor --content` compares them.",
+    explanation:
+      "Clients get different data depending on the member that they connect to. `ovnha doctor --content` compares the members' rows.",
     remedy:
-      "A person must decide which member is wrong, and replace it. With --json, the output has the hash of each member.",
+      "Compare the members' content hashes in the --json output to find the member with the wrong data. Then replace that member.",
     command: ["ovnha", "doctor", "--content", "--json"],
     check: ({ differing = [] }) => occurrence(differing.map((name) => `The members of ${name} have different rows.`)),
   },
@@ -64,7 +67,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "warning",
     title: "a database has no recent backup",
     explanation: "The last good backup is older than `expected.backupAgeHours`, or there is none.",
-    remedy: "Take a backup, and check the job that should take them.",
+    remedy: "Take a backup now, and check the scheduled backup job.",
     command: ["ovnha", "backup", "take"],
     alerts: { OvnBackupStale: ["> ovn_backup_age_limit_seconds"] },
     check: ({ backups = [], backupFolder, observation, duration }) =>
@@ -79,10 +82,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
   {
     code: "backup-shrank",
     severity: "warning",
-    title: "the last backup has less than half of the earlier rows",
-    explanation: `It is compared with the backups of ${SHRANK_DAYS} days, ignoring learned caches such as MAC_Binding. The cluster may have lost its content.`,
+    title: "the last backup has fewer than half as many rows as an earlier one",
+    explanation: `The cluster may have lost data. The comparison covers the backups of the last ${SHRANK_DAYS} days, and ignores learned caches such as MAC_Binding.`,
     remedy:
-      "A person must decide whether the rows were deleted on purpose. If not, copy the older backups before a rotation removes them.",
+      "If the rows were deleted on purpose, no action is needed. Otherwise copy the older backups to a safe place before rotation deletes them.",
     command: ["ovnha", "backup", "list"],
     alerts: { OvnBackupShrank: [`[${SHRANK_DAYS}d]) / 2`, `>= ${SHRANK_ROWS_LEAST}`] },
     check: ({ backups = [], observation: { endedMs } }) =>
@@ -92,7 +95,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
           const most = recent.reduce((greatest, each) => Math.max(greatest, each.durableRows ?? each.rows), 0);
           const rows = last?.durableRows ?? last?.rows;
           if (rows === undefined || most < SHRANK_ROWS_LEAST || rows >= most / 2) return [];
-          return `The last backup of ${database} has ${rows} rows, and an earlier one has ${most}.`;
+          return `The last backup of ${database} has ${rows} ${rows === 1 ? "row" : "rows"}, but an earlier one has ${most}.`;
         }),
       ),
   },
@@ -100,9 +103,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     code: "backup-lagging",
     severity: "warning",
     title: `the continuous backup is more than ${BACKUP_LAG_S} s behind, or has no file`,
-    explanation: "Its process has stopped, cannot reach the cluster, or cannot write. Later changes are not backed up.",
+    explanation:
+      "The continuous backup process has stopped, cannot reach the cluster, or cannot write. Recent changes are not backed up.",
     remedy:
-      "Read the log of the unit ovnha-continuous-backup or the container continuous-backup, and take an ordinary backup meanwhile. If you stopped it on purpose, create the file continuous/stopped in the backup directory.",
+      "Check the log of the ovnha-continuous-backup unit or the continuous-backup container, and take a regular backup in the meantime. If you stopped the continuous backup on purpose, create the file continuous/stopped in the backup directory.",
     command: ["ovnha", "backup", "take"],
     alerts: { OvnBackupLagging: [`ovn_backup_continuous_lag_seconds > ${BACKUP_LAG_S}`] },
     check: ({ backups = [], backupFolder, verdict, duration }) =>
@@ -111,7 +115,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
           const isDown = verdict.databases.some((one) => one.database === database && isBroken(one));
           if (continuous === undefined || isDown) return [];
           const { lagMs } = continuous;
-          if (lagMs === undefined) return `The continuous backup in ${backupFolder} has no file of ${database}.`;
+          if (lagMs === undefined) return `The continuous backup in ${backupFolder} has no file for ${database}.`;
           return lagMs > BACKUP_LAG_S * 1_000
             ? `The continuous backup of ${database} is ${duration(lagMs)} behind.`
             : [];
@@ -121,33 +125,40 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
   {
     code: "drill-failed",
     severity: "warning",
-    title: "the last drill failed, or was slower than usual",
-    explanation: "A real fail-over may go the same way.",
-    remedy: "A person must find the cause in the output of that drill. The next drill that passes ends this.",
+    title: "the last failover drill failed, or was slower than usual",
+    explanation: "`ovnha drill` tests a failover. A real failover may have the same problem.",
+    remedy:
+      "Find the cause in the output of the last drill, fix it, and run the drill again. A successful drill clears this warning.",
     command: ["ovnha", "drill"],
     alerts: { OvnDrillFailed: ['"failed|slower"'] },
     check: ({ drill }) =>
-      drill && /failed|slower/.test(drill.outcome) ? { text: `The last drill ended as ${drill.outcome}.` } : undefined,
+      drill && /failed|slower/.test(drill.outcome)
+        ? { text: `The last failover drill ${drill.outcome === "slower" ? "was slower than usual" : drill.outcome}.` }
+        : undefined,
   },
   {
     code: "drill-overdue",
     severity: "warning",
-    title: `the last drill is more than ${DRILL_DAYS} days old`,
-    explanation: "A drill that is refused leaves no record.",
-    remedy: "A person must decide when to run one, and check the job that should run them.",
+    title: `the last failover drill was more than ${DRILL_DAYS} days ago`,
+    explanation: "`ovnha drill` has not tested a failover recently. A drill that refuses to start is not recorded.",
+    remedy: "Run a drill when a brief write pause is acceptable, and check the scheduled drill job.",
     command: ["ovnha", "drill"],
     alerts: { OvnDrillOverdue: [`> ${DRILL_DAYS} * 86400`] },
     check({ drill, observation: { endedMs }, duration }) {
       const ageMs = endedMs - (drill?.atMs ?? endedMs);
-      return ageMs > DRILL_DAYS * 86_400_000 ? { text: `The last drill is ${duration(ageMs)} old.` } : undefined;
+      return ageMs > DRILL_DAYS * 86_400_000
+        ? { text: `The last failover drill was ${duration(ageMs)} ago.` }
+        : undefined;
     },
   },
   {
     code: "keeper-needs-person",
     severity: "critical",
     title: "the keeper cannot repair the cluster",
-    explanation: "It has stopped after a failure, or the repair needs a decision.",
-    remedy: "A person must decide. The log of the keeper has the reason, and a recovery asks before it acts.",
+    explanation:
+      "The keeper (`ovnha keep`) has stopped making repairs after a failure, or the repair needs manual action.",
+    remedy:
+      "Check the keeper's log for the reason. Then run `ovnha recover`, which shows a repair plan and asks for confirmation.",
     command: ["ovnha", "recover"],
     isRecoverable: true,
     alerts: { OvnKeeperNeedsPerson: ['"stopped|needs-person"'] },
@@ -157,8 +168,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     code: "keeper-proposes",
     severity: "warning",
     title: "the keeper proposes a repair",
-    explanation: "The site file does not allow it this action.",
-    remedy: "A person must decide. The log of the keeper has the proposal, and a recovery asks before it acts.",
+    explanation:
+      "The keeper (`ovnha keep`) has found a repair that is not among its allowed actions (`keeper.may` in the site file).",
+    remedy:
+      "Review the proposed repair in the keeper's log. To repair the cluster, run `ovnha recover`, which asks for confirmation first.",
     command: ["ovnha", "recover"],
     isRecoverable: true,
     alerts: { OvnKeeperProposes: ['"proposing"'] },
@@ -167,10 +180,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
   {
     code: "keeper-set-aside",
     severity: "info",
-    title: "the keeper has set aside acknowledged writes",
+    title: "the keeper discarded a cluster that had acknowledged writes",
     explanation:
-      "Clients wrote to a cluster that wiped members had bootstrapped. The real cluster lacks those rows until the clients write them again. This is reported for 24 hours.",
-    remedy: "To list the rows, copy the file and run `ovnha file show FILE TABLE`.",
+      "Clients wrote to a new cluster that wiped members had bootstrapped. The keeper (`ovnha keep`) discarded that cluster and kept its database file. The original cluster lacks those rows until the clients write them again. This is reported for 24 hours.",
+    remedy: "To list the missing rows, copy the saved database file and run `ovnha file show FILE TABLE`.",
     command: ["ovnha", "file", "show", "--help"],
     alerts: { OvnKeeperWritesSetAside: [] },
     check: ({ keeper }) => occurrence((keeper?.setAside ?? []).map((writes) => `${describeSetAside(writes)}.`)),
@@ -178,29 +191,32 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
   {
     code: "keeper-silent",
     severity: "warning",
-    title: "the keeper has stopped making decisions",
-    explanation: "It has ended or it hangs.",
-    remedy: "A person must decide: start it again, or delete keeper.json below ~/.local/state/ovnha to do without it.",
+    title: "the keeper has stopped checking the cluster",
+    explanation: "The keeper (`ovnha keep`) has exited or is hung, so it is not making automatic repairs.",
+    remedy: "Start the keeper again. If you no longer use it, delete keeper.json under ~/.local/state/ovnha instead.",
     command: ["ovnha", "keep"],
     alerts: { OvnKeeperSilent: Object.values(KEEPER_SILENT_S).map((limit) => `_timestamp_seconds > ${limit}`) },
     check(facts) {
       const silentMs = keeperSilentMs(facts);
       return silentMs === undefined
         ? undefined
-        : { text: `The keeper has been silent for ${facts.duration(silentMs)}.` };
+        : { text: `The keeper (\`ovnha keep\`) has shown no activity for ${facts.duration(silentMs)}.` };
     },
   },
   {
     code: "source-unreadable",
     severity: "info",
-    title: "something could not be read, and was not judged",
-    explanation: "The backups or the certificates may be on another machine.",
-    remedy: "A person must decide whether it should be readable from here. The exporter prints the reason.",
+    title: "some checks were skipped because their data could not be read",
+    explanation: "ovnha could not read data such as backups or certificates, which may be on another machine.",
+    remedy:
+      "If the data should be readable from this machine, run `ovnha metrics` to see the error. Otherwise no action is needed.",
     command: ["ovnha", "metrics"],
     alerts: { OvnExporterSourceFails: [] },
     check({ sources = {} }) {
       const names = Object.keys(sources).filter((name) => sources[name] === false);
-      return names.length === 0 ? undefined : { text: `Not judged, because reading failed: ${names.join(", ")}.` };
+      return names.length === 0
+        ? undefined
+        : { text: `The following could not be read, so ovnha skipped the related checks: ${names.join(", ")}.` };
     },
   },
 ];
@@ -215,5 +231,9 @@ function keeperIn(facts: NoticeFacts, ...states: readonly string[]): Occurrence 
   const { state = "", atMs = 0 } = facts.keeper ?? {};
   const isOvertaken = facts.verdict.health === "ok" && facts.observation.endedMs - atMs > KEEPER_ROUND_MS;
   const isCurrent = states.includes(state) && keeperSilentMs(facts) === undefined && !isOvertaken;
-  return isCurrent ? { text: `The last decision of the keeper is ${state}.` } : undefined;
+  return isCurrent
+    ? {
+        text: `The keeper (\`ovnha keep\`) ${state === "proposing" ? "is not allowed to make the repair that it proposes" : "cannot continue without manual action"} (state: ${state}).`,
+      }
+    : undefined;
 }

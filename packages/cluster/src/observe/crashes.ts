@@ -1,4 +1,5 @@
 /** How the processes in a log have ended. It fits every daemon of Open vSwitch and OVN. */
+import { formatDuration } from "../input/quantities.ts";
 import { type Line, linesOf, OF_PARENT, ofPresentServer, runsOf } from "./log-lines.ts";
 import { ownWords } from "./quoted-text.ts";
 
@@ -90,8 +91,8 @@ export function crashLoopOf(logText: string, nowMs: number): CrashLoop | undefin
   const lives = loop.slice(-2).map(({ startMs, endMs }) => endMs - startMs);
   const proofMs = Math.max(2 * Math.max(...lives), error === undefined ? 0 : PROOF_MS);
   if (present !== undefined && nowMs - present.startMs >= proofMs) return undefined;
-  const seconds = (ms: number): number => Math.ceil(ms / 1_000);
-  const span = seconds((loop.at(-1)?.endMs ?? 0) - (loop[0]?.startMs ?? 0));
-  const text = `has ended ${loop.length} times in ${span} s, and must stay up for ${seconds(proofMs)} s`;
+  const elapsed = (ms: number): string => (ms < 120_000 ? `${Math.ceil(ms / 1_000)} s` : formatDuration(ms));
+  const spanMs = (loop.at(-1)?.endMs ?? 0) - (loop[0]?.startMs ?? 0);
+  const text = `has exited ${loop.length} times in ${elapsed(spanMs)}, and must stay up for ${elapsed(proofMs)} to count as stable`;
   return { ends: loop.length, error, text };
 }

@@ -33,7 +33,7 @@ function rowsOf(result: Json | undefined): Record<string, Json>[] {
   const { rows, error, details } = (result ?? {}) as { rows?: unknown; error?: unknown; details?: unknown };
   if (typeof error === "string")
     throw new ClusterError("REFUSED", `_Server: ${error}${typeof details === "string" ? `: ${details}` : ""}`);
-  if (!Array.isArray(rows)) throw new ClusterError("PROTOCOL", "_Server: the answer to a select has no rows");
+  if (!Array.isArray(rows)) throw new ClusterError("PROTOCOL", '_Server: invalid reply to a select: "rows" is missing');
   return rows as Record<string, Json>[];
 }
 
@@ -44,7 +44,7 @@ export function readServerRow(row: Readonly<Record<string, Json>>, hasSchema: bo
   if (typeof name !== "string" || typeof model !== "string" || typeof connected !== "boolean")
     throw new ClusterError(
       "PROTOCOL",
-      `_Server: a row without name, model or connected: ${stringifyJson(row).slice(0, 200)}`,
+      `_Server: a row lacks the name, model or connected column: ${stringifyJson(row).slice(0, 200)}`,
     );
   const cid = uuidOf(row["cid"]);
   const sid = uuidOf(row["sid"]);

@@ -99,8 +99,9 @@ export function firstUuid(results: Json | undefined): string | undefined {
 export function differences(own: Marks, other: Marks): string[] {
   return [...own].flatMap(([table, rows]) => {
     const others = other.get(table) ?? [];
-    if (rows.length !== others.length) return [`${table} has ${rows.length} rows instead of ${others.length}`];
-    return rows.every((row, index) => row === others[index]) ? [] : [`${table} has other rows`];
+    if (rows.length !== others.length)
+      return [`${table} has ${rows.length} ${rows.length === 1 ? "row" : "rows"} instead of ${others.length}`];
+    return rows.every((row, index) => row === others[index]) ? [] : [`${table} has different rows`];
   });
 }
 

@@ -50,7 +50,13 @@ export function noticesAt(
     const { text, severity = "warning", remedy = usual.remedy, command = usual.command } = own;
     // The reader has the log already, and may have no site to examine.
     const typed = ["tail", "ovnha"].includes(command[0] ?? "") ? [] : command;
-    return { code, severity, text, remedy: `First check that its log still shows this. ${remedy}`, command: typed };
+    return {
+      code,
+      severity,
+      text,
+      remedy: `First check that the current log still shows this problem. ${remedy}`,
+      command: typed,
+    };
   });
   const worst = found.find(({ severity }) => severity !== "info") ?? found[0];
   return worst === undefined ? [] : [worst];

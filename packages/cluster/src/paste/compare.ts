@@ -32,7 +32,7 @@ export function judgeLogs(
     const lastTerm = electionsIn(log).reduce((most, { term }) => Math.max(most, term), 0);
     const findings = [...judged.findings, ...(shared.get(log) ?? [])].map((finding): Finding => {
       if (finding.code === "no-leader" && now?.health === "ok" && (now.term ?? 0) >= lastTerm) {
-        const text = `The elections have ended: the status of ${now.database} has a leader in term ${now.term}.`;
+        const text = `No action is needed. The cluster/status output shows that ${now.database} elected a leader in term ${now.term}.`;
         return { ...finding, severity: "info", remedy: inspect(text) };
       }
       const more = aboutRefused(finding.evidence[0]?.text ?? "", statuses);
@@ -60,7 +60,7 @@ function continues(log: FoundLog, rotated: FoundLog): boolean {
 
 /** A rotated file ends at an arbitrary moment, so its problems are only information. */
 function asPast(log: PastedLog, newer: FoundLog): PastedLog {
-  const text = `The log goes on in ${newer.source}. Check whether this has come back.`;
+  const text = `This is an older log that continues in ${newer.source}. Check whether the problem has recurred.`;
   return {
     ...log,
     findings: log.findings.map((finding) => ({ ...finding, severity: "info", remedy: inspect(text) })),
@@ -104,7 +104,7 @@ function electionsOfAll(logs: readonly FoundLog[]): Finding[] {
     {
       code: "frequent-elections",
       severity,
-      title: "the members start elections often",
+      title: "the members are starting elections frequently",
       database: "",
       members: [],
       servers: [],

@@ -6,36 +6,36 @@
 const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [
     /(?<=^|[:>\]-] ?|^ |\d | F )unknown cluster(?= ?$)/,
-    "The server has no clustered database with this name. Check that the name fits the socket. If it does, the server has left the cluster, or its storage has failed; its log shows which.",
+    "The server has no clustered database with this name. Check that the database name matches the control socket. If it does, check the server's log: the server has left the cluster, or its storage has failed.",
   ],
   [
     /"cluster\/status" is not a valid command/,
-    "This process has no clustered database. It is a standalone server, a relay or another program; check the socket after -t.",
+    "This process has no clustered database. It is a standalone server, a relay or another daemon. Check the control socket that you passed with -t.",
   ],
   [
     /"cluster\/status" command (?:requires|takes) at \w+ \d arguments?/,
-    "The command needs the name of one database, such as OVN_Northbound.",
+    "Pass exactly one database name to cluster/status, such as OVN_Northbound.",
   ],
   [/cannot (?:connect to|read pidfile) "[^"]{1,300}" \(Permission denied\)/, "Run the command as root."],
   [
     /cannot (?:connect to|read pidfile) "[^"]{1,300}" \((?:No such file or directory|No such process)\)/,
-    "The server does not run there, or its socket has another path. Look for it in /var/run/ovn and /var/run/openvswitch, and inside the container if there is one.",
+    "The server is not running, or its control socket has a different path. Look for the socket in /var/run/ovn and /var/run/openvswitch, inside the container if there is one.",
   ],
   [
     /cannot connect to "[^"]{1,300}" \(Connection refused\)/,
-    "The socket exists, but no server is listening on it. The server has probably crashed or was killed; the end of its log may show why.",
+    "The socket exists, but no server is listening on it. The server probably crashed or was killed. Check the end of its log.",
   ],
   [
     /cannot connect to "[^"]{1,300}" \((?:Protocol error|Resource temporarily unavailable)\)|Alarm clock(?= ?$)/,
-    "The server did not answer in time. It is busy or frozen.",
+    "The server did not respond in time, because it is busy or frozen. Try again, and check its log.",
   ],
   [
     /ov[sn]-appctl(?:: (?:command )?not found|": executable file not found)/,
-    "The tool is not installed there. Run it on the host or in the container of the database.",
+    "The appctl tool is not installed where you ran the command. Run it on the database host or in the database container.",
   ],
   [
     /(?<=^|[ >:-])status: (?:ovsdb|I\/O|syntax) error.{0,200}/,
-    "A server reports that its storage has failed. Paste its status and its log too.",
+    "A server reports that its storage has failed. Paste its cluster/status output and its log too.",
   ],
 ];
 

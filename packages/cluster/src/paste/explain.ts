@@ -48,7 +48,9 @@ export function explainPaste(
   const gaps = gapsOf({ statuses, logs, verdict }, wanted ?? Object.values(DATABASE_OF));
   for (const { name, excerpt } of texts)
     if (excerpt !== undefined)
-      gaps.unknowns.push(`${name} before line ${excerpt.wholeFrom}: only its last statuses and errors were judged.`);
+      gaps.unknowns.push(
+        `The full content of ${name} before line ${excerpt.wholeFrom}. Only the latest cluster/status output and errors in that part were evaluated.`,
+      );
   return { health, statuses, logs, errors, ignored, observation, verdict, ...gaps };
 }
 

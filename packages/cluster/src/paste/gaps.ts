@@ -33,20 +33,21 @@ export function gapsOf(
       gaps.next.push({ where: EVERYWHERE, command: `tail -n 200 /var/log/ovn/ovsdb-server-${short}.log` });
   }
   const absent = wanted.filter((name) => verdict.databases.every(({ database }) => database !== name));
-  if (absent.length > 0) gaps.unknowns.push(`The state of ${absent.join(" and ")}: no status was pasted.`);
+  if (absent.length > 0)
+    gaps.unknowns.push(`The state of ${absent.join(" and ")}, for which no cluster/status output was pasted.`);
   for (const database of absent) gaps.next.push({ where: EVERYWHERE, command: statusCommand(database) });
   if (statuses.length > 0)
     gaps.unknowns.push(
       statuses.length + logs.length > 1
-        ? "When each status was taken. A difference between them can be a change over time, and the cluster may have changed since."
-        : "When the status was taken. The cluster may have changed since.",
+        ? "When each cluster/status output was captured. The outputs may be from different times, and the cluster may have changed since."
+        : "When the cluster/status output was captured. The cluster may have changed since.",
     );
   if (statuses.some(({ status }) => isMasked(status.address)))
     gaps.unknowns.push(
-      "Whether two ids have one address. The addresses are masked, so members are named by their ids.",
+      "Whether two server IDs share an address. The addresses are masked, so members are named by server ID.",
     );
   if (logs.length > 0) gaps.unknowns.push("What happened after the last line of each log.");
-  gaps.unknowns.push("The disks and the database files, and whether ovn-northd and the chassis work.");
+  gaps.unknowns.push("The state of the disks, the database files, ovn-northd and the chassis.");
   return gaps;
 }
 
@@ -61,15 +62,21 @@ function addGaps({ unknowns, next }: Gaps, judged: DatabaseVerdict, statuses: re
   });
   const absent = [...new Set(names)];
   if (absent.length > 0)
-    unknowns.push(`${database}: the status of ${absent.join(", ")}. A member that was not pasted may still run.`);
+    unknowns.push(
+      `${database}: the state of ${absent.join(", ")}. A member whose output was not pasted may still be running.`,
+    );
   const ofCluster = statuses.filter(({ status }) => judged.clusterId?.startsWith(clusterOf(status) ?? "") !== false);
   const terms = new Set(ofCluster.flatMap(({ status }) => status.term ?? []));
   const hasLeader = ofCluster.some(({ status }) => knowsLeader(status));
   const disagree = hasLeader && (terms.size > 1 || ofCluster.some(({ status }) => status.leader === "unknown"));
   if (disagree)
-    unknowns.push(`${database}: which status is the newest. They disagree about the term or about the leader.`);
+    unknowns.push(
+      `${database}: which cluster/status output is the newest. The outputs disagree about the term or the leader.`,
+    );
   else if (judged.leader !== undefined && !ofCluster.some(({ status }) => status.role === "leader" && status.servers))
-    unknowns.push(`${database}: whether all members keep up. Only the whole status of the leader shows that.`);
+    unknowns.push(
+      `${database}: whether any follower is lagging. Only the leader's complete cluster/status output shows this.`,
+    );
   const again = statuses.filter(({ cut }) => cut !== undefined).map(({ member }) => member);
   const isAll = disagree || quorum.configured === 0 || statuses.some(({ status }) => status.role === undefined);
   const where = isAll ? EVERYWHERE : [...absent, ...again].join(", ");

@@ -65,10 +65,11 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
   const unseen = quorum.voters.filter((voter) => !voter.isGhost && !isPasted(voter));
   // A member that is cut off reports the same as the last member of a dead cluster.
   const mayWork = quorum.state === "no" && (quorum.configured === 0 || unseen.length >= quorum.needed);
-  const who = whole.length === statuses.length ? "pasted member" : "member with a whole status";
+  const who =
+    whole.length === statuses.length ? "member in the pasted output" : "member with complete cluster/status output";
   const askOthers =
     quorum.configured > 3
-      ? `${ASK_OTHERS} If the site has fewer than ${quorum.configured} servers, the ids of replaced servers still count. They cannot be kicked without a leader; \`ovnha recover\` plans the rebuild.`
+      ? `${ASK_OTHERS} If you have fewer than ${quorum.configured} servers, stale server IDs are counting toward the quorum, and cannot be removed without a leader. In that case, run \`ovnha recover\` to plan a rebuild.`
       : ASK_OTHERS;
   const findings = verdict.findings.flatMap((finding): Finding[] => {
     const { code } = finding;
@@ -78,15 +79,17 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
     if (code === "no-leader" && quorum.configured === 0) return [];
     if (code === "no-leader") return [{ ...finding, title: `no ${who} knows a leader` }];
     if (code === "no-quorum" && mayWork)
-      return [{ ...finding, title: "the pasted members reach no majority", remedy: inspect(askOthers) }];
+      return [
+        { ...finding, title: "the members in the pasted output cannot reach a quorum", remedy: inspect(askOthers) },
+      ];
     if (code === "foreign-inbound") return [{ ...finding, remedy: inspect(ABOUT_STRANGER) }];
     if (code === "join-in-progress")
       return [{ ...finding, remedy: { ...finding.remedy, text: `${finding.remedy.text} ${IF_JOIN_LASTS}` } }];
     if (code !== "peer-down") return [finding];
     const remedy = inspect(
-      `Check whether it runs, and the network to it. If it is down: ${lowered(finding.remedy.text)}`,
+      `Check whether the disconnected member is running and reachable. If it is down: ${lowered(finding.remedy.text)}`,
     );
-    return [{ ...finding, title: "a pasted member has no connection to another member", remedy }];
+    return [{ ...finding, title: "a member has no Raft connection to another member", remedy }];
   });
   const found = healthOf(findings);
   const isShownWell =
@@ -103,16 +106,16 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
 }
 
 const ASK_OTHERS =
-  "First get the status of the other members: they may have a quorum of their own. If they are down, start them with the files that they have. Delete no file.";
+  "First run cluster/status on the other members, which may have a quorum of their own. If they are down, start them with their existing database files. Do not delete any files.";
 
 const ABOUT_STRANGER =
-  "Find its address with `ss -tn` on the member. A link with the id 0000 has not named itself: often it is a client or a health check that uses the Raft port in place of the client port. Another id is a server that was rebuilt or removed, or is about to join.";
+  "Run `ss -tn` on the member to find the unknown peer's address. A peer with ID 0000 has not identified itself, and is often a client or health check that uses the Raft port by mistake. Any other ID belongs to a server that was rebuilt or removed, or is about to join.";
 const IF_JOIN_LASTS =
-  "If a status shows the same some minutes later, the join is stuck: paste the logs of the leader and of the new server.";
+  "If cluster/status shows the same state a few minutes later, the join is stuck. In that case, paste the logs of the leader and the new server.";
 const ABOUT_STALE =
-  "The client has seen newer data than this server has. For a moment, this is normal while a member catches up. If all members are refused, the cluster was rebuilt or restored. First check that it has the right rows, because a client that accepts an empty database removes its flows. Only then reset what the client remembers: `ovn-appctl -t ovn-controller sb-cluster-state-reset`; ovn-northd also has nb-cluster-state-reset.";
+  "The client has seen newer data than this server has, which is normal while a member catches up. If the client rejects all members, the cluster was rebuilt or restored. In that case, first verify that the database has the expected rows, because a client that accepts an empty database removes its flows. Only then reset the client with `ovn-appctl -t ovn-controller sb-cluster-state-reset`. ovn-northd also has nb-cluster-state-reset.";
 const ABOUT_DISCONNECTED =
-  "That server has no contact with a leader: it is cut off, it is still joining, or the cluster has no majority. The statuses of all members show which. Give the clients the addresses of all members.";
+  "The server has no contact with a leader. Run cluster/status on all members to see whether the server is partitioned, is still joining, or the cluster has no quorum. Configure the clients with the addresses of all members.";
 
 /** Remedies that cost a vote or a file if the paste is old, or is from two different sites. */
 const RISKY: ReadonlySet<RemedyKind> = new Set(["restart", "kick", "rejoin", "stop", "resize", "rebuild"]);
@@ -124,7 +127,7 @@ function withCarefulRemedy(finding: Finding): Finding {
   if (untilConfirmed !== undefined && (remedy.isDestructive || remedy.text === untilConfirmed))
     return { ...finding, remedy: inspect(untilConfirmed) };
   if (!remedy.isDestructive && !RISKY.has(remedy.kind)) return finding;
-  const step = `Only if "ovnha doctor" confirms this on the live cluster: ${lowered(remedy.text)}`;
+  const step = `First run "ovnha doctor" on the live cluster. Only if it confirms this finding: ${lowered(remedy.text)}`;
   return { ...finding, remedy: inspect(step) };
 }
 
@@ -153,7 +156,9 @@ export function judgeLog({ lines: all, program: shown, ...log }: FoundLog, timer
     const atMs = lines.findLast(({ text }) => pattern.test(text))?.atMs;
     if (atMs === undefined || atMs === toMs) continue;
     const ended = at(atMs).find((finding) => finding.code === code);
-    const remedy = inspect(`The log goes on without it after ${timeText(atMs)}. Check whether it has come back.`);
+    const remedy = inspect(
+      `The log does not show this problem after ${timeText(atMs)}. Check whether it has recurred since the log was captured.`,
+    );
     if (ended !== undefined) findings.push({ ...ended, severity: "info", remedy });
   }
   const text = textOf(lines);
@@ -211,7 +216,7 @@ function aboutDelays(finding: Finding, timerMs: number | undefined): Finding {
   const { text } = FINDINGS[finding.code].remedy;
   if (timerMs !== undefined) return { ...finding, remedy: inspect(`${text} The election timer is ${timerMs} ms.`) };
   const remedy = inspect(
-    `This holds for the default election timer of 1 s. Paste a status, which has the real one. ${text}`,
+    `This finding assumes the default election timer of 1 s. Include cluster/status output to use the actual timer. ${text}`,
   );
   return { ...finding, severity: "info", remedy };
 }
@@ -236,7 +241,7 @@ function aboutElections(finding: Finding, lines: readonly LogLine[]): Finding[] 
   if (decided.length >= least) return [finding];
   const lost = lines.slice(lines.findLastIndex(({ text }) => text === decided.at(-1)?.text) + 1);
   if (lost.filter(({ text }) => pattern?.test(text)).length < least) return [];
-  const title = "this server starts elections, and its log shows no winner";
+  const title = "this server keeps starting elections, and its log shows no winner";
   return [
     { ...finding, code: "no-leader", severity: FINDINGS["no-leader"].severity, title, remedy: inspect(ASK_OTHERS) },
   ];

@@ -93,11 +93,11 @@ function repeated({ status }: FoundStatus, chosen: FoundStatus): PastedStatus["s
   const [id, term] = [shortOf(chosen.status), chosen.status.term];
   const change =
     shortOf(status) !== id
-      ? `; it has the server id ${id}, not ${shortOf(status)}, so the file of this member was replaced`
+      ? ` (the server ID changed from ${shortOf(status)} to ${id}, so the member's database file was replaced)`
       : status.term !== undefined && term !== undefined && status.term !== term
-        ? `; the term rose from ${status.term} to ${term}`
+        ? ` (the term rose from ${status.term} to ${term})`
         : "";
-  return { reason: "repeated", text: `the status of the same member at line ${chosen.line} counts${change}` };
+  return { reason: "repeated", text: `superseded by the same member's output at line ${chosen.line}${change}` };
 }
 
 /** Beside the members of a newer term, a status from before the last election would look like a second leader. */
@@ -109,7 +109,7 @@ function ofOlderTerm({ status }: FoundStatus, all: readonly FoundStatus[]): Past
   );
   const newest = Math.max(...terms);
   if (newest <= term) return undefined;
-  const text = `it is from term ${term}, and term ${newest} has a leader; it was taken earlier, or this member was cut off`;
+  const text = `this output is from term ${term}, but term ${newest} has a leader, so the output is older or the member was partitioned`;
   return { reason: "older-term", text };
 }
 
@@ -117,5 +117,5 @@ function ofOlderTerm({ status }: FoundStatus, all: readonly FoundStatus[]): Past
 function withoutStrayList(one: FoundStatus, all: readonly FoundStatus[]): FoundStatus {
   if (one.status.clusterId !== undefined || one.cut !== undefined) return one;
   const { servers: _servers, ...status } = one.status;
-  return { ...one, status: all.length > 1 ? status : one.status, cut: "it lacks its first lines" };
+  return { ...one, status: all.length > 1 ? status : one.status, cut: "the first lines are missing" };
 }

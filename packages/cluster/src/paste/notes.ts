@@ -14,49 +14,51 @@ const MEANINGS: readonly Meaning[] = [
   {
     pattern: /clustered database server is not cluster leader/,
     meaning:
-      "The client wants the leader, reached a follower, and tries its next address. This is normal at its start and after each change of the leader. If it never connects, it lacks the address of the leader. If it comes in frequent bursts, the logs of the servers show why the leader changes.",
+      "The client needs the leader but reached a follower, so it tries its next address. This is normal at startup and after a leader change. If the client never connects, add the leader's address to its configuration. If this message comes in frequent bursts, check the server logs to see why the leader keeps changing.",
   },
   {
     pattern: /unable to connect to any endpoints.{0,2000}is not leader/,
     meaning:
-      "The client finds no leader: each server that answers says that it does not lead. This is normal for a few seconds during an election. If it lasts, the cluster has no majority, or the client lacks the address of the leader.",
+      "None of the servers that the client reached is the leader. This is normal for a few seconds during an election. If it persists, check that the cluster has a quorum and that the client has the leader's address.",
   },
   {
     pattern: /clustered database server is disconnected from cluster/,
     codes: ["clients-disconnected"],
     meaning:
-      "That server had no contact with a leader. This is normal for a few seconds during an election. If it lasts, the server is cut off, or the cluster has no majority.",
+      "The server had no contact with a leader. This is normal for a few seconds during an election. If it persists, check for a network partition or a lost quorum.",
   },
   {
     pattern: /timeout expired, starting election/,
     codes: ["no-leader", "frequent-elections"],
     meaning:
-      "The server heard no leader for one election timer. This is normal when the leader stops or the cluster starts. If it repeats, the leader is too busy for the timer, or the network loses its messages.",
+      "The server received no heartbeat from a leader before its election timer expired. This is normal when the leader stops or the cluster starts. If it repeats, check for packet loss, or a leader that is too busy for the election timer.",
   },
   {
     pattern: /ignoring vote request received (?:after only|as leader)/,
     meaning:
-      "Another member started an election while this one still had a leader. That member does not hear the leader, or gets too little processor time; its log and its status show which.",
+      "Another member started an election while this server still had a leader. The other member is missing the leader's heartbeats, or is short of CPU. Check its log and cluster/status output.",
   },
   {
     pattern: /Unreasonably long \d+ms poll interval/,
     meaning:
-      "The process did not answer for that long. A pause of the leader that is longer than the election timer causes an election. A pause that is longer than an inactivity probe drops connections.",
+      "The process was unresponsive for the time shown. If the leader stalls for longer than the election timer, an election starts. A stall longer than the inactivity probe interval drops connections.",
   },
   {
     pattern: /no response to inactivity probe/,
     codes: ["client-reconnects", "joiner-disconnects"],
     meaning:
-      "The other side did not answer in time, so the connection was closed. It was busy, down or cut off. If it was busy, a longer inactivity probe helps.",
+      "The connection was closed because the peer did not respond in time. The peer was busy, down or unreachable. If it was busy, increase the inactivity probe interval.",
   },
   {
     pattern: /Transferring leadership to write a snapshot/,
     codes: ["compaction-elections"],
-    meaning: "The leader hands over before it compacts its file. This is normal, and makes its clients reconnect.",
+    meaning:
+      "The leader transfers leadership before it compacts its database file, so its clients reconnect. This is normal, and no action is needed.",
   },
   {
     pattern: /rejecting append_request because previous entry .{0,80}mismatch past end of log/,
-    meaning: "The server lacks entries, and the leader sends them next. This is normal after a start or a join.",
+    meaning:
+      "The server is missing Raft log entries, which the leader sends next. This is normal after a start or a join.",
   },
 ];
 
@@ -89,6 +91,7 @@ export function aboutRefused(line: string, statuses: readonly PastedStatus[]): s
   );
   if (pasted?.status.role === undefined || another !== undefined) return "";
   const { status, line: number } = pasted;
-  const state = status.role === "leader" ? "is the leader" : knowsLeader(status) ? "follows a leader" : "has no leader";
-  return ` In its status at line ${number}, which may be from another time, ${pasted.member} ${state}.`;
+  const state =
+    status.role === "leader" ? "is the leader" : knowsLeader(status) ? "is following a leader" : "has no leader";
+  return ` According to the cluster/status output at line ${number}, which may be from a different time, ${pasted.member} ${state}.`;
 }

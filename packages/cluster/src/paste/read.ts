@@ -219,7 +219,7 @@ function finish(reader: Reader, { lines, storage }: Block): void {
   const [first, last] = [lines[0], lines.at(-1)];
   if (first === undefined || last === undefined || first.name === "server") return;
   if (lines.length < 2 || !lines.some(({ name }) => TELLING.has(name))) return;
-  if (lines.length > MEMBERS_MAX + 30) refuse(source, `a status with more than ${MEMBERS_MAX} servers`);
+  if (lines.length > MEMBERS_MAX + 30) refuse(source, `cluster/status output with more than ${MEMBERS_MAX} servers`);
   const texts = (CLOSED.has(last.name) ? lines : lines.slice(0, -1)).map(({ text }) => text);
   const parsed = withSelf(parseClusterStatus(texts.join("\n")));
   const cut = whyListIsCut(parsed, last.index === reader.lines.length - 1);
@@ -236,7 +236,7 @@ function finish(reader: Reader, { lines, storage }: Block): void {
   if (hasNickname) use(reader, first.index - 1);
   const line = reader.lines[first.index - Number(hasNickname)]?.number ?? 1;
   if (found.statuses.push({ source, line, status, cut, storage }) > STATUSES_MAX)
-    refuse(source, `more than ${STATUSES_MAX} statuses`);
+    refuse(source, `more than ${STATUSES_MAX} cluster/status outputs`);
 }
 
 /** People shorten the lines of the servers. The id and the address also show which one is the server itself. */

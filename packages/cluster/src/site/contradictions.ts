@@ -55,7 +55,7 @@ function mistypedDatabases(file: Fields): Mistake[] {
       const mistake = (message: string): Mistake[] => [{ path: ["expected", check], key, message }];
       const name = databaseName(key);
       if (Object.hasOwn(each, name) && JSON.stringify(each[name]) !== JSON.stringify(each[key]))
-        return mistake(`has both ${key} and ${name}, which are one database; keep one`);
+        return mistake(`has both ${key} and ${name}, which name the same database; remove one`);
       if (known.includes(name)) return [];
       const initial = /^(?:ovn.?)?(nb|sb|north|south)(?:bound)?(?:.?db)?$/i.exec(key)?.[1]?.[0]?.toLowerCase();
       const meant = initial === undefined ? nearestWord(key, [...known, "ic-nb", "ic-sb"]) : `${initial}b`;

@@ -53,6 +53,6 @@ export const cniDirectory = (...files: readonly string[]): DirectoryRule => ({
   freeBytesMin: 1 * MEBI,
   expected: {
     anyOf: files,
-    why: "the node agent writes it once it is ready, so its absence shows that the agent is not; repair the databases first",
+    why: "the CNI agent writes this file once it is ready, so the agent is not ready yet; repair the databases first",
   },
 });

@@ -23,8 +23,8 @@ const PLAIN_TAG = /^(?:!unsafe|!!python\/(?:unicode|str|tuple))$/;
 
 const ADVICE: Readonly<Partial<Record<YAMLError["code"], string>>> = {
   TAB_AS_INDENT: "indent with spaces",
-  DUPLICATE_KEY: "this key is there already, so remove one",
-  MULTIPLE_DOCS: "keep one site in a file",
+  DUPLICATE_KEY: "remove the duplicate key",
+  MULTIPLE_DOCS: "describe only one site per file",
   TAG_RESOLVE_FAILED: "remove the tag, or put the value in quotes",
   BAD_DQ_ESCAPE: "write the value in single quotes",
   MISSING_CHAR: "check the quotes, brackets and indent here",
@@ -57,7 +57,7 @@ export function readDocument(source: string): SiteDocument {
     visit(document, {
       Value: (_, { anchor }) => void anchors.add(anchor),
       Alias: (_, { source: name, range }) => {
-        const text = `the alias *${name} refers to nothing; define &${name} before it, or put the value in quotes`;
+        const text = `the alias *${name} is not defined; define &${name} before it, or put the value in quotes`;
         if (!anchors.has(name)) remarks.push({ offset: range?.[0] ?? 0, text });
       },
       Pair: (_, { key }) => {

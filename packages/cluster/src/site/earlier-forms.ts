@@ -33,7 +33,7 @@ const listedMember = z.looseObject({
     .array(text)
     .refine(
       (words) => /^ov[sn]-appctl$/.test(words.at(-1) ?? ""),
-      "must end with ovs-appctl; remove it, and give the words before ovs-appctl as toolPrefix of nb and sb",
+      "must end with ovs-appctl; remove this key, and put the arguments that precede ovs-appctl in nb.toolPrefix and sb.toolPrefix",
     )
     .optional(),
 });
@@ -65,7 +65,7 @@ const membersFile = z
           code: "custom",
           path: ["members", index, "appctl"],
           message:
-            "would not apply to databases; remove it, and give the words before ovs-appctl as toolPrefix of the file's own key nb",
+            'does not apply to the entries under "databases"; remove this key, and put the arguments that precede ovs-appctl in the top-level nb.toolPrefix',
         });
       const hasBoth = layout !== undefined && nb === undefined && sb === undefined && same.databases === undefined;
       const serverOf = (key: string, given: object | undefined): object | false =>
@@ -110,7 +110,8 @@ const describedMember = z
         context.addIssue({
           code: "custom",
           path: ["remotes", key],
-          message: "would now mean a server on this machine; give an address that this machine reaches, or remove it",
+          message:
+            "would be treated as a server on this machine; use an address that is reachable from this machine, or remove the key",
         });
       return defined({ ...databases?.[key], address: addresses?.[key], remote });
     };
@@ -134,7 +135,7 @@ const clientArgs = z.array(z.string()).transform((given, context) => {
     const [key, path] = [TLS_KEYS.get(words[at] ?? ""), words[at + 1]];
     if (key !== undefined && path !== undefined) tls[key] = path;
     else {
-      const message = `has ${words[at]}; only --private-key, --certificate and --ca-cert with a file each are read, so remove it`;
+      const message = `has the unsupported argument ${words[at]}; use only --private-key, --certificate and --ca-cert, each with a file`;
       context.addIssue({ code: "custom", message });
       break;
     }
@@ -145,7 +146,7 @@ const clientArgs = z.array(z.string()).transform((given, context) => {
 const description = z
   .looseObject({
     clientArgs: clientArgs.optional(),
-    here: runner.refine((way) => !("pod" in way), "cannot be a pod; give ssh, or run ovnha in that pod").optional(),
+    here: runner.refine((way) => !("pod" in way), "cannot be a pod; use ssh, or run ovnha in that pod").optional(),
     databases: perDatabase(paths),
     layout: object.optional(),
     members: z.array(describedMember),

@@ -24,9 +24,11 @@ export function formatSite(file: SiteFile, title: string, missing: readonly stri
     missing.length === 0 ? "" : `#\n# To be completed:\n${missing.map((text) => `# - ${text}\n`).join("")}`,
     "\n",
     block(first),
-    "\n# The names are for people, except in Kubernetes: there they are the names of the nodes.\n",
+    "\n# You can choose any member names, except in Kubernetes, where they must be the node names.\n",
     `members:\n${members.map(member).join("")}`,
-    expected === undefined ? "" : `\n# A cluster of another size is reported.\nexpected: ${flow(expected)}\n`,
+    expected === undefined
+      ? ""
+      : `\n# ovnha reports a cluster whose size differs from this.\nexpected: ${flow(expected)}\n`,
     tls === undefined
       ? ""
       : "\n# The files of your client certificate, for example: { ca: /etc/ovn/ca.pem, certificate: /etc/ovn/cert.pem, key: /etc/ovn/key.pem }\n" +

@@ -31,7 +31,7 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
   if (inPod !== undefined && member.ssh !== undefined)
     throw new ClusterError(
       "INVALID_CONFIG",
-      `member ${name}: with the profile ${profile.name}, the files are on the volume of the pod, not on a host; leave out ssh`,
+      `member ${name}: the profile ${profile.name} keeps the database files on the pod's volume, not on a host; remove "ssh"`,
     );
   const host = hostOfMember(member, site, tools);
   const values = {
@@ -81,7 +81,7 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
     );
   const others = othersOf(member);
   if (serves.length === 0 && Object.keys(others).length === 0)
-    throw new ClusterError("INVALID_CONFIG", `member ${name} serves no database; leave out "nb: false" or "sb: false"`);
+    throw new ClusterError("INVALID_CONFIG", `member ${name} serves no database; remove "nb: false" or "sb: false"`);
   // Where the operator starts the servers in another way, the profile's service for ovn-northd is probably not in use either.
   const hasOwnStart = serves.some((key) => (server(key).start ?? site[key]?.start) !== undefined);
   const hasUsualNorthd = site.layout?.northd !== false && tools === undefined && !hasOwnStart;
@@ -122,7 +122,7 @@ function hostOfMember(member: MemberFile, site: SiteFile, pod: PodSpec | undefin
   if (member.sudo !== true) return host;
   throw new ClusterError(
     "INVALID_CONFIG",
-    `member ${member.name}: sudo is for commands on a host, and this member has only a pod; give ssh, or leave out sudo`,
+    `member ${member.name}: "sudo" applies to commands on a host, but this member has only a pod; add "ssh", or remove "sudo"`,
   );
 }
 

@@ -43,7 +43,13 @@ function mistakesOf(issue: z.core.$ZodIssue, above: KeyPath): Mistake[] {
       message: `has the unknown key ${shown(key)}; ${keyAdvice(key, path)}`,
     }));
   if (issue.code === "invalid_key")
-    return [{ path: path.slice(0, -1), key: String(path.at(-1)), message: "has a key that is not a name; correct it" }];
+    return [
+      {
+        path: path.slice(0, -1),
+        key: String(path.at(-1)),
+        message: "has a key that is not a valid name; rename the key",
+      },
+    ];
   if (issue.code === "invalid_union") {
     // The form that was meant is the one whose type the value has.
     const isOtherType = ({ code, path: inner }: z.core.$ZodIssue): boolean =>
@@ -66,8 +72,9 @@ function wordsFor(issue: z.core.$ZodIssue, path: KeyPath): string {
       issue.code === "too_big"
         ? [issue.maximum, "at most"]
         : [issue.minimum, issue.inclusive ? "at least" : "more than"];
-    if (Array.isArray(input)) return `has ${input.length} entries; give ${bound} ${limit}`;
-    return `is ${shown(input)}; write ${bound} ${limit}`;
+    if (Array.isArray(input))
+      return `has ${input.length} ${input.length === 1 ? "entry" : "entries"}, but must have ${bound} ${limit}`;
+    return `is ${shown(input)}, but must be ${bound} ${limit}`;
   }
   const near = issue.code === "invalid_value" && typeof input === "string" ? nearestWord(input, forms) : undefined;
   const other = issue.code === "invalid_value" ? "choose one" : typeAdvice(input, path, meaning);
@@ -82,7 +89,7 @@ function typeAdvice(input: unknown, path: KeyPath, meaning: string | undefined):
   if (types.includes("string") && input !== true) return "if it is meant as text, put it in quotes";
   if (types.includes("array")) return "put the entries in [ ], or begin each with a dash";
   if (typeof input === "string" && /^(\d+|true|false)$/.test(input)) return "write it without quotes";
-  return meaning === undefined ? "correct it" : `it means: ${meaning}`;
+  return meaning === undefined ? "correct it" : `this setting is described as: ${meaning}`;
 }
 
 function keyAdvice(key: string, path: KeyPath): string {

@@ -30,8 +30,8 @@ export function withOtherLayouts(file: SiteFile, found: FoundSite, missing: stri
 
 function noteAbout(database: string, { source }: FoundServer): string {
   return source === undefined
-    ? `the other servers of ${database}, if there are any: it is not clustered, and such a server names neither its standbys nor the source of a relay`
-    : `ssh for the active server of ${database}, and its own address if ${source} is a virtual one: this server is a standby`;
+    ? `Add any other servers of ${database}. The database is not clustered, so its standbys and relay sources cannot be discovered`
+    : `This server is a standby. Add "ssh" for the active ${database} server. If ${source} is a virtual IP, also add the active server's own address`;
 }
 
 function remoteAt(host: string | undefined, { client }: FoundServer): string | undefined {
@@ -57,7 +57,7 @@ function addOther(
   for (const address of server.members.filter((one) => one !== server.own)) {
     const host = hostOf(address);
     if (host === undefined || host === ownHost) {
-      missing.push(`the server of ${database} at ${address}`);
+      missing.push(`Add the ${database} server at ${address}`);
       continue;
     }
     const known = hosts.get(host) ?? { name: host };

@@ -10,7 +10,7 @@ import { resolveSite } from "./resolve.ts";
 import { siteSchema } from "./schema.ts";
 import type { Site } from "./site.ts";
 
-const EXAMPLE = 'a short site file is "members: [{ name: ovn1, address: 10.0.0.1, ssh: root@10.0.0.1 }]"';
+const EXAMPLE = 'a minimal site file is "members: [{ name: ovn1, address: 10.0.0.1, ssh: root@10.0.0.1 }]"';
 const LISTED_MAX = 50;
 
 /**
@@ -62,7 +62,8 @@ function nameOf(path: KeyPath): string {
 function refusal(remarks: readonly Remark[], document: SiteDocument, path: string): ClusterError {
   const listed = [...remarks].sort((a, b) => a.offset - b.offset).slice(0, LISTED_MAX);
   const lines = listed.map(({ offset, text }) => escaped(`${path}:${document.placeAt(offset)}: ${text}`));
-  if (remarks.length > LISTED_MAX) lines.push(`and ${remarks.length - LISTED_MAX} more mistakes`);
+  if (remarks.length > LISTED_MAX)
+    lines.push(`and ${remarks.length - LISTED_MAX} more ${remarks.length === LISTED_MAX + 1 ? "error" : "errors"}`);
   return new ClusterError("INVALID_CONFIG", lines.join("\n"));
 }
 

@@ -167,7 +167,7 @@ export class MissingValueError extends ClusterError {
   constructor(command: Command, name: string) {
     super(
       "INVALID_CONFIG",
-      `the command ${JSON.stringify(command)} needs a value for {${name}}; give "${name}" under values in the site file`,
+      `the command ${JSON.stringify(command)} needs a value for {${name}}; set "${name}" under "values" in the site file`,
     );
     this.placeholder = `{${name}}`;
   }

@@ -31,7 +31,7 @@ export function membersOfRemotes(nb: string | undefined, sb: string | undefined)
       if (endpoint.kind !== "tcp" && endpoint.kind !== "ssl" && endpoint.kind !== "unix")
         throw new ClusterError(
           "INVALID_CONFIG",
-          `${remote} is where a server waits for connections; give the address that clients use, such as tcp:10.0.0.1:6641`,
+          `${remote} is a listener address; specify the address that clients connect to, such as tcp:10.0.0.1:6641`,
         );
       const host = endpoint.kind === "unix" ? endpoint.path : endpoint.host;
       // A second server of the same database on one host, as in a test on loopback, is a member of its own.

@@ -62,7 +62,7 @@ export function runnerOfPod(
     if (key !== undefined) return { ...found, container: found.container ?? usual.statefulSets[key], pod: own };
     throw new ClusterError(
       "INVALID_CONFIG",
-      `member ${name}: the members of this profile are pods, and ${own} is not one of them; write a name such as ${usual.statefulSets.nb}-0`,
+      `member ${name}: this profile names members after their database pods, and ${own} is not such a pod; use a name such as ${usual.statefulSets.nb}-0`,
     );
   }
   if (found.pod !== undefined) return found;
@@ -70,7 +70,7 @@ export function runnerOfPod(
   if (selector === undefined)
     throw new ClusterError(
       "INVALID_CONFIG",
-      `member ${name}: pod needs pod or selector; give the labels of the database pods, such as app=ovn-central`,
+      `member ${name}: "pod" needs a pod name or a selector; set pod.selector to the labels of the database pods, such as app=ovn-central`,
     );
   return { ...found, selector, node: found.node ?? name };
 }

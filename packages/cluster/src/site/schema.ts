@@ -40,9 +40,9 @@ const ssh = z.union([
   sshTarget.describe("[USER@]HOST[:PORT]"),
   z.strictObject({
     host: text.describe("a host name or IP address"),
-    user: text.optional().describe("the login user. Default: that of ssh"),
-    port: z.number().int().min(1).max(65535).optional().describe("the port of sshd. Default: that of ssh"),
-    identityFile: text.optional().describe("the private key"),
+    user: text.optional().describe("the login user. Default: from the ssh configuration"),
+    port: z.number().int().min(1).max(65535).optional().describe("the SSH port. Default: from the ssh configuration"),
+    identityFile: text.optional().describe("the SSH private key file"),
     options: values.optional().describe("options of ssh_config(5)"),
   }),
 ]);
@@ -50,18 +50,14 @@ const ssh = z.union([
 const pod = z.union([
   podName.describe("[NAMESPACE/]POD[:CONTAINER]"),
   z.strictObject({
-    pod: text
-      .optional()
-      .describe(
-        "the name of the pod. Default: the pod with the labels of `selector` on the node with the member's name",
-      ),
-    selector: text.optional().describe("the labels of the pods. Default: those of the profile"),
+    pod: text.optional().describe("the pod name. Default: the pod that matches `selector` on the member's node"),
+    selector: text.optional().describe("the label selector for the database pods. Default: from the profile"),
     node: text.optional().describe("the node of the pod. Default: the member's name"),
     namespace: text.optional().describe("the namespace of the pod"),
-    container: text.optional().describe("the container of the servers"),
-    context: text.optional().describe("the context of the kubeconfig"),
+    container: text.optional().describe("the container that runs the database servers"),
+    context: text.optional().describe("the kubeconfig context"),
     kubeconfig: text.optional().describe("the path of the kubeconfig"),
-    kubectl: text.optional().describe("the program to run. Default: kubectl"),
+    kubectl: text.optional().describe("the kubectl binary. Default: kubectl"),
   }),
 ]);
 
@@ -73,13 +69,15 @@ const layout = {
     .describe("other files with the server's identity; they are moved with the database file"),
   control: absolute.optional().describe("the control socket"),
   socket: absolute.optional().describe("the Unix socket for clients"),
-  pidFile: absolute.optional().describe("the file with the process id of the server"),
+  pidFile: absolute.optional().describe("the server's PID file"),
   log: absolute.optional().describe("the log file of the server"),
   schema: absolute.optional().describe("the .ovsschema file"),
   toolPrefix: z.array(prose).optional().describe("arguments to put before ovs-appctl and ovsdb-client"),
-  stop: commands.optional().describe("stops the server, and keeps its supervisor from starting it again"),
-  start: commands.optional().describe("starts the server"),
-  restart: commands.optional().describe("restarts the server. Default: stop, then start, if you give those"),
+  stop: commands.optional().describe("commands that stop the server and keep its supervisor from restarting it"),
+  start: commands.optional().describe("commands that start the server"),
+  restart: commands
+    .optional()
+    .describe("commands that restart the server. Default: `stop` and then `start`, if you set those"),
 };
 
 const server = z.union([
@@ -104,34 +102,43 @@ const other = z.union([
     })
     .refine(
       (given) => (given.remote ?? given.control) !== undefined,
-      "has no way to its server; add remote or control",
+      'does not say how to reach the server; add "remote" or "control"',
     ),
 ]);
 
 const northd = z
   .union([
     z.strictObject({
-      start: commands.describe("starts or resumes ovn-northd"),
-      stop: commands.describe("stops or pauses ovn-northd"),
+      start: commands.describe("commands that start or resume ovn-northd"),
+      stop: commands.describe("commands that stop or pause ovn-northd"),
     }),
     z.literal(false),
   ])
-  .describe("commands that start and stop ovn-northd on a member, and no database; false: there are none");
+  .describe(
+    "commands that start and stop ovn-northd on a member without affecting the databases, or false if there are none",
+  );
 
 const member = z.strictObject({
   name: text
-    .refine((name) => name !== HERE, `must not be ${HERE}, which is this machine; choose another name`)
-    .describe("the name in commands and output"),
+    .refine((name) => name !== HERE, `must not be ${HERE}, which is reserved for this machine; choose another name`)
+    .describe("the member's name in commands and output"),
   address: host
     .optional()
-    .describe("a host name or IP address; gives the remotes and Raft addresses with the usual ports"),
-  ssh: ssh.optional().describe("how to reach its host: [USER@]HOST[:PORT], or an object"),
-  sudo: z.boolean().optional().describe("runs commands on its host with sudo -n. Default: the value for the site"),
-  pod: pod.optional().describe("how to reach its pod: [NAMESPACE/]POD[:CONTAINER], or an object"),
-  nb: server.optional().describe("its Northbound server: a client address, an object, or false if it has none"),
-  sb: server.optional().describe("its Southbound server: a client address, an object, or false if it has none"),
+    .describe("a host name or IP address, used with the default ports for the client and Raft addresses"),
+  ssh: ssh.optional().describe("how to reach the member's host: [USER@]HOST[:PORT], or an object"),
+  sudo: z
+    .boolean()
+    .optional()
+    .describe("whether to run commands on the member's host with sudo -n. Default: the top-level `sudo`"),
+  pod: pod.optional().describe("how to reach the member's pod: [NAMESPACE/]POD[:CONTAINER], or an object"),
+  nb: server
+    .optional()
+    .describe("the member's Northbound server: a client address, an object, or false if it has none"),
+  sb: server
+    .optional()
+    .describe("the member's Southbound server: a client address, an object, or false if it has none"),
   northd: northd.optional(),
-  databases: z.record(text, other).optional().describe("other databases, by the names of their schemas"),
+  databases: z.record(text, other).optional().describe("other databases, keyed by schema name"),
   values: values.optional().describe("values for {name} in the commands of this member"),
 });
 
@@ -141,28 +148,31 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
   profile: z
     .enum(PROFILES.map(({ name }) => name) as [string, ...string[]])
     .optional()
-    .describe("the platform, which gives the default paths and commands. Default: debian"),
+    .describe("the platform, which determines the default paths and commands. Default: debian"),
   values: values.optional().describe("values for {name} in commands, such as namespace"),
-  sudo: z.boolean().optional().describe("runs every command on the hosts of the members with sudo -n. Default: false"),
+  sudo: z
+    .boolean()
+    .optional()
+    .describe("whether to run every command on the members' hosts with sudo -n. Default: false"),
   members: z
     .array(member)
-    .min(1, "names no member; name at least one")
+    .min(1, "is empty; add at least one member")
     .max(MEMBERS_MAX)
     .describe("the hosts or pods that run the servers"),
   here: z
     .strictObject({ ssh: ssh.describe("[USER@]HOST[:PORT], or an object") })
     .optional()
     .describe("where commands for all members run, such as kubectl scale. Default: this machine"),
-  nb: z.strictObject(layout).optional().describe("paths and commands of all northbound servers"),
-  sb: z.strictObject(layout).optional().describe("paths and commands of all southbound servers"),
+  nb: z.strictObject(layout).optional().describe("paths and commands for all Northbound servers"),
+  sb: z.strictObject(layout).optional().describe("paths and commands for all Southbound servers"),
   northd: northd.optional(),
   layout: z
     .strictObject({
       owner: z
-        .strictObject({ user: text.describe("a name or a number"), group: text.describe("a name or a number") })
+        .strictObject({ user: text.describe("a user name or UID"), group: text.describe("a group name or GID") })
         .optional()
-        .describe("the owner of new database files, if there is no old one"),
-      hostFolder: absolute.optional().describe("the folder of the database files on the hosts"),
+        .describe("the owner of a new database file, if there is no existing file to copy the owner from"),
+      hostFolder: absolute.optional().describe("the database directory on the hosts"),
       fileMode: z
         .string()
         .regex(/^0?[0-7]{3}$/, "must be octal digits in quotes, such as '0640'")
@@ -171,69 +181,76 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
       control: z
         .enum(["each", "together"])
         .optional()
-        .describe("each: servers are stopped one by one; together: with stopAll and startAll"),
+        .describe("how servers are stopped and started: one at a time (each), or with stopAll and startAll (together)"),
       commandsAt: z.enum(["member", "here"]).optional().describe("where the stop and start commands of a member run"),
       form: z
         .enum(["cluster", "standalone"])
         .optional()
-        .describe("standalone: the start script creates a cluster from a standalone file"),
-      stopAll: commands.optional().describe("stops the servers of all members"),
-      startAll: commands.optional().describe("starts the servers of all members"),
-      freeze: commands.optional().describe("stops the programs that write to the databases, before a rebuild"),
-      thaw: commands.optional().describe("starts those programs again"),
+        .describe(
+          "the file format that the start script expects; use standalone if the script creates a cluster from a standalone file",
+        ),
+      stopAll: commands.optional().describe("commands that stop the servers on all members"),
+      startAll: commands.optional().describe("commands that start the servers on all members"),
+      freeze: commands
+        .optional()
+        .describe("commands that stop the clients that write to the databases, before a rebuild"),
+      thaw: commands.optional().describe("commands that start the clients that `freeze` stopped"),
       clients: z
         .array(
           z.strictObject({
             who: phrase.describe("the name of the client"),
-            command: command.describe("resets the client"),
-            note: prose.describe("where and when an operator runs it"),
+            command: command.describe("the command that resets the client"),
+            note: prose.describe("where and when an operator should run the command"),
             at: z
               .enum(["members", "here"])
               .optional()
-              .describe("where a recovery can run it. Default: it is only printed"),
+              .describe("where ovnha can run the command during a recovery. Default: the command is only printed"),
           }),
         )
         .optional()
         .describe("commands that make clients accept a new cluster"),
-      northd: z.boolean().optional().describe("false: ovn-northd does not run on the members, so it is not missed"),
+      northd: z
+        .boolean()
+        .optional()
+        .describe("set to false if ovn-northd runs on other hosts, so that ovnha does not report it as down"),
       proof: z
         .strictObject({
           cni: z
             .union([
               z.strictObject({
-                file: absolute.describe("the CNI file on the host"),
-                template: absolute.describe("the file in the member's pod that is copied"),
+                file: absolute.describe("the CNI configuration file on the host"),
+                template: absolute.describe("the file in the member's pod to copy the CNI configuration from"),
               }),
               z.literal(false),
             ])
             .optional()
-            .describe("refills an empty CNI folder on the members"),
+            .describe("how to restore the configuration if a member's CNI directory is empty"),
           pods: z.array(text).optional().describe("labels of pods that must be ready"),
           ping: z
             .union([command, z.literal(false)])
             .optional()
-            .describe("succeeds if a pod reaches its gateway"),
+            .describe("a command that succeeds if a pod can reach its gateway"),
         })
         .optional()
-        .describe("what a recovery checks after the databases; false leaves a part out"),
+        .describe("checks to run after the databases are recovered; false skips a check"),
     })
     .optional()
     .describe("overrides how the profile stops, starts and checks the whole site"),
   tls: z
     .strictObject({
-      ca: absolute.optional().describe("the certificate of the authority"),
-      certificate: absolute.optional().describe("the certificate of the client"),
-      key: absolute.optional().describe("the private key of the client"),
+      ca: absolute.optional().describe("the CA certificate file"),
+      certificate: absolute.optional().describe("the client certificate file"),
+      key: absolute.optional().describe("the client private key file"),
       serverName: text.optional().describe("the name in the servers' certificates. Default: the host of each address"),
       verifyHost: z
         .boolean()
         .optional()
         .describe(
-          "false accepts any name; true checks it always. Default: it is checked, except in certificates of ovs-pki",
+          "whether to verify the name in server certificates. Default: verify, except for certificates from ovs-pki",
         ),
     })
     .optional()
-    .describe("keys for ssl: addresses"),
+    .describe("certificates and keys for ssl: addresses"),
   expected: z
     .strictObject({
       members: numberOrEach
@@ -244,45 +261,60 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
         .optional()
         .describe("the Raft addresses of the members, for each database: nb, sb or a schema's name"),
       clusterIds: z
-        .record(text, z.guid("must be a whole UUID; copy the Cluster ID in parentheses from cluster/status"))
+        .record(text, z.guid("must be a full UUID; copy the Cluster ID in parentheses from cluster/status"))
         .optional()
-        .describe("the id of the real cluster, for each database: nb, sb or a schema's name"),
+        .describe("the expected cluster ID, for each database: nb, sb or a schema's name"),
       electionTimerMs: z
         .union([timerMs, z.record(text, timerMs)], { error: timerFault })
         .optional()
         .describe("the election timer, or one for each database: nb, sb or a schema's name"),
-      backupAgeHours: z.number().positive().optional().describe("an older last backup is reported. Default: 26"),
+      backupAgeHours: z
+        .number()
+        .positive()
+        .optional()
+        .describe("the maximum age of the last backup before ovnha warns. Default: 26"),
     })
     .optional()
     .describe("differences from these values are reported; a key that is left out is not checked"),
-  backups: absolute.optional().describe("the folder of the backups"),
-  identity: absolute.optional().describe("the file in which backup check-dirs remembers the identity of a member"),
+  backups: absolute.optional().describe("the backup directory"),
+  identity: absolute.optional().describe("the file in which `ovnha backup check-dirs` records a member's identity"),
   keeper: z
     .strictObject({
       may: z
         .array(z.enum(KEEPER_RIGHTS))
         .optional()
-        .describe("the repairs that it may make. Default: none, so the keeper only proposes"),
-      retired: z.array(retiredHost).optional().describe("hosts that are gone for good, such as 10.0.0.3"),
-      evidenceSeconds: z.number().int().min(5).optional().describe("how long a need must last. Default: 300"),
-      actionsPerDay: z.number().int().min(1).max(50).optional().describe("the most actions in 24 hours. Default: 6"),
+        .describe("the actions that the keeper is allowed to take. Default: none, so the keeper only proposes repairs"),
+      retired: z.array(retiredHost).optional().describe("hosts that are permanently gone, such as 10.0.0.3"),
+      evidenceSeconds: z
+        .number()
+        .int()
+        .min(5)
+        .optional()
+        .describe("how long a problem must persist before the keeper acts. Default: 300"),
+      actionsPerDay: z
+        .number()
+        .int()
+        .min(1)
+        .max(50)
+        .optional()
+        .describe("the maximum number of keeper actions in 24 hours. Default: 6"),
       restoreMaxAgeSeconds: z
         .number()
         .int()
         .min(60)
         .optional()
         .describe(
-          "how long ago the continuous backup may have ended for the action restore, plus evidenceSeconds. Default: 3600",
+          "the keeper restores a continuous backup only if it was up to date within this time plus `evidenceSeconds`. Default: 3600",
         ),
       webhook: z
         .url({ protocol: /^https?$/, error: "must be an http or https URL, such as https://alerts.example/ovn" })
         .optional()
-        .describe("receives a POST with JSON for each decision"),
+        .describe("a URL that receives a JSON POST for each keeper decision"),
       alertmanager: z
         .url({ protocol: /^https?$/, error: "must be an http or https URL, such as http://alerts.example:9093" })
         .optional()
-        .describe("an Alertmanager, which is told of a lost quorum and of a keeper that needs a person"),
+        .describe("the URL of an Alertmanager to notify when the quorum is lost or a repair needs manual action"),
     })
     .optional()
-    .describe("the limits of ovnha keep"),
+    .describe("settings for the keeper (`ovnha keep`), which makes automatic repairs"),
 });

@@ -159,7 +159,7 @@ export function runnerAt(runners: Readonly<Record<string, Runner>>, place: strin
   if (runner !== undefined) return runner;
   throw new ClusterError(
     "INVALID_CONFIG",
-    `the site has no member ${place}; it has ${Object.keys(runners).join(", ")}`,
+    `the site has no member ${place}; choose one of ${Object.keys(runners).join(", ")}`,
   );
 }
 

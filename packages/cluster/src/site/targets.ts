@@ -100,8 +100,10 @@ export const MEMBERS_MAX = 100;
  * @throws ClusterError `INVALID_CONFIG` if a member has no name, no database or no address, or if names repeat.
  */
 export function targetsOf(members: readonly MemberAccess[], databases?: readonly string[]): Map<string, Target[]> {
-  if (members.length === 0) throw invalid("there is no member; give at least one, with a remote or a control socket");
-  if (members.length > MEMBERS_MAX) throw invalid(`there are ${members.length} members; ${MEMBERS_MAX} is the most`);
+  if (members.length === 0)
+    throw invalid("no members are configured; add at least one, with a remote or a control socket");
+  if (members.length > MEMBERS_MAX)
+    throw invalid(`${members.length} members are configured, but the limit is ${MEMBERS_MAX}`);
   const wanted = databases?.map(databaseName);
   const found = new Map<string, Target[]>((wanted ?? []).map((database) => [database, []]));
   const names = new Set<string>();
@@ -141,7 +143,7 @@ function targetOf(member: MemberAccess, database: string, access: DatabaseAccess
   const remotes = remote === undefined ? [] : typeof remote === "string" ? [remote] : [...remote];
   if (remotes.length === 0 && control === undefined) {
     throw invalid(
-      `member ${member.name} has no way to ${database}; give a remote such as tcp:10.0.0.1:6641, or a control socket such as /run/ovn/ovnnb_db.ctl`,
+      `member ${member.name} has no address for ${database}; add a remote such as tcp:10.0.0.1:6641, or a control socket such as /run/ovn/ovnnb_db.ctl`,
     );
   }
   const { name, runner, host, appctl, lastOutput } = member;

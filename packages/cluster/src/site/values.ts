@@ -56,7 +56,7 @@ export const remote: z.ZodString = line((value) => {
   if (fault !== undefined)
     return `is not valid: ${fault}${fault.includes("; ") ? "" : "; write one such as tcp:10.0.0.1:6641"}`;
   return parseRemotes(value).endpoints.some(({ kind }) => kind.startsWith("p"))
-    ? `is "${value}", where a server waits for connections; write the address that clients use, such as tcp:10.0.0.1:6641`
+    ? `is "${value}", which is a listener address; use the address that clients connect to, such as tcp:10.0.0.1:6641`
     : undefined;
 });
 
@@ -68,7 +68,7 @@ export const raftAddress: z.ZodString = line((value) => {
 const hostFault: Fault = (value) => {
   if (thrownBy(() => parseEndpoint(`tcp:${hostInAddress(value)}:1`)) === undefined) return undefined;
   const meant = hostOf(value) ?? hostOf(`tcp:${value.replace(/\/\d+$/, "")}`);
-  return `must be a host name or an IP address alone, not "${value}"; write ${meant ?? "one such as 10.0.0.1"}`;
+  return `must be a plain host name or IP address, not "${value}"; write ${meant ?? "one such as 10.0.0.1"}`;
 };
 
 export const host: z.ZodString = line(hostFault);
@@ -81,11 +81,11 @@ export const retiredHost: z.ZodString = line((value) => {
 
 /** The host may be any alias of ssh_config, so only what ssh cannot use is refused. */
 export const sshTarget: z.ZodString = line((value) => {
-  const fault = `"${value}" is not [USER@]HOST[:PORT]; write it as root@10.0.0.1, and give options of ssh in an object`;
+  const fault = `"${value}" is not [USER@]HOST[:PORT]; write it like root@10.0.0.1, or use the object form to set SSH options`;
   if (thrownBy(() => runnerOfSsh(value)) !== undefined) return fault;
   const { host: name, port = 22 } = runnerOfSsh(value);
   if (/^-|\s|^@|@$/.test(name) || value.startsWith("-") || /^ssh /.test(value)) return fault;
-  return port >= 1 && port <= 65_535 ? undefined : `has the port ${port}; write one from 1 to 65535`;
+  return port >= 1 && port <= 65_535 ? undefined : `has the invalid port ${port}; use a port from 1 to 65535`;
 });
 
 export const podName: z.ZodString = line((value) =>

@@ -65,16 +65,16 @@ export function isExact(line: StatusLine): boolean {
  */
 export function whyListIsCut(status: ClusterStatus, isAtEnd: boolean): string | undefined {
   const { servers, connections, state, serverId, adding, removing } = status;
-  if (servers === undefined) return 'it has no "Servers:" list';
+  if (servers === undefined) return 'the "Servers:" list is missing';
   if (status.role === undefined || (connections === undefined && serverId === undefined))
-    return "it lacks its first lines";
+    return "the first lines are missing";
   if (state === "joining cluster" && servers.length === 0) return undefined;
   const self = servers.find(({ isSelf }) => isSelf);
   const isOnItsWay = state === "leaving cluster" || state === "left cluster" || removing?.short === serverId?.short;
   if (self === undefined && !(isOnItsWay && serverId !== undefined))
-    return 'its "Servers:" list lacks the server itself';
+    return 'the "Servers:" list does not include the server itself';
   if (self !== undefined && serverId !== undefined && self.short !== serverId.short)
-    return 'its "Servers:" list is that of another server';
+    return 'the "Servers:" list belongs to another server';
   // A server keeps one outgoing link for each other server, also while that server is down.
   const inMotion = [...adding, ...(removing === undefined ? [] : [removing])];
   const others = servers.filter((one) => one !== self);
@@ -83,9 +83,9 @@ export function whyListIsCut(status: ClusterStatus, isAtEnd: boolean): string | 
   );
   const named = links.find(({ nickname }) => nickname !== "0000" && others.every((one) => one.nickname !== nickname));
   if (named !== undefined || links.length > others.length)
-    return `"Connections:" has a link to ${named?.nickname ?? "a server"} that its "Servers:" list lacks`;
+    return `"Connections:" includes ${named?.nickname ?? "a server"}, which is missing from the "Servers:" list`;
   const cut = servers.find((server) => lacksEnd(status, server, isAtEnd && server === servers.at(-1)));
-  return cut === undefined ? undefined : `the line of server ${cut.short} lacks its end`;
+  return cut === undefined ? undefined : `the line for server ${cut.short} is truncated`;
 }
 
 function lacksEnd({ role, disconnections, servers }: ClusterStatus, server: ServerLine, isAtEnd: boolean): boolean {

@@ -13,7 +13,7 @@ export function formatClusterStatus(status: ClusterStatus): string {
   const text = formatLines(status);
   const problem = problemOf(status, text);
   if (problem === undefined) return text;
-  throw new ClusterError("INVALID_VALUE", `the status cannot be written as text: ${problem}`);
+  throw new ClusterError("INVALID_VALUE", `cannot format the value as cluster/status output: ${problem}`);
 }
 
 /** Why the text would not be parsed as this status. */

@@ -97,7 +97,7 @@ function form<Value>(
 }
 
 const NUMBER = "a whole number";
-const TEXT = "a text";
+const TEXT = "a value";
 const CHANGE = '"NICKNAME (ID at ADDRESS) (PHASE)"';
 
 const FORMS: readonly LineForm[] = [
@@ -110,7 +110,7 @@ const FORMS: readonly LineForm[] = [
   form(
     "serverId",
     "Server ID:",
-    'an id as in "f32e (f32e5d2d-…)"',
+    'an ID such as "f32e (f32e5d2d-…)"',
     (line, at) => readId(line, afterBlank(line, at)),
     (draft, value) => {
       draft.serverId = value;
@@ -177,7 +177,7 @@ const FORMS: readonly LineForm[] = [
   form("unapplied", "Entries not yet applied:", NUMBER, integer, (draft, value) => {
     draft.unapplied = value;
   }),
-  form("connections", "Connections:", 'links such as "->f32e" or "(<-f32e)"', readConnections, (draft, value) => {
+  form("connections", "Connections:", 'connections such as "->f32e" or "(<-f32e)"', readConnections, (draft, value) => {
     draft.connections = value;
   }),
   form("disconnections", "Disconnections:", NUMBER, integer, (draft, value) => {

@@ -161,7 +161,7 @@ function trimEnd(line: string): string {
 
 function refuse(line: number, text: string, expected: string): never {
   const shown = text.slice(0, 200);
-  const what = expected === "" ? "no line is part of a status" : `expected ${expected}`;
+  const what = expected === "" ? "the text is not cluster/status output" : `expected ${expected}`;
   throw new ClusterError(
     "MALFORMED_STATUS",
     `line ${line}, ${JSON.stringify(shown)}: ${what}; pass the unchanged output of "ovs-appctl cluster/status DATABASE"`,

@@ -46,7 +46,7 @@ export function unixctl(path: string, options: UnixctlOptions = {}): Control {
   if (bytes > PATH_BYTES_MAX) {
     throw new ClusterError(
       "INVALID_CONFIG",
-      `${path}: the path of a socket has at most ${PATH_BYTES_MAX} bytes, and this one has ${bytes}; use a shorter path, such as a symbolic link to its folder`,
+      `${path}: the socket path is ${bytes} bytes long, but the limit is ${PATH_BYTES_MAX}; use a shorter path, such as a symbolic link to its directory`,
     );
   }
   return new Control(new SocketCaller(path, options));
@@ -159,10 +159,10 @@ class SocketCaller implements ControlCaller {
 const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
 
 const REMEDY: Readonly<Record<string, string>> = {
-  ENOENT: "the socket does not exist; check that the server runs with this --unixctl path",
+  ENOENT: "the socket does not exist; check that the server is running with this --unixctl path",
   ECONNREFUSED: "no server is listening on this socket; start the server",
-  EACCES: 'permission denied; run as root or as the user of the server, or write "sudo: true" in the site file',
-  ENOTSOCK: "this is not a socket",
+  EACCES: 'permission denied; run as root or as the server\'s user, or set "sudo: true" in the site file',
+  ENOTSOCK: "this is not a socket; check the control socket path",
 };
 
 /** Returns `NOT_LISTENING` if the system has reported that of a socket. */

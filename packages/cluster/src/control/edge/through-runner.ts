@@ -116,7 +116,7 @@ class RunnerCaller implements ControlCaller {
     if (reason === "NOT_RESPONDING")
       return error("TIMEOUT", true, `no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`);
     if (exitCode === 126 || exitCode === 127)
-      return error("RUNNER", false, `ovs-appctl cannot run there: ${lastWords(stderr)}`);
+      return error("RUNNER", false, `cannot run ovs-appctl: ${lastWords(stderr)}`);
     return error("RUNNER", true, `${endingOf(result)}: ${lastWords(stderr)}`);
   }
 }

@@ -39,7 +39,10 @@ export function readHostReport(text: string, path: string, isPod: boolean, seesN
   const lines: Lines = (word) =>
     all.flatMap((line) => (line === word || line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
   if (!text.endsWith("\nend\n") || lines("file").length > 1)
-    throw new ClusterError("PROTOCOL", `the report about ${path} is incomplete; check that sh works on that host`);
+    throw new ClusterError(
+      "PROTOCOL",
+      `the script that examines ${path} returned incomplete output; check that sh works on the member's host`,
+    );
   const stat = statOf(lines("file")[0], path);
   const [pid] = holders(lines, stat?.id);
   const server =
@@ -79,7 +82,10 @@ function statOf(stamp: string | undefined, path: string): FileStat | undefined {
   if (stamp === undefined) return undefined;
   const [, id, size, seconds] = /^(\d+:\d+) 8[0-9a-f]{3} (\d+) (-?\d+) /.exec(stamp) ?? [];
   if (id === undefined)
-    throw new ClusterError("INVALID_CONFIG", `${path} is not a regular file; check it, and "file" in the site file`);
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `${path} is not a regular file; check the path and the "file" setting in the site file`,
+    );
   return { id, sizeBytes: Number(size), modifiedMs: Number(seconds) * 1_000, stamp };
 }
 
@@ -109,7 +115,10 @@ function withoutFile(lines: Lines, path: string, isPod: boolean): Pick<DiskFacts
   if (named.length > 0 || (lock !== undefined && lines("held").some((line) => line.includes(` ${lockName(lock)} `))))
     return { process: "running" };
   if (controlled.length > 0)
-    throw new ClusterError("INVALID_CONFIG", `the server does not use ${path}; give its "file" in the site file`);
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `the running server is not using ${path}; set "file" in the site file to the server's database file`,
+    );
   const isShared = lines("nested").length > 0 && (isPod || lines("mount").some((mount) => isBindMountOf(mount, real)));
   const isUnknown = isShared || lines("hidden").length > 0 || links.some((link) => isAmong(contained, link));
   return { process: isUnknown ? "unknown" : "stopped" };

@@ -29,7 +29,7 @@ finish() {
 }
 near=$file rest=
 until [ -e "\${near:-/}" ]; do
-  [ ! -L "$near" ] || die "$near is a symbolic link to nothing"
+  [ ! -L "$near" ] || die "$near is a dangling symbolic link"
   rest=/\${near##*/}$rest
   case $near in */*) near=\${near%/*} ;; *) near=. ;; esac
 done
@@ -37,7 +37,7 @@ real=$near step=$near
 case $near/ in [!/]* | *//* | */./* | */../*) ;; *) until [ -z "$step" ] || [ -L "$step" ]; do step=\${step%/*}; done ;; esac
 [ -z "$step" ] || real=$(readlink -f -- "$near") || die "$near cannot be resolved"
 real=\${real%/}$rest
-case $real in *[[:cntrl:]]*) die 'it leads to a path with control characters' ;; esac
+case $real in *[[:cntrl:]]*) die 'the resolved path contains control characters' ;; esac
 name=\${real##*/} folder=\${real%/*}
 lock=$folder/.$name.~lock~
 printf 'real %s\\n' "$real"

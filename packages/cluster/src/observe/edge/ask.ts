@@ -57,7 +57,7 @@ export async function timedTool<T>(via: string, limitMs: number, question: () =>
   const cancel = ownClock.after(limitMs / 2, () => (hasRun = true));
   const answer = await timed(via, question).finally(cancel);
   if (answer.ok || answer.error.reason !== "NOT_RESPONDING" || hasRun || answer.tookMs < limitMs) return answer;
-  const message = `${via}: no answer within ${limitMs} ms, but this machine was too busy to tell why`;
+  const message = `${via}: no answer within ${limitMs} ms, but the machine running ovnha was overloaded, so the server may not be at fault`;
   return { ...answer, error: { code: "TIMEOUT", message, reason: "TIMED_OUT_HERE" } };
 }
 

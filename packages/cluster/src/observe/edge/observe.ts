@@ -61,7 +61,7 @@ export async function observe(
   const options = optionsOf(site, more);
   const targets = targetsOf(options.members, options.databases);
   const { signal } = options;
-  if (signal?.aborted) throw new ClusterError("ABORTED", "observe: aborted before a member was asked");
+  if (signal?.aborted) throw new ClusterError("ABORTED", "observe: aborted before any member was queried");
   using whole = manyListeners(signal);
   const startedMs = Date.now();
   const monotonicMs = monotonicNowMs();

@@ -15,5 +15,5 @@ export interface SetAsideWrites {
 /** Returns a sentence, without a full stop, that says how many rows are missing and where they are. */
 export function describeSetAside({ rows, member, path }: SetAsideWrites): string {
   const [count, verb] = rows === 1 ? ["1 row", "is"] : [`${rows} rows`, "are"];
-  return `${count} that clients wrote to a discarded Northbound cluster ${verb} set aside in ${member}:${path} (resynchronize Neutron or the network controller)`;
+  return `${count} that clients wrote to a discarded Northbound cluster ${verb} saved in ${member}:${path} (resynchronize Neutron or the network controller to recreate the data)`;
 }

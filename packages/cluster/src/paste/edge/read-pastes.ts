@@ -34,11 +34,13 @@ export async function readPastes(
     const keeping = { take: keeper(excerpts), skip: (why: string) => void unread.push(why), signal };
     for (const source of sources) await findTexts(source, keeping);
   } catch (cause) {
-    if (signal?.aborted === true) throw new ClusterError("ABORTED", "reading the text was interrupted");
+    if (signal?.aborted === true) throw new ClusterError("ABORTED", "interrupted while reading the input");
     if (cause instanceof ClusterError) throw cause;
     const { code, message, path } = cause as NodeJS.ErrnoException;
     const why =
-      code === "ENOENT" || code === "ENOTDIR" ? `${path} does not exist; pass a file with a status or a log` : message;
+      code === "ENOENT" || code === "ENOTDIR"
+        ? `${path} does not exist; pass a file that contains cluster/status output or a log`
+        : message;
     throw new ClusterError(code === "LIMIT" ? "LIMIT" : "INVALID_CONFIG", why, { cause });
   }
   return { texts: excerpts.map((excerpt) => excerpt.toText()), unread };
@@ -50,7 +52,7 @@ type Count = (path: string, bytes: AsyncIterable<Uint8Array>, use?: (piece: Uint
 function counter(): Count {
   let [texts, readBytes] = [0, 0];
   return async (_path, bytes, use) => {
-    if (++texts > TEXTS_MAX) refuse("the input", `more than ${TEXTS_MAX} files with statuses or logs`);
+    if (++texts > TEXTS_MAX) refuse("the input", `more than ${TEXTS_MAX} files with cluster/status output or logs`);
     for await (const piece of bytes) {
       readBytes += piece.length;
       if (readBytes > READ_BYTES_MAX) refuse("the input", `more than ${READ_BYTES_MAX / MIB} MiB of text`);

@@ -83,7 +83,7 @@ async function takeEntry({ path, bytes }: Entry, { take, skip }: Search, isWante
   const head = Buffer.from(await bytes.peekIntact(HEAD_BYTES)).toString("latin1");
   // The comments of its transactions look like the errors of ovn-nbctl.
   if (DATABASE.test(head)) {
-    if (isWanted) skip(`${path} is a database file; "ovnha file inspect" reads it`);
+    if (isWanted) skip(`${path} is a database file; use "ovnha file inspect" to read it`);
   } else if (isWanted || isAboutOvn(path, withoutEscapes(head))) await take(path, bytes);
   // Reports a file that is too damaged to be recognized.
   else await bytes.peek(HEAD_BYTES);

@@ -47,7 +47,7 @@ export function dialerOf(site: Site, { tls = tlsOf(site), limits }: SocketOption
     const hasPort = portOf(site, member, key) !== undefined || (hasOwnTls && member.remotes[key]?.startsWith("ssl:"));
     // The group of a socket may be enough, also where sudo allows only certain commands.
     const isHere = kind === "local" && clientRemote(member, key).startsWith("unix:");
-    const way = kind === "pod" ? "kubectl" : isHere ? "sudo" : "its socket";
+    const way = kind === "pod" ? "kubectl" : isHere ? "sudo" : "the server's Unix socket";
     const dialer = hasPort || isHere ? eitherWay(direct, tunnel, way) : tunnel;
     for (const name of namesOf(clientRemote(member, key))) dialers.set(name, dialer);
   }

@@ -68,8 +68,8 @@ const ASK_MS = 10_000;
 export async function discoverSite(start: SiteStart = {}, options: DiscoverOptions = {}): Promise<DiscoveredSite> {
   if (start.nb !== undefined || start.sb !== undefined) {
     const missing = [
-      'the other members: a client address does not reveal them; name them, or run "ovnha init" with a host, a pod or a control socket',
-      "ssh or pod for each member: without it, only the addresses for clients can be asked",
+      'Add any other members, which cannot be discovered from a client address. Or run "ovnha init" with a host, a pod or a control socket',
+      'Add "ssh" or "pod" to each member. Without either, ovnha can only query the client addresses',
     ];
     return written(
       { members: membersOfRemotes(start.nb, start.sb) },
@@ -93,10 +93,11 @@ export async function discoverSite(start: SiteStart = {}, options: DiscoverOptio
     Object.values(found.servers).some((one) => one !== "silent" && one?.own !== undefined && one.members.length === 1)
   )
     missing.push(
-      `the other members, if there are any: ${found.first.name} is alone in its cluster, as after a wipe; ask another one`,
+      `Add any other members, or run "ovnha init" against another member. ${found.first.name} lists only itself in its cluster, which can happen after a disk wipe`,
     );
-  if (file.tls !== undefined) missing.push("tls: the files of your client certificate, because the servers use TLS");
-  return written(file, `The OVN databases of ${found.first.name} and the members that it knows.`, missing);
+  if (file.tls !== undefined)
+    missing.push('Add your client certificate files under "tls", because the servers use TLS');
+  return written(file, `The OVN databases of ${found.first.name} and the other members of its cluster.`, missing);
 }
 
 function written(file: Parameters<typeof formatSite>[0], title: string, missing: readonly string[]): DiscoveredSite {
@@ -139,15 +140,19 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
   if (found === undefined)
     throw new ClusterError(
       "UNREACHABLE",
-      `${runner.name}: there is no OVN database server: no control socket ${socketsOf(profiles)}; name the socket if it is elsewhere. In an outage, do not start a server for this: copy the site file from another machine, or the one beside a backup${refusal === undefined ? "" : `. This user cannot look into all of these folders, and ${refusal}`}`,
+      `${runner.name}: no OVN database server found (no control socket ${socketsOf(profiles)}). If the socket is elsewhere, specify its path. During an outage, do not start a server just to create a site file. Copy the site file from another machine or from a backup directory instead${refusal === undefined ? "" : `. This user cannot read all of the socket directories, and ${refusal}`}`,
     );
   const isUnknown = recognized?.isCertain !== true;
   if (isUnknown) missing.push(UNKNOWN_PLATFORM);
   for (const key of recognized?.assumed ?? [])
-    missing.push(`file under ${key}, which is assumed: the container engine does not name the volume ovn_${key}_db`);
+    missing.push(
+      `Check "file" under "${key}". The path is a guess, because the container engine did not report the volume ovn_${key}_db`,
+    );
   const ofUnits = isUnknown ? found : await profileOfUnits(runner, found, recognized.serves, signal);
   if (ofUnits === undefined)
-    missing.push("stop and start under nb and sb: neither ovn-db@.service nor ovn-northd.service is active");
+    missing.push(
+      'Add "stop" and "start" commands under "nb" and "sb", because neither ovn-db@.service nor ovn-northd.service is active',
+    );
   const profile = ofUnits ?? found;
   const place: Place = { runner, isLocal: login.isDirect, profile, signal };
   const ask = async (): Promise<FoundSite["servers"]> =>
@@ -173,7 +178,7 @@ async function fromHost(start: SiteStart, options: DiscoverOptions, missing: Mis
 }
 
 const UNKNOWN_PLATFORM =
-  "the platform, which is unknown: no unit or file of a profile was found. Check the paths under nb and sb, and fill in their stop and start, or replace those by a profile";
+  'The platform was not recognized. Check the paths under "nb" and "sb" and fill in their "stop" and "start" commands, or replace those settings with a "profile"';
 
 const INTERCONNECT = /^OVN_IC_(North|South)bound$/;
 
@@ -195,7 +200,7 @@ async function askOthers(
       found.push({ database, paths, server });
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code === "ABORTED") throw error;
-      missing.push(`the other members of ${database}: ${error.message}`);
+      missing.push(`Add the other members of ${database}, which could not be discovered: ${error.message}`);
       found.push({ database, paths: given, server: { own: undefined, members: [], client: undefined, paths: {} } });
     }
   }
@@ -203,7 +208,8 @@ async function askOthers(
 }
 
 function rightsOf(name: string, { sudo, refusal }: Login, missing: Missing): Pick<MemberFile, "sudo"> {
-  if (refusal !== undefined) missing.push(`the rights of root on ${name}, and then "sudo: true": ${refusal}`);
+  if (refusal !== undefined)
+    missing.push(`Give this user root access on ${name}, and then set "sudo: true": ${refusal}`);
   return sudo ? { sudo } : {};
 }
 
@@ -218,7 +224,7 @@ async function fromPod(
   const sockets = await socketsAt(place, start.control, DATABASE_KEYS);
   const servers = await askServers(place, sockets, start.control !== undefined, missing);
   missing.push(
-    "ssh for each member: without it, the files are read in the pods, which is not possible while they are down",
+    'Add "ssh" to each member. Without it, ovnha reads the database files through the pods, which fails while they are down',
   );
   return { profile, values, servers, hosts, first: { name: node, ...own } };
 }
@@ -247,7 +253,7 @@ async function socketsAt(place: Place, named: string | undefined, serves: readon
     return new Map(own.map((key) => [key, named]));
   throw new ClusterError(
     "UNKNOWN_CLUSTER",
-    `${named}: the server serves ${databases.join(", ") || "no database"}, and neither OVN_Northbound nor OVN_Southbound; name the control socket of an OVN database`,
+    `${named}: the server has neither OVN_Northbound nor OVN_Southbound (it serves ${databases.join(", ") || "no database"}); specify the control socket of an OVN database`,
   );
 }
 
@@ -266,7 +272,9 @@ async function askServers(
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code === "ABORTED") throw error;
       errors.push(error);
-      missing.push(`the addresses of ${DATABASE_NAMES[key]}, which are assumed: ${error.message}`);
+      missing.push(
+        `Check the ${DATABASE_NAMES[key]} addresses. They are a guess, because the server could not be queried: ${error.message}`,
+      );
       return "silent";
     }
   };
@@ -374,7 +382,9 @@ async function otherHosts(
       } catch (error) {
         if (!(error instanceof RunnerError) || error.code === "CANCELED") throw error;
         hosts.set(host, { name: host });
-        missing.push(`ssh for ${host}, because this failed: ${error.message.split("\n", 1)[0]}`);
+        missing.push(
+          `Add a working "ssh" setting for ${host}. The connection failed: ${error.message.split("\n", 1)[0]}`,
+        );
       }
     }),
   );

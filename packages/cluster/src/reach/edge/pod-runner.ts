@@ -155,7 +155,8 @@ export function podRunner(spec: PodSpec): PodRunner {
   let known = spec.pod;
   const nameOf = (pod: Pod | undefined): string => {
     known = spec.pod ?? pod?.metadata?.name;
-    if (known === undefined) throw new PodError("NO_POD", `no pod with the labels ${selector} runs on node ${node}`);
+    if (known === undefined)
+      throw new PodError("NO_POD", `no pod with the labels ${selector} is running on node ${node}`);
     return known;
   };
   return {
@@ -181,7 +182,8 @@ export function podRunner(spec: PodSpec): PodRunner {
           const before = name;
           name = nameOf(pod);
           if (name !== before && !isStream) continue;
-          if (pod !== undefined && isUnscheduled(pod)) throw new PodError("NO_POD", `pod ${name} has no node`, error);
+          if (pod !== undefined && isUnscheduled(pod))
+            throw new PodError("NO_POD", `pod ${name} is not scheduled on a node`, error);
           if (isDown(pod, container)) throw new PodError("CONTAINER_DOWN", error.message, error);
           throw (await unlessAborted(denial(spec, TO_OBSERVE), options?.signal)) ?? error;
         }

@@ -34,7 +34,10 @@ export async function findPods(
   const { name, labels = {} } = first?.metadata ?? {};
   const node = first?.spec?.nodeName;
   if (name === undefined || node === undefined)
-    throw new ClusterError("INVALID_CONFIG", `kubectl get pods ${which}: there is no pod that runs on a node`);
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `kubectl get pods ${which}: no matching pod is scheduled on a node; check the pod name and namespace`,
+    );
   // The pods of Kube-OVN have the same labels in a Deployment and in a StatefulSet, but only the latter adds this one.
   const inSet = labels["statefulset.kubernetes.io/pod-name"] ?? "";
   const profile =
@@ -46,7 +49,7 @@ export async function findPods(
     const known = [...new Set(profiles.flatMap(({ pods }) => pods?.selector ?? []))].join(", ");
     throw new ClusterError(
       "INVALID_CONFIG",
-      `pod ${name} is not a pod of an OVN database: it has none of the labels ${known}; name one that has`,
+      `pod ${name} is not an OVN database pod; specify a pod with one of the labels ${known}`,
     );
   }
   const { context, kubeconfig, kubectl } = asked;

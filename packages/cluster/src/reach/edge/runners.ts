@@ -41,7 +41,7 @@ function newRunner(spec: RunnerSpec): Shared {
       return { ...joiningRunner(pod, { keepsShell: true }), forget: pod.forget };
     }
     case "none":
-      return unreachable("the member", "it has neither ssh nor pod");
+      return unreachable("the member", 'the member has no "ssh" or "pod" setting');
     default:
       return spec satisfies never;
   }
@@ -55,7 +55,7 @@ function unreachable(name: string, reason: string): Runner {
       Promise.reject(
         new RunnerError(
           "NOT_STARTED",
-          `${name}: ${command} cannot run there: ${reason}; add it to the site file, for example "ssh: root@10.0.0.1"`,
+          `${name}: cannot run ${command}, because ${reason}; add one to the site file, for example "ssh: root@10.0.0.1"`,
         ),
       ),
   };
@@ -67,7 +67,7 @@ export function hostRunners(site: Site): Readonly<Record<string, Runner>> {
     [HERE, runnerOf(site.here)],
     ...site.members.map((member): [string, Runner] => {
       const host = placeOf(member, "host");
-      const reason = "it has neither ssh nor pod, and its address is not one of this machine";
+      const reason = 'the member is not this machine and has no "ssh" or "pod" setting';
       return [member.name, host.kind === "none" ? unreachable(`member ${member.name}`, reason) : runnerOf(host)];
     }),
   ]);

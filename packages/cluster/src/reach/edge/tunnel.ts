@@ -38,7 +38,7 @@ while part:
 /** Debian and Ubuntu always have Perl. Fedora and RHEL have Python for dnf, which RHEL 8 keeps out of the path. */
 const RELAY = `command -v perl >/dev/null && exec perl -e "$1" "$3"
 for python in python3 /usr/libexec/platform-python; do command -v $python >/dev/null && exec $python -c "$2" "$3"; done
-echo "there is neither perl nor python3; install one, or give an address that this machine reaches in the site file" >&2
+echo "neither perl nor python3 is installed on the member; install one, or set a directly reachable client address in the site file" >&2
 exit 127`;
 
 /** The longest life of a tunnel, in ms. Its users have shorter limits of their own. */

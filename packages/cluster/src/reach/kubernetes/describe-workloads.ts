@@ -28,7 +28,9 @@ export function describeWorkloads(workloads: Workloads, nodes: ReadonlyMap<strin
   };
   const missing = (isOnNodes ? addresses : [])
     .filter((address) => !nodes.has(address.toLowerCase()))
-    .map((address) => `the name of the node ${address}: NODE_IPS lists it, and no node with that address was found`);
+    .map(
+      (address) => `Fill in the node name for ${address}. NODE_IPS lists this address, but no matching node was found`,
+    );
   return { file, facts: factsOf(workloads), missing };
 }
 
@@ -102,14 +104,16 @@ function factsOf({ central, hostFolder, user, tls, cni }: Workloads): string[] {
   const selectors = [...labels, affinity.join(" or ")].filter((text) => text !== "");
   const files = hostFolder === undefined ? "on volumes" : `in ${hostFolder} on the nodes`;
   return [
-    `The ${kind} ${name} has ${replicas} replicas${managedBy === undefined ? "" : `, and is managed by ${managedBy}`}.`,
+    `The ${kind} ${name} has ${replicas} ${replicas === 1 ? "replica" : "replicas"}${managedBy === undefined ? "" : `, and is managed by ${managedBy}`}.`,
     ...(selectors.length === 0 ? [] : [`It selects nodes by ${selectors.join(", ")}.`]),
-    `The files are ${files}, and belong to the user ${user.user}.`,
+    `The database files are ${files}, and are owned by user ${user.user}.`,
     ...(tls === undefined
       ? []
-      : [`The servers use TLS with the secret ${tls.secret}. ovnha goes through the pods, and needs no key.`]),
+      : [`The servers use TLS with the Secret ${tls.secret}. ovnha connects through the pods, so it needs no key.`]),
     ...(cni === undefined
       ? []
-      : [`The CNI file is ${cni.file}${cni.isSecondary ? ", of a secondary network: it is never refilled" : ""}.`]),
+      : [
+          `The CNI configuration file is ${cni.file}${cni.isSecondary ? ". It belongs to a secondary network, so ovnha never restores it" : ""}.`,
+        ]),
   ];
 }

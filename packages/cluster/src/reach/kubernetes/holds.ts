@@ -17,7 +17,7 @@ export const PLAN_NOTE = "ovnha/plan";
 export const BY_NOTE = "ovnha/by";
 const ANNOTATIONS = {
   "kubernetes.io/description":
-    'A plan of ovnha keeps pods of OVN Pending with this pod. Do not delete it: a server that starts without its file can create an empty cluster. "ovnha status" shows whether the plan still runs; if not, "ovnha recover" finishes it and removes this pod.',
+    'An ovnha operation uses this pod to keep OVN pods Pending. Do not delete it: a server that starts without its database file can bootstrap an empty cluster. Run "ovnha status" to see whether the operation is still running. If it is not, run "ovnha recover" to finish the operation and remove this pod.',
   [PLAN_NOTE]: "",
   [BY_NOTE]: "",
 };

@@ -80,7 +80,7 @@ export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: re
   if (own.length > 0 && addresses.length > 0 && !own.some((host) => addresses.some((one) => begins(host, one))))
     throw new ClusterError(
       "INVALID_CONFIG",
-      `${site.source} has members at ${own.join(", ")}, but the cluster that kubectl reaches has its databases at ${addresses.join(", ")}; choose the right one with --context, or correct the file`,
+      `${site.source} has members at ${own.join(", ")}, but kubectl is connected to a cluster with databases at ${addresses.join(", ")}; select the right cluster with --context, or correct the site file`,
     );
   const written = site.members.map(({ name, tools }) => ({ name, pod: tools.kind === "pod" ? tools : undefined }));
   const isSet = central.kind === "StatefulSet";
@@ -166,7 +166,7 @@ const RESET_EACH = `pods=$("$@" get pods --selector=app=ovs --output=name) || ex
 /** Unlike a restart of the agents, this does no harm while the databases are down. */
 function agentReset(at: Cluster): ClientReset {
   const command = ["sh", "-c", RESET_EACH, "ovnha", ...kubectl(at)] as const;
-  return { who: "ovn-controller", command, note: "in each pod of ovs-ovn, one after the other", at: "here" };
+  return { who: "ovn-controller", command, note: "in each ovs-ovn pod, one at a time", at: "here" };
 }
 
 function fitProof(proof: NetworkProof, { at, workloads, usual }: Fitting, wakesController: boolean): NetworkProof {

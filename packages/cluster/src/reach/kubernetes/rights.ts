@@ -41,7 +41,7 @@ export function rightsFor(commands: readonly Command[], namespace: string): Righ
 /** Returns one sentence that names the missing rights. */
 export function lackText(missing: readonly Right[], namespace: string): string {
   const names = new Set(missing.map(({ verb, resource }) => `${verb} ${resource}`));
-  return `Kubernetes does not let this user ${[...names].join(", ")} in ${namespace}`;
+  return `this Kubernetes user lacks RBAC permission to ${[...names].join(", ")} in namespace ${namespace}`;
 }
 
 /** Returns the advice, with the manifest of a Role that has these rights. */
@@ -51,7 +51,7 @@ export function roleText(missing: readonly Right[], namespace: string): string {
     return `- { apiGroups: ["${group}"], resources: [${resource}], verbs: [${[...verbs].join(", ")}] }`;
   });
   return [
-    "use another kubeconfig, or have this Role applied and bound to the user:",
+    "use another kubeconfig, or ask an administrator to apply this Role and bind it to the user:",
     "apiVersion: rbac.authorization.k8s.io/v1",
     "kind: Role",
     `metadata: { name: ovnha-missing, namespace: ${namespace} }`,

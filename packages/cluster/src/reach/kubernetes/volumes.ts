@@ -53,7 +53,7 @@ export function nodeSelectors(volumes: readonly unknown[]): Map<string, string> 
 export function whyNoStop(set: Workload, nodes: readonly (string | undefined)[]): string | undefined {
   if (mainContainer(set).lifecycle?.preStop !== undefined)
     return `the pods of ${set.name} run a preStop hook, which may remove their files`;
-  if (nodes.includes(undefined)) return `a pod of ${set.name} has no volume that belongs to one node`;
+  if (nodes.includes(undefined)) return `a pod of ${set.name} has no node-local volume`;
   return new Set(nodes).size < nodes.length ? `two volumes of ${set.name} are on the same node` : undefined;
 }
 

@@ -193,7 +193,7 @@ export function parseWorkloads(objects: readonly unknown[]): Workloads | undefin
     const [issue] = parsed.error.issues;
     throw new ClusterError(
       "INVALID_CONFIG",
-      `the workloads of Kube-OVN cannot be read: items.${issue?.path.join(".")}: ${issue?.message}; describe the cluster in a site file`,
+      `cannot parse the Kube-OVN workloads (items.${issue?.path.join(".")}: ${issue?.message}); describe the cluster in a site file instead`,
     );
   }
   const named = (name: string): Item | undefined => parsed.data.find(({ metadata }) => metadata.name === name);

@@ -14,8 +14,8 @@ const SITE_BYTES_MAX: number = 1024 * 1024;
 const CAUSES: Readonly<Record<string, string>> = {
   ENOENT: "does not exist",
   EACCES: "cannot be read by this user",
-  EISDIR: "is a folder",
-  ENOTDIR: "cannot exist, because its folder is a file",
+  EISDIR: "is a directory",
+  ENOTDIR: "does not exist, because part of its path is not a directory",
 };
 
 /**
@@ -64,10 +64,10 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
     if (cause instanceof ClusterError) throw cause;
     const { code = "", message } = cause as NodeJS.ErrnoException;
     if (code === "ENOENT" && isOptional) return undefined;
-    throw invalid(`${CAUSES[code] ?? `cannot be read: ${message}`}; write one with: ovnha init`, cause);
+    throw invalid(`${CAUSES[code] ?? `cannot be read: ${message}`}; to create a site file, run: ovnha init`, cause);
   }
   if (bytes > SITE_BYTES_MAX)
-    throw invalid(`has more than ${SITE_BYTES_MAX} bytes; a site file needs a few per member`);
+    throw invalid(`is larger than the limit of ${SITE_BYTES_MAX} bytes; check that the path is correct`);
   return textOfBytes(Buffer.concat(chunks), (why) => {
     throw invalid(why);
   });
@@ -83,15 +83,19 @@ async function* trustedPieces(path: string, invalid: (what: string) => Error): A
     const outer = writers.find((found) => found !== undefined);
     const writer = outer === undefined ? inner : `is in an archive that ${outer}`;
     if (writer === undefined) return yield* archive.pieces(entry);
-    throw invalid(`${writer}, and it can name commands; unpack it, read it, and give it with --site`);
+    throw invalid(
+      `${writer}, which is unsafe because ovnha runs commands from it. Extract the site file, review it, and pass it with --site`,
+    );
   }
   // Without O_NONBLOCK, a named pipe with no writer would hold the process for ever.
   await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const stats = await file.stat();
-  if (stats.isDirectory()) throw invalid("is a folder; name a file");
+  if (stats.isDirectory()) throw invalid("is a directory; specify a file");
   const writer = stats.isFile() ? otherWriter(stats) : undefined;
   if (writer !== undefined)
-    throw invalid(`${writer}, and it can name commands; make it writable for its owner alone: chmod go-w ${path}`);
+    throw invalid(
+      `${writer}, which is unsafe because ovnha runs commands from it. Make sure that you or root own the file, and run: chmod go-w ${path}`,
+    );
   yield* file.createReadStream({ end: SITE_BYTES_MAX });
 }
 

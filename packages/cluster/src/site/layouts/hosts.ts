@@ -51,7 +51,7 @@ export const DEBIAN: LayoutProfile = {
       (key): ClientReset => ({
         who: "ovn-northd",
         command: reset([], "ovn-northd", key),
-        note: "on the members, every instance",
+        note: "for every instance on the members",
         at: "members",
       }),
     ),
@@ -228,7 +228,7 @@ export const KOLLA: LayoutProfile = {
     {
       who: "southbound relay",
       command: unit("restart", "ovn_sb_db_relay_1"),
-      note: "where relays are enabled: each of them, by its number, on every host, before the chassis",
+      note: "if relays are enabled: repeat for each relay number on every host, before the chassis",
     },
     { ...CONTROLLER, command: reset(["{engine}", "exec", "ovn_controller"], "ovn-controller", "sb") },
   ],

@@ -81,7 +81,7 @@ export const KUBE_OVN: LayoutProfile = {
     {
       who: "ovs-ovn",
       command: ["kubectl", "rollout", "restart", "daemonset", "ovs-ovn", "--namespace={namespace}"],
-      note: "in groups, and only when all members are connected; agents that stay up keep their flows",
+      note: "in batches, and only when all members are connected; agents that stay up keep their flows",
       at: "here",
     },
   ],
@@ -150,12 +150,12 @@ export const OVN_KUBERNETES: LayoutProfile = {
     ...DATABASE_KEYS.map((key) => ({
       who: "ovn-northd",
       command: reset(inPodOf("deployment/ovnkube-master", "ovn-northd"), "ovn-northd", key),
-      note: "it reaches one pod; repeat it with the name of each other pod",
+      note: "this resets only one pod; repeat the command with the name of each other pod",
     })),
     {
       who: "ovn-controller",
       command: reset(inPodOf("daemonset/ovnkube-node", "ovn-controller"), "ovn-controller", "sb"),
-      note: `with the name of the pod ${ON_EVERY_CHASSIS}`,
+      note: `using the pod's name, ${ON_EVERY_CHASSIS}`,
     },
   ],
   directories: [
@@ -214,7 +214,7 @@ export const KUBE_OVN_HCP: LayoutProfile = {
     {
       who: "ovn-controller",
       command: ["ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset"],
-      note: "in each pod of ovs-ovn, in the cluster of the workloads",
+      note: "in each ovs-ovn pod of the workload cluster",
     },
   ],
   proof: { pods: ["app=ovn-central"] },
@@ -247,7 +247,7 @@ export const OPENSTACK_K8S_OPERATORS: LayoutProfile = {
 export const OPENSTACK_HELM: LayoutProfile = {
   ...ON_VOLUMES,
   name: "openstack-helm",
-  title: "The chart ovn of openstack-helm, one StatefulSet for each database",
+  title: "The openstack-helm ovn chart, one StatefulSet for each database",
   databases: databases({
     database: (key) => `/var/lib/ovn/ovn${key}_db.db`,
     run: "/var/run/ovn",
@@ -265,6 +265,7 @@ export const OPENSTACK_HELM: LayoutProfile = {
   owner: ROOT,
   fileMode: 0o640,
   directories: [databaseDirectory("/var/lib/ovn")],
-  caution: "Delete no pod while its database has no leader: the new pod may wait for one before it starts its server",
+  caution:
+    "Do not delete a pod while its database has no leader: the new pod may wait for a leader before it starts its server",
   values: { namespace: "openstack" },
 };

@@ -46,4 +46,5 @@ export function reset(before: readonly string[], client: "ovn-northd" | "ovn-con
   return [program, ...args];
 }
 
-export const ON_EVERY_CHASSIS = "on every chassis, in groups: each one downloads the whole southbound database again";
+export const ON_EVERY_CHASSIS =
+  "on every chassis, in batches, because each one downloads the whole Southbound database again";

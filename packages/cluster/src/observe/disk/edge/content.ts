@@ -58,7 +58,10 @@ async function readWhole(source: Source): Promise<Reading> {
   const { runner, path, stat, signal } = source;
   if (stat.sizeBytes === 0) return { facts: { damage: "the file is empty" } };
   if (stat.sizeBytes > FILE_BYTES_MAX)
-    throw new ClusterError("LIMIT", `${path} has ${stat.sizeBytes} bytes; check that it is the database file`);
+    throw new ClusterError(
+      "LIMIT",
+      `${path} is too large to read (${stat.sizeBytes} bytes); check that it is the database file`,
+    );
   using file: DbFile = await (runner.name === "local" ? openDbFile(path, { unpack: false }) : fetchFile(source));
   try {
     const inspection = await inspect(file, { signal });

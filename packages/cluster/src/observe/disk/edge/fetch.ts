@@ -53,7 +53,7 @@ async function send(source: Source, offset: number, take: (chunk: Uint8Array, at
   if (failure !== undefined) throw failure;
   if (exitCode === 0 && received === length) return;
   if (exitCode === REPLACED || (exitCode === 0 && stderr === ""))
-    throw new ClusterError("PRECONDITION", `${path} changed while it was read; try again`);
+    throw new ClusterError("PRECONDITION", `${path} changed while it was being read; try again`);
   throw new ClusterError("RUNNER", `cannot read ${path}: ${stderr.trim().slice(-500)}; ${USE_SUDO}`);
 }
 
@@ -95,7 +95,7 @@ export async function fetchFile(source: Source): Promise<DbFile> {
     if (opened !== undefined) closeSync(opened);
     const { syscall, message } = cause as NodeJS.ErrnoException;
     if (syscall === undefined) throw cause;
-    const remedy = `set TMPDIR to a folder with ${stat.sizeBytes} free bytes`;
+    const remedy = `set TMPDIR to a directory with at least ${stat.sizeBytes} bytes free`;
     throw new ClusterError("LIMIT", `cannot copy ${path} to ${tmpdir()}: ${message}; ${remedy}`, { cause });
   }
 }

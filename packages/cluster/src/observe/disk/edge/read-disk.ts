@@ -37,7 +37,7 @@ export async function readDisk(place: Place, options: Options): Promise<DiskFact
       if (!(error instanceof ClusterError) || error.code !== "PRECONDITION") throw error;
     }
   }
-  throw new ClusterError("LIMIT", `${place.path} was replaced each time that it was read; try again`);
+  throw new ClusterError("LIMIT", `${place.path} was replaced during every attempt to read it; try again`);
 }
 
 /** The report brings what the file has gained since its last reading. If that fails, the usual transfer follows and says why. */
@@ -52,7 +52,11 @@ async function askHost(place: Place, options: Options): Promise<[HostReport, New
   let received = 0;
   const onStdout = (chunk: Uint8Array): void => {
     received += chunk.length;
-    if (received > REPLY_BYTES_MAX) throw new ClusterError("LIMIT", `${runner.name} sends too much about ${path}`);
+    if (received > REPLY_BYTES_MAX)
+      throw new ClusterError(
+        "LIMIT",
+        `cannot examine ${path}: the output from ${runner.name} exceeds ${REPLY_BYTES_MAX} bytes`,
+      );
     chunks.push(chunk);
   };
   const sentMs = Date.now();
@@ -66,7 +70,7 @@ async function askHost(place: Place, options: Options): Promise<[HostReport, New
     const reason = outcome.value.stderr.trim().slice(-500) || `exit code ${outcome.value.exitCode}`;
     throw new ClusterError(
       "RUNNER",
-      `cannot examine ${path}: ${reason}; check the path; if this user lacks the right, ${USE_SUDO}`,
+      `cannot examine ${path}: ${reason}. Check the path. If permission was denied, ${USE_SUDO}`,
     );
   }
   const end = isWhole ? all.indexOf(END) + END.length : all.length;

@@ -22,7 +22,7 @@ export async function readCertificates(reach: Reach): Promise<CertificateSample[
 }
 
 async function ofFile(path: string, choose: (...timesMs: number[]) => number): Promise<CertificateSample[]> {
-  const remedy = "check tls: in the site file";
+  const remedy = 'check the "tls" settings in the site file';
   const pems = await text(createReadStream(path, { end: FILE_BYTES_MAX })).catch((cause: Error) => {
     throw new Error(`${path} cannot be read: ${cause.message}; ${remedy}`, { cause });
   });

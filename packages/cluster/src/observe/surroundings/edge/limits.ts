@@ -135,7 +135,7 @@ async function poolsOfSwitches(reach: Reach, seen: Observation, portKeys: number
     const prefix = Number(/^[\d.]+\/(\d+)$/.exec(config.get("subnet") ?? "")?.[1]);
     const size = 2 ** (32 - prefix) - RESERVED_ADDRESSES;
     const used = ports.filter((port) => dynamic.has(port)).length;
-    const keys = { name: `Tunnel keys for the ports of the switch ${name}`, used: ports.length, size: portKeys };
-    return size > 0 ? [keys, { name: `Addresses of the switch ${name}`, used, size }] : [keys];
+    const keys = { name: `Port tunnel keys of switch ${name}`, used: ports.length, size: portKeys };
+    return size > 0 ? [keys, { name: `Dynamic addresses of switch ${name}`, used, size }] : [keys];
   });
 }

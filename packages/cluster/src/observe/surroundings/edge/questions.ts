@@ -68,7 +68,7 @@ export function askRows(
     return results.parse(answer.value).map((result) => {
       if (result !== null && "rows" in result) return result.rows;
       if (result === null || result.error === "syntax error") return undefined;
-      throw new Error(`${target.member} refuses to read ${database}: ${result.details ?? result.error}`);
+      throw new Error(`${target.member} rejected a query on ${database}: ${result.details ?? result.error}`);
     });
   };
 }

@@ -64,7 +64,10 @@ export async function reachChartVolumes(site: Site, signal?: AbortSignal): Promi
 async function startReader(at: PodSpec, chart: ChartDeployment, signal: AbortSignal | undefined): Promise<Runner> {
   const workloads = await readWorkloads(at, signal);
   if (workloads === undefined)
-    throw new RunnerError("UNREACHABLE", "the keeper's pod does not answer, and ovn-central was not found");
+    throw new RunnerError(
+      "UNREACHABLE",
+      "cannot read the backup volume: the keeper's pod is not responding, and ovn-central was not found",
+    );
   const node = at.node ?? "the backup volume's node";
   const pod = backupReaderOf(chart, workloads.central, at.node);
   const runner = new FilePodRunner({ ...at, node }, pod, runnerOf, { app: BACKUP_READER });

@@ -153,12 +153,12 @@ export class FilePodRunner implements Runner {
       }
       const limitMs = container === undefined ? KUBELET_MS : START_MS;
       this.#hasFailedToStart = hasEnded || performance.now() - createdMs > limitMs;
-      if (hasEnded) throw this.#failure(message ?? "it has ended");
+      if (hasEnded) throw this.#failure(message ?? "the pod has exited");
       if (this.#hasFailedToStart)
         throw this.#failure(
           pod === undefined
             ? await this.#whyNoPod(name)
-            : (container?.state.waiting?.reason ?? "the kubelet of that node does not answer"),
+            : (container?.state.waiting?.reason ?? "the node's kubelet is not responding"),
         );
       await pause(POLL_MS);
     }
@@ -166,7 +166,7 @@ export class FilePodRunner implements Runner {
 
   async #whyNoPod(job: string): Promise<string> {
     const rejection = await rejectionOf(this.#spec, [sampleFilePod(this.#pod)]);
-    return rejection ?? `its Job makes no pod; see why with: kubectl describe job ${job}`;
+    return rejection ?? `its Job has not created a pod; to see why, run: kubectl describe job ${job}`;
   }
 
   async #create(): Promise<Job> {
@@ -206,6 +206,6 @@ export class FilePodRunner implements Runner {
   }
 
   #failure(reason: string): RunnerError {
-    return new RunnerError("UNREACHABLE", `${this.name} does not start: ${reason}`, { hasStarted: false });
+    return new RunnerError("UNREACHABLE", `${this.name} failed to start: ${reason}`, { hasStarted: false });
   }
 }

@@ -65,7 +65,7 @@ export async function findKubeOvn(
   if (failure !== undefined) throw failure;
   throw new ClusterError(
     "INVALID_CONFIG",
-    `${current === undefined ? "Kubernetes" : `the context ${current.context}`} has no ovn-central in ${[...namespaces].join(" or ")}; name the place of Kube-OVN with --context and --namespace. For OpenStack, run "ovnha init --pod NAMESPACE/POD" with a database pod`,
+    `${current === undefined ? "Kubernetes" : `the context ${current.context}`} has no ovn-central in namespace ${[...namespaces].join(" or ")}. Use --context and --namespace to specify where Kube-OVN runs. For OpenStack, run "ovnha init --pod NAMESPACE/POD" with a database pod`,
   );
 }
 
@@ -92,7 +92,7 @@ export async function describeNamespace(
   if (described.file.members.length > 0) return { ...described, uid: workloads.central.uid };
   throw new ClusterError(
     "INVALID_CONFIG",
-    `ovn-central in ${workloads.namespace} has no NODE_IPS, and no pod on a node; name its node in a site file`,
+    `cannot discover the members: ovn-central in ${workloads.namespace} has no NODE_IPS and no scheduled pod; list its node in a site file`,
   );
 }
 

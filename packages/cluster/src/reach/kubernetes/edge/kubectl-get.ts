@@ -27,6 +27,10 @@ export async function kubectlGet(
     return [...(value.items ?? [value])];
   } catch (cause) {
     const shown = JSON.stringify(stdout.slice(0, 100));
-    throw new RunnerError("UNREACHABLE", `${kubectl} printed ${shown} in place of JSON; is it kubectl?`, { cause });
+    throw new RunnerError(
+      "UNREACHABLE",
+      `${kubectl} printed ${shown} instead of JSON; check that this command is kubectl`,
+      { cause },
+    );
   }
 }

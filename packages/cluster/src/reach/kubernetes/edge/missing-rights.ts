@@ -52,6 +52,6 @@ export async function checkRights({ members }: Site, commands: readonly Command[
   if (at?.namespace === undefined) return;
   const missing = await missingRights(at, rightsFor(commands, at.namespace));
   if (missing.length === 0) return;
-  const text = `${lackText(missing, at.namespace)}, so no step was begun; ${roleText(missing, at.namespace)}`;
+  const text = `${lackText(missing, at.namespace)}. No step was started. To continue, ${roleText(missing, at.namespace)}`;
   throw new ClusterError("PRECONDITION", text);
 }

@@ -31,11 +31,13 @@ export async function hostedSite(
   const nodes = await nodesOfVolumes(site, site.members, () => central, asking);
   const why = whyNoStop(central, nodes);
   if (why !== undefined) {
-    asking.onNote?.(`no plan can exchange files here: ${why}`);
+    asking.onNote?.(`ovnha cannot replace database files in this cluster, because ${why}`);
     return withFilesOfStoppedPods(site, asking);
   }
   if (workloads.controller === undefined)
-    asking.onNote?.("kube-ovn-controller is not in this namespace, so it is not stopped during a rebuild or a restore");
+    asking.onNote?.(
+      "kube-ovn-controller is not in this namespace, so ovnha will not stop it during a rebuild or a restore",
+    );
   const placed = site.members.map((member, index) =>
     member.host.kind === "pod" ? { ...member, host: { ...member.host, node: nodes[index] } } : member,
   );
@@ -119,7 +121,7 @@ async function start(
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof Error) || host.kind !== "pod") throw error;
-    onNote?.(`the files of ${member.name} are reached only through its own pod: ${error.message}`);
+    onNote?.(`the database files of ${member.name} can be read only while its pod is running: ${error.message}`);
     return { member: { ...member, host: { ...host, filePod: undefined } } };
   }
 }

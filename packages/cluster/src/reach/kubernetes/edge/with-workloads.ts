@@ -47,7 +47,7 @@ export async function withWorkloads(site: Site, options: WorkloadOptions = {}): 
   const { namespace, context, kubeconfig, kubectl } = pod;
   return fitted(site, { namespace, context, kubeconfig, kubectl }, options).catch((error: unknown) => {
     if (!(error instanceof RunnerError) || signal?.aborted === true) throw error;
-    onNote?.(`the workloads cannot be read, so only the site file counts: ${error.message}`);
+    onNote?.(`using only the site file, because the Kubernetes workloads could not be read: ${error.message}`);
     return site;
   });
 }
@@ -64,7 +64,7 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
     missingRights(at, site.members.some(({ host }) => host.kind === "pod") ? TO_REPAIR : []),
   ]);
   const { namespace = "" } = at;
-  if (missing.length > 0) onNote?.(`${lackText(missing, namespace)}; for a repair, ${roleText(missing, namespace)}`);
+  if (missing.length > 0) onNote?.(`${lackText(missing, namespace)}. Before a repair, ${roleText(missing, namespace)}`);
   const pods = listed.map((item): PlacedPod => {
     const { metadata, spec } = placed.safeParse(item).data ?? {};
     return { app: metadata?.labels?.app, node: spec?.nodeName };
@@ -80,7 +80,7 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
   if (workloads.hostFolder === undefined) return site;
   if (workloads.controller?.replicas === 0 && workloads.central.replicas > 0)
     onNote?.(
-      `${workloads.controller.name} is scaled to 0; unless a plan has recorded that it did so, it stays that way`,
+      `${workloads.controller.name} is scaled to 0. ovnha will scale it up only if an ovnha operation recorded scaling it down`,
     );
   const live = liveSite(site, at, workloads, pods);
   let podRejection = await dryRun(live, hasFileJobs());
