@@ -87,8 +87,13 @@ function reasonsNotToResume(stored: Stored, site: Site, events: readonly Journal
     return [
       {
         code: "CHANGE_UNDER_WAY",
-        text: "an earlier release made this plan for servers in pods, and this release reaches their files in another way",
-        remedy: `use --resume or --undo of the ovn-backup that began it; or repair the site from what is there: ${commandText(["ovnha", "recover", "--site", site.source])}`,
+        text:
+          "an older version started this operation. This version cannot continue it, " +
+          "because it accesses files in pods differently",
+        remedy:
+          "run the ovn-backup version that started the operation with --resume or --undo. " +
+          "Alternatively, repair the site from its current state: " +
+          `${commandText(["ovnha", "recover", "--site", site.source])}`,
       },
     ];
   if (events.some(({ type }) => type === "closed" || type === "undo-begun")) return [];
@@ -104,10 +109,12 @@ function reasonsNotToResume(stored: Stored, site: Site, events: readonly Journal
     return [
       {
         code: "CHANGE_UNDER_WAY",
-        text: "an earlier release made this plan, and it does not check whether the cluster can still spare the member",
+        text:
+          "an older version started this operation, " +
+          "and its steps do not check that the cluster keeps its quorum without the member",
         remedy: isFinal
-          ? `finish it with a new plan: ${replace}`
-          : `take it back with: ${undo}; if the member still needs it, run: ${replace}`,
+          ? `finish the replacement by running: ${replace}`
+          : `first undo the operation (${undo}). If the member still needs replacing, then run: ${replace}`,
       },
     ];
   }
@@ -117,8 +124,8 @@ function reasonsNotToResume(stored: Stored, site: Site, events: readonly Journal
   return [
     {
       code: "STILL_ALIVE",
-      text: "an earlier release made this plan, and no file has been moved yet, so the old cluster may have newer rows by now",
-      remedy: `take it back with: ${undo}; if the restore is still needed, run: ${restore}`,
+      text: "an older version started this restore and moved no files, so the old cluster may have newer data by now",
+      remedy: `first undo the restore (${undo}). If you still need to restore, then run: ${restore}`,
     },
   ];
 }
@@ -160,9 +167,9 @@ function stepOf(step: Stored["steps"][number], stored: Stored, site: Site): obje
 }
 
 function reasonNotToUndo({ phase, acts }: Stored["steps"][number], { kind }: Stored, site: Site): string | undefined {
-  if (acts && hasPods(site)) return "an earlier release did this for servers in pods";
+  if (acts && hasPods(site)) return "an older version ran this step on servers in pods";
   if (kind === "one-member" && CHANGES_MEMBERSHIP.includes(phase))
-    return "the members of the cluster may have changed, so the old file cannot come back";
+    return "the Raft configuration may have changed, so the old database file cannot be used again";
   return undefined;
 }
 

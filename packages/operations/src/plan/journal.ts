@@ -78,9 +78,9 @@ export function parseJournal(text: string, path: string): ParsedJournal {
       continue;
     }
     if (damaged !== undefined && read.type !== "opened")
-      throw new PlanError("JOURNAL", `${path}:${damaged.at}: a line in the middle is damaged: ${damaged.reason}`, {
+      throw new PlanError("JOURNAL", `${path}:${damaged.at}: the operation's journal is corrupt: ${damaged.reason}`, {
         path,
-        remedy: "the disk lost what was written; go by the plan and by what is on the hosts, by hand",
+        remedy: "compare the plan's steps with the state of the hosts, and finish the remaining steps manually",
       });
     damaged = undefined;
     events.push(read);
@@ -96,5 +96,5 @@ function parseLine(content: string): JournalLine | string {
     return (error as Error).message;
   }
   const read = line.safeParse(json);
-  return read.success ? read.data : (read.error.issues[0]?.message ?? "not an event");
+  return read.success ? read.data : (read.error.issues[0]?.message ?? "not a journal event");
 }

@@ -33,16 +33,19 @@ export function leftBehind(
   const found = [
     stopped.size > 0 &&
       (hasPods
-        ? `The pods ovnha-hold keep the database pods of ${list(stopped.values())} Pending.`
+        ? `The ovnha-hold pods are keeping the database pods on ${list(stopped.values())} Pending.`
         : `Database servers on ${list(stopped.values())} may be stopped.`),
-    hasBegun(state, "keep-away") && "A pod ovnha-hold keeps the database pod away from each node that is off.",
+    hasBegun(state, "keep-away") && "An ovnha-hold pod blocks the database pod on each node that is powered off.",
     isFrozen &&
       (hasPods
-        ? "The pods ovnha-freeze keep the controllers Pending, so new pods get no network."
-        : `The controllers of ${profile.name} are stopped.`),
-    paused.size > 0 && `ovn-northd on ${list(paused)} is paused or stopped, so no change reaches the network.`,
+        ? "The ovnha-freeze pods are keeping the controllers Pending, so new pods get no network."
+        : `The ${profile.name} controllers are stopped.`),
+    paused.size > 0 && `ovn-northd on ${list(paused)} is paused or stopped, so network changes do not take effect.`,
   ].filter((text) => text !== false);
   if (found.length === 0) return [];
-  const byHand = hasPods ? "Do not delete these pods" : "Do not start anything by hand";
-  return [...found, `This does not expire. ${byHand}: "ovnha recover" releases it safely, from any machine.`];
+  const byHand = hasPods ? "Do not delete these pods" : "Do not start anything manually";
+  return [
+    ...found,
+    `This state does not clear by itself. ${byHand}. Run "ovnha recover" from any machine to clear it safely.`,
+  ];
 }

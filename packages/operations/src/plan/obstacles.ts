@@ -8,7 +8,9 @@ export function podsRejected({ platform }: Site): PlanFinding | undefined {
   if (platform?.podRejection === undefined) return undefined;
   return {
     code: "PODS_REJECTED",
-    text: `the API server rejects the pods that read the disks and stop the members: ${platform.podRejection}`,
+    text:
+      "the Kubernetes API server rejects the helper pods that ovnha needs to read disks and stop members: " +
+      `${platform.podRejection}`,
     remedy: REJECTION_REMEDY,
   };
 }

@@ -53,8 +53,8 @@ export function applyEvent(plan: Plan, planSha256: string, state: PlanState, eve
   if (event.type === "opened") {
     if (event.planId !== plan.id || event.planSha256 !== planSha256)
       throw journalError(
-        `belongs to plan ${event.planId}, and not to this one, ${plan.id}, as it is now`,
-        "do not change a plan that was begun",
+        `was written for plan ${event.planId}, and does not match the current content of plan ${plan.id}`,
+        "use the original plan, which must not be edited once the operation has started",
       );
     return state;
   }
@@ -63,12 +63,15 @@ export function applyEvent(plan: Plan, planSha256: string, state: PlanState, eve
   const now = state.steps.get(event.step);
   if (now === undefined)
     throw journalError(
-      `names a step ${JSON.stringify(event.step)} that the plan does not have`,
-      "use the plan with which it was begun",
+      `refers to step ${JSON.stringify(event.step)}, which is not in the plan`,
+      "use the plan that the operation was started with",
     );
   const to = nextState(event, now);
   if (to === undefined)
-    throw journalError(`reports ${event.type} for ${event.step}, which was ${now}`, "check the hosts by hand");
+    throw journalError(
+      `is inconsistent: it records "${event.type}" for step ${event.step}, whose state was "${now}"`,
+      "check manually on the hosts which steps were completed",
+    );
   if (event.type === "begun") checkOrder(plan, state, event.step);
   return {
     ...state,
@@ -111,12 +114,15 @@ function checkOrder(plan: Plan, state: PlanState, id: string): void {
   for (const step of plan.steps) {
     if (step.id === id) return;
     if (state.steps.get(step.id) !== "done")
-      throw journalError(`has ${id} begun before ${step.id} was done`, "check the hosts by hand");
+      throw journalError(
+        `is inconsistent: step ${id} started before step ${step.id} had finished`,
+        "check manually on the hosts which steps were completed",
+      );
   }
 }
 
 function journalError(what: string, remedy: string): PlanError {
-  return new PlanError("JOURNAL", `the journal ${what}`, { remedy });
+  return new PlanError("JOURNAL", `the operation's journal ${what}`, { remedy });
 }
 
 /** The steps of which one comes next. Several only in a rolling restart, where `execute` chooses; one that was begun first. */
@@ -165,12 +171,17 @@ export function nextMove(plan: Plan, state: PlanState, direction: Direction): Mo
 function nextForward(plan: Plan, state: PlanState): Move {
   if (state.closed !== undefined) return { kind: "closed", outcome: state.closed };
   if (state.undoing)
-    return { kind: "refused", reason: "this plan is being undone", remedy: "finish the undo, then make a new plan" };
+    return {
+      kind: "refused",
+      reason: "this operation cannot be resumed, because it is being undone",
+      remedy: "finish the undo, then run the original command again",
+    };
   if (plan.blockers.length > 0)
     return {
       kind: "refused",
       reason: `${plan.title}: ${plan.blockers.map(({ text }) => text).join("; ")}`,
-      remedy: plan.blockers.flatMap(({ remedy }) => remedy ?? []).join("; ") || "solve this, then make a new plan",
+      remedy:
+        plan.blockers.flatMap(({ remedy }) => remedy ?? []).join("; ") || "fix the problem, then run the command again",
     };
   const [next] = openSteps(plan, state);
   return next === undefined
@@ -183,15 +194,15 @@ function nextBack(plan: Plan, state: PlanState): Move {
   const begun = plan.steps.filter(({ id }) => !["waiting", "undone"].includes(state.steps.get(id) ?? "waiting"));
   const final = begun.find(({ undo }) => undo.kind === "impossible");
   if (final?.undo.kind === "impossible") {
-    const remedy = plan.blockers[0]?.remedy ?? "resume the plan instead";
-    return { kind: "refused", reason: `${final.title}: ${final.undo.reason}`, remedy };
+    const remedy = plan.blockers[0]?.remedy ?? "resume the operation instead";
+    return { kind: "refused", reason: `the step "${final.title}" cannot be undone: ${final.undo.reason}`, remedy };
   }
   // All that an undo could do then is to stop servers that work.
   if (state.closed === "done" && plan.members?.some(({ hadFiles }) => hadFiles) === false)
     return {
       kind: "refused",
-      reason: "there were no database files before this restore, so there is nothing to go back to",
-      remedy: "leave the servers as they are; to change their content, restore another backup",
+      reason: "this restore cannot be undone, because there were no database files before it",
+      remedy: "leave the servers as they are. If you need different data, restore another backup",
     };
   const last = begun.at(-1);
   return last === undefined

@@ -51,8 +51,8 @@ export function renderPlan(plan: Plan, options: RenderOptions = {}): string {
   const style = styleOf(format);
   const lines = [style.heading(plan.title, 1), ""];
   const facts = [...restoreFacts(plan), ...plan.blockers.flatMap(blockerLines), ...plan.warnings.flatMap(warningLines)];
-  if (plan.isDone) facts.push("Nothing is left to do.");
-  if (plan.witnesses.length > 0) facts.push(`according to: ${plan.witnesses.join(", ")}`);
+  if (plan.isDone) facts.push("Nothing to do.");
+  if (plan.witnesses.length > 0) facts.push(`based on responses from: ${plan.witnesses.join(", ")}`);
   if (plan.rehearsal !== undefined && plan.blockers.length === 0) facts.push(rehearsalText(plan));
   if (facts.length > 0) lines.push(...facts.map(style.fact), "");
   for (const [index, step] of plan.steps.entries()) {
@@ -61,20 +61,20 @@ export function renderPlan(plan: Plan, options: RenderOptions = {}): string {
   }
   // The top of a long plan is no longer on the screen.
   if (plan.blockers.length > 0 && plan.steps.length > 0)
-    lines.push("", style.fact("REFUSED: this plan must not be executed now; the reasons are at the top."));
+    lines.push("", style.fact("REFUSED: do not run these steps now. The reasons are listed above the steps."));
   return `${lines.join("\n").trimEnd()}\n`;
 }
 
 /** Fewer variations than this prove too little. */
 export const VARIATIONS_MIN = 50;
 
-/** Returns "rehearsed in 312 variations", or "not rehearsed" and the reason if there were fewer than 50. */
+/** Returns "checked in 312 simulated runs", or says why the plan was not checked if there were fewer than 50. */
 export function rehearsalText({ rehearsal, steps }: Pick<Plan, "rehearsal"> & Partial<Pick<Plan, "steps">>): string {
   const count = rehearsal?.variations ?? 0;
-  if (count >= VARIATIONS_MIN) return `rehearsed in ${count} variations`;
+  if (count >= VARIATIONS_MIN) return `checked in ${count} simulated runs`;
   const isIdle = steps?.every(({ effects = [] }) => effects.length === 0) === true;
   const reason = rehearsal?.reason ?? (isIdle ? "no step changes a server" : undefined);
-  return reason === undefined ? "not rehearsed" : `not rehearsed: ${reason}`;
+  return reason === undefined ? "not checked by simulation" : `not checked by simulation: ${reason}`;
 }
 
 function blockerLines({ code, text, remedy }: PlanFinding): string[] {
@@ -93,7 +93,8 @@ function restoreFacts(plan: Plan & Partial<RestorePlan>): string[] {
   const { members = [], sources = [], losses = [], profile, workFolder } = plan;
   if (workFolder === undefined || profile === undefined) return [];
   return [
-    `plan ${plan.id} of ${new Date(plan.createdMs).toISOString()}, layout ${profile}, work folder ${workFolder}`,
+    `plan ${plan.id}, created ${new Date(plan.createdMs).toISOString()}, profile ${profile}, ` +
+      `work directory ${workFolder}`,
     ...members.map(
       ({ name, bootstraps, where, addresses }) =>
         `member ${name}${bootstraps ? " (creates the cluster)" : ""}: ${where}; ${Object.values(addresses).join(", ")}`,
@@ -119,7 +120,7 @@ export interface StepOptions {
 export function stepLines(style: Style, number: number, step: Step, options: StepOptions = {}): string[] {
   const { brief, now, clients = [] } = options;
   const isYours = step.do.some(({ kind }) => kind === "tell") && isByHand(step);
-  const label = isYours ? "[yours] " : now === undefined || now === "waiting" ? "" : `[${now}] `;
+  const label = isYours ? "[manual] " : now === undefined || now === "waiting" ? "" : `[${now}] `;
   const lines = [style.step(number, `${label}${step.title}`, markOf(step))];
   if (isYours) return [...lines, ...clients.map((client) => style.detail("run", clientText(client), true))];
   if (brief === true) return lines;
@@ -135,7 +136,7 @@ export function stepLines(style: Style, number: number, step: Step, options: Ste
 /** That something is taken away, and that it cannot come back, are two different things. */
 function markOf({ isDestructive, undo }: Step): string | undefined {
   if (!isDestructive) return undefined;
-  return undo.kind === "impossible" ? "cannot be undone" : "takes something away";
+  return undo.kind === "impossible" ? "cannot be undone" : "disruptive";
 }
 
 function clientText({ who, command, note }: ClientReset): string {

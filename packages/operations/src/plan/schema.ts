@@ -238,5 +238,5 @@ export function checkPlan(value: unknown): Plan | string {
   const read = plan.safeParse(value);
   if (read.success) return value as Plan;
   const [issue] = read.error.issues;
-  return `${issue?.path.join(".") || "the whole"}: ${issue?.message ?? "not a plan"}`;
+  return `${issue?.path.join(".") || "top level"}: ${issue?.message ?? "not a plan"}`;
 }

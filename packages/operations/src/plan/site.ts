@@ -79,12 +79,26 @@ export function isInDatabasePod({ host }: SiteMember): boolean {
 /** What to do if the files of a member cannot be exchanged from here. */
 export function noFilesRemedy({ name, pods, caution }: Site["profile"]): string {
   if (pods?.onlyRestarts === true)
-    return `on ${name}, ovnha only observes, takes backups and restarts a healthy cluster; "Platforms" in the manual says what to do by hand. ${caution}`;
+    return (
+      'follow the manual procedure under "Platforms" in the documentation. ' +
+      `On ${name}, ovnha can only monitor, take backups and restart a healthy cluster. ${caution}`
+    );
   if (pods === undefined)
-    return "give ssh access to the hosts, and stop and start commands, in the site file; or follow: ovnha runbook";
+    return (
+      "add ssh access and the stop and start commands for each host to the site file. " +
+      "Alternatively, follow the manual procedure that `ovnha runbook` prints"
+    );
   if (pods.statefulSets !== undefined)
-    return `ovnha exchanges the files of a StatefulSet only on Kube-OVN, if each volume belongs to one node and the site file has no stop commands, and with the rights to read volumes and nodes and to create pods and jobs; otherwise do it by hand${caution === undefined ? "" : `. ${caution}`}`;
-  return "give ssh access to the nodes in the site file; on Kube-OVN, the rights to read its workloads and to create pods and jobs are enough";
+    return (
+      "ovnha can replace a StatefulSet's database files only on Kube-OVN. " +
+      "Each volume must belong to one node, the site file must have no stop commands, " +
+      "and you need RBAC permissions to read volumes and nodes and to create pods and jobs. " +
+      `Otherwise, replace the files manually${caution === undefined ? "" : `. ${caution}`}`
+    );
+  return (
+    "add ssh access for each node to the site file. " +
+    "On Kube-OVN, you can instead grant RBAC permissions to read its workloads and to create pods and jobs"
+  );
 }
 
 export type ServiceVerb = "start" | "stop" | "restart";
@@ -114,18 +128,18 @@ export function serviceActions(
 }
 
 const HOW: Readonly<Record<ServiceVerb, string>> = {
-  start: "start it as the machine does when it boots",
-  stop: "stop it so that no supervisor starts it again",
-  restart: "restart it; it keeps its file",
+  start: "Use the same commands as at boot",
+  stop: "Make sure that no supervisor restarts ovsdb-server",
+  restart: "Leave the database files in place",
 };
 
 function byHand(site: Site, verb: ServiceVerb, member: string, databases: readonly string[]): Action {
   const servers = databases.map((database) => {
     const { file, control } = pathsOf(site, member, database);
-    return `the server with the file ${file} and the control socket ${control}`;
+    return `the server with database file ${file} (control socket ${control})`;
   });
   const how = [HOW[verb], site.profile.caution ?? []].flat().join(". ");
-  return { kind: "by hand", text: `on ${member}, ${servers.join(" and ")}: ${how}` };
+  return { kind: "by hand", text: `on ${member}, ${verb} ${servers.join(" and ")}. ${how}` };
 }
 
 /** Other databases of the member whose servers stop or start with this one, because they share a command. */

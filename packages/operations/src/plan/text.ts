@@ -1,6 +1,7 @@
 /** Parts of plans in words: commands as a shell reads them, actions and conditions. */
 import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
 import type { Condition } from "./condition.ts";
+import { plural } from "./plural.ts";
 import type { Action, Check, Proof, ServerRef } from "./step.ts";
 
 /** A command for people, with arguments quoted as POSIX shells read them (XCU §2.2; `$'…'` since Issue 8). */
@@ -51,15 +52,16 @@ export function actionText(action: Action): string {
     case "put": {
       const { owner, mode, from, to } = action;
       const how = ["install", "-o", owner.user, "-g", owner.group, "-m", `0${mode.toString(8)}`];
-      return `${line(action.at, how)} <from here: ${commandText([from])}> ${commandText([to])}   # SHA-256 compared`;
+      return `${line(action.at, how)} <local file: ${commandText([from])}> ${commandText([to])}   # SHA-256 verified`;
     }
     case "fetch":
-      return `${line(action.at, ["cat", action.from])} > <here: ${commandText([action.to])}>   # hashes compared`;
+      return `${line(action.at, ["cat", action.from])} > <local file: ${commandText([action.to])}>   # checksum verified`;
     case "convert":
       return line(
         HERE,
         ["ovsdb-tool", "cluster-to-standalone", action.to, action.from],
-        "built in; by hand only with 2.17.7, 3.0.5, 3.1.2 or later, because older releases can empty sets",
+        "built in; run manually only with Open vSwitch 2.17.7, 3.0.5, " +
+          "3.1.2 or later (older versions can empty set columns)",
       );
     case "northd":
       return line(
@@ -74,7 +76,7 @@ export function actionText(action: Action): string {
       return line(
         HERE,
         ["ovsdb-tool", ...timer, "create-cluster", action.to, action.from, action.address],
-        `built in, as server ${action.sid} of cluster ${action.cid}; every value is compared`,
+        `built in, as server ${action.sid} of cluster ${action.cid}; every value is verified`,
       );
     }
     case "join-cluster": {
@@ -92,11 +94,11 @@ export function actionText(action: Action): string {
       return line(
         action.members.join(", "),
         ["cp", "-n", action.template, action.file],
-        "from the pod, if the folder is empty",
+        "from the pod, if the directory is empty",
       );
     case "tell":
     case "by hand":
-      return `by hand: ${action.text}`;
+      return `manual step: ${action.text}`;
     default:
       return action satisfies never;
   }
@@ -105,7 +107,10 @@ export function actionText(action: Action): string {
 function proofText(proof: Proof): string {
   switch (proof.type) {
     case "write":
-      return `${checkText({ kind: "together", servers: proof.servers, cid: undefined })}; then a write to the key ovnha-probe`;
+      return (
+        `check that ${checkText({ kind: "together", servers: proof.servers, cid: undefined })}, ` +
+        "then write the test key ovnha-probe"
+      );
     case "rows":
       return `count the rows on ${proof.server.member}, and compare them with the source   # built in`;
     case "northd":
@@ -126,31 +131,44 @@ export function checkText(check: Check): string {
     case "observed":
       return conditionText(check.condition);
     case "gate":
-      return `all databases have been healthy for a settle time, and keep their quorum without ${check.member}${check.accept === undefined ? "" : ` (accepted: ${check.accept.join(", ")})`}`;
+      return (
+        "all databases have stayed healthy for a while and keep their quorum without " +
+        `${check.member}${check.accept === undefined ? "" : ` (accepted: ${check.accept.join(", ")})`}`
+      );
     case "reachable":
-      return `commands run ${placeText(check.at)}`;
+      return `ovnha can run commands ${placeText(check.at)}`;
     case "space":
-      return `${check.path} has ${check.bytes} bytes free, ${placeText(check.at)}`;
+      return `${check.path} ${placeText(check.at)} has ${check.bytes} bytes free`;
     case "writable":
-      return `${check.path} can be written, ${placeText(check.at)}`;
+      return `${check.path} ${placeText(check.at)} is writable`;
     case "no rows":
-      return `clients have stored ${check.atMost === undefined ? "nothing" : `at most ${check.atMost} rows`} in ${check.path}, ${placeText(check.at)}`;
+      return (
+        `${check.path} ${placeText(check.at)} contains ` +
+        `${check.atMost === undefined ? "no rows" : `at most ${plural(check.atMost, "row")}`} written by clients`
+      );
     case "copied":
-      return `${check.path} has not changed since it was fetched, ${placeText(check.at)}`;
+      return `${check.path} ${placeText(check.at)} has not changed since it was copied`;
     case "placed":
-      return `${check.path} exists, ${placeText(check.at)}`;
+      return `${check.path} exists ${placeText(check.at)}`;
     case "unlocked":
-      return `no server has ${check.path} open, ${placeText(check.at)}`;
+      return `no server has ${check.path} open ${placeText(check.at)}`;
     case "lost":
-      return `${[...new Set(check.servers.map(({ databaseName }) => databaseName))].join()} does not work on ${check.servers.map(({ member }) => member).join(", ")}${check.acceptedUntilMs === undefined ? "" : `, or it is before ${new Date(check.acceptedUntilMs).toISOString()}`}`;
+      return (
+        `${[...new Set(check.servers.map(({ databaseName }) => databaseName))].join()} is unavailable on ` +
+        `${check.servers.map(({ member }) => member).join(", ")}${check.acceptedUntilMs === undefined ? "" : ` (not required before ${new Date(check.acceptedUntilMs).toISOString()})`}`
+      );
     case "silent":
-      return `${serverText(check.server)} does not answer`;
+      return `${serverText(check.server)} is not responding`;
     case "connected":
       return `${serverText(check.server)} is connected${check.cid === undefined ? "" : ` to cluster ${check.cid}`}`;
     case "majority":
-      return `most of ${check.servers.map(({ member }) => member).join(", ")} are connected to cluster ${check.cid}`;
+      return `a majority of ${check.servers.map(({ member }) => member).join(", ")} is connected to cluster ${check.cid}`;
     case "together":
-      return `${check.servers.map(({ member }) => member).join(", ")}: connected to one cluster${check.cid === undefined ? "" : `, ${check.cid}`}, one leader, equal index`;
+      return (
+        `${check.servers.map(({ member }) => member).join(", ")} ${check.servers.length === 1 ? "is" : "are"} ` +
+        `connected to ${check.cid === undefined ? "one cluster" : `cluster ${check.cid}`}, ` +
+        "with one leader and the same log index"
+      );
     case "forgotten":
       return `${check.server.member} no longer lists server ${check.sid}`;
     default:
@@ -164,43 +182,46 @@ export function conditionText(condition: Condition): string {
     case "one-leader":
       return `${database} has a quorum and a leader that a majority follows`;
     case "leads":
-      return `${condition.member} leads ${database}`;
+      return `${condition.member} is the ${database} leader`;
     case "follows":
-      return `another member than ${condition.member} leads ${database}`;
+      return `a member other than ${condition.member} is the ${database} leader`;
     case "no-leader":
       return `${database} has no leader`;
     case "spare":
-      return `${database} has a majority without ${condition.member}`;
+      return `${database} keeps its quorum without ${condition.member}`;
     case "answers":
-      return `${condition.member}'s server of ${database} answers`;
+      return `the ${database} server on ${condition.member} is responding`;
     case "unheard":
-      return `no member hears ${condition.server.replace("@", " at ")}`;
+      return `no member is receiving messages from server ${condition.server.replace("@", " at ")}`;
     case "has-file":
-      return `${condition.member} has a usable file of server ${condition.serverId}`;
+      return `${condition.member} has a usable database file with server ID ${condition.serverId}`;
     case "same-cluster":
-      return `${condition.member} has not become a member of another cluster of ${database}`;
+      return `${condition.member} has not joined a different ${database} cluster`;
     case "no-newer-file":
-      return `${condition.member} has no log of ${database} that is newer than ${condition.than === undefined ? `index ${condition.index}` : `that of ${condition.than}`}`;
+      return (
+        `the ${database} Raft log on ${condition.member} is not ahead of ` +
+        `${condition.than === undefined ? `index ${condition.index}` : `the log on ${condition.than}`}`
+      );
     case "quorum-without":
-      return `${database} has a quorum without ${condition.server.replace("@", " at ")}`;
+      return `${database} has a quorum without server ${condition.server.replace("@", " at ")}`;
     case "tolerance":
-      return `${condition.least} more may fail in ${database}`;
+      return `${database} tolerates ${plural(condition.least, "failure")}`;
     case "caught-up":
-      return `${condition.member} is a member of ${database} and has all entries`;
+      return `${condition.member} is a member of ${database} and has caught up with the leader`;
     case "others-live":
-      return `all other members of ${database} are live`;
+      return `all other members of ${database} are up`;
     case "absent":
-      return `no member of ${database} lists ${condition.server.replace("@", " at ")}`;
+      return `server ${condition.server.replace("@", " at ")} is no longer in the ${database} Raft configuration`;
     case "silent":
-      return `the leader and another source report ${condition.server.replace("@", " at ")} as silent`;
+      return `the leader and a second observer report that server ${condition.server.replace("@", " at ")} is not responding`;
     case "timer":
       return `the election timer of ${database} is ${condition.ms} ms on all members`;
     case "staying":
       return `${condition.member} is a member and is not leaving`;
     case "no-change-under-way":
-      return `no member or timer of ${database} is being changed`;
+      return `no membership or election timer change is in progress in ${database}`;
     case "stopped":
-      return `${condition.member}'s server of ${database} is stopped`;
+      return `the ${database} server on ${condition.member} is stopped`;
     case "healthy":
       return `${database} is healthy`;
     default:
@@ -217,5 +238,6 @@ export function folderCommand(path: string): string[] {
 export function accidentText(accidental: readonly string[] = []): string {
   return accidental.length === 0
     ? ""
-    : "; it also puts the accidental cluster back, and a chassis that accepts that one drops its flows, as Kube-OVN's do";
+    : ". An undo also brings back the cluster that was bootstrapped on wiped disks. " +
+        "A chassis that accepts that cluster drops its flows, as Kube-OVN nodes do";
 }

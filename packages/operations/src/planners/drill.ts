@@ -28,7 +28,8 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
   const databases = [...judged].flatMap(([name, { verdict }]) => (verdict.health === "not-applicable" ? [] : [name]));
   const restarted = restart === undefined ? [] : [restart];
   const blockers: PlanFinding[] = restartBlockers(site, seen, judged, restarted, accept);
-  if (databases.length === 0) blockers.push({ code: "NO_LEADER", text: "no database is clustered" });
+  if (databases.length === 0)
+    blockers.push({ code: "NO_LEADER", text: "there is no clustered database, so there is no failover to test" });
   const faults: Step[] = [];
   for (const database of databases) {
     const leader = judged.get(database)?.view.leader?.member;
@@ -49,14 +50,14 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
     blockers.push({
       code: "NO_COMMANDS",
       text: `the site file has no command that restarts ${restart}`,
-      remedy: 'add "restart" to its databases, or drill without a restart',
+      remedy: 'add a "restart" command to the member\'s databases in the site file, or run the drill without a restart',
     });
   const steps = [
     ...faults.flatMap((fault, index) => [gateStep(fault, index === 0 ? PATIENCE_MS : RECOVER_MS, accept), fault]),
     ...restarts,
     ...[...faults, ...restarts].slice(-1).map((last) => gateStep(last, RECOVER_MS, accept)),
   ];
-  const title = `Drill the fail-over of ${databases.join(" and ") || "no database"}`;
+  const title = `Test the failover of ${databases.join(" and ") || "no database"}`;
   return { ...makePlan(seen, { kind: "drill", title, databases, blockers, steps }), pauseMsMax };
 }
 

@@ -2,6 +2,7 @@
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected } from "../plan/obstacles.ts";
+import { plural } from "../plan/plural.ts";
 import { noFilesRemedy } from "../plan/site.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";
 import {
@@ -66,7 +67,7 @@ export class Findings {
       this.blockers.push({
         code,
         text,
-        remedy: `${remedy}; or accept it: --accept ${riskOf(code)}`,
+        remedy: `${remedy}. To proceed anyway, add --accept ${riskOf(code)}`,
         flags: ["--accept", riskOf(code)],
       });
   }
@@ -81,7 +82,8 @@ export function refusalOfPlatform(site: Site): Partial<RestorePlan> {
   const { profile } = site;
   const rejected = podsRejected(site);
   if (rejected === undefined && profile.pods?.onlyRestarts !== true) return {};
-  const text = "the plan would stop servers and exchange their files";
+  const text =
+    "this operation must stop servers and replace their database files, which ovnha cannot do on this platform";
   const refusal: PlanFinding = rejected ?? { code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) };
   return { blockers: [refusal], warnings: [], steps: [], members: [], sources: [], losses: [] };
 }
@@ -90,7 +92,8 @@ export function refusalOfPlatform(site: Site): Partial<RestorePlan> {
 const LARGE_BYTES = 200e6;
 const HOUR_MS = 3_600_000;
 const hours = (ms: number): string => {
-  if (ms < 120_000) return `${Math.round(ms / 1000)} seconds`;
+  if (ms < 120_000) return plural(Math.round(ms / 1000), "second");
+  if (ms >= 48 * HOUR_MS) return `${Math.round(ms / (24 * HOUR_MS))} days`;
   return ms < 2 * HOUR_MS ? `${Math.round(ms / 60_000)} minutes` : `${Math.round(ms / HOUR_MS)} hours`;
 };
 /** The longest time between the two files of a pair without a manifest, in ms. */
@@ -115,44 +118,56 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
     findings.refuse(
       "SOURCE_MISMATCH",
       `${path} is a backup of ${source.databaseName}, not of ${wanted}`,
-      `give a backup of ${wanted}`,
+      `specify a backup of ${wanted}`,
     );
   for (const problem of source.problems)
     findings.refuse(
       "SOURCE_DAMAGED",
       `${path}: ${problem}`,
-      "use an older backup that passes verification (ovnha backup list), or compare the members' files (ovnha file rank)",
+      "use an older backup that passes verification (ovnha backup list), " +
+        "or find the best member database file (ovnha file rank)",
     );
   if (source.verifiedMs === undefined && source.problems.length === 0)
-    findings.refuse("SOURCE_UNVERIFIED", `${path} was never verified`, `verify it first: ovnha backup verify ${path}`);
+    findings.refuse(
+      "SOURCE_UNVERIFIED",
+      `${path} has never been verified`,
+      `verify it first: ovnha backup verify ${path}`,
+    );
   const ageMs = nowMs - source.takenMs;
   if (ageMs > sourceAgeMsMax)
     findings.refuse(
       "SOURCE_OLD",
-      `${path} is ${hours(ageMs)} old; everything that was written later will be lost`,
-      "look for a newer backup, or compare the members' files, which may be newer (ovnha file rank)",
+      `${path} is ${hours(ageMs)} old, and all later writes will be lost`,
+      "look for a newer backup, or check whether a member's database file is newer (ovnha file rank)",
     );
   if (ageMs < -HOUR_MS)
     findings.warn(
       "SOURCE_OLD",
-      `${path} was taken ${hours(-ageMs)} in the future of this machine's clock`,
-      "compare the clocks of the two machines",
+      `the timestamp of ${path} is ${hours(-ageMs)} ahead of this machine's clock`,
+      "check the clocks of this machine and the machine that took the backup",
     );
   for (const newer of source.passedOver ?? [])
-    findings.warn("SOURCE_OLD", `a newer backup is passed over: ${newer}`, "if you have a whole copy, restore that");
+    findings.warn(
+      "SOURCE_OLD",
+      `a newer backup is unusable and was skipped: ${newer}`,
+      "if you have an intact copy of the newer backup, restore that copy instead",
+    );
   if (source.left)
     findings.refuse(
       "SOURCE_LEFT",
-      `${path} is the file of a server that has left the cluster; the other members may have newer data`,
-      "use the file of another member",
+      `${path} belongs to a server that has left the cluster, so the other members may have newer data`,
+      "use another member's database file",
     );
   if (source.uncommitted > 0)
     findings.warn(
       "SOURCE_UNCOMMITTED",
-      `${path} ends with ${source.uncommitted} entries that are not marked as committed; they are ${includeUncommitted ? "restored, because clients may have been told that they are committed" : "left out"}`,
+      `${path} ends with ${plural(source.uncommitted, "log entry", "log entries")} not marked as committed. ` +
+        "Such entries will be " +
+        `${includeUncommitted ? "restored, because clients may have been told that the writes succeeded" : "left out"}`,
       includeUncommitted
-        ? "compare the members' files, because another one may have more entries (ovnha file rank); to leave these entries out: --committed-only"
-        : "make sure that no client was told that they are committed (ovnha file rank)",
+        ? "check whether another member's database file has more entries (ovnha file rank). " +
+            "To leave out uncommitted entries, add --committed-only"
+        : "make sure that no client was told that these writes succeeded (compare the members' files with ovnha file rank)",
     );
 }
 
@@ -166,7 +181,7 @@ function judgePair(first: SourceFacts, second: SourceFacts, findings: Findings):
   findings.refuse(
     "PAIR_APART",
     `${first.path} and ${second.path} were not taken together${apartMs >= 1_000 ? `, but ${hours(apartMs)} apart` : ""}`,
-    "use two backups that were taken as a pair, or restore only the northbound database: northd then corrects the southbound one",
+    "use two backups that were taken together, or restore only Northbound and let ovn-northd update Southbound",
   );
 }
 
@@ -187,7 +202,7 @@ export function judgeMembers(
         findings.refuse(
           "ADDRESS",
           `${member.name} has no Raft address for ${DATABASE_NAMES[key]}`,
-          "add it to the site file",
+          "add the Raft address to the site file",
         );
         continue;
       }
@@ -196,7 +211,7 @@ export function judgeMembers(
         findings.refuse(
           "ADDRESS",
           `${member.name} and ${other} have the same Raft address ${address}`,
-          "correct the site file",
+          "give each member its own Raft address in the site file",
         );
       addresses.set(address, member.name);
     }
@@ -217,15 +232,17 @@ export function judgeMembers(
   if (bare.length > 0)
     findings.warn(
       "OWNER_UNKNOWN",
-      `no file exists for ${bare.join(", ")}, so the owner and mode of the new files come from the profile ${site.profile.name}`,
+      `no database file exists for ${bare.join(", ")}, ` +
+        `so the new files get the default owner and mode of the ${site.profile.name} profile`,
       "if the servers run as another user, set layout.owner in the site file",
     );
   for (const { at, path, bytes, freeBytes, what } of diskNeeds(site, facts, options.databases, workFolder, only))
     if (freeBytes < bytes)
       findings.refuse(
         "SPACE",
-        `${at === HERE ? "this machine" : at}: the disk of ${path} has ${freeBytes} bytes free, and ${bytes} are needed (${what})`,
-        "free space there, or choose another disk for the work folder (--work)",
+        `${at === HERE ? "this machine" : at}: ` +
+          `not enough disk space in ${path} for ${what} (${freeBytes} bytes free, ${bytes} needed)`,
+        "free up space on that disk. If it holds the work directory, you can instead choose another disk with --work",
       );
 }
 
@@ -238,8 +255,8 @@ function judgePlaces(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
     if (other !== undefined)
       findings.refuse(
         "AMBIGUOUS",
-        `the site file leads to the same file on the same machine for ${other} and ${name}`,
-        "correct their ssh or pod entries, or their paths, in the site file",
+        `the site file entries for ${other} and ${name} point to the same database file on the same machine`,
+        "correct the ssh, pod or path settings of these members in the site file",
       );
     else if (place !== undefined) seen.set(place, name);
   }
@@ -249,16 +266,17 @@ function judgeMember(member: MemberFacts, findings: Findings, options: FindingOp
   if (!member.reachable) {
     findings.refuse(
       "MEMBER_UNREACHABLE",
-      `${member.name} (${member.where}) cannot be reached: ${member.reason}`,
-      "make it reachable, or make sure that its server cannot start and leave it out of the site file",
+      `${member.name} (${member.where}) is unreachable: ${member.reason}`,
+      "restore access to the member. If you cannot, make sure that its server cannot start, " +
+        "then remove the member from the site file",
     );
     return;
   }
   if (member.missingTools.length > 0)
     findings.refuse(
       "TOOL_MISSING",
-      `${member.name} (${member.where}) has no ${member.missingTools.join(", ")}`,
-      "install it, or set toolPrefix in the site file so that it is found",
+      `${member.name} (${member.where}) lacks required tools: ${member.missingTools.join(", ")}`,
+      "install the missing tools. If they are already installed, set toolPrefix in the site file",
     );
   for (const key of options.databases) {
     const found = member.databases[key];
@@ -271,28 +289,32 @@ function judgeDatabase(name: string, key: DatabaseKey, found: MemberDatabaseFact
   if (found.fileDatabase !== undefined && found.fileDatabase !== DATABASE_NAMES[key])
     findings.refuse(
       "FILE_MISMATCH",
-      `the file that the site file names for ${what} contains ${found.fileDatabase}`,
+      `the database file configured for ${what} contains ${found.fileDatabase} instead`,
       "correct the paths and commands of nb and sb in the site file",
     );
   if (found.folder === "missing")
     findings.refuse(
       "FOLDER",
-      `the folder of ${what} does not exist`,
-      "mount its file system; ovnha backup check-dirs says what is wrong",
+      `the data directory of ${what} does not exist`,
+      "mount the directory's file system. For details, run: ovnha backup check-dirs",
     );
   if (found.unsafe !== undefined)
-    findings.refuse("FOLDER", `the folder of ${what} cannot be used: ${found.unsafe.reason}`, found.unsafe.remedy);
+    findings.refuse(
+      "FOLDER",
+      `the data directory of ${what} cannot be used: ${found.unsafe.reason}`,
+      found.unsafe.remedy,
+    );
   else if (found.folder === "not writable")
     findings.refuse(
       "FOLDER",
-      `the user of this connection cannot write to the folder of ${what}`,
+      `ovnha has no permission to write to the data directory of ${what}`,
       "connect as root, or as the owner of the files",
     );
   if (found.lock === "unknown")
     findings.refuse(
       "LOCK_UNKNOWN",
-      `it is not known whether a server has ${what} open`,
-      "give access to the host itself in the site file (ssh), where /proc/locks shows it",
+      `cannot determine whether a server is using the database file of ${what}`,
+      "add ssh access for the host to the site file, so that ovnha can read /proc/locks",
     );
 }
 
@@ -309,8 +331,10 @@ export function judgeVersions(facts: RestoreFacts, bootstrap: string, othersJoin
     if (source.contentBytes >= LARGE_BYTES && othersJoin && facts.members.length > 1)
       findings.warn(
         "SOURCE_LARGE",
-        `${source.path} has ${Math.round(source.contentBytes / 1e6)} MB; before Open vSwitch 2.17.10, 3.0.7, 3.1.5, 3.2.3 and 3.3.1, no member can join while ${bootstrap} needs more than 4 s to prepare the snapshot`,
-        `upgrade first, or keep other work away from ${bootstrap} until all members have joined`,
+        `${source.path} is large (${Math.round(source.contentBytes / 1e6)} MB). ` +
+          "Before Open vSwitch 2.17.10, 3.0.7, 3.1.5, 3.2.3 and 3.3.1, " +
+          `members cannot join if ${bootstrap} takes more than 4 s to prepare a snapshot`,
+        `upgrade Open vSwitch first, or avoid other load on ${bootstrap} until all members have joined`,
       );
     const installed = member.databases[source.database]?.schemaVersion;
     if (installed === undefined || source.schemaVersion === undefined) continue;
@@ -318,14 +342,17 @@ export function judgeVersions(facts: RestoreFacts, bootstrap: string, othersJoin
     if (order < 0)
       findings.warn(
         "SCHEMA_OLD",
-        `${source.path} has the schema ${source.schemaVersion}, and ${bootstrap} installs ${installed}`,
-        "convert the schema after the restore, once all members have that release: ovnha convert; ovn-ctl does this automatically",
+        `${source.path} has schema version ${source.schemaVersion}, ` +
+          `older than the version installed on ${bootstrap} (${installed})`,
+        "after the restore, once all members have the newer OVN version, run `ovnha convert`. " +
+          "Servers started by ovn-ctl convert the schema automatically",
       );
     if (order > 0)
       findings.warn(
         "SCHEMA_NEW",
-        `${source.path} has the schema ${source.schemaVersion}, newer than the ${installed} of ${bootstrap}`,
-        "install the newer OVN before clients connect",
+        `${source.path} has schema version ${source.schemaVersion}, ` +
+          `newer than the version installed on ${bootstrap} (${installed})`,
+        "upgrade OVN before clients connect",
       );
   }
 }

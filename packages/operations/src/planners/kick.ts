@@ -39,9 +39,9 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   const base = { kind: "kick", title: `Remove ${target} from ${database}`, databases: [database] } as const;
   const refuse = (code: PlanFinding["code"], text: string): KickPlan =>
     makePlan(seen, { ...base, blockers: [{ code, text }] });
-  if (judged === undefined) return refuse("NOT_FOUND", `${database} was not observed`);
+  if (judged === undefined) return refuse("NOT_FOUND", `no status was collected for ${database}`);
   const layout = whyNoCluster(judged);
-  if (layout !== undefined) return refuse("NOT_CLUSTERED", `${layout}, so it has no list of members`);
+  if (layout !== undefined) return refuse("NOT_CLUSTERED", `${layout}, so there is no Raft member to remove`);
   const { voters } = judged.verdict.quorum;
   const found = findVoters(voters, target);
   // A name or an address may belong to a dead server and to its successor: the dead one is meant.
@@ -54,7 +54,7 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   }
   if (candidates.length > 1) {
     const list = candidates.map(({ short, address }) => `${short} at ${address}`).join(", ");
-    return refuse("AMBIGUOUS", `${target} fits ${list}; give the full id`);
+    return refuse("AMBIGUOUS", `${target} matches several servers (${list}). Specify the full server ID`);
   }
   const known = voter.serverId ?? options.serverIds?.[voter.key] ?? fullId(target, voter);
   const logged = known === undefined ? idInLogs(seen, database, voter) : undefined;
@@ -63,7 +63,7 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   const quorumAfter = quorumWithout(voters, voter.key);
   const warnings = sizeWarnings(quorumAfter);
   if (logged !== undefined)
-    warnings.push({ code: "ID_FROM_LOG", text: `the full id comes from the log of ${logged.member}` });
+    warnings.push({ code: "ID_FROM_LOG", text: `the full server ID was taken from the log on ${logged.member}` });
   const plan = makePlan(seen, {
     ...base,
     title: `Remove ${whole.short} at ${whole.address} from ${database}`,
@@ -106,12 +106,17 @@ function whyNotListed({ view }: Judged, target: string): PlanFinding | undefined
       [status.removing.short, status.removing.address].some((word) => target.startsWith(word)),
   );
   if (removing !== undefined)
-    return { code: "CHANGE_UNDER_WAY", text: `${removing.member} is removing it already; wait, and do not repeat it` };
+    return {
+      code: "CHANGE_UNDER_WAY",
+      text:
+        `${removing.member} is already removing this server. ` +
+        "Wait for the removal to finish, and do not repeat the command",
+    };
   // An id or an address that the leader does not list is gone; a name may be misspelled.
   const isIdentity = /^[0-9a-f]{4,8}(-|$)|^(tcp|ssl|unix):|@/.test(target);
   if (view.leader !== undefined && isIdentity) return undefined;
   const known = view.configured.map(({ short, address }) => `${short} at ${address}`).join(", ");
-  return { code: "NOT_FOUND", text: `${target} is not a server of the cluster; the servers are ${known || "unknown"}` };
+  return { code: "NOT_FOUND", text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})` };
 }
 
 function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined): PlanFinding[] {
@@ -128,11 +133,16 @@ function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined
   // If the leader does not hear the server, others must miss it as well: most live members, or the observer.
   const leader = judged.view.leader?.member;
   if (leader !== undefined && !voter.silentTo.includes(leader))
-    blockers.push({ code: "NOT_SILENT", text: `the leader, ${leader}, does not report it as silent` });
+    blockers.push({
+      code: "NOT_SILENT",
+      text: `the leader, ${leader}, does not report this server as unresponsive, so the server may still be running`,
+    });
   if (serverId === undefined)
     blockers.push({
       code: "FULL_ID_UNKNOWN",
-      text: `only ${voter.short} is known of its id; find the full id in a member's file or log, and plan the kick with it`,
+      text:
+        `only the prefix ${voter.short} of the server ID is known. ` +
+        "Find the full ID in a member's database file or log, and pass it to `ovnha kick`",
     });
   return blockers;
 }
@@ -141,12 +151,12 @@ function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOp
   const { database } = options;
   const leader = view.leader?.member;
   if (leader === undefined) return [];
-  const id = voter.serverId ?? `<the full id of ${voter.short}>`;
+  const id = voter.serverId ?? `<full server ID of ${voter.short}>`;
   const pattern = `"${voter.short}[0-9a-f]{4}(-[0-9a-f]{4}){3}-[0-9a-f]{12}": ?"${literally(voter.address)}"`;
   const find = step({
     id: "find",
     phase: "look",
-    title: `Find the full id of ${voter.short} in the leader's file`,
+    title: `Find the full ID of server ${voter.short} in the leader's database file`,
     database,
     member: leader,
     do: [runAt(leader, ["grep", "-aoE", pattern, pathsOf(site, leader, database).file], { mayFail: true })],
@@ -154,13 +164,18 @@ function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOp
   });
   return [
     ...view.voices.map(({ member }) =>
-      statusLook(site, member, database, `Check on ${member} that ${voter.short} at ${voter.address} is silent`),
+      statusLook(
+        site,
+        member,
+        database,
+        `Check on ${member} that server ${voter.short} at ${voter.address} is not responding`,
+      ),
     ),
     ...(voter.serverId === undefined ? [find] : []),
     {
       ...removeIdStep(site, {
         id: `kick.${voter.short}`,
-        title: `Remove ${id}, on the leader`,
+        title: `Ask the leader to remove server ${id}`,
         database,
         serverId: voter.serverId ?? voter.short,
         address: voter.address,
@@ -174,7 +189,7 @@ function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOp
         waitMs: options.withinMs ?? 60_000,
       }),
       member: leader,
-      note: `${voter.address} is silent to ${voter.silentTo.join(", ") || "no member"}`,
+      note: `${voter.address} is reported as not responding by ${voter.silentTo.join(", ") || "no member"}`,
       // A plan without the full id is refused. Its text must not offer a command with four digits, which may fit two servers.
       ...(voter.serverId === undefined ? { do: [appctl(site, leader, database, "cluster/kick", database, id)] } : {}),
     },

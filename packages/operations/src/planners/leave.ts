@@ -11,15 +11,25 @@ import { removalBlockers, type RemoveOptions, sizeWarnings } from "./removal.ts"
 export function planLeave(site: Site, seen: Observation, member: string, options: RemoveOptions): Plan {
   const { database } = options;
   const judged = judge(seen, expectedBy(site, options)).get(database);
-  const base = { kind: "leave", title: `Let ${member} leave ${database}`, databases: [database] } as const;
+  const base = { kind: "leave", title: `Make ${member} leave the ${database} cluster`, databases: [database] } as const;
   if (judged === undefined)
-    return makePlan(seen, { ...base, blockers: [{ code: "NOT_FOUND", text: `${database} was not observed` }] });
+    return makePlan(seen, {
+      ...base,
+      blockers: [{ code: "NOT_FOUND", text: `no status was collected for ${database}` }],
+    });
   const { view, verdict } = judged;
   const own = view.members.find((one) => one.member === member);
   const voter = verdict.quorum.voters.find((one) => one.member === member);
   if (voter === undefined) {
     const isGone = own?.isUnknownCluster === true && view.leader !== undefined;
-    const blockers = isGone ? [] : [{ code: "NOT_FOUND", text: `${member} is not a member that answers` } as const];
+    const blockers = isGone
+      ? []
+      : [
+          {
+            code: "NOT_FOUND",
+            text: `${member} is not a cluster member, or is not responding. Check the name, and run \`ovnha doctor\``,
+          } as const,
+        ];
     return makePlan(seen, { ...base, blockers, isDone: isGone });
   }
   const after = quorumWithout(verdict.quorum.voters, voter.key);
@@ -27,10 +37,15 @@ export function planLeave(site: Site, seen: Observation, member: string, options
   for (const ghost of verdict.quorum.voters.filter(({ isGhost }) => isGhost))
     blockers.push({
       code: "NOT_HEALTHY",
-      text: `${ghost.short} at ${ghost.address} still counts and can never vote again; kick it first`,
+      text:
+        `stale server ID ${ghost.short} at ${ghost.address} still counts toward the quorum, but can never vote. ` +
+        "Remove it first with `ovnha kick`",
     });
   if (own?.status === undefined)
-    blockers.push({ code: "NOT_FOUND", text: `${member} does not answer; a dead member is kicked` });
+    blockers.push({
+      code: "NOT_FOUND",
+      text: `${member} is not responding, so it cannot leave. If it is permanently down, remove it with \`ovnha kick\``,
+    });
   return makePlan(seen, {
     ...base,
     blockers,
@@ -41,7 +56,7 @@ export function planLeave(site: Site, seen: Observation, member: string, options
       step({
         id: `leave.${member}`,
         phase: "remove",
-        title: `Let ${member} leave ${database}`,
+        title: `Make ${member} leave the ${database} cluster`,
         database,
         member,
         before: observed(
@@ -63,7 +78,8 @@ export function planLeave(site: Site, seen: Observation, member: string, options
         isDestructive: true,
         undo: {
           kind: "impossible",
-          reason: "a server that has left joins only with a new file; until it has left, a restart cancels the request",
+          reason:
+            "a server that has left needs a new database file to rejoin. Until it has left, a restart cancels the request",
         },
       }),
     ],

@@ -33,18 +33,20 @@ export function stageBlockers(
   if (options.northboundFirst === true)
     return databases?.includes("nb") === false && !isAwaited(records) ? [WITHOUT_NORTHBOUND] : stageRefusals(site);
   if (options.resynchronized !== true || isAwaited(records)) return [];
-  const text = "no restore of Northbound waits for a confirmation";
+  const text = "--resynchronized does not apply, because no --northbound-first restore is waiting to be finished";
   if (!restoresNorthbound || stageRefusals(site).length > 0)
-    return [{ code: "NOT_FOUND", text, remedy: "leave out --resynchronized" }];
+    return [{ code: "NOT_FOUND", text, remedy: "run the command without --resynchronized" }];
   // An operator who has mixed up the order wants to keep the newer ports, which a plan without either flag would cut off.
-  const remedy = "give --northbound-first instead; --resynchronized comes after that";
+  const remedy =
+    "run the command with --northbound-first instead. " +
+    "Use --resynchronized only afterwards, once Northbound is resynchronized";
   return [{ code: "NOT_FOUND", text, remedy, flags: ["--northbound-first"] }];
 }
 
 const WITHOUT_NORTHBOUND: PlanFinding = {
   code: "SOURCE_MISMATCH",
-  text: "--northbound-first leaves Southbound as it is, and --db asks for Southbound alone",
-  remedy: "leave out --db",
+  text: "--northbound-first restores only Northbound, but --db selects only Southbound",
+  remedy: "run the command without --db",
 };
 
 /** Returns why this site cannot keep a restored Northbound from its chassis. */
@@ -54,29 +56,36 @@ function stageRefusals(site: Site): PlanFinding[] {
     {
       code: "NO_COMMANDS",
       text: `Northbound cannot be restored first, because ${text}`,
-      remedy: "leave out --northbound-first, and have the resynchronization ready",
+      remedy:
+        "run the command without --northbound-first, " +
+        "and be ready to resynchronize Northbound from Neutron or Kubernetes right afterwards",
     },
   ];
   if (!databasesOf(site).includes("sb")) return refusal("the site file has no Southbound");
   if (profile.control !== "each" || profile.pods !== undefined || stoppedWith(members, ["nb"]).length > 0)
-    return refusal("this platform starts it together with Southbound and ovn-northd");
-  if (profile.form !== "cluster") return refusal("the start script of this layout needs a reset of all clients");
+    return refusal("this platform starts Northbound, Southbound and ovn-northd together");
+  if (profile.form !== "cluster")
+    return refusal("this platform's start script creates a cluster that requires all clients to be reset");
   const canPause = members.some((member) => (northdFolder(site, member) ?? member.northd) !== undefined);
-  return canPause ? [] : refusal("no way is known to pause ovn-northd");
+  return canPause ? [] : refusal("ovnha has no way to pause ovn-northd on this site");
 }
 
 /** What a plan from a backup of Northbound costs the guests, and how to avoid it. */
 export function newerPortsLoss(site: Site): string {
   const offer = stageRefusals(site).length > 0 ? "" : ". To keep them online meanwhile, add --northbound-first";
-  return `the traffic of newer ports, which go offline until Neutron or Kubernetes has written them again${offer}`;
+  return `connectivity of newer ports, until Neutron or Kubernetes has recreated them${offer}`;
 }
 
-export const UNTRANSLATED_PORTS = "the traffic of newer ports, until ovn-northd has translated them";
+export const UNTRANSLATED_PORTS = "connectivity of newer ports, until ovn-northd has written them to Southbound";
 
 export const AWAITED: PlanFinding = {
   code: "NOT_RESYNCHRONIZED",
-  text: "Southbound is left as it is and ovn-northd is paused, so that the chassis keep their flows",
-  remedy: "let Neutron or Kubernetes write its ports to Northbound again; restart no ovn-controller and no ovn-northd",
+  text:
+    "Northbound still needs to be resynchronized. Until then, Southbound is unchanged and ovn-northd is paused, " +
+    "so that the chassis keep their flows",
+  remedy:
+    "have Neutron or Kubernetes write its ports to Northbound again, " +
+    "without restarting any ovn-controller or ovn-northd",
   flags: ["--resynchronized"],
 };
 
@@ -84,6 +93,6 @@ export const AWAITED: PlanFinding = {
 export const AWAIT_STEP: Step = step({
   id: "await",
   phase: "after",
-  title: "Leave Southbound and ovn-northd until Northbound is resynchronized",
+  title: "Keep Southbound unchanged and ovn-northd paused until Northbound is resynchronized",
   acts: false,
 });

@@ -1,4 +1,5 @@
 /** What `kick` and `leave` have in common: when a cluster can do without one of its servers. */
+import { plural } from "../plan/plural.ts";
 import { changeUnderWay, type JudgeOptions, type Judged } from "../survey/conditions.ts";
 import type { PlanFinding } from "../plan/plan.ts";
 
@@ -21,16 +22,31 @@ export function removalBlockers({ view, verdict }: Judged, after: QuorumAfter): 
   const blockers: PlanFinding[] = [];
   const { state } = verdict.quorum;
   if (view.leader === undefined)
-    blockers.push({ code: "NO_LEADER", text: "without a leader, no server can be removed" });
-  else if (state !== "yes" && state !== "presumed") blockers.push({ code: "NO_QUORUM", text: `quorum: ${state}` });
-  if (after.configured === 0) blockers.push({ code: "LAST_MEMBER", text: "it is the only member" });
+    blockers.push({
+      code: "NO_LEADER",
+      text: "the cluster has no leader, so no server can be removed. Run `ovnha doctor` to find the cause",
+    });
+  else if (state !== "yes" && state !== "presumed")
+    blockers.push({
+      code: "NO_QUORUM",
+      text: `this change needs a confirmed quorum (quorum: ${state}). Run \`ovnha doctor\` to find the cause`,
+    });
+  if (after.configured === 0)
+    blockers.push({ code: "LAST_MEMBER", text: "the only member of a cluster cannot be removed" });
   else if (after.live < after.needed)
     blockers.push({
       code: "QUORUM_AFTER",
-      text: `of the ${after.configured} servers that remain, ${after.live} are live, and ${after.needed} are needed`,
+      text:
+        "the removal would leave no quorum, " +
+        `with ${after.live} of ${plural(after.configured, "server")} up and ${after.needed} needed. ` +
+        "Bring the other members back first",
     });
   const change = changeUnderWay(view);
-  if (change !== undefined) blockers.push({ code: "CHANGE_UNDER_WAY", text: `${change}; wait until it is done` });
+  if (change !== undefined)
+    blockers.push({
+      code: "CHANGE_UNDER_WAY",
+      text: `another change is in progress (${change}). Wait for it to finish, then try again`,
+    });
   return blockers;
 }
 
@@ -39,9 +55,12 @@ export function sizeWarnings({ configured, live, needed }: QuorumAfter): PlanFin
   if (configured % 2 === 0)
     warnings.push({
       code: "MEMBER_COUNT",
-      text: `${configured} members remain, an even number; add or remove one more afterwards`,
+      text: `the cluster will have an even number of members (${configured}). Add or remove one more afterwards`,
     });
   if (live - needed < 1)
-    warnings.push({ code: "NO_TOLERANCE", text: "the next failure stops the database until a member has joined" });
+    warnings.push({
+      code: "NO_TOLERANCE",
+      text: "after this removal, the cluster tolerates no failures until another member joins",
+    });
   return warnings;
 }

@@ -1,5 +1,6 @@
 /** Restarts members one after another, each only when the gate is open. */
 import { layoutOf, type Observation, type Site } from "@ovnha/cluster/core";
+import { plural } from "../plan/plural.ts";
 import { checkAccepted, CRASHING, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
 import { whyNoCluster } from "../survey/unclustered.ts";
 import { isOnlyObserved, expectedBy, judge, type JudgeOptions, type Judged } from "../survey/conditions.ts";
@@ -53,7 +54,12 @@ export function planRestart(site: Site, seen: Observation, options: RestartOptio
     databases,
     blockers: restartBlockers(site, seen, judged, members, options.accept),
     warnings: leadsEverywhere
-      ? [{ code: "EXTRA_ELECTIONS", text: "every member leads a database, so each restart causes an election" }]
+      ? [
+          {
+            code: "EXTRA_ELECTIONS",
+            text: "every member is the leader of a database, so each restart causes an election and briefly pauses writes",
+          },
+        ]
       : [],
     steps: order.map(({ member, leads }) =>
       restartStep(site, member, leads, servedBy(member), options.recoverMs ?? 120_000, options.accept),
@@ -80,17 +86,17 @@ export function restartBlockers(
   const blockers: PlanFinding[] = [];
   for (const member of members)
     if (!all.includes(member))
-      blockers.push({ code: "NOT_FOUND", text: `${member} is not a member; the members are ${all.join(", ")}` });
+      blockers.push({ code: "NOT_FOUND", text: `${member} is not a member. Specify one of: ${all.join(", ")}` });
   for (const [database, one] of judged) {
     const { quorum, health } = one.verdict;
     if (isOnlyObserved(one) || (health === "not-applicable" && members.length === 0)) continue;
     const relays = members.filter((member) => layoutOf(one.view).roles[member] === "relay");
     const layout =
       whyNoCluster(one) ??
-      (relays.length > 0 ? `${relays.join(", ")}: a relay is no member of ${database}` : undefined);
+      (relays.length > 0 ? `${relays.join(", ")}: relays are not members of the ${database} cluster` : undefined);
     if (layout !== undefined) {
       // A promoted standby that starts with its old options drops its rows and copies those of the other server.
-      const remedy = "restart such servers with the program that manages them; name only members of clusters here";
+      const remedy = "specify only Raft cluster members. Restart other servers with the tool that manages them";
       blockers.push({ code: "NOT_CLUSTERED", text: layout, remedy });
       continue;
     }
@@ -98,7 +104,9 @@ export function restartBlockers(
     if (quorum.live - 1 < quorum.needed)
       blockers.push({
         code: "QUORUM_AFTER",
-        text: `${database}: with one member down, ${quorum.live - 1} would be live, and ${quorum.needed} are needed`,
+        text:
+          `${database} would lose its quorum while a member restarts (${plural(quorum.live - 1, "server")} up, ` +
+          `${quorum.needed} needed)`,
       });
   }
   return [...blockers, ...unseenBlockers(site, members, [...judged.keys()])];
@@ -110,14 +118,22 @@ function healthBlockers(judged: Judged, members: readonly string[], accept: read
   const going = members.length === 0 ? [undefined] : members;
   const blocker: PlanFinding = {
     code: "NOT_HEALTHY",
-    text: `${database}: ${[...new Set(findings.map(({ code }) => code))].join(", ") || health}`,
+    text: `${database} is not healthy: ${[...new Set(findings.map(({ code }) => code))].join(", ") || health}`,
   };
   const isAcceptable = objections.every((finding) => going.every((member) => mayAccept(finding, judged, member)));
   if (health !== "warning" || objections.length === 0 || !isAcceptable) return [blocker];
   const names = objections.map(({ code }) => (code === "crash-loop" ? CRASHING : code));
   const open = [...new Set(names)].filter((code) => !accept.includes(code));
   const flags = open.flatMap((code) => ["--accept", code]);
-  return open.length === 0 ? [] : [{ ...blocker, remedy: `repair it, or accept it: ${flags.join(" ")}`, flags }];
+  return open.length === 0
+    ? []
+    : [
+        {
+          ...blocker,
+          remedy: `fix the problem (see \`ovnha doctor\`). To proceed anyway, add ${flags.join(" ")}`,
+          flags,
+        },
+      ];
 }
 
 /** Returns the check that the gate is open for a member. */
@@ -138,7 +154,7 @@ function unseenBlockers(site: Site, members: readonly string[], databases: reado
   );
   return [...new Set(unseen)].map((database) => ({
     code: "ALSO_DOWN",
-    text: `the same command also stops ${database}, which was not observed; plan for all databases, without --db`,
+    text: `the restart also stops ${database}, whose health was not checked. Run the command without --db`,
   }));
 }
 
@@ -154,7 +170,7 @@ export function restartStep(
   return step({
     id: `restart.${member}`,
     phase: "restart",
-    title: `Restart ${member}${leads.length > 0 ? `, which leads ${leads.join(" and ")}: an election follows` : ""}`,
+    title: `Restart ${member}${leads.length > 0 ? ` (leader of ${leads.join(" and ")}, so an election follows)` : ""}`,
     member,
     before: [gateCheck(member, accept)],
     patienceMs: recoverMs,

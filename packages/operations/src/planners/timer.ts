@@ -16,41 +16,59 @@ export type TimerOptions = JudgeOptions & {
 /** Plans to set the election timer of one database to `toMs`. */
 export function planTimer(site: Site, seen: Observation, toMs: number, options: TimerOptions): Plan {
   const { database } = options;
-  const base = { kind: "timer", title: `Election timer of ${database}: ${toMs} ms`, databases: [database] } as const;
+  const base = {
+    kind: "timer",
+    title: `Set the ${database} election timer to ${toMs} ms`,
+    databases: [database],
+  } as const;
   const refuse = (code: PlanFinding["code"], text: string): Plan =>
     makePlan(seen, { ...base, blockers: [{ code, text }] });
   if (!Number.isInteger(toMs) || toMs < ELECTION_TIMER_MIN_MS || toMs > ELECTION_TIMER_MAX_MS)
     return refuse(
       "OUT_OF_RANGE",
-      `${toMs} ms is out of range; ovsdb-server accepts ${ELECTION_TIMER_MIN_MS} to ${ELECTION_TIMER_MAX_MS}`,
+      `the election timer must be between ${ELECTION_TIMER_MIN_MS} and ${ELECTION_TIMER_MAX_MS} ms, not ${toMs} ms`,
     );
   const judged = judge(seen, expectedBy(site, options)).get(database);
-  if (judged === undefined) return refuse("NOT_FOUND", `${database} was not observed`);
+  if (judged === undefined) return refuse("NOT_FOUND", `no status was collected for ${database}`);
   const { view, verdict } = judged;
   const leader = view.leader;
   const fromMs = leader?.status?.electionTimer?.ms;
-  if (leader === undefined) return refuse("NO_LEADER", "only the leader can change the timer, and there is no leader");
+  if (leader === undefined)
+    return refuse(
+      "NO_LEADER",
+      "the cluster has no leader, so the election timer cannot be changed. Run `ovnha doctor` to find the cause",
+    );
   if (fromMs === undefined)
-    return refuse("OUT_OF_RANGE", `${leader.member} reports no election timer; it cannot be changed before 2.12`);
+    return refuse(
+      "OUT_OF_RANGE",
+      `${leader.member} does not report an election timer. Changing the timer requires Open vSwitch 2.12 or later`,
+    );
   const blockers: PlanFinding[] = [];
   if (verdict.quorum.state !== "yes" && verdict.quorum.state !== "presumed")
-    blockers.push({ code: "NO_QUORUM", text: `quorum: ${verdict.quorum.state}` });
+    blockers.push({
+      code: "NO_QUORUM",
+      text: `this change needs a confirmed quorum (quorum: ${verdict.quorum.state}). Run \`ovnha doctor\` to find the cause`,
+    });
   const change = changeUnderWay(view);
-  if (change !== undefined) blockers.push({ code: "CHANGE_UNDER_WAY", text: `${change}; wait until it is done` });
+  if (change !== undefined)
+    blockers.push({
+      code: "CHANGE_UNDER_WAY",
+      text: `another change is in progress (${change}). Wait for it to finish, then try again`,
+    });
   const rungs = timerLadder(fromMs, toMs);
   const set = (ms: number) => appctl(site, leader.member, database, "cluster/change-election-timer", database, `${ms}`);
   const effects = (ms: number) => [{ type: "timer", database, member: leader.member, ms } as const];
   const leads = observed({ type: "leads", database, member: leader.member }, { type: "no-change-under-way", database });
   return makePlan(seen, {
     ...base,
-    title: `Election timer of ${database}: ${fromMs} to ${toMs} ms`,
+    title: `Change the ${database} election timer from ${fromMs} to ${toMs} ms`,
     blockers,
     warnings:
       toMs < fromMs
         ? [
             {
               code: "SHORT_TIMER",
-              text: "a shorter timer finds a dead leader sooner, and causes more needless elections",
+              text: "a shorter election timer detects a failed leader sooner, but causes more unnecessary elections",
             },
           ]
         : [],
@@ -59,7 +77,7 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
       return step({
         id: `timer.${ms}`,
         phase: "change",
-        title: `Change it to ${ms} ms, on the leader`,
+        title: `Set the election timer to ${ms} ms on the leader`,
         database,
         member: leader.member,
         before: [...observed({ type: "one-leader", database }), ...leads],
@@ -69,7 +87,7 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
         waitMs: options.withinMs ?? 30_000,
         undo: {
           kind: "actions",
-          title: `Change it back to ${beforeMs} ms`,
+          title: `Set the election timer back to ${beforeMs} ms`,
           before: leads,
           actions: [set(beforeMs)],
           effects: effects(beforeMs),

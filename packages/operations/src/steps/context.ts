@@ -133,7 +133,7 @@ function newIds({ uuids }: Pick<RestoreFacts, "uuids">): NewIds {
   const used = new Map<string, string>();
   const id = (name: string): string => {
     const known = used.get(name) ?? uuids[used.size];
-    if (known === undefined) throw new Error(`the survey has only ${uuids.length} uuids`);
+    if (known === undefined) throw new Error(`the survey has too few UUIDs for this plan (${uuids.length})`);
     used.set(name, known);
     return known;
   };

@@ -56,7 +56,7 @@ export function diskNeeds(
   // A copy of the source, the standalone file, a file for each member, and the fresh backup.
   const copies = site.members.length + 2;
   const bytes = facts.sources.reduce((sum, source) => sum + source.sizeBytes + source.contentBytes * copies, 0);
-  const work = { at: HERE, path: workFolder, bytes, freeBytes: facts.workFreeBytes, what: "the work folder" };
+  const work = { at: HERE, path: workFolder, bytes, freeBytes: facts.workFreeBytes, what: "the work directory" };
   if (bytes > 0) add(facts.workDisk ?? "work", work);
   return [...needs.values()];
 }

@@ -20,7 +20,7 @@ export function stageStep(
   return step({
     id,
     phase: "prepare",
-    title: `Send the new files of ${targetText(files)} to their hosts, beside the old ones`,
+    title: `Upload the new database files: ${targetText(files)}`,
     do: files.flatMap((target) => {
       const { member, key, from } = target;
       const layout = member.databases[key];
@@ -38,7 +38,7 @@ export function stageStep(
     }),
     undo: {
       kind: "actions",
-      title: "Remove the new files that were not used",
+      title: "Remove the unused new database files",
       before: [],
       actions: files.flatMap((target) =>
         inLane(target, [{ kind: "remove", at: target.member.name, path: staged(context, target) }]),
@@ -73,7 +73,7 @@ export function moveStep(
     id,
     phase: "move away",
     isDestructive: true,
-    title: `Move the old files of ${targetText(targets)} to ${asideOf(context)}/old beside them`,
+    title: `Move the old database files to ${asideOf(context)}/old: ${targetText(targets)}`,
     before: [...before, ...targets.map(unlocked)],
     // A server that was started just after that check keeps its moved file open, and would serve beside the new cluster.
     after: targets.map(unlocked),
@@ -91,7 +91,7 @@ export function moveStep(
     }),
     undo: {
       kind: "actions",
-      title: `Move the old files of ${targetText(targets)} back`,
+      title: `Move the old database files back: ${targetText(targets)}`,
       before: targets.map(unlocked),
       effects: effectsOn(targets, "return file"),
       actions: targets.flatMap((target) =>
@@ -126,11 +126,13 @@ export function forgetSteps(context: PlanContext, members: readonly SiteMember[]
       id: "forget",
       phase: "move away",
       isDestructive: true,
-      title: `Let ${remembered.map(({ at }) => at).join(", ")} forget the old servers; the next check-dirs --remember learns the new ones`,
+      title:
+        `Reset the disk guard's saved server IDs on ${remembered.map(({ at }) => at).join(", ")} (the next ` +
+        "`check-dirs --remember` saves the new IDs)",
       do: remembered.map(({ at, path }) => ({ kind: "move", at, from: path, to: old(path) })),
       undo: {
         kind: "actions",
-        title: "Let them remember their old servers again",
+        title: "Restore the disk guard's saved server IDs",
         before: [],
         // Once the old file is back, a repetition must not move it away.
         actions: remembered.flatMap(({ at, path }): Action[] => [
@@ -151,11 +153,11 @@ export function placeStep<T extends Target>(
   left: readonly T[] = [],
 ): Step {
   const all = [...targets, ...left];
-  const scripts = left.length === 0 ? "" : `; leave ${targetText(left)} to the start script, which makes new files`;
+  const scripts = left.length === 0 ? "" : ` (the start script creates the files for ${targetText(left)})`;
   return step({
     id,
     phase: "place",
-    title: `Put the new files in place${targets.length === 0 ? "" : `: ${targetText(targets)}`}${scripts}`,
+    title: `Install the new database files${targets.length === 0 ? "" : `: ${targetText(targets)}`}${scripts}`,
     effects: all.map(effectOf),
     // A server that was started meanwhile has made its own file, which is never overwritten.
     do: targets.flatMap((target) => {
@@ -169,7 +171,7 @@ export function placeStep<T extends Target>(
     }),
     undo: {
       kind: "actions",
-      title: `Move the new files of ${targetText(all)} to ${asideOf(context)}/new`,
+      title: `Move the new database files to ${asideOf(context)}/new: ${targetText(all)}`,
       before: all.map(unlocked),
       effects: effectsOn(all, "take file"),
       actions: all.flatMap((target) => {

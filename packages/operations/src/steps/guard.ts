@@ -37,7 +37,7 @@ export function guardSteps(
     }));
   });
   if (left.length === 0) return [];
-  const title = `Keep the disk guard armed for ${targetText(left)}`;
+  const title = `Keep the disk guard active for ${targetText(left)}`;
   return [step({ id: "guard", phase: "place", title, do: left.map(remember) })];
 }
 

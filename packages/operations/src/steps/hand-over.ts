@@ -17,7 +17,7 @@ export function handOverStep(site: Site, database: string, member: string): Step
   return step({
     id: `hand-over.${database}`,
     phase: "change",
-    title: `Make ${member} hand the leadership of ${database} over`,
+    title: `Transfer ${database} leadership away from ${member}`,
     database,
     member,
     before: observed(
@@ -41,7 +41,9 @@ export function handOverBlockers(site: Site, database: string, member: string): 
     (other) => other !== database && controlOf(other) === controlOf(database),
   );
   if (shared === undefined) return [];
-  const text = `one process of ${member} serves ${database} and ${shared}, and cannot hand over a chosen one`;
+  const text =
+    `one ovsdb-server process on ${member} serves both ${database} and ${shared}, ` +
+    "so it cannot transfer leadership for a specific database";
   return [{ code: "SHARED_PROCESS", text, remedy: "run one ovsdb-server for each database" }];
 }
 

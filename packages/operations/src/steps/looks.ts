@@ -8,7 +8,7 @@ export function statusLook(site: Site, member: string, database: string, title?:
   return step({
     id: `look.${member}`,
     phase: "look",
-    title: title ?? `Read the status of ${database} on ${member}`,
+    title: title ?? `Read \`cluster/status\` for ${database} on ${member}`,
     database,
     member,
     do: [{ ...appctl(site, member, database, "cluster/status", database), mayFail: true }],

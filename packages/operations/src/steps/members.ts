@@ -39,8 +39,8 @@ export function wakeStep(
     id: isPod ? `pod.${member}` : `${verb}.${key}.${member}`,
     phase: verb,
     title: isPod
-      ? `Start a new pod on ${member}, with its own files`
-      : `${verb === "start" ? "Start" : "Restart"} ${database} on ${member}, with its own file`,
+      ? `Start a new pod on ${member} with the existing database files`
+      : `${verb === "start" ? "Start" : "Restart"} ${database} on ${member} with the existing database file`,
     database,
     member,
     before: observed(
@@ -86,7 +86,7 @@ export function removeStep({ site }: PlanContext, decision: Decision, { id, addr
   const { key, database, repair, timerMs } = decision;
   return removeIdStep(site, {
     id: `remove.${key}.${id.slice(0, 8)}`,
-    title: `Remove the old id ${id.slice(0, 4)} of ${of?.member.name ?? address} from ${database}`,
+    title: `Remove stale server ID ${id.slice(0, 4)} (${of?.member.name ?? address}) from ${database}`,
     database,
     serverId: id,
     address,
@@ -124,7 +124,15 @@ function retireStep(context: PlanContext, decisions: readonly Decision[], name: 
     patienceMs: Math.max(...decisions.map(electionMs)),
   };
   const isLast = parts.some(({ server }) => server.disk?.isOpenFile === false);
-  return isLast ? { ...stop, undo: { kind: "impossible", reason: "the file of its server is gone" } } : stop;
+  return isLast
+    ? {
+        ...stop,
+        undo: {
+          kind: "impossible",
+          reason: "the server's database file was deleted or replaced, so the server cannot start again",
+        },
+      }
+    : stop;
 }
 
 /** The file may have come back since the plan was made, for example with a disk that was mounted late. */
@@ -183,7 +191,13 @@ export function renewSteps(
   const own = context.site.members.filter((member) => member.name === name);
   const keys = parts.map(({ key }) => key);
   return [
-    step({ id: `join.${name}`, phase: "prepare", title: `Make the new files of ${name}`, do: join, acts: false }),
+    step({
+      id: `join.${name}`,
+      phase: "prepare",
+      title: `Create new database files for ${name}`,
+      do: join,
+      acts: false,
+    }),
     stageStep(context, `send.${name}`, files),
     retireStep(context, decisions, name, parts),
     ...parts.flatMap((part) => part.ids.map((line) => removeStep(context, part.decision, line, part))),
@@ -204,7 +218,7 @@ export function renewSteps(
     {
       ...startStep(context, `start.${name}`, parts, clusterOf),
       before: parts.map(placed),
-      undo: { kind: "impossible", reason: "the new server may be a member of the cluster by now" },
+      undo: { kind: "impossible", reason: "the new server may already have joined the cluster" },
     },
   ];
 }

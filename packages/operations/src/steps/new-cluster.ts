@@ -122,12 +122,12 @@ export function freezeStep({ site: { profile } }: PlanContext, before: readonly 
   return step({
     id: "freeze",
     phase: "freeze",
-    title: "Stop what changes the databases, so that nothing is written while they change hands",
+    title: "Stop the controllers, so that nothing writes while the databases are replaced",
     before,
     do: profile.freeze.map((command) => run(HERE, command)),
     undo: {
       kind: "actions",
-      title: "Start again what changes the databases",
+      title: "Start the controllers again",
       before: [],
       actions: profile.thaw.map((command) => run(HERE, command, true)),
     },
@@ -138,7 +138,7 @@ export function thawStep({ site: { profile } }: PlanContext): Step {
   return step({
     id: "thaw",
     phase: "after",
-    title: "Start again what changes the databases",
+    title: "Start the controllers again",
     do: profile.thaw.map((command) => run(HERE, command)),
   });
 }
@@ -161,7 +161,7 @@ export function stopAllStep(context: PlanContext, all: readonly Target[], before
     undo: ran
       ? {
           kind: "actions",
-          title: "Start all members again, on their old files",
+          title: "Start all members with their old database files",
           before: [],
           ...controlAll(context, all, "start", true),
         }
@@ -184,7 +184,9 @@ export function controlAll(
 }
 
 const FIRST_ELECTION =
-  "to elect a leader sooner, ovnha sends become_leader, and vote_reply after a split vote, to the new Raft ports; neither can depose a leader";
+  "to speed up the first election, " +
+  "ovnha sends the Raft message become_leader (and vote_reply after a split vote) to the new servers. " +
+  "Neither message can depose a leader";
 
 /** One member that cannot start, as with a full disk, must not keep the others from serving. A later step reports it. */
 function startAllStep(context: PlanContext, targets: readonly Target[], resetsOnUndo: boolean): Step {
@@ -199,7 +201,7 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
   return step({
     id: "start",
     phase: "start",
-    title: `Start ${targetText(targets)}, and wait until writes are committed`,
+    title: `Start ${targetText(targets)}, and wait until writes succeed`,
     do: actions,
     ...(isHastened && { note: FIRST_ELECTION }),
     effects,
@@ -230,7 +232,9 @@ export function staleAfterUndo(
   const actions = affected.map(({ who, command, note, at }): Action => {
     // It follows the commands that stop the new cluster, because it has their lane.
     if (resets && at === "here") return { kind: "reset", who, places: [HERE], commands: [command] };
-    const text = `If it has seen the new cluster, reset ${who} once the old one works (${note}):\n  ${commandText(command)}`;
+    const text =
+      `If ${who} has connected to the new cluster, ` +
+      `reset it once the old cluster is working (${note}):\n  ${commandText(command)}`;
     return { kind: "tell", text };
   });
   return profile.pods === undefined && actions.length > 0
@@ -240,4 +244,5 @@ export function staleAfterUndo(
 
 /** The Python client remembers the highest index too. The names of its services differ with each installer. */
 const RESTART_NEUTRON =
-  "With OpenStack, restart Neutron's server and its OVN agents, such as the metadata agent, once the old cluster works. They refuse it until then, and have no reset.";
+  "On OpenStack, restart the Neutron server and its OVN agents, such as the metadata agent, " +
+  "once the old cluster is working. They reject the old cluster until they are restarted.";

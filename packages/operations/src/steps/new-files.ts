@@ -73,7 +73,7 @@ export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] 
   const convert = step({
     id: `convert.${key}`,
     phase: "prepare",
-    title: `Read the rows of ${DATABASE_NAMES[key]} into ${standalone}`,
+    title: `Extract the ${DATABASE_NAMES[key]} data into ${standalone}`,
     do: [
       {
         kind: "convert",
@@ -104,7 +104,7 @@ function createStep(context: PlanContext, cluster: NewCluster): Step {
   return step({
     id: `create.${key}`,
     phase: "prepare",
-    title: `Make a finished file of ${DATABASE_NAMES[key]} for each member, and compare every value`,
+    title: `Create and verify a new ${DATABASE_NAMES[key]} database file for each member`,
     do: members.map(
       (member): Action => ({
         kind: "create-cluster",

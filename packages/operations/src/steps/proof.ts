@@ -54,7 +54,7 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
         `${DATABASE_NAMES[key]} has one leader and commits a write`,
         { type: "write", servers: servers(key) },
         waitMs,
-        "find the cause with ovnha doctor",
+        "run `ovnha doctor` to find the cause",
       ),
     ),
     ...keys.flatMap((key) => rowsSteps(key, servers(key)[0], options.counted?.[key])),
@@ -68,7 +68,7 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
     ...(nb === undefined || sb === undefined
       ? []
       : [
-          proving("northd", "ovn-northd translates", { type: "northd", nb, sb }, waitMs, northdRemedy(site)),
+          proving("northd", "ovn-northd updates Southbound", { type: "northd", nb, sb }, waitMs, northdRemedy(site)),
           ...networkSteps(site, present),
         ]),
     ...room,
@@ -77,18 +77,19 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
 
 /** A server on a full disk is connected and looks caught up, although it stores nothing. */
 function roomSteps(targets: readonly Target[]): Step[] {
-  const title = "Prove that every member can store what it receives";
+  const title = "Verify that every member has free disk space";
   return targets.length === 0 ? [] : [{ ...last("prove.room", title, [], false), before: targets.map(hasRoom) }];
 }
 
 export function rowsSteps(key: DatabaseKey, server: ServerRef | undefined, counted: FactRef | undefined): Step[] {
   if (server === undefined || counted === undefined) return [];
   const remedy =
-    "find out which client has deleted them, and stop it; the old files are kept, and ovnha restore takes one";
+    "find the client that deleted the rows, and stop it. " +
+    "The old database files were kept, so you can then run `ovnha restore FILE` with one of them";
   return [
     proving(
       `rows.${key}`,
-      `${DATABASE_NAMES[key]} has the rows of its source`,
+      `${DATABASE_NAMES[key]} contains the restored rows`,
       { type: "rows", server, counted },
       DATABASES_MS,
       remedy,
@@ -97,7 +98,7 @@ export function rowsSteps(key: DatabaseKey, server: ServerRef | undefined, count
 }
 
 function proving(id: string, claim: string, proof: Proof, waitMs: number, remedy: string): Step {
-  return last(`prove.${id}`, `Prove that ${claim}`, [{ kind: "prove", proof, waitMs, remedy }], false);
+  return last(`prove.${id}`, `Verify that ${claim}`, [{ kind: "prove", proof, waitMs, remedy }], false);
 }
 
 function last(id: StepId, title: string, actions: readonly Action[], acts: boolean): Step {
@@ -106,10 +107,10 @@ function last(id: StepId, title: string, actions: readonly Action[], acts: boole
 
 function northdRemedy({ profile }: Site): string {
   if (profile.northd === true)
-    return "the databases work, so leave them as they are; the next recovery starts or resets ovn-northd";
+    return "the databases are working, so do not change them. Run `ovnha recover` to start or reset ovn-northd";
   const resets = profile.clients.filter(({ who }) => who === "ovn-northd").map(({ command }) => commandText(command));
   const cure = resets.length === 0 ? `restart it. ${RESTART_NORTHD}` : `reset every instance (${resets.join("; ")})`;
-  return `the databases work, so leave them as they are; start ovn-northd, or if it runs, ${cure}`;
+  return `the databases are working, so do not change them. If ovn-northd is not running, start it. Otherwise, ${cure}`;
 }
 
 /**
@@ -173,7 +174,12 @@ function refillSteps({ profile }: Site, present: readonly SiteMember[]): Step[] 
   const members = present.filter((member) => !isInDatabasePod(member)).map(({ name }) => name);
   if (cni === false || members.length === 0) return [];
   return [
-    last("refill", `Refill ${folderOf(cni.file)} where it is empty`, [{ kind: "refill", members, ...cni }], true),
+    last(
+      "refill",
+      `Restore the CNI configuration on nodes where ${folderOf(cni.file)} is empty`,
+      [{ kind: "refill", members, ...cni }],
+      true,
+    ),
   ];
 }
 
@@ -184,10 +190,10 @@ function networkSteps(site: Site, present: readonly SiteMember[]): Step[] {
     .map(({ name, tools, host }) => [tools, host].flatMap((at) => (at.kind === "pod" && at.node) || [])[0] ?? name);
   const steps = pods.map((selector) => {
     const describe = commandText(["kubectl", "describe", "pods", "--all-namespaces", `--selector=${selector}`]);
-    const remedy = `the databases work, so leave them as they are; find what the pods wait for (${describe})`;
+    const remedy = `the databases are working, so do not change them. To see why the pods are not ready, run: ${describe}`;
     return proving(
       `pods.${selector}`,
-      `the pods ${selector} are ready`,
+      `the pods with the label ${selector} are ready`,
       { type: "pods", selector, absent },
       PODS_MS,
       remedy,
@@ -195,6 +201,7 @@ function networkSteps(site: Site, present: readonly SiteMember[]): Step[] {
   });
   if (ping === false) return steps;
   const remedy =
-    "the databases work, so leave them as they are; check the node agents, and the gateway's address (values.joinGateway in the site file)";
-  return [...steps, proving("ping", "a pod reaches its gateway", { type: "ping", command: ping }, PING_MS, remedy)];
+    "the databases are working, so do not change them. " +
+    "Check the node agents and the gateway address (values.joinGateway in the site file)";
+  return [...steps, proving("ping", "a pod can reach its gateway", { type: "ping", command: ping }, PING_MS, remedy)];
 }

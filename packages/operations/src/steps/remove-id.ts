@@ -40,7 +40,8 @@ export function removeIdStep(site: Site, removal: Removal): Step {
     // See ovsdb(7).
     undo: {
       kind: "impossible",
-      reason: "a removed server never comes back; its member joins again with a new file and a new id",
+      reason:
+        "a removed server ID can never be used again. The member must rejoin with a new database file and server ID",
     },
   });
 }

@@ -1,5 +1,6 @@
 /** Steps that stop, start and check servers. */
 import { clientRemote, DATABASE_NAMES, type DatabaseKey, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import { plural } from "../plan/plural.ts";
 import { type DiskNeed, ROOM_BYTES } from "./disk-needs.ts";
 import { hadFiles } from "../survey/facts.ts";
 import type { StepId } from "../plan/step-id.ts";
@@ -43,7 +44,7 @@ export function stopStep(context: PlanContext, id: StepId, targets: readonly Tar
         ? NOTHING
         : {
             kind: "actions",
-            title: `Start ${targetText(ran)} again, on the old files`,
+            title: `Start ${targetText(ran)} with the old database files`,
             before: [],
             actions: control(context, ran, "start", true),
             effects: controlEffects(context, ran, "start"),
@@ -95,7 +96,9 @@ export function togetherStep(
   return step({
     id: `verify.${key}`,
     phase: "verify",
-    title: `${DATABASE_NAMES[key]}: all ${members.length} members connected, one cluster, one leader, caught up`,
+    title:
+      `Verify that ${DATABASE_NAMES[key]} has one leader and ${plural(members.length, "member")} connected and ` +
+      "caught up",
     after: [{ kind: "together", servers: members.map((member) => serverRef(member, key)), cid }],
     during: members.map((member) => hasRoom({ member, key })),
     waitMs: context.connectMs,
@@ -109,7 +112,7 @@ export function preflightStep(targets: readonly Target[], needs: readonly DiskNe
   return step({
     id: "preflight",
     phase: "preflight",
-    title: `${members.join(", ")} can be reached, their folders can be written, and all disks have room`,
+    title: `Check access, directory permissions and free disk space on ${members.join(", ")}`,
     before: [
       ...members.map((at): Check => ({ kind: "reachable", at })),
       ...targets.map(
@@ -137,7 +140,9 @@ export function backupStep(
   return step({
     id: "backup",
     phase: "after",
-    title: `Take a fresh backup of ${databases.map((key) => DATABASE_NAMES[key]).join(" and ")}, and report how it differs from the source`,
+    title:
+      `Take a new backup of ${databases.map((key) => DATABASE_NAMES[key]).join(" and ")}, ` +
+      "and compare it with the restored data",
     do: [{ kind: "backup", databases, remotes, sources }],
     acts: false,
   });
@@ -147,7 +152,9 @@ export function clientsStep(count: number): Step {
   return step({
     id: "clients",
     phase: "after",
-    title: `Reset the ${count} kinds of clients listed in this plan: they remember the old cluster and call the new one stale`,
+    title:
+      `Reset the ${plural(count, "kind")} of client listed in this plan, ` +
+      "which would otherwise reject the new cluster as stale",
     do: [{ kind: "tell", text: "reset the clients listed in the plan" }],
     acts: false,
   });

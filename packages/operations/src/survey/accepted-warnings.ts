@@ -43,11 +43,13 @@ export function checkAccepted(names: readonly string[] = []): void {
     const code = codes.find((one) => one === name);
     if (code !== undefined && isAcceptable(code)) continue;
     const meant = nearestWord(name, [...codes, CRASHING, EARLY_CONVERSION]);
-    const help = meant === undefined ? "a shut gate prints the name to accept" : `did you mean ${meant}?`;
+    const help =
+      meant === undefined ? "Use the name that `ovnha gate` prints when its check fails" : `Did you mean ${meant}?`;
     const reason =
       code === undefined
-        ? `there is no warning "${name}"; ${help}`
-        : `${name} cannot be accepted, because a member or the quorum could be lost; "ovnha doctor" shows its remedy`;
+        ? `cannot accept unknown warning "${name}". ${help}`
+        : `${name} cannot be accepted, because a member or the quorum could be lost. ` +
+          'Run "ovnha doctor" to see how to fix it';
     throw new ClusterError("INVALID_CONFIG", reason);
   }
 }

@@ -1,5 +1,5 @@
 /** Whether a condition holds in an observation. A condition that the observation does not show does not hold. */
-import { judgeTime, type Moment, momentOf, showsStopped } from "@ovnha/cluster/core";
+import { formatDuration, judgeTime, type Moment, momentOf, showsStopped } from "@ovnha/cluster/core";
 import type { Expected, Observation, Site } from "@ovnha/cluster/core";
 import type { DatabaseHistory, History } from "@ovnha/cluster/core";
 import { assess } from "@ovnha/cluster/core";
@@ -16,6 +16,7 @@ import {
 } from "@ovnha/cluster/core";
 import { forwarded } from "../arguments.ts";
 import type { Condition } from "../plan/condition.ts";
+import { plural } from "../plan/plural.ts";
 import { fileFailure } from "./file-conditions.ts";
 
 export type Held = {
@@ -85,11 +86,15 @@ const no = (why: string): Held => ({ isHeld: false, why });
 /** A server is silent if two members miss it, and no member has heard it. */
 export function isSilent(voter: Voter): Held {
   const who = voter.silentTo.join(", ");
-  if (voter.heardBy.length > 0 && !voter.isGhost) return no(`${voter.short} was heard by ${voter.heardBy.join(", ")}`);
-  if (voter.liveness !== "silent") return no(`${voter.short} is not known to be silent`);
+  if (voter.heardBy.length > 0 && !voter.isGhost)
+    return no(`server ${voter.short} is still in contact with ${voter.heardBy.join(", ")}`);
+  if (voter.liveness !== "silent") return no(`cannot confirm that server ${voter.short} is down`);
   if (voter.silentTo.length < 2)
-    return no(`${voter.short} must be silent to two members${who === "" ? "" : `, and is so only to ${who}`}`);
-  return yes(`silent to ${who}`);
+    return no(
+      `two members must report that server ${voter.short} is not ` +
+        `responding${who === "" ? "" : `, but only ${who} does`}`,
+    );
+  return yes(`not responding to ${who}`);
 }
 
 /**
@@ -105,11 +110,13 @@ export function isDead(voter: Voter, { view, linkedLately }: Judged): Held {
   if (alive !== undefined) return alive;
   for (const voice of view.voices) {
     if (voice === server.view) continue;
-    if (linkState(voice, server) === "up") return no(`${voice.member} has a link to ${voter.short}`);
+    if (linkState(voice, server) === "up") return no(`${voice.member} still has a connection to server ${voter.short}`);
     const age = lineOf(voice, server)?.lastMessageMs;
-    if (age !== undefined && age <= roundsMs(view)) return no(`${voice.member} heard ${voter.short} ${age} ms ago`);
+    if (age !== undefined && age <= roundsMs(view))
+      return no(`${voice.member} received a message from server ${voter.short} ${formatDuration(age)} ago`);
   }
-  if (linkedLately?.has(voter.key) === true) return no(`${voter.short} had links a moment ago; look again`);
+  if (linkedLately?.has(voter.key) === true)
+    return no(`server ${voter.short} was connected a moment ago, so try again shortly`);
   return silence;
 }
 
@@ -117,14 +124,14 @@ export function isDead(voter: Voter, { view, linkedLately }: Judged): Held {
 function answersItself({ key }: Voter, { configured }: DatabaseView): Held | undefined {
   const own = configured.find((server) => server.key === key)?.view;
   return own?.hasAnswered === true
-    ? no(`${own.member} runs and answers, so it is only cut off from the others; repair the link`)
+    ? no(`${own.member} is running but cut off from the other members, so repair the network connection instead`)
     : undefined;
 }
 
 /** Judges one condition by an observation. */
 export function checkCondition(condition: Condition, observation: Observation, options: JudgeOptions = {}): Held {
   const judged = judge(observation, options).get(condition.database);
-  return judged === undefined ? no(`${condition.database} was not observed`) : holds(condition, judged);
+  return judged === undefined ? no(`no status was collected for ${condition.database}`) : holds(condition, judged);
 }
 
 export function holds(condition: Condition, judged: Judged): Held {
@@ -134,22 +141,26 @@ export function holds(condition: Condition, judged: Judged): Held {
       return oneLeader({ view, verdict });
     case "leads":
       return view.leader?.member === condition.member
-        ? yes(`${condition.member} leads`)
+        ? yes(`${condition.member} is the leader`)
         : no(
-            `${view.leader === undefined ? "no member leads" : `${view.leader.member} leads`}, not ${condition.member}; plan again`,
+            `${condition.member} is no longer the leader ` +
+              `(${view.leader === undefined ? "there is none" : `${view.leader.member} is`}), so run the command again`,
           );
     case "follows": {
       const leader = view.leader?.member;
-      return { isHeld: leader !== undefined && leader !== condition.member, why: `${leader ?? "no member"} leads` };
+      return {
+        isHeld: leader !== undefined && leader !== condition.member,
+        why: `${leader ?? "no member"} is the leader`,
+      };
     }
     case "no-leader": {
       const back = view.members.find(({ member, hasAnswered }) => hasAnswered && condition.away.includes(member));
-      if (back !== undefined) return no(`${back.member} is not stopped: it answers`);
+      if (back !== undefined) return no(`${back.member} should be stopped, but is responding`);
       const leader = view.members.find(
         ({ clusterId, status, row }) =>
           clusterId === condition.clusterId && (status?.role === "leader" || row?.leader === true),
       );
-      return leader === undefined ? yes("no member leads") : no(`${leader.member} leads`);
+      return leader === undefined ? yes("there is no leader") : no(`${leader.member} is the leader`);
     }
     case "spare": {
       const { voters, needed } = verdict.quorum;
@@ -159,35 +170,36 @@ export function holds(condition: Condition, judged: Judged): Held {
       );
       return {
         isHeld: others.length >= needed,
-        why: `${others.length} other members have all entries, ${needed} needed`,
+        why: `${plural(others.length, "other member")} caught up, ${needed} needed for a quorum`,
       };
     }
     case "answers":
       return view.members.some(({ member, status }) => member === condition.member && status !== undefined)
-        ? yes("answers")
-        : no(`${condition.member} does not answer`);
+        ? yes("is responding")
+        : no(`${condition.member} is not responding`);
     case "unheard": {
       const voter = verdict.quorum.voters.find(({ key }) => key === condition.server);
-      if (voter === undefined || voter.isGhost) return yes("no server has this id");
-      if (voter.heardBy.length > 0) return no(`${voter.short} was heard by ${voter.heardBy.join(", ")}`);
-      return answersItself(voter, view) ?? yes("no member hears it");
+      if (voter === undefined || voter.isGhost) return yes("no server has this ID");
+      if (voter.heardBy.length > 0)
+        return no(`server ${voter.short} is still in contact with ${voter.heardBy.join(", ")}`);
+      return answersItself(voter, view) ?? yes("no member is in contact with the server");
     }
     case "has-file":
     case "same-cluster":
     case "no-newer-file": {
       const failure = fileFailure(condition, view);
-      return failure === undefined ? yes("the file is as planned") : { isHeld: false, ...failure };
+      return failure === undefined ? yes("the database file is as expected") : { isHeld: false, ...failure };
     }
     case "quorum-without":
       return quorumHoldsWithout(verdict.quorum.voters, condition.server);
     case "tolerance": {
       const left = verdict.quorum.toleranceLeft;
       return left >= condition.least
-        ? yes(`${left} more may fail`)
-        : no(`${left} more may fail, ${condition.least} needed`);
+        ? yes(`the cluster tolerates ${plural(left, "failure")}`)
+        : no(`the cluster tolerates ${plural(left, "failure")}, but must tolerate ${condition.least}`);
     }
     case "caught-up":
-      return isOnlyObserved(judged) ? yes("standalone, and answers") : caughtUp(judged, condition.member);
+      return isOnlyObserved(judged) ? yes("the standalone server is responding") : caughtUp(judged, condition.member);
     case "others-live": {
       const silent = verdict.quorum.voters.filter(
         ({ liveness, member, key, isGhost }) =>
@@ -197,37 +209,39 @@ export function holds(condition: Condition, judged: Judged): Held {
           !condition.except.includes(key),
       );
       return silent.length === 0
-        ? yes("all others live")
-        : no(`silent: ${silent.map(({ member, short }) => member ?? short).join(", ")}`);
+        ? yes("all other members are up")
+        : no(`not responding: ${silent.map(({ member, short }) => member ?? short).join(", ")}`);
     }
     case "absent":
       return absent(view, condition.server);
     case "silent": {
       const voter = verdict.quorum.voters.find(({ key }) => key === condition.server);
-      return voter === undefined ? no(`${condition.server} is not configured`) : isDead(voter, judged);
+      return voter === undefined
+        ? no(`server ${condition.server} is not in the Raft configuration`)
+        : isDead(voter, judged);
     }
     case "timer": {
       const others = view.voices.filter(
         ({ status }) => status?.electionTimer?.ms !== condition.ms || status.electionTimer.changingToMs !== undefined,
       );
-      if (view.voices.length === 0) return no("no member gave its status");
+      if (view.voices.length === 0) return no("no member returned `cluster/status` output");
       return others.length === 0
-        ? yes(`${condition.ms} ms everywhere`)
-        : no(`not yet at ${others.map(({ member }) => member).join(", ")}`);
+        ? yes(`the election timer is ${condition.ms} ms on all members`)
+        : no(`the election timer has not changed yet on ${others.map(({ member }) => member).join(", ")}`);
     }
     case "no-change-under-way": {
       const change = changeUnderWay(view);
-      return change === undefined ? yes("nothing is being changed") : no(change);
+      return change === undefined ? yes("no change is in progress") : no(change);
     }
     case "staying": {
       const status = view.voices.find((one) => one.member === condition.member)?.status;
       return status?.state === "cluster member" || status?.state?.startsWith("disconnected") === true
         ? yes("is a member")
-        : no(`${condition.member} is "${status?.state ?? "without a status"}"`);
+        : no(`the Raft status of ${condition.member} is "${status?.state ?? "unknown"}"`);
     }
     case "stopped": {
       const member = view.members.find((one) => one.member === condition.member);
-      if (member === undefined) return no(`${condition.member} was not asked`);
+      if (member === undefined) return no(`${condition.member} was not queried`);
       return isStopped(member);
     }
     case "healthy": {
@@ -242,18 +256,18 @@ export function holds(condition: Condition, judged: Judged): Held {
 
 /** Whether no process listens at the member's sockets. A server that hangs is not stopped, nor one that cannot be reached. */
 export function isStopped({ member, seen, isUnreachable }: MemberView): Held {
-  if (!isUnreachable) return no(`${member} answers`);
+  if (!isUnreachable) return no(`${member} is still responding`);
   for (const answer of [seen.status, seen.server]) {
     if (answer === undefined || answer.ok) continue;
     if (!showsStopped(answer.error))
-      return no(`${member} does not answer, which does not show that it is stopped: ${answer.error.message}`);
+      return no(`${member} is not responding, but may still be running: ${answer.error.message}`);
   }
-  return yes("no process listens there");
+  return yes("no process is listening on the server's sockets");
 }
 
 function quorumHoldsWithout(voters: readonly Voter[], key: string): Held {
   const { live, needed, configured } = quorumWithout(voters, key);
-  const text = `of the ${configured} others ${live} live, ${needed} needed`;
+  const text = `${live} of ${plural(configured, "other server")} up, ${needed} needed for a quorum`;
   return configured > 0 && live >= needed ? yes(text) : no(text);
 }
 
@@ -272,9 +286,9 @@ export function quorumWithout(
 
 function oneLeader({ view, verdict }: Judged): Held {
   const { leader } = view;
-  if (leader === undefined) return no("no member leads");
+  if (leader === undefined) return no("there is no leader");
   if (verdict.quorum.state !== "yes" && verdict.quorum.state !== "presumed")
-    return no(`quorum: ${verdict.quorum.state}`);
+    return no(`the cluster has no confirmed quorum (quorum: ${verdict.quorum.state})`);
   const server = view.configured.find((one) => one.view === leader);
   // Servers that the leader does not list do not count.
   const voters = view.voices.filter((voice) => view.configured.some((one) => one.view === voice));
@@ -287,8 +301,8 @@ function oneLeader({ view, verdict }: Judged): Held {
     ({ member, liveness }) => liveness !== "silent" && !apart.some((voice) => voice.member === member),
   );
   return following.length >= verdict.quorum.needed
-    ? yes(`${leader.member} leads in term ${leader.status?.term}`)
-    : no(`${apart.map(({ member }) => member).join(", ")} have another leader, or none`);
+    ? yes(`${leader.member} is the leader in term ${leader.status?.term}`)
+    : no(`not following the current leader: ${apart.map(({ member }) => member).join(", ")}`);
 }
 
 /** Whether it is one standalone server without a fault. It has no quorum or standby to wait for, so it may go down at any time. */
@@ -299,22 +313,23 @@ export function isOnlyObserved({ view, verdict }: Judged): boolean {
 function caughtUp({ view }: Judged, name: string): Held {
   const member = view.members.find((one) => one.member === name);
   const status = member?.status;
-  if (member === undefined || status === undefined) return no(`${name} gave no status`);
-  if (!view.voices.includes(member)) return no(`${name} belongs to no cluster, or to another`);
-  if (status.state !== "cluster member") return no(`${name} is "${status.state}"`);
+  if (member === undefined || status === undefined) return no(`${name} returned no \`cluster/status\` output`);
+  if (!view.voices.includes(member)) return no(`${name} is not in this cluster`);
+  if (status.state !== "cluster member") return no(`the Raft status of ${name} is "${status.state}"`);
   const { leader } = view;
-  if (leader === undefined) return no("no member leads");
-  if (member === leader) return yes("leads");
-  if (status.leader === undefined || status.leader === "unknown") return no(`${name} knows no leader`);
+  if (leader === undefined) return no("there is no leader");
+  if (member === leader) return yes("is the leader");
+  if (status.leader === undefined || status.leader === "unknown") return no(`${name} does not know of a leader`);
   const line = leader.status?.servers?.find(
     ({ short, address }) => short === member.short && address === member.address,
   );
-  if (line === undefined) return no(`the leader does not list ${name}`);
+  if (line === undefined) return no(`${name} is not in the leader's Raft configuration`);
   const last = (leader.status?.log?.end ?? 0) - 1;
   // Entries that are not committed yet are not missing at this member.
   const committed = last - (leader.status?.uncommitted ?? 0);
-  if ((line.matchIndex ?? 0) < committed) return no(`${name} has acknowledged ${line.matchIndex} of ${committed}`);
-  return yes(`has acknowledged ${line.matchIndex}`);
+  if ((line.matchIndex ?? 0) < committed)
+    return no(`${name} is still catching up (log index ${line.matchIndex ?? 0} of ${committed})`);
+  return yes(`caught up to log index ${line.matchIndex}`);
 }
 
 /** Its own status does not count: a server that was removed while it was down still lists itself. */
@@ -330,12 +345,14 @@ function absent({ voices, leader, configured }: DatabaseView, key: string): Held
     leader !== undefined && knowing.includes(leader) && knowing.length >= majorityOf(configured.length);
   for (const voice of isCommitted ? knowing : others) {
     const { member, status } = voice;
-    if (!knowing.includes(voice)) return no(`${member} still lists ${short} at ${address}`);
+    if (!knowing.includes(voice)) return no(`${member} still lists server ${short} at ${address}`);
     if (status?.removing !== undefined && keyOf(status.removing) === key)
-      return no(`${member} is still removing ${short}`);
-    if (status?.adding.some((one) => keyOf(one) === key)) return no(`${member} is adding ${short}`);
+      return no(`${member} is still removing server ${short}`);
+    if (status?.adding.some((one) => keyOf(one) === key)) return no(`${member} is adding server ${short}`);
   }
-  return others.length === 0 ? no("no other member gave its status") : yes(`no member lists ${short}`);
+  return others.length === 0
+    ? no("no other member returned `cluster/status` output")
+    : yes(`no member lists server ${short}`);
 }
 
 export function splitKey(key: string): [short: string, address: string] {
@@ -345,11 +362,11 @@ export function splitKey(key: string): [short: string, address: string] {
 
 export function changeUnderWay({ voices }: DatabaseView): string | undefined {
   const [arrival] = arrivalsOf(voices).values();
-  if (arrival !== undefined) return `${arrival.saidBy} is adding ${arrival.short}`;
+  if (arrival !== undefined) return `${arrival.saidBy} is adding server ${arrival.short}`;
   for (const { member, status } of voices) {
-    if (status?.removing !== undefined) return `${member} is removing ${status.removing.short}`;
+    if (status?.removing !== undefined) return `${member} is removing server ${status.removing.short}`;
     if (status?.electionTimer?.changingToMs !== undefined) return `${member} is changing the election timer`;
-    if (status?.state === "leaving cluster") return `${member} is leaving`;
+    if (status?.state === "leaving cluster") return `${member} is leaving the cluster`;
   }
   return undefined;
 }

@@ -6,12 +6,12 @@ export type FileCondition = Extract<Condition, { readonly type: "has-file" | "sa
 
 /** Returns why a server cannot start with its file, in a few words. Undefined: it can. */
 export function flawOf({ file, isOpenFile }: DiskFacts): string | undefined {
-  if (file === undefined) return "no file";
-  if (isOpenFile === false) return "file replaced";
+  if (file === undefined) return "no database file";
+  if (isOpenFile === false) return "database file replaced while in use";
   if (file.hasLeft === true) return "removed from the cluster";
   // ovsdb-server drops a torn last record, although `ovsdb-tool check-cluster` refuses the file.
-  if (file.damage !== undefined && file.isTorn !== true) return "damaged file";
-  return (file.commitIndex ?? 0) > (file.lastIndex ?? Number.POSITIVE_INFINITY) ? "damaged file" : undefined;
+  if (file.damage !== undefined && file.isTorn !== true) return "corrupt database file";
+  return (file.commitIndex ?? 0) > (file.lastIndex ?? Number.POSITIVE_INFINITY) ? "corrupt database file" : undefined;
 }
 
 export type FileFailure = { readonly why: string; readonly isOutdated?: true };
@@ -27,7 +27,9 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
   if (disk === undefined) return { why: `the disk of ${member} cannot be read` };
   const { file } = disk;
   if (condition.type === "has-file") {
-    const flaw = flawOf(disk) ?? (file?.serverId === condition.serverId ? undefined : "another file than planned");
+    const flaw =
+      flawOf(disk) ??
+      (file?.serverId === condition.serverId ? undefined : "the database file has an unexpected server ID");
     if (flaw !== undefined) return { why: `${member}: ${flaw}` };
     const isRunning = members.some((one) => one.member === member && one.hasAnswered);
     if (isRunning || leader?.status?.log === undefined || leader.clusterId !== file?.clusterId) return undefined;
@@ -37,7 +39,7 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
     if (isDeposed && (file?.lastTerm ?? 0) > term) return undefined;
     const isAhead = (file?.commitIndex ?? 0) > sharedUntil(leader.status, file?.lastTerm, leader.status.log.end - 1);
     return isAhead
-      ? { why: `${member} has committed entries that the leader, ${leader.member}, would overwrite` }
+      ? { why: `${member} has committed log entries that the leader, ${leader.member}, would overwrite` }
       : undefined;
   }
   if (condition.type === "same-cluster") {
@@ -45,7 +47,10 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
     const isSame = now === undefined || now === condition.clusterId;
     return isSame
       ? undefined
-      : { why: `${member} now has a file of cluster ${now}, which the plan did not know`, isOutdated: true };
+      : {
+          why: `the database file on ${member} has changed since the operation was planned, and now belongs to cluster ${now}`,
+          isOutdated: true,
+        };
   }
   const { lastTerm = 0, lastIndex = 0 } = file ?? {};
   if (file?.clusterId !== condition.clusterId || lastIndex <= condition.index) return undefined;
@@ -55,7 +60,9 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
   return isOlder
     ? undefined
     : {
-        why: `the file of ${member} now has entries up to ${lastIndex}, which the plan did not know`,
+        why:
+          `the database file on ${member} has log entries (up to index ${lastIndex}) that were unknown when the ` +
+          "operation was planned",
         isOutdated: true,
       };
 }

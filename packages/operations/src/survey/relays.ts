@@ -158,7 +158,11 @@ export function relayWarnings(relays: readonly FoundRelay[] = []): PlanFinding[]
     .filter(({ isInferred }) => isInferred)
     .map(({ member, key }) => ({
       code: "NOT_CLUSTERED",
-      text: `${member} does not answer and is not in the Raft configuration of ${DATABASE_NAMES[key]}, so it is treated as a relay`,
-      remedy: `if it is a relay, add "relay: true" under its ${key} key in the site file; if it is a new member, run ovnha join`,
+      text:
+        `${member} is not responding and is not in the ${DATABASE_NAMES[key]} Raft configuration, ` +
+        "so ovnha assumes that it is a relay",
+      remedy:
+        `if it is a relay, add "relay: true" under its ${key} key in the site file. ` +
+        "If it is a new member, run `ovnha join`",
     }));
 }

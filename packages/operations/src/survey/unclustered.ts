@@ -10,12 +10,14 @@ const WORDS: Readonly<Record<string, string>> = {
 
 /** The remedy for an operator who tries to add members to a standalone database. */
 export const CONVERT_TO_CLUSTER: string =
-  'to create a cluster without losing writes, follow "Convert a standalone database to a cluster" in docs/operate/members.md, which stops the server before it copies the file for `ovnha restore FILE`';
+  "to create a cluster without losing writes, " +
+  'follow "Convert a standalone database to a cluster" in docs/operate/members.md. ' +
+  "That procedure stops the server before copying its file for `ovnha restore FILE`";
 
 /** Returns a sentence about the layout of a database that is not clustered; undefined for a cluster, and if it is not known. */
 export function whyNoCluster({ view }: Judged): string | undefined {
   const words = WORDS[layoutOf(view).kind];
-  return words === undefined ? undefined : `${view.database} is not a cluster: it is ${words}`;
+  return words === undefined ? undefined : `${view.database} is not a Raft cluster (it is ${words})`;
 }
 
 /** Returns why a member of a database that is not clustered must not go down; undefined if another server takes the writes. */
@@ -23,9 +25,12 @@ export function whyNeeded({ view, verdict }: Judged, member: string | undefined)
   const { health, findings } = verdict;
   if (health !== "not-applicable") {
     const codes = findings.map(({ code }) => code).filter((code) => code !== "not-clustered");
-    return `its health is ${health}: ${[...new Set(codes)].join(", ")}`;
+    return `the database health is ${health}: ${[...new Set(codes)].join(", ")}`;
   }
   const role = member === undefined ? "active" : layoutOf(view).roles[member];
   if (role !== "active" && role !== "unknown") return undefined;
-  return `without ${member ?? "its active server"} nothing takes writes; a person must decide, or make a standby active first`;
+  return (
+    `no server accepts writes while ${member ?? "its active server"} is down. ` +
+    "Promote a standby first, or plan for an outage"
+  );
 }

@@ -9,7 +9,7 @@ import { type ConversionOptions, type ConversionPlan, look, planNow } from "./pl
 import { askClient, CONVERSION_MS, type ServerAt } from "./servers.ts";
 
 const POLL_MS = 250;
-const AGAIN = "run `ovnha doctor`; `ovnha convert` then converts what is left";
+const AGAIN = "run `ovnha doctor`, then run `ovnha convert` again to convert the remaining databases";
 
 /**
  * Carries out a plan of `planConversion`, and returns the paths of the backups once every member serves the new schemas. It is
@@ -34,7 +34,7 @@ export async function convertSchemas(
   const paths = (await takeBackup({ site, signal })).backups.map(({ path }) => path);
   for (const path of paths) {
     const { ok, problems } = await verifyBackup(path, { record: true, signal });
-    const text = `nothing was converted, because ${path} failed its check: ${problems[0]?.message}`;
+    const text = `nothing was converted, because the backup ${path} failed verification: ${problems[0]?.message}`;
     if (!ok) throw new PlanError("REFUSED", text, { remedy: "run `ovnha backup verify`" });
     onProgress(`Backup verified: ${path}`);
   }
@@ -44,9 +44,13 @@ export async function convertSchemas(
   const targets = ({ conversions }: ConversionPlan): string =>
     conversions.map(({ database, to }) => database + to).join();
   if (targets(now) !== targets(plan) || !(await lock.isHeld()))
-    throw new PlanError("REFUSED", "nothing was converted, because the schemas or the lock have changed", {
-      remedy: AGAIN,
-    });
+    throw new PlanError(
+      "REFUSED",
+      "nothing was converted, because the schemas changed in the meantime or the operation lock was lost",
+      {
+        remedy: AGAIN,
+      },
+    );
   const places = placesOf(site, undefined, signal);
   for (const { database: key, leader, to } of now.conversions) {
     const servers = site.members
@@ -55,11 +59,11 @@ export async function convertSchemas(
     for (const at of servers.filter(({ member }) => member.name === leader))
       await askClient(at, "convert", at.member.databases[key].schema, CONVERSION_MS).catch((error: Error) => {
         signal?.throwIfAborted();
-        const text = `the conversion of ${DATABASE_NAMES[key]} was not confirmed: ${error.message}`;
+        const text = `the server did not confirm the ${DATABASE_NAMES[key]} schema conversion: ${error.message}`;
         throw new PlanError("TOOL_FAILED", text, { remedy: AGAIN });
       });
     for (const at of servers) await waitForSchema(at, to, signal);
-    onProgress(`${DATABASE_NAMES[key]} has the schema ${to} on all members.`);
+    onProgress(`${DATABASE_NAMES[key]} now has schema version ${to} on all members.`);
   }
   return paths;
 }
@@ -74,7 +78,7 @@ async function waitForSchema(at: ServerAt, version: string, signal: AbortSignal 
   const endMs = performance.now() + CONVERSION_MS;
   while ((await askClient(at, "get-schema-version", database, CONVERSION_MS)).trim() !== version) {
     if (performance.now() >= endMs)
-      throw new PlanError("INCONSISTENT", `${at.member.name} still has the old schema of ${database}`, {
+      throw new PlanError("INCONSISTENT", `${at.member.name} is still serving the old ${database} schema`, {
         remedy: AGAIN,
       });
     await pause(POLL_MS, undefined, { signal }).catch(() => {});

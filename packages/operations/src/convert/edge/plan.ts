@@ -81,8 +81,8 @@ export async function planNow(
   if (conversions.length > 0 && site.backups === undefined)
     blockers.push({
       code: "NO_BACKUPS",
-      text: "a backup comes first",
-      remedy: "write a folder as backups: into the site file",
+      text: "a schema conversion requires a backup, but no backup directory is configured",
+      remedy: 'set "backups" in the site file to a directory',
     });
   return { conversions, blockers };
 }
@@ -104,27 +104,31 @@ async function planDatabase(
   if (at === undefined)
     return {
       code: "NOT_HEALTHY",
-      text: "it is not a cluster",
-      remedy: "restart the service of that database server; its start script converts the file",
+      text: "the database is not a Raft cluster",
+      remedy: "restart the database server's service, whose start script converts the schema",
     };
   const onEach = (values: readonly (string | undefined)[]): string =>
     servers.map(({ member }, index) => `${values[index] ?? "unknown"} on ${member.name}`).join(", ");
   const [served, ...schemas] = await Promise.all([servedSchema(at), ...servers.map(installedSchema)]);
   const [installed = served] = schemas;
   if (new Set(schemas.map((schema) => stringifyJson(formatSchema(schema)))).size > 1) {
-    const text = `the schema files differ: ${onEach(schemas.map(({ version }) => version))}`;
-    return { code: "SCHEMAS_DIFFER", text, remedy: "install the same package of OVN on all members" };
+    const text = `the installed schema files differ: ${onEach(schemas.map(({ version }) => version))}`;
+    return { code: "SCHEMAS_DIFFER", text, remedy: "install the same OVN package version on all members" };
   }
   const [from = "0.0.0", to = "0.0.0"] = [served.version, installed.version];
   if (installed.name !== served.name || compareVersions(to, from) < 0) {
-    const text = `it has the schema ${from}, and installed is ${installed.name} ${to}`;
-    return { code: "NOT_NEWER", text, remedy: "install the newer release of OVN; ovnha does not downgrade" };
+    const text = `the installed schema (${installed.name} ${to}) is not an upgrade from the version in use (${from})`;
+    return { code: "NOT_NEWER", text, remedy: "install the newer OVN version. ovnha does not downgrade schemas" };
   }
   if (from === to) return undefined;
   // Within one branch, every release reads what the others write.
   if (releases.includes(undefined) || new Set(releases.map((release) => branchOf(release ?? ""))).size > 1) {
-    const text = `the servers run Open vSwitch ${onEach(releases)}`;
-    return { code: "RELEASES_DIFFER", text, remedy: "upgrade the older ones, and restart them with `ovnha restart`" };
+    const text = `the servers are running different or unknown Open vSwitch versions: ${onEach(releases)}`;
+    return {
+      code: "RELEASES_DIFFER",
+      text,
+      remedy: "upgrade the older servers, then restart them with `ovnha restart`",
+    };
   }
   const dropped = droppedBy(served, installed);
   const lost: string[] = [];
@@ -134,6 +138,6 @@ async function planDatabase(
   }
   if (lost.length === 0)
     return { database: at.key, leader: at.member.name, from, to, removes: dropped.map(({ name }) => name) };
-  const text = `the schema ${to} would delete the data in ${lost.join(", ")}`;
-  return { code: "DATA_LOST", text, remedy: "move or delete that data first; see the release notes of OVN" };
+  const text = `converting to schema version ${to} would delete the data in ${lost.join(", ")}`;
+  return { code: "DATA_LOST", text, remedy: "migrate or delete that data first (see the OVN release notes)" };
 }

@@ -14,7 +14,7 @@ export type ServerAt = { readonly places: Places; readonly member: SiteMember; r
 async function outputOf({ places, member }: ServerAt, command: string[], timeoutMs: number): Promise<string> {
   const { exitCode, stdout, stderr } = await places.tools(member.name).exec(command, { timeoutMs: timeoutMs + 10_000 });
   if (exitCode === 0) return stdout;
-  throw new PlanError("TOOL_FAILED", `${member.name}: ${stderr.trim() || `${command.join(" ")} has failed`}`);
+  throw new PlanError("TOOL_FAILED", `${member.name}: ${stderr.trim() || `${command.join(" ")} failed`}`);
 }
 
 /** Returns the output of `ovsdb-client VERB SOCKET ARGUMENT`. */

@@ -25,9 +25,11 @@ function trustedHere(): Trusted {
 export async function readOwn(path: string, bytesMax: number): Promise<string | undefined> {
   const trusted = trustedHere();
   const refuse = (what: string): PlanError =>
-    new PlanError("REFUSED", `${path} ${what}, so its content is not trusted`, {
+    new PlanError("REFUSED", `${path} ${what}, so ovnha does not trust the file`, {
       path,
-      remedy: `use it as the user who made it; or check what it says, and make it yours: chown ${process.getuid?.() ?? 0} ${commandText([path])} && chmod go-w ${commandText([path])}`,
+      remedy:
+        "run ovnha as the user who created the file. Alternatively, review its content and take ownership: " +
+        `chown ${process.getuid?.() ?? 0} ${commandText([path])} && chmod go-w ${commandText([path])}`,
     });
   // A named pipe would block the process until another one writes to it.
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
@@ -44,7 +46,7 @@ export async function readOwn(path: string, bytesMax: number): Promise<string | 
     if ((mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !trusted.gids.has(gid)))
       throw refuse(`can be written by other users (mode 0${(mode & 0o777).toString(8)})`);
     if (size > bytesMax)
-      throw new PlanError("LIMIT", `${path} has ${size} bytes; at most ${bytesMax} are read`, { path });
+      throw new PlanError("LIMIT", `${path} is too large: ${size} bytes (the limit is ${bytesMax})`, { path });
     return await file.readFile("utf8");
   } finally {
     await file.close();
@@ -80,12 +82,12 @@ async function requireOwnFolder(folder: string): Promise<void> {
       continue;
     }
     const reason = verdict.kind === "refused" ? verdict.reason : `${verdict.base} belongs to user ${verdict.uid}`;
-    throw new PlanError("REFUSED", `${folder} cannot be the work folder: ${reason}`, {
+    throw new PlanError("REFUSED", `cannot use ${folder} as the work directory: ${reason}`, {
       path: folder,
-      remedy: "choose a work folder that only you can change, such as one below /var/lib/ovnha (--work)",
+      remedy: "use --work to choose a directory that only you can modify, such as one under /var/lib/ovnha",
     });
   }
-  throw new PlanError("IO", `${folder} leads through too many symbolic links`, { path: folder });
+  throw new PlanError("IO", `cannot resolve ${folder}: too many levels of symbolic links`, { path: folder });
 }
 
 async function lookAt(path: string): Promise<PathPart[]> {

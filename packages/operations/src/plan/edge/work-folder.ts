@@ -66,10 +66,10 @@ async function readPlanFile(workFolder: string): Promise<Pick<Operation, "plan" 
   const plan = checkPlan(stored?.plan);
   const site = stored?.site as Site | undefined;
   if (typeof plan !== "string" && Array.isArray(site?.members)) return { plan, site };
-  const why = typeof plan === "string" ? plan : "it has no site";
+  const why = typeof plan === "string" ? plan : "the site description is missing";
   throw new PlanError("JOURNAL", `${path} is not a plan of format version ${PLAN_VERSION}: ${why}`, {
     path,
-    remedy: "use the version of ovnha that made it",
+    remedy: "use the ovnha version that created this file",
   });
 }
 
@@ -77,16 +77,20 @@ async function readFirstFormat(workFolder: string, stored: unknown): Promise<Pic
   const path = join(workFolder, DESCRIPTION_FILE);
   const text = await readOwn(path, WORK_BYTES_MAX);
   if (text === undefined)
-    throw new PlanError("NOT_FOUND", `${path} does not exist, and a plan of format version 1 needs it`, {
-      path,
-      remedy: "copy the description of the cluster, or the site file, to that path",
-    });
+    throw new PlanError(
+      "NOT_FOUND",
+      `${path} does not exist, but is required to read a plan from an older ovnha version (format 1)`,
+      {
+        path,
+        remedy: "copy the site file, or the old cluster description, to that path",
+      },
+    );
   const site = { ...parseSite(text, path), path };
   const { events } = await readJournal(workFolder);
   const plan = translatePlan(stored, { site, events, sha256: hashOfJson(stored) });
   if (typeof plan !== "string") return { plan, site };
   throw new PlanError("JOURNAL", `${join(workFolder, PLAN_FILE)} is not a plan of format version 1: ${plan}`, {
-    remedy: "use the version of ovnha that made it",
+    remedy: "use the ovnha version that created this file",
   });
 }
 
@@ -95,10 +99,12 @@ async function noPlan(workFolder: string, path: string): Promise<PlanError> {
     (found) => found.isDirectory(),
     () => false,
   );
-  const why = isFolder ? `has no ${PLAN_FILE}: no plan was begun in it, and nothing was changed` : "does not exist";
+  const why = isFolder
+    ? `contains no ${PLAN_FILE}. No operation was started from this directory, and nothing was changed`
+    : "does not exist";
   return new PlanError("NOT_FOUND", `${workFolder} ${why}`, {
     path,
-    remedy: "name the work folder of a plan that was begun",
+    remedy: "specify the work directory of the operation that you want to resume or undo",
   });
 }
 
@@ -114,9 +120,9 @@ export async function keepPlan(plan: Plan, site: Site, workFolder: string): Prom
   if ((await readOwn(path, WORK_BYTES_MAX)) !== undefined) {
     const found = await readPlanFile(workFolder);
     if (planHash(found.plan) === planHash(plan)) return;
-    throw new PlanError("JOURNAL", `${path} is another plan`, {
+    throw new PlanError("JOURNAL", `${path} belongs to a different operation`, {
       path,
-      remedy: "resume that one, or choose another work folder",
+      remedy: "resume that operation, or choose another work directory",
     });
   }
   const temporary = `${path}.${process.pid}.tmp`;

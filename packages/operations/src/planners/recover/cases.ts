@@ -54,7 +54,7 @@ export const CASES: readonly RecoveryCase[] = [
     applies: ({ accidental }) => accidental.length > 0,
     steps: (picture) => [stopAccidental(picture)],
     says: ({ accidental }) =>
-      `stop the other cluster on ${namesOf([...new Set(accidental.map(({ member }) => member))])}`,
+      `stop the conflicting cluster on ${namesOf([...new Set(accidental.map(({ member }) => member))])}`,
   },
   {
     name: "the platform runs no database pod",
@@ -80,7 +80,7 @@ export const CASES: readonly RecoveryCase[] = [
     applies: (picture) => picture.northd.isStale && (picture.northd.isDoubtful !== true || resets(picture).length > 0),
     steps: resets,
     says: ({ resetsClients }) =>
-      resetsClients ? "reset the clients that refuse the cluster" : "print how to reset the clients",
+      resetsClients ? "reset the clients that reject the cluster as stale" : "print how to reset the clients",
   },
   resume(false),
   {
@@ -120,7 +120,7 @@ export const CASES: readonly RecoveryCase[] = [
     name: "Northbound is restored first",
     applies: ({ isFirstStage }) => isFirstStage,
     steps: () => [AWAIT_STEP],
-    says: () => "leave Southbound and ovn-northd until you have resynchronized",
+    says: () => "keep Southbound unchanged and ovn-northd paused until you resynchronize Northbound",
   },
   {
     name: "an earlier plan was interrupted",
@@ -128,6 +128,6 @@ export const CASES: readonly RecoveryCase[] = [
       unfinished.length > 0 && decisions.filter(({ proved }) => proved).length === databasesOf(context.site).length,
     steps: () => [],
     says: ({ unfinished, hosts }) =>
-      `finish the ${isAwaited(hosts.records) ? "" : "interrupted "}plan ${unfinished.join(", ")}`,
+      `finish the ${isAwaited(hosts.records) ? "" : "interrupted "}operation ${unfinished.join(", ")}`,
   },
 ];

@@ -34,8 +34,8 @@ export function isBehindLastCommit({ database, cid, index = 0, takenMs }: Source
 export function continuousLoss(source: SourceFacts, evidence: Evidence): string {
   const writes = `writes after ${timeText(source.takenMs)}, where the continuous backup ends`;
   return isBehindLastCommit(source, evidence)
-    ? `${writes} (this machine has seen later commits)`
-    : `${writes}, if there were any (ports that they created go offline)`;
+    ? `${writes} (ovnha has observed later commits)`
+    : `any ${writes} (ports created since then go offline)`;
 }
 
 /** Names the damaged files of the continuous backup, which may have had newer rows than the source. */

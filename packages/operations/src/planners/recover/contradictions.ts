@@ -16,55 +16,69 @@ export function findContradiction(situation: Situation, server: Server): MemberR
   const double = servers.find((other) => other !== server && other.place !== undefined && other.place === server.place);
   if (double !== undefined) {
     const pair = namesOf(servers.filter((other) => other === server || other === double));
-    const remedy = "correct their ssh or pod entries, or their paths, in the site file";
-    const text = `${pair}: the site file leads to the same file on the same machine for both`;
+    const remedy = "correct the ssh, pod or path settings of these members in the site file";
+    const text = `${pair}: both site file entries point to the same database file on the same machine`;
     return {
       server,
       kind: "person",
-      problem: "one and the same machine",
+      problem: "duplicate site file entry",
       question: { code: "AMBIGUOUS", text, remedy },
     };
   }
   if (file?.database !== undefined && file.database !== database)
-    return ask(server, `file of ${file.database}`, "FILE_MISMATCH", "correct the paths of nb and sb in the site file");
+    return ask(
+      server,
+      `database file contains ${file.database}`,
+      "FILE_MISMATCH",
+      "correct the paths of nb and sb in the site file",
+    );
   const twin = isSameAddress(member.addresses[key], view.address ?? file?.address)
     ? undefined
     : (ownerOf(server, servers, key) ??
       servers.find((other) => other !== server && other.id !== undefined && other.id === server.id));
   if (twin !== undefined) {
-    const remedy = `check both hosts and addresses in the site file; only if they are right, ${member.databases[key].file} on ${name} is a copy: move it away`;
-    return ask(server, `has the identity of ${twin.name}`, "AMBIGUOUS", remedy);
+    const remedy =
+      "check the hosts and addresses of both members in the site file. " +
+      `Only if they are correct, move ${member.databases[key].file} on ${name} out of the data directory, ` +
+      "because it is a copy of the other member's file";
+    return ask(server, `has the server ID or Raft address of ${twin.name}`, "AMBIGUOUS", remedy);
   }
   if (state === "unknown") {
     const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
-    const detail = `it is not known whether its server runs (${reason[0]?.message ?? "no access to its host"})`;
+    const detail = `cannot determine whether the server is running (${reason[0]?.message ?? "no access to its host"})`;
     const remedy = isDenied(server)
-      ? "this user was refused, so the member may be running; correct the login, or get the missing rights"
-      : "bring the host back, or correct its ssh or pod entry and its paths in the site file";
-    return ask(server, "cannot be reached", "MEMBER_UNREACHABLE", remedy, detail);
+      ? "correct the login or grant the missing permissions. Access was denied, so the member may still be running"
+      : "if the host is down, bring it back. Otherwise, correct its ssh, pod or path settings in the site file";
+    return ask(server, "status unknown (no access or no response)", "MEMBER_UNREACHABLE", remedy, detail);
   }
   if (state !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))
     return ask(
       server,
-      "no answer, but other members hear it",
+      "not responding to ovnha, but still in contact with other members",
       "NOT_SILENT",
-      "wait for one election timer; if that does not help, correct its paths in the site file",
+      "wait for one election timeout and try again. If the problem persists, " +
+        "correct the member's paths in the site file",
     );
   if (situation.leader === undefined && state === "hung" && disk?.isOpenFile === false) {
-    const remedy = "copy the deleted file from /proc/PID/fd/ of that server back to its place, then kill the server";
-    return ask(server, "only its hung server still has its file open", "NO_FILE", remedy);
+    const remedy =
+      "copy the deleted file from the server's /proc/PID/fd/ back to its original path, then kill the server";
+    return ask(server, "database file deleted, but still open in the hung server", "NO_FILE", remedy);
   }
   // A server whose file was deleted still has it open, and its host shows that, although a pod may not.
   const isUnused = disk !== undefined && disk.process !== "running" && member.host.kind !== "pod";
   if (state === "answers" && file === undefined && isUnused) {
-    const detail = `its server runs, but ${member.databases[key].file} does not exist, and no process is seen to use it`;
-    const remedy = `correct "profile", or "file" under ${key}, in the site file; "ovnha init --print" shows them`;
-    return ask(server, "its file is elsewhere", "FILE_MISMATCH", remedy, detail);
+    const detail =
+      `the server is running, but its configured database file ${member.databases[key].file} does not exist and no ` +
+      "process appears to use it";
+    const remedy =
+      `correct "profile", or "file" under ${key}, in the site file. ` +
+      'To see the detected values, run "ovnha init --print"';
+    return ask(server, "database file not at the configured path", "FILE_MISMATCH", remedy, detail);
   }
   if (disk !== undefined && file === undefined && disk.freeBytes === undefined) {
     const folder = folderOf(member.databases[key].file);
-    const remedy = `mount the disk of ${folder}; if the data is lost, create the folder with its old owner`;
-    return ask(server, "no database folder", "FOLDER", remedy);
+    const remedy = `mount the disk that holds ${folder}. If the data is lost, recreate the directory with its previous owner`;
+    return ask(server, "data directory missing", "FOLDER", remedy);
   }
   return undefined;
 }

@@ -71,8 +71,8 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
   const { repair: _repair, rebuild: _rebuild, proved: _proved, givenUp: _givenUp, ...rest } = decision;
   const question: PlanFinding = {
     code: "SECOND_CLUSTER",
-    text: "left as it is, because ovn-northd could erase it from the wrong Northbound",
-    remedy: isNorthAsked ? "settle Northbound first" : "leave out --db",
+    text: "Southbound is not repaired yet, because ovn-northd could connect to the wrong Northbound cluster and erase it",
+    remedy: isNorthAsked ? "resolve the Northbound problem first" : "run the command without --db",
   };
   return {
     ...rest,
@@ -112,7 +112,7 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
   };
   const isPair = layoutOf(situation.judged.view).kind === "active-standby";
   if (!situation.isKnown && (isPair || servers.every(({ view }) => view.isStandalone))) {
-    const text = `${whyNoCluster(situation.judged) ?? `${database} is not a cluster`}, which recover leaves alone`;
+    const text = `${whyNoCluster(situation.judged) ?? `${database} is not a cluster`}, so the recovery skips it`;
     const warnings = [
       { code: "NOT_CLUSTERED", text, remedy: CONVERT_TO_CLUSTER } as const,
       ...findingsOf(situation, "warning"),
@@ -126,7 +126,7 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
       problems: [
         hasOnlyStandalone(situation)
           ? "the database is standalone, not a cluster"
-          : "it is not known which cluster is yours",
+          : "cannot determine which cluster holds your data",
       ],
       questions: [whichCluster(situation)],
     };
@@ -201,7 +201,7 @@ function outageOf({ key, servers, clusterId, options }: Situation): string {
   if (servers.some(({ state }) => state === "unknown")) return "no leader found";
   if (clusterId !== undefined && clustersOf(servers).has(clusterId)) return "no quorum";
   const isAside = options.setAside?.some(({ database, cid }) => database === key && cid === clusterId) === true;
-  return isAside ? "its files were moved away" : "content lost";
+  return isAside ? "database files were moved away" : "data lost";
 }
 
 /** Such as `m1, m2: no file`. */
@@ -222,7 +222,7 @@ function crashesOf({ judged }: Situation, repairs: readonly MemberRepair[]): str
   const remedies = new Set(crashes.map(({ remedy }) => withoutRecover(remedy.text)));
   return [
     ...crashes.map(({ members, evidence }) => `${members.join(", ")}: ${evidence[0]?.text.replace(/^.*\|/, "")}`),
-    `a start fails again unless the cause is gone. ${[...remedies].join(" ")}`,
+    `the server will crash again unless you fix the cause. ${[...remedies].join(" ")}`,
   ];
 }
 
@@ -236,9 +236,9 @@ function whichCluster(situation: Situation): PlanFinding {
   const found = clusters.map(([id, own]) => (id.startsWith(STANDALONE) ? id : `${id} on ${namesOf(own)}`));
   return {
     code: "AMBIGUOUS",
-    text: `the members have these databases: ${found.join("; ")}`,
+    text: `ovnha cannot choose a cluster to keep. The members have these databases: ${found.join("; ")}`,
     remedy: hasOnlyStandalone(situation)
-      ? `to stay standalone, start the server yourself if it is down; ${CONVERT_TO_CLUSTER}`
-      : `write the id of yours as expected.clusterIds.${database} into the site file`,
+      ? `to stay standalone, start the server manually if it is down. Otherwise, ${CONVERT_TO_CLUSTER}`
+      : `set expected.clusterIds.${database} in the site file to the ID of the cluster that holds your data`,
   };
 }

@@ -65,7 +65,10 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
   if (missed.length > 0) questions.push(brokenLinks(situation, missed));
   const proved = [...sure, ...renewals.map(({ server }) => server), ...serversOf(repairs, "wait")];
   return {
-    problems: ghosts.length === 0 ? [] : [`ghost ids: ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`],
+    problems:
+      ghosts.length === 0
+        ? []
+        : [`stale server ${ghosts.length === 1 ? "ID" : "IDs"}: ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`],
     repair: { first, later: starts.filter((server) => !first.includes(server)), ghosts, renewals, voters },
     proved: [...new Set((proved.length > 0 ? proved : voters).map(({ name }) => name))],
     losses: [...new Set(repairs.flatMap(({ loss }) => loss ?? []))],
@@ -75,8 +78,15 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
 
 function guardIds(situation: Situation, repair: MemberRepair): MemberRepair {
   if (repair.kind !== "renew" || idsAt(situation, repair.server).every(isWhole)) return repair;
-  const remedy = "give access to a member's file in the site file; if no member has one, take a backup and restore it";
-  return ask(repair.server, "only four digits of its old id are known", "FULL_ID_UNKNOWN", remedy);
+  const remedy =
+    "configure access to a member's database file in the site file, so that ovnha can read the full ID. " +
+    "If no member has a file, take a backup and restore it";
+  return ask(
+    repair.server,
+    "old server ID cannot be removed (only its first four digits are known)",
+    "FULL_ID_UNKNOWN",
+    remedy,
+  );
 }
 
 /** A start can end the older members. Without a leader it is planned all the same, because there is no service to lose. */
@@ -120,7 +130,7 @@ function electorsOf(
 function brokenLinks(situation: Situation, servers: readonly Server[]): PlanFinding {
   return {
     code: "CUT_OFF",
-    text: `${namesOf(servers)}: the servers run, but not all of them reach each other`,
+    text: `${namesOf(servers)}: running, but some Raft connections between the members are down`,
     remedy: connectionRemedy(situation, servers) ?? "check the network and the certificates between the members",
   };
 }
@@ -142,8 +152,8 @@ function ghostsOf(
     .map(
       ({ id }): PlanFinding => ({
         code: "FULL_ID_UNKNOWN",
-        text: `only four digits of the ghost id ${id} are known`,
-        remedy: "give access to a member's file in the site file",
+        text: `stale server ID ${id} cannot be removed, because only its first four digits are known`,
+        remedy: "configure access to a member's database file in the site file, so that ovnha can read the full ID",
       }),
     );
   return {
@@ -155,8 +165,12 @@ function ghostsOf(
 export function askAboutStranger({ id, address }: Listed): PlanFinding {
   return {
     code: "ADDRESS",
-    text: `the cluster lists server ${id.slice(0, 4)} at ${address}, and no member of the site file has that address`,
-    remedy: `add its host to the site file; if the host is gone for good, add --stopped ${address}`,
+    text:
+      `the Raft configuration lists server ${id.slice(0, 4)} at ${address}, ` +
+      "but no member in the site file has that address",
+    remedy:
+      "add that host to the site file. If the host is permanently gone, " +
+      `run the command with --stopped ${address} instead`,
     flags: ["--stopped", address],
   };
 }
@@ -192,8 +206,8 @@ function renewalsOf(
   const voting = all.filter((renewal) => renewal.isVoting);
   const sizeThen = idle.reduce((sum, { server }) => sum + 1 - idsAt(situation, server).length, size);
   if (live + idle.length - 1 >= majorityOf(sizeThen)) return { renewals: [...idle, ...voting], refused: waiting };
-  const remedy = "do not stop its server; take a backup, and bring the other members back first";
-  const detail = "its server could not start again, and the majority needs it";
+  const remedy = "do not stop this server. Take a backup, and bring the other members back first";
+  const detail = "the quorum depends on this server, which could not start again if it stopped";
   return {
     renewals: idle,
     refused: [
@@ -219,8 +233,12 @@ function besideTheDead(
   const first = added.findIndex((_renewal, index) => isRiskyToGrow(size + index - dead.length, size + index));
   const waiting = first === -1 ? [] : added.splice(first);
   const address = dead[0]?.address ?? "";
-  const detail = `it would count for the majority even if it failed while it joins, and the server at ${address} is dead`;
-  const remedy = `first bring that server back, or remove it: ${commandText(["ovnha", "kick", situation.key, address])}`;
+  const detail =
+    `cannot join safely while the server at ${address} is down, ` +
+    "because a failed join would still count toward the quorum";
+  const remedy =
+    "first bring back the server that is down. If it is permanently gone, remove it: " +
+    `${commandText(["ovnha", "kick", situation.key, address])}`;
   return {
     idle: [...returning, ...added],
     waiting: waiting.flatMap(({ server }) => ask(server, detail, "QUORUM_AFTER", remedy).question ?? []),

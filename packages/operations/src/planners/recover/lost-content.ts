@@ -1,6 +1,7 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
 import { DATABASE_KEYS } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
+import { plural } from "../../plan/plural.ts";
 import { commandText } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
@@ -21,7 +22,8 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
     const offer =
       beforeCut === undefined
         ? ""
-        : ` This backup lacks all writes since the cut, and has writes that were lost: ${commandText(["ovnha", "restore", beforeCut.path, "--accept", "still-alive"])}`;
+        : " An earlier backup has writes that were lost, but none made since the Raft log was truncated. " +
+          `To restore it, run: ${commandText(["ovnha", "restore", beforeCut.path, "--accept", "still-alive"])}`;
     const remedy = `${manualRemedy(finding)}${offer}`;
     return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, remedy }];
   }
@@ -29,8 +31,10 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
   const backup = options.backups?.find((one) => one.database === key && one.cid !== clusterId);
   const rows = clientRows(key, backup?.rows ?? {});
   if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
-  const text = `the database is empty, and its newest backup has ${rows} rows of another cluster`;
-  const remedy = `if all disks were wiped, run \`ovnha restore ${backup.path} --accept source-cluster --accept still-alive\`; if it is meant to be empty, run: ovnha backup take --accept rows-lost`;
+  const text = `the database is empty, but its newest backup has ${plural(rows, "row")} and a different cluster ID`;
+  const remedy =
+    `if all disks were wiped, run \`ovnha restore ${backup.path} --accept source-cluster --accept still-alive\`. ` +
+    "If the database is meant to be empty, run: ovnha backup take --accept rows-lost";
   return [{ code: "NOT_HEALTHY", text, remedy }];
 }
 
@@ -45,7 +49,8 @@ export function erasedSouth({ clusters, rows, hadNorthd }: Survey, decisions: re
   // The accidental Northbound can have a few switches of its own.
   if (hadNorthd === false || !hasChassis || found * 2 >= wanted) return [];
   return [
-    `[sb] Southbound has lost its content: it has ${found} of the ${wanted} switches and routers, so the traffic of guests is affected until ovn-northd has written them again`,
+    `[sb] Southbound has lost data and has only ${found} of ${wanted} switches and routers. ` +
+      "Workload traffic is affected until ovn-northd has recreated them",
   ];
 }
 
@@ -60,6 +65,12 @@ export function guardOldRows(
   // A file with entries of a later term has followed a log that was cut.
   const { cutTo, term = 0 } = options.history?.databases[database]?.committed ?? {};
   if (cutTo !== undefined && (server.log.term ?? 0) > term) return repair;
-  const remedy = `do not start its server; copy ${server.file?.path} to this machine, and check it with: ovnha file inspect FILE`;
-  return ask(server, problem, "NEWER_FILE", remedy, "its file may still have the rows that the others have lost");
+  const remedy = `do not start this server. Copy ${server.file?.path} to this machine, and check it with: ovnha file inspect FILE`;
+  return ask(
+    server,
+    problem,
+    "NEWER_FILE",
+    remedy,
+    "this member's database file may still have the rows that the other members have lost",
+  );
 }

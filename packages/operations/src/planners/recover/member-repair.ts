@@ -23,7 +23,12 @@ export function chooseRepair(situation: Situation, server: Server): MemberRepair
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
   if (isDoubtful || !isFull) return repair;
   const folder = folderOf(server.member.databases[situation.key].file);
-  const full = ask(server, "disk full", "SPACE", `free space in ${folder}, and do not restart its server before that`);
+  const full = ask(
+    server,
+    "disk full",
+    "SPACE",
+    `free up space in ${folder}. Do not restart the server until you have done so`,
+  );
   return { ...full, isGivenUp: repair.isGivenUp };
 }
 
@@ -34,19 +39,19 @@ function repairByIdentity(situation: Situation, server: Server): MemberRepair {
   if (clusterId === undefined) return renewWithoutData(situation, server, flaw ?? "not in the cluster");
   if (clusterId !== situation.clusterId) return repairOfOutsider(situation, server, clusterId);
   // Its address is part of its file, and it cannot listen there any more.
-  if (server.movedTo !== undefined) return { server, kind: "renew", problem: "new address" };
+  if (server.movedTo !== undefined) return { server, kind: "renew", problem: "address changed" };
   if (isMember && hasFailed(situation, server))
     return {
       server,
       kind: flaw === undefined && !missesWrites(situation, server) ? "start" : "renew",
-      problem: "failed to write",
+      problem: "disk write failed",
     };
   // A new server could not join through a broken link.
   if (flaw !== undefined) return cutOff(situation, server) ?? { server, kind: "renew", problem: flaw };
   if (isMember) return repairOfMember(situation, server);
   // The members answer at different moments, and this one may have joined in between.
   if (server.view.row?.connected === true && !hasFinding(situation, server, "removed-while-down", "not-a-member"))
-    return { server, kind: "wait", problem: "not listed" };
+    return { server, kind: "wait", problem: "not yet in the Raft configuration" };
   return { server, kind: "renew", problem: "removed from the cluster" };
 }
 
@@ -64,20 +69,20 @@ function repairOfMember(situation: Situation, server: Server): MemberRepair {
   const quorumSurvivesWithout = leader !== undefined || sound.length >= majorityOf(situation.listed.length);
   // Otherwise its vote is needed, and the order of the starts keeps it from winning.
   if (state === "stopped" && quorumSurvivesWithout && file?.isTorn !== true && has("state-went-backwards"))
-    return { server, kind: "renew", problem: "old file" };
+    return { server, kind: "renew", problem: "outdated database file" };
   // The server would refuse such a file at every start.
   const isUnlisted = file?.serverId !== undefined && file.servers !== undefined && !(file.serverId in file.servers);
   if (state === "stopped" && leader !== undefined && isUnlisted)
-    return { server, kind: "renew", problem: "its file does not list it" };
+    return { server, kind: "renew", problem: "missing from the Raft configuration in its own file" };
   if (state !== "answers") return { server, kind: "start", problem: state === "hung" ? "hung" : "down" };
   // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
   if (view.status?.state === "leaving cluster" && leader === undefined)
-    return { server, kind: "start", problem: "cannot leave" };
+    return { server, kind: "start", problem: "stuck leaving the cluster" };
   if (
     isInconsistent(server) ||
     (has("storage-inconsistent") && leader?.view.seen.storage?.ok === true && leader.view.seen.storage.value.ok)
   )
-    return { server, kind: "renew", problem: "cannot apply entries" };
+    return { server, kind: "renew", problem: "cannot apply Raft log entries" };
   if (has("leader-while-joining", "stuck-candidate") && !has("slow-disk") && file?.format === "clustered")
     return { server, kind: "start", problem: "stuck" };
   return cutOff(situation, server) ?? { server, kind: "nothing" };
@@ -115,15 +120,21 @@ function cutOff(situation: Situation, server: Server): MemberRepair | undefined 
   const others = namesOf(servers.filter((other) => other !== server));
   const remedy =
     connectionRemedy(situation, [server]) ??
-    `check its disk, and the network and certificates between it and ${others}`;
-  return ask(server, "cut off", "CUT_OFF", remedy, "its server runs, but the leader does not hear it");
+    `check this member's disk, and the network and certificates between this member and ${others}`;
+  return ask(
+    server,
+    "cut off from the leader",
+    "CUT_OFF",
+    remedy,
+    "the server is running, but the leader is receiving no messages from it",
+  );
 }
 
 /** A server that joins is never restarted: on 3.1.0 it may then refuse its own file. It has no data, so it can get a new one. */
 function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   const { servers, judged, clusterId } = situation;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
-  if (server.state !== "answers") return renewWithoutData(situation, server, "only a join file");
+  if (server.state !== "answers") return renewWithoutData(situation, server, "never finished joining");
   const isAdded = [...arrivalsOf(judged.view.voices).values()].some(({ short }) => server.id?.startsWith(short));
   const members = servers.filter((other) => isListed(situation, other));
   const asksMember = (server.view.status?.remotesForJoining ?? []).some(
@@ -132,13 +143,13 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   );
   const isMisled = !isAdded && (!asksMember || (server.clusterId ?? clusterId) !== clusterId);
   if (isMisled || (has("catchup-stuck") && !has("slow-disk")))
-    return renewWithoutData(situation, server, "cannot join");
+    return renewWithoutData(situation, server, "cannot join the cluster");
   if (situation.leader !== undefined && has("remotes-unreachable") && !asksReturning(situation, server))
     return ask(
       server,
-      "cannot join",
+      "cannot join the cluster",
       "CUT_OFF",
-      connectionRemedy(situation, [server]) ?? "check the network and certificates between it and the members",
+      connectionRemedy(situation, [server]) ?? "check the network and certificates between this member and the others",
     );
   return { server, kind: "wait", problem: "joining" };
 }
@@ -161,13 +172,13 @@ function renewWithoutData(situation: Situation, server: Server, problem: string)
     .map(({ address }) => address);
   if (server.address !== undefined && (strangers.length === 0 || lists(situation.listed, server.address)))
     return { server, kind: "renew", problem };
-  const hint = strangers.length === 0 ? "" : `; the cluster lists ${[...new Set(strangers)].join(", ")}`;
-  const detail = `${problem}, and the site file does not have a Raft address of this cluster for it`;
+  const hint = strangers.length === 0 ? "" : `. The Raft configuration lists ${[...new Set(strangers)].join(", ")}`;
+  const detail = `${problem}, and the site file gives this member no Raft address that the cluster knows`;
   return ask(
     server,
     problem,
     "ADDRESS",
-    `give its address in the site file, or mark it with "relay: true" if it is a relay${hint}`,
+    `set the member's Raft address in the site file. If it is a relay, set "relay: true" instead${hint}`,
     detail,
   );
 }

@@ -9,7 +9,8 @@ import { compareVersions } from "../findings.ts";
 /** The kinds of log entries that older servers cannot read, with the first release that writes and that reads each. */
 const TRANSACTIONS = { what: "transactions", written: "2.15.0", read: ["2.15.0"] };
 const CONVERSIONS = { what: "schema conversions", ...BARE_CONVERSION };
-const BY_HAND = "start it by hand, with --db-cluster-schema-upgrade=no in the options of ovn-ctl (OVN 24.03 or later)";
+const BY_HAND =
+  "start the server manually, with the ovn-ctl option --db-cluster-schema-upgrade=no (OVN 24.03 or later)";
 
 /**
  * Returns why the release on a member must not meet that of the cluster. An older server ends on an entry that it cannot read,
@@ -42,8 +43,12 @@ export function releaseConflict(situation: Situation, joiner: Server, isStart = 
     if (others[0] === undefined) continue;
     const { version } = others[0];
     const [reader, writer] = isTooOld ? [own, version] : [version, own];
-    const text = `${joiner.name} has Open vSwitch ${own}, and the cluster has ${version} on ${namesOf(others)}; a server of ${reader} crashes on the ${what} of ${writer}`;
-    const remedy = `install ${branchOf(version)} on ${joiner.name}${isTooOld ? "" : `, or first upgrade ${namesOf(others)}`}`;
+    const text =
+      `${joiner.name} has Open vSwitch ${own}, but the cluster is running ${version} on ${namesOf(others)}. ` +
+      `Version ${reader} crashes on ${what} written by version ${writer}`;
+    const remedy =
+      `install Open vSwitch ${branchOf(version)} on ` +
+      `${joiner.name}${isTooOld ? "" : `, or first upgrade ${namesOf(others)}`}`;
     return { code: "VERSION", text, remedy: isStart ? BY_HAND : remedy };
   }
   return undefined;

@@ -1,4 +1,5 @@
 /** Finds a file with committed entries that the rest of the cluster lacks. A start would overwrite them, and a new file hide them. */
+import { plural } from "../../plan/plural.ts";
 import { sharedUntil } from "../../survey/file-conditions.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
@@ -9,15 +10,20 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
   if ((repair.kind !== "start" && repair.kind !== "renew") || server.clusterId !== situation.clusterId) return repair;
   const missing = server.committed - sharedUntil(situation.leader?.view.status, server.log.term, lastIndex);
   if (missing <= 0) return repair;
-  const loss = `${missing} committed entries that only ${server.name} has`;
+  const loss = `${plural(missing, "committed log entry", "committed log entries")} that only ${server.name} has`;
   if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...repair, kind: "renew", loss };
   const keep =
     server.state === "answers"
-      ? "do not stop its server; save its rows with ovsdb-client backup, then run: ovnha restore FILE"
-      : `do not start its server; copy ${server.file?.path} to this machine, then run: ovnha restore FILE`;
-  const remedy = `${keep}. To give the entries up, add --accept newer-file`;
-  return ask(server, "newer log", "NEWER_FILE", remedy, `it has ${missing} committed entries that no usable file has`, [
-    "--accept",
-    "newer-file",
-  ]);
+      ? "do not stop this server. Save its data with `ovsdb-client backup`, then run `ovnha restore FILE`"
+      : `do not start this server. Copy ${server.file?.path} to this machine, then run \`ovnha restore FILE\``;
+  const remedy = `${keep}. To discard the extra entries instead, add --accept newer-file`;
+  return ask(
+    server,
+    "Raft log is ahead of the cluster",
+    "NEWER_FILE",
+    remedy,
+    `this member has ${plural(missing, "committed log entry", "committed log entries")} missing from every ` +
+      "usable database file",
+    ["--accept", "newer-file"],
+  );
 }

@@ -59,7 +59,7 @@ export function northdNeeds(
   const problems = [
     ...(isDown && missing.length > 0 ? ["ovn-northd is stopped"] : []),
     ...(paused.length > 0 ? ["ovn-northd is paused"] : []),
-    ...(isCutOff ? ["ovn-northd does not connect to the databases"] : []),
+    ...(isCutOff ? ["ovn-northd is not connected to the databases"] : []),
   ];
   const questions = [
     ...(isDown && paused.length + stopped.length === 0 ? [NOT_STARTED] : []),
@@ -80,20 +80,25 @@ function hasOneCluster({ servers, clusterId }: Decision): boolean {
 
 const NOT_STARTED: PlanFinding = {
   code: "NO_COMMANDS",
-  text: "ovn-northd runs on no member, so no change reaches Southbound",
+  text: "ovn-northd is not running on any member, so Southbound is not being updated",
   remedy:
-    "start it, or write its commands as northd.start into the site file; if it runs elsewhere, set layout.northd to false",
+    "start ovn-northd, or set northd.start in the site file so that ovnha can start it. " +
+    "If it runs on other hosts, set layout.northd to false",
 };
 
 const NEVER_SERVED: PlanFinding = {
   code: "NOT_HEALTHY",
-  text: "no ovn-northd is connected to both databases, and none has worked on this Northbound, so a reset could erase Southbound",
+  text:
+    "no ovn-northd is connected to both databases. " +
+    "Resetting ovn-northd could erase Southbound, because it has never processed this Northbound",
   remedy:
-    "if Northbound has lost its rows, restore a backup; otherwise ovnha doctor shows why ovn-northd does not connect",
+    "if Northbound has lost its data, restore a backup. " +
+    "Otherwise, run `ovnha doctor` to see why ovn-northd cannot connect",
 };
 
 const NOT_RESET: PlanFinding = {
   code: "NOT_HEALTHY",
-  text: "no ovn-northd is connected to both databases, so no change reaches Southbound",
-  remedy: "it is reset once every member is known to have the site's own cluster; repair the members first",
+  text: "no ovn-northd is connected to both databases, so Southbound is not being updated",
+  remedy:
+    "repair the members first. ovnha resets ovn-northd only once every member is known to be in the correct cluster",
 };

@@ -90,7 +90,7 @@ export function unlessPodsRejected(site: Site, decisions: Decision[]): Decision[
     works,
     timerMs,
     isOpen: true,
-    problems: ["a repair is needed, and the API server rejects its pods"],
+    problems: ["a repair is needed, but the Kubernetes API server rejects ovnha's helper pods"],
     losses: [],
     questions: [rejected],
   }));

@@ -1,4 +1,5 @@
 /** Members that have another cluster than the site's own: when it is given up, and what a person needs to decide otherwise. */
+import { plural } from "../../plan/plural.ts";
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
 import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
@@ -16,8 +17,14 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const isStandalone = clusterId.startsWith(STANDALONE);
   const what = isStandalone ? "a standalone database" : `cluster ${clusterId}`;
   if (kind === "foreign") {
-    const remedy = "remove it from the site file, or correct its entry";
-    return ask(server, "another cluster", "NOT_THE_MEMBER", remedy, `it belongs to ${what}, not to this one`);
+    const remedy = "remove this member from the site file, or correct its entry";
+    return ask(
+      server,
+      "in an unrelated cluster",
+      "NOT_THE_MEMBER",
+      remedy,
+      `this server belongs to ${what}, not to this site's cluster`,
+    );
   }
   const giveUp = (problem: string, loss?: string): MemberRepair => ({
     server,
@@ -29,8 +36,11 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   // Clients store nothing in Southbound that counts, so an old one has no such rows either.
   const isNew = key === "nb" || accidental.includes(clusterId) || options.clusters?.sb?.[clusterId]?.totalRows === 0;
   if (kind === "empty")
-    return giveUp(isNew ? "empty new database" : "another cluster, whose rows ovn-northd writes again");
-  if (accidental.includes(clusterId)) return giveUp("new cluster from a wiped disk", strayRows(situation, clusterId));
+    return giveUp(
+      isNew ? "newly bootstrapped empty database" : "in a different cluster (ovn-northd can regenerate its data)",
+    );
+  if (accidental.includes(clusterId))
+    return giveUp("bootstrapped a new cluster after a disk wipe", strayRows(situation, clusterId));
   const present = clustersOf(servers);
   const hasOwn = present.has(situation.clusterId ?? "");
   // A cluster that could still work needs each of its members for that, so they are given up only together.
@@ -39,35 +49,39 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     one.flaw === undefined && lineage.carriedBy(clusterId)?.term !== undefined && isCarriedOver(situation, one);
   const isSuperseded =
     kind === "ended" ? isCarriedOver(situation, server) : hasOwn && present.get(clusterId)?.every(isProved) === true;
-  if (isSuperseded) return { ...giveUp("file from before a rebuild"), isSuperseded };
+  if (isSuperseded) return { ...giveUp("database file predates a cluster rebuild"), isSuperseded };
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
-  const content = `${rows[clusterId] ?? "the"} rows`;
-  if (options.accept?.includes("SECOND_CLUSTER") === true) return giveUp("second cluster", `${content} of ${what}`);
+  const count = rows[clusterId];
+  const content = count === undefined ? "the rows" : plural(count, "row");
+  if (options.accept?.includes("SECOND_CLUSTER") === true)
+    return giveUp("in a second cluster (split brain)", `${content} of ${what}`);
   // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
   const isFormer = lineage.follow(clusterId, new Set(present.keys())) !== clusterId;
   const keep =
     isStandalone || isFormer
-      ? "copy its file to this machine and run ovnha restore FILE"
+      ? "copy this member's database file to this machine and run `ovnha restore FILE`"
       : hasOwn
-        ? `write that id as expected.clusterIds.${database} into the site file`
+        ? `set expected.clusterIds.${database} to ${clusterId} in the site file`
         : "run `ovnha doctor --accept content-lost`";
   if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);
   const flags = ["--accept", "second-cluster"];
   if (isFormer)
     return ask(
       server,
-      "former cluster with other writes",
+      "in the pre-rebuild cluster, which may have extra writes",
       "SECOND_CLUSTER",
-      `to keep the present cluster, add --accept second-cluster; the old file is kept. Only to go back, which loses all writes since the rebuild, ${keep}`,
-      `${what} from before a rebuild may have writes that the present cluster lacks`,
+      "to keep the current cluster, add --accept second-cluster (the old file stays on disk). " +
+        `Only if you want the old cluster back and can lose all writes since the rebuild, ${keep}`,
+      `${what} predates a rebuild, and may have writes that the current cluster lacks`,
       flags,
     );
   return ask(
     server,
-    "second cluster",
+    "in a second cluster (split brain)",
     "SECOND_CLUSTER",
-    `to keep those rows instead of the rows of cluster ${situation.clusterId}, ${keep}; to give them up, add --accept second-cluster`,
-    `it has ${content} of ${what}, and two databases cannot be merged`,
+    `to keep this member's data and discard the data of cluster ${situation.clusterId}, ${keep}. ` +
+      "To discard this member's data, add --accept second-cluster",
+    `this member has ${content} of ${what}, which cannot be merged with the expected cluster`,
     flags,
   );
 }
@@ -87,11 +101,14 @@ export function isCarriedOver({ lineage, clusterId: own = "" }: Situation, serve
 function strayRows({ key, options }: Situation, clusterId: string): string {
   const rows = options.rows?.[key]?.[clusterId] ?? 0;
   const written = options.clusters?.[key]?.[clusterId]?.written ?? [];
-  const what = `the new cluster ${clusterId.slice(0, 8)}`;
-  if (key === "sb") return `${what}, whose rows ovn-northd and the chassis write again`;
+  const what = `the newly bootstrapped cluster ${clusterId.slice(0, 8)}`;
+  if (key === "sb") return `${what} (ovn-northd and the chassis regenerate its data)`;
   const more = rows > NAMED_MAX ? `, and ${rows - NAMED_MAX} more` : "";
   const names = `${written.slice(0, NAMED_MAX).join(", ")}${more}`;
-  return `${what}, with the ${rows === 1 ? "row" : `${rows} rows`} that clients wrote to it (${names}) and any that follow; its file is kept`;
+  return (
+    `${what}, including the ${rows === 1 ? "row" : `${rows} rows`} that clients wrote to it (${names}) and any ` +
+    "later writes (its database file is kept)"
+  );
 }
 
 /** Whether a cluster that is not given up could serve clients beside the site's own, or in its place. */
@@ -119,7 +136,7 @@ export function comparisonOf({ key, servers, clusterId, options }: Situation): s
       namesOf(present.get(id) ?? []) || "none",
     ];
   });
-  const table = [["cluster", "rows", "born (UTC)", "last write", "members"], ...lines];
+  const table = [["cluster", "rows", "created (UTC)", "last write", "members"], ...lines];
   const widths = [0, 1, 2, 3].map((column) => Math.max(...table.map((line) => line[column]?.length ?? 0)));
   return table.map((line) => line.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  "));
 }

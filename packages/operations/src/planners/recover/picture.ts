@@ -127,7 +127,7 @@ export function stopAccidental({ context, accidental, decisions }: Picture): Ste
   );
   return {
     ...stop,
-    title: `Stop the other cluster: ${targetText(accidental)}`,
+    title: `Stop the conflicting cluster: ${targetText(accidental)}`,
     patienceMs: Math.max(...decisions.map(electionMs)),
     undo: endangers && accidental.some(({ key }) => key === "nb") ? NOTHING : stop.undo,
   };

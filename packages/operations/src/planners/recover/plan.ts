@@ -173,10 +173,12 @@ export function missingCommands({ profile }: Site, decisions: readonly Decision[
     }),
   );
   if (names.length === 0 && woken.length > 0 && profile.pods?.onlyRestarts === true) {
-    const text = `${woken.map(({ name }) => name).join(", ")} would need a new pod, which may not start in a cluster with a fault`;
+    const text =
+      `${woken.map(({ name }) => name).join(", ")} would need a new pod, ` +
+      "which might fail to start while the cluster is unhealthy";
     return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];
   }
   if (names.length === 0) return [];
-  const text = `the files of ${[...new Set(names)].join(", ")} cannot be exchanged from here`;
+  const text = `ovnha cannot replace the database files on ${[...new Set(names)].join(", ")} from this machine`;
   return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];
 }

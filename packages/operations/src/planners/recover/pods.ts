@@ -45,8 +45,8 @@ export function fitPods(site: Site, decisions: readonly Decision[]): Decision[] 
 }
 
 function nextRun(name: string): PlanFinding {
-  const text = `${name} needs a new file, but the other database needs its pod first`;
-  return { code: "NOT_HEALTHY", text, remedy: "a second recovery does the rest" };
+  const text = `${name} needs a new database file, but its pod must first run to repair the other database`;
+  return { code: "NOT_HEALTHY", text, remedy: "run the recovery again when this one has finished" };
 }
 
 /** Leaves out the start of a pod that an earlier step has started for the other database. */
@@ -71,7 +71,7 @@ export function scaleStep(context: PlanContext, decisions: readonly Decision[]):
   return step({
     id: "scale",
     phase: "prepare",
-    title: "Let the platform run database pods again, one node after the other",
+    title: "Scale the database pods back up, one node at a time",
     before: all.filter(({ disk }) => disk !== undefined).map(unlocked),
     do: [
       ...control(context, all, "stop"),
@@ -103,7 +103,7 @@ export function keepAwaySteps(context: PlanContext, away: readonly string[]): St
     step({
       id: "keep-away",
       phase: "freeze",
-      title: `Keep the database pod away from ${names}, until a recovery gives it new files`,
+      title: `Block the database pod on ${names} until a recovery replaces its files`,
       do: members.flatMap(({ databases }) => (databases.nb.keepAway ?? []).map((command) => run(HERE, command))),
       undo: {
         kind: "actions",
@@ -134,9 +134,12 @@ export function startsBesideHold({ platform, profile, members }: Site, steps: re
     for (const name of having(profile.stopAll, "stop", "keepAway")) held.add(name);
     for (const name of started) held.delete(name);
     if (started.length === 0 || held.size === 0) continue;
-    const text = `${started.join(", ")} could not start while ${[...held].join(", ")} is kept away: the start script needs the DNS name of every pod`;
+    const text =
+      `${started.join(", ")} cannot start while the database pod is blocked on ${[...held].join(", ")}, ` +
+      "because the start script needs the DNS name of every pod";
     const remedy =
-      "bring all nodes back, delete the pods with the label app=ovnha-hold, and run this again; ovnha restore replaces the files of all members at once";
+      "bring all nodes back, delete the pods with the label app=ovnha-hold, and run this command again. " +
+      "To replace the files of all members at once, use `ovnha restore`";
     return [{ code: "NO_COMMANDS", text, remedy }];
   }
   return [];

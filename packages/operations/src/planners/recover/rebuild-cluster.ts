@@ -1,6 +1,7 @@
 /** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
 import { HERE } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
+import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.ts";
@@ -57,7 +58,7 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
       ...(restore === undefined ? lossesOf(situation, source, unread) : [restoreLoss(restore)]),
       ...missed.map((file) => `any newer writes in ${file}`),
       ...("takenMs" in source ? (source.passedOver ?? []) : []).map(
-        (newer) => `a newer backup is passed over: ${newer}`,
+        (newer) => `the writes in a newer backup that is unusable (${newer})`,
       ),
       ...damagedContinuousFiles(situation.key, options),
       ...newerHandMade(situation, source),
@@ -79,7 +80,7 @@ function onUnknownServers({ servers, clusterId }: Situation): string[] {
 }
 
 function restoreLoss(plan: string): string {
-  return `what the interrupted restore ${plan} was to replace; ovnha recover --undo puts that back instead`;
+  return `the data from before the interrupted restore ${plan} (to get it back instead, run \`ovnha recover --undo\`)`;
 }
 
 /** Returns the set-aside and continuous backup files that could not be read, and that may be newer than the source. */
@@ -94,9 +95,11 @@ function missedFiles({ key, options }: Situation, source: Server | SourceFacts |
 function askAboutUnread(files: readonly string[]): PlanFinding {
   return {
     code: "NO_FILE",
-    text: `${files.join(", ")} could not be read, and may have the newest rows`,
+    text: `cannot read ${files.join(", ")}, which may have the most recent data`,
     remedy:
-      "check the file, its permissions and its host, and that $TMPDIR here has room for twice the file; to do without it, add --accept newer-file",
+      "check the file, its permissions and its host. " +
+      "Also check that $TMPDIR on this machine has room for twice the file's size. " +
+      "To recover without the file, add --accept newer-file",
     flags: ["--accept", "newer-file"],
   };
 }
@@ -107,19 +110,20 @@ function noContent(situation: Situation): PlanFinding {
   const handMade = handMadeNames(situation, 0);
   const remedies = [
     other?.problems[0] !== undefined
-      ? `${other.path} is damaged: ${other.problems[0]}; look for a whole one with: ovnha backup verify`
+      ? `${other.path} is corrupt (${other.problems[0]}). To find an intact backup, run: ovnha backup verify`
       : other &&
-        `the newest backup has another cluster id, as after an earlier rebuild; if it is yours, run: ovnha restore ${other.path}`,
+        "the newest backup has a different cluster ID, which can happen after a rebuild. " +
+          `If the backup is from this site, run \`ovnha restore ${other.path}\``,
     handMade &&
-      `these files have no manifest, so their age and origin are not known: ${handMade}; choose one, and run: ovnha restore FILE`,
+      `ovnha cannot tell the age or origin of files without a manifest (${handMade}). ` +
+        "To use such a file, run `ovnha restore FILE`",
   ].filter((remedy) => remedy !== undefined);
   return {
     code: "NO_FILE",
-    text: "no member has a usable file, and no backup of this cluster was found",
+    text: "no member has a usable database file, and no backup of this cluster was found",
     remedy:
       backupLocation(situation) +
-      (remedies.join("; ") ||
-        "write the folder of the backups as backups: into the site file, or run: ovnha restore FILE"),
+      (remedies.join("; ") || 'set "backups" in the site file to your backup directory, or run: ovnha restore FILE'),
   };
 }
 
@@ -138,7 +142,9 @@ function handMadeNames({ options, key }: Situation, sinceMs: number): string | u
 function newerHandMade(situation: Situation, source: Server | SourceFacts): string[] {
   const names = "takenMs" in source ? handMadeNames(situation, source.takenMs) : undefined;
   if (names === undefined) return [];
-  return [`any newer writes in ${names} (without a manifest; to use such a file instead, run: ovnha restore FILE)`];
+  return [
+    `any newer writes in ${names} (skipped for lack of a manifest; to use such a file, run \`ovnha restore FILE\`)`,
+  ];
 }
 
 /** Another operator may have rebuilt the cluster, so that this machine remembers a former id. */
@@ -149,8 +155,8 @@ function laterBackup({ options, key, lineage, accidental }: Situation, own: Sour
       database === key && takenMs > own.takenMs && !known.includes(cid) && clientRows(key, rows) > 0,
   );
   if (later === undefined) return [];
-  const text = `the newest backup, ${later.path}, has another cluster id than ${own.path}`;
-  return [{ code: "AMBIGUOUS", text, remedy: "choose one of them, and run: ovnha restore FILE" }];
+  const text = `the newest backup, ${later.path}, has a different cluster ID from ${own.path}`;
+  return [{ code: "AMBIGUOUS", text, remedy: "choose the backup that holds your data, and run: ovnha restore FILE" }];
 }
 
 /** The operator's word counts only where no observation contradicts it. */
@@ -163,14 +169,16 @@ function mayBeStopped(situation: Situation, server: Server): boolean {
 function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
   const { server, question } = repair;
   if (question !== undefined && mayBeStopped(situation, server) && !isDenied(server)) {
-    const remedy = `${question.remedy}. It may still work and have newer data; only if it is switched off and stays off, add --stopped ${server.name}`;
+    const remedy =
+      `${question.remedy}. The member may still be running and have newer data. ` +
+      `Add --stopped ${server.name} only if it is powered off and will stay off`;
     return { ...repair, question: { ...question, remedy, flags: ["--stopped", server.name] } };
   }
   if (question !== undefined) return repair;
   const { disk } = server.view.seen;
   if (disk?.ok === true) return repair;
-  const problem = `its file cannot be read (${disk?.error.message ?? "no access to its host"})`;
-  return ask(server, problem, "NO_FILE", "check its host, and the ssh entry for it in the site file");
+  const problem = `cannot read the database file (${disk?.error.message ?? "no access to its host"})`;
+  return ask(server, problem, "NO_FILE", "check the member's host, and its ssh setting in the site file");
 }
 
 function lossesOf(
@@ -181,14 +189,16 @@ function lossesOf(
   if ("takenMs" in source && source.isContinuous === true) return [continuousLoss(source, options)];
   if ("takenMs" in source && source.kind === "backup") {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
-    return [`writes since ${timeText(source.takenMs)} (the backup has ${rows} rows)`];
+    return [`writes since ${timeText(source.takenMs)} (the backup has ${plural(rows, "row")})`];
   }
   // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
   const { modifiedMs = 0, lastWriteMs = modifiedMs } =
     "takenMs" in source ? { modifiedMs: source.takenMs, lastWriteMs: undefined } : (source.file ?? {});
-  const holder = away.length === 0 ? "a lost file had" : `${namesOf(away)} took`;
+  const holder = away.length === 0 ? "other members" : namesOf(away);
   // A survivor can lag behind the members that were lost, whose last writes the chassis may have seen.
-  return [`writes after ${timeText(lastWriteMs)}, if ${holder} any (ports that they created go offline)`];
+  return [
+    `any writes after ${timeText(lastWriteMs)} that reached only ${holder} (ports created by such writes go offline)`,
+  ];
 }
 
 /** No server can read past damage, so the end of such a log is not known. */
@@ -196,16 +206,19 @@ function behindDamage(members: readonly Server[]): string[] {
   const damaged = members.filter(
     ({ file, state }) => state !== "answers" && file?.damage !== undefined && file.isTorn !== true,
   );
-  return damaged.length === 0 ? [] : [`any newer entries behind the damage in the file of ${namesOf(damaged)}`];
+  return damaged.length === 0
+    ? []
+    : [`any newer log entries after the corrupt part of the database file on ${namesOf(damaged)}`];
 }
 
 function keepStopped(away: readonly Server[]): PlanFinding {
   const isKept = away.every(({ member }) => member.databases.nb.keepAway !== undefined);
   return {
     code: "LEFT_OUT",
-    text: `${namesOf(away)}: not in the new cluster`,
+    text: `${namesOf(away)}: left out of the rebuilt cluster`,
     remedy: isKept
-      ? "a pod named ovnha-hold keeps the database pod away; when the node is back, the next recovery adds it"
-      : "when a host returns, keep its servers from starting with the old files; the next recovery adds it",
+      ? "when the node is back, run the recovery again to add it. Until then, an ovnha-hold pod blocks its database pod"
+      : "when the host is back, do not let its servers start with their old database files. " +
+        "Run the recovery again to add it",
   };
 }

@@ -1,4 +1,5 @@
 /** Advice for a site whose members all have another cluster than its own: after a wipe, or after a manual restore. */
+import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import { recordedOwnCluster } from "../../survey/own-cluster.ts";
 import type { Server } from "../../survey/server.ts";
@@ -23,23 +24,28 @@ export function hasSetAsideFile({ key, clusterId, options: { setAside = [], host
  */
 export function askAboutReplacement(situation: Situation, server: Server, id: string): MemberRepair {
   const { key, database, options, clusterId: own = "" } = situation;
-  const content = `${options.rows?.[key]?.[id] ?? "the"} rows of cluster ${id}`;
-  const detail = `${content}; no member has a file of cluster ${own} any more`;
+  const rows = options.rows?.[key]?.[id];
+  const content = `${rows === undefined ? "the rows" : plural(rows, "row")} of cluster ${id}`;
+  const detail = `the database holds ${content}, and no member has a file of the original cluster ${own} any more`;
   const continuous = continuousBackupOf(options, key, own);
   const restore =
     continuous !== undefined
-      ? `add --accept second-cluster to set this cluster aside and restore the continuous backup, which ends at ${timeText(continuous.takenMs)}`
-      : `run \`ovnha restore BACKUP\` with the newest backup from before the loss, and add --accept second-cluster only if it asks for that`;
+      ? "add --accept second-cluster to discard this cluster (its files are kept) and restore the continuous backup, " +
+        `which ends at ${timeText(continuous.takenMs)}`
+      : "run `ovnha restore BACKUP` with the newest backup from before the loss. " +
+        "Add --accept second-cluster only if the restore asks for it";
   if (recordedOwnCluster(id, { ...situation, evidence: options }) !== undefined) {
-    const remedy = `do not start or accept this cluster, which was bootstrapped on wiped disks; ${backupLocation(situation)}${restore}`;
-    return ask(server, "new cluster from a wiped disk", "SECOND_CLUSTER", remedy, detail);
+    const remedy =
+      "do not start or accept this cluster, which was bootstrapped on wiped disks. " +
+      `To get your data back: ${backupLocation(situation)}${restore}`;
+    return ask(server, "bootstrapped a new cluster after a disk wipe", "SECOND_CLUSTER", remedy, detail);
   }
   const accept =
     options.expected?.clusterIds?.[database] === undefined
       ? "run `ovnha doctor --accept content-lost`"
-      : `write its id as expected.clusterIds.${database} into the site file`;
+      : `set expected.clusterIds.${database} to ${id} in the site file`;
   const remedy = `if you restored this cluster manually and it has your switches and ports, ${accept}. If the disks were wiped: ${backupLocation(situation)}${restore}`;
-  return ask(server, "another cluster than the known one", "SECOND_CLUSTER", remedy, detail);
+  return ask(server, "unexpected cluster ID", "SECOND_CLUSTER", remedy, detail);
 }
 
 /** Returns the first clause of a remedy, which says where the keeper has its backups. It is empty if no keeper has recorded that. */
@@ -47,6 +53,6 @@ export function backupLocation({ siteRecord, servers }: Situation): string {
   const { backups } = siteRecord ?? {};
   if (backups === undefined) return "";
   const isInPods = servers.some(({ member }) => member.tools.kind === "pod");
-  const hint = isInPods ? "inside its pod, if it runs in one" : "log in there, or copy that directory";
+  const hint = isInPods ? "inside the keeper's pod, if it has one" : "log in there, or copy that directory";
   return `the keeper's backups are in ${backups.directory} on ${backups.host} (${hint}); `;
 }

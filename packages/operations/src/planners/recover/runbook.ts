@@ -32,11 +32,11 @@ export type Runbook = {
   readonly sections: readonly RunbookSection[];
 };
 
-const IN_SHELLS = ["Run each command that begins with the name of a member in that member's shell."];
+const IN_SHELLS = ["If a command is prefixed with a member's name, run it in that member's shell."];
 const ON_THIS_MACHINE = [
   "Run all commands on this machine, in bash, one at a time.",
-  "If a command that changes something fails, do not go on.",
-  "Skip the pod of a node that is off.",
+  "Stop if a command that makes a change fails.",
+  "Skip the pod on any node that is powered off.",
 ];
 
 /** Makes a runbook: commands that show the state, and then every step of the plan that `planRecovery` makes. */
@@ -51,7 +51,7 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ? plan
       : { ...plan, actions: [], losses: [], steps: [], questions: [...plan.questions, ...refusals] };
   const about = [
-    ...problems.map((text) => `wrong: ${text}`),
+    ...problems.map((text) => `problem: ${text}`),
     ...actions.map((text) => `plan: ${text}`),
     ...losses.map((text) => `loses: ${text}`),
   ];
@@ -69,21 +69,21 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     notes.length + own.length === 0 ? [] : [{ title, notes, steps: own.map(numbered) }];
   const sections = [
     ...section(
-      "Reach the files",
+      "Get access to the database files",
       pods.length === 0 ? [] : byKubectl === undefined ? IN_SHELLS : ON_THIS_MACHINE,
       pods.map(({ name, start, wait, enter }) =>
         byKubectl === undefined
-          ? byYou(`pod.${name}`, `Start a pod with the folders of ${name}, and open a shell in it`, [
+          ? byYou(`pod.${name}`, `Start a helper pod that mounts the directories of ${name}, and open a shell in it`, [
               start,
               wait,
               enter,
             ])
-          : byYou(`pod.${name}`, `Start a pod with the folders of ${name}`, [start, wait]),
+          : byYou(`pod.${name}`, `Start a helper pod that mounts the directories of ${name}`, [start, wait]),
       ),
     ),
     ...section(
-      "Read the state",
-      ["These commands change nothing. Keep what they print."],
+      "Record the current state",
+      ["These commands are read-only. Save their output."],
       lookSteps(site, verdict, observation),
     ),
     ...section(
@@ -97,13 +97,13 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       steps.filter(({ phase }) => phase === "prove"),
     ),
     ...section(
-      "Remove the pods that reach the files",
+      "Remove the helper pods",
       [],
-      pods.map(({ name, remove }) => byYou(`remove.${name}`, `Remove the one on ${name}`, [remove])),
+      pods.map(({ name, remove }) => byYou(`remove.${name}`, `Remove the helper pod on ${name}`, [remove])),
     ),
     ...section(
-      "Left for you",
-      questions.map(({ text, remedy }) => `${text}; ${remedy}`),
+      "Needs manual action",
+      questions.map(({ text, remedy }) => `${text}. Remedy: ${remedy}`),
       [],
     ),
   ];
@@ -135,13 +135,17 @@ function titleOf({ health, databases }: Verdict): string {
   const wrong = databases
     .filter((one) => one.health !== "ok" && one.health !== "not-applicable")
     .map(({ database }) => database);
-  return wrong.length === 0 ? "Nothing is wrong" : `Runbook for ${wrong.join(" and ")}: ${health}`;
+  return wrong.length === 0 ? "No problems found" : `Runbook for ${wrong.join(" and ")}: ${health}`;
 }
 
 function summaryOf({ databases }: Verdict): string[] {
   return databases.map(({ database, health, quorum, leader, findings }) => {
     const codes = [...new Set(findings.filter((finding) => weightOf(finding) !== "info").map(({ code }) => code))];
-    return `${database}: ${health}; quorum ${quorum.state}: ${quorum.live} of ${quorum.configured} live, ${quorum.needed} needed; leader ${leader?.member ?? leader?.short ?? "unknown"}${codes.length > 0 ? `; ${codes.join(", ")}` : ""}`;
+    return (
+      `${database}: ${health}; quorum: ${quorum.state} (${quorum.live} of ${quorum.configured} up, ` +
+      `${quorum.needed} needed); leader: ` +
+      `${leader?.member ?? leader?.short ?? "unknown"}${codes.length > 0 ? `; ${codes.join(", ")}` : ""}`
+    );
   });
 }
 
@@ -168,7 +172,7 @@ function lookSteps(site: Site, verdict: Verdict, observation: Observation): Step
       const ask = remote.startsWith("unix:")
         ? runAt(member, [...toolPrefix, "ovsdb-client", "query", remote, query], { tools: true })
         : runAt("here", ["ovsdb-client", "query", remote, query]);
-      steps.push(look(`row.${member}`, `Ask ${member} for its row of ${database}`, ask));
+      steps.push(look(`row.${member}`, `Query the _Server database on ${member} for the state of ${database}`, ask));
       if (health === "ok") continue;
       const log = runAt(member, ["tail", "-n", "50", logFile]);
       steps.push(look(`log.${member}`, `Read the end of ${member}'s log`, log));

@@ -34,11 +34,11 @@ export function sharedStop(site: Site, decisions: readonly Decision[]): SharedSt
     )
     .flatMap(({ name: member, id: serverId = "" }) => observed({ type: "has-file", database, member, serverId }));
   const isSafe = decision?.repair !== undefined && decision.questions.every(({ code }) => HARMLESS.includes(code));
-  const text = `the rebuild would restart all servers of ${database} too, and that is not known to be safe`;
-  const remedy = decision === undefined ? "leave out --db" : `solve the problems of ${database} first`;
+  const text = `the rebuild would also restart all ${database} servers, and ovnha cannot confirm that this is safe`;
+  const remedy = decision === undefined ? "run the command without --db" : `fix the ${database} problems first`;
   return {
     key,
-    actions: [`[${key}] all servers restart with the rebuild`],
+    actions: [`[${key}] restart all servers as part of the rebuild`],
     blockers: isSafe ? [] : [{ code: "ALSO_DOWN", text, remedy }],
     checks,
   };

@@ -72,10 +72,12 @@ function merged<T extends { readonly text: string }>(
 export function actionsOf({ repair, rebuild, works, servers, proved }: Decision): string[] {
   if (rebuild !== undefined) {
     const { source } = rebuild;
-    if (!("takenMs" in source)) return [`rebuild from the file of ${source.name}`];
+    if (!("takenMs" in source)) return [`rebuild the cluster from the database file on ${source.name}`];
     if (source.isContinuous === true) return [`restore the continuous backup ${baseName(source.path)}`];
     if (source.kind === "backup") return [`restore ${baseName(source.path)}`];
-    return [`rebuild from the file in ${source.path.split("/").slice(-3, -1).join("/")} on ${source.at}`];
+    return [
+      `rebuild the cluster from the database file in ${source.path.split("/").slice(-3, -1).join("/")} on ${source.at}`,
+    ];
   }
   if (repair === undefined) return [];
   const { first, later, ghosts, renewals } = repair;
@@ -95,7 +97,11 @@ export function actionsOf({ repair, rebuild, works, servers, proved }: Decision)
     ...wake(first),
     ...(works || (first.length > 0 && later.length === 0) ? [] : ["wait for a leader"]),
     ...wake(later),
-    ...(ghosts.length === 0 ? [] : [`remove ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`]),
+    ...(ghosts.length === 0
+      ? []
+      : [
+          `remove stale server ${ghosts.length === 1 ? "ID" : "IDs"} ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`,
+        ]),
     ...say("replace", renewed),
     ...say(
       "wait for",

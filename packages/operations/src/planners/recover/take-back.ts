@@ -68,7 +68,7 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
   const plan = makePlan(observation, {
     id: hosts.id,
     kind: "recovery",
-    title: `Take back the ${record.kind} ${record.plan} of ${new Date(record.atMs).toISOString()}`,
+    title: `Undo ${record.kind} ${record.plan} from ${new Date(record.atMs).toISOString()}`,
     databases,
     supersedes: [record.plan],
     undoes: record.plan,
@@ -85,11 +85,13 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     ...plan,
     kind: "recovery",
     workFolder: hosts.workFolder,
-    rehearsal: { variations: 0, reason: "the plan was begun on another machine" },
+    rehearsal: { variations: 0, reason: "the operation was started on another machine" },
     rebuilt: [],
     problems: [],
-    actions: [`put back the files from before the ${record.kind} ${record.plan}, and start the servers that ran`],
-    losses: isPlaced ? ["what clients have written to the new cluster; its files are kept"] : [],
+    actions: [
+      `move back the database files from before ${record.kind} ${record.plan}, and start the servers that were running`,
+    ],
+    losses: isPlaced ? ["all writes to the new cluster (its database files are kept)"] : [],
     estimatedMs: 10_000,
     questions: [],
     warnings: [],
@@ -98,8 +100,12 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
 
 function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: boolean): PlanFinding[] {
   if (!hasMovedAll) {
-    const text = `the ${kind} ${plan} has made no new cluster, and a member that has joined again cannot go back`;
-    return [{ code: "POINT_OF_NO_RETURN", text, remedy: "a recovery finishes it" }];
+    const text =
+      `${kind} ${plan} cannot be undone. It created no new cluster, ` +
+      "and a member that has rejoined cannot use its old database file";
+    return [
+      { code: "POINT_OF_NO_RETURN", text, remedy: "finish the operation instead: run the recovery without --undo" },
+    ];
   }
   return hosts.members.flatMap((member) =>
     member.reachable
@@ -107,8 +113,8 @@ function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: bo
       : [
           {
             code: "MEMBER_UNREACHABLE",
-            text: `${member.name} cannot be reached: ${member.reason}`,
-            remedy: "bring its host back",
+            text: `${member.name} is unreachable: ${member.reason}`,
+            remedy: "bring the host back, then try again",
           },
         ],
   );
@@ -116,22 +122,22 @@ function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: bo
 
 const LOSES_WRITES: PlanFinding = {
   code: "STILL_ALIVE",
-  text: "the new cluster has been started, and an undo loses what clients have written to it",
-  remedy: "take a backup first; to accept the loss, add --accept lose-writes",
+  text: "the new cluster has already started, so an undo loses everything that clients have written to it",
+  remedy: "take a backup first. Then, to accept the loss, add --accept lose-writes",
   flags: ["--undo", "--accept", "lose-writes"],
 };
 
 export const NOTHING_OLD: PlanFinding = {
   code: "NO_FILE",
-  text: "no member has a file from before that plan, so there is nothing to go back to",
-  remedy: "leave the servers as they are; to change their content, restore a backup",
+  text: "the operation cannot be undone, because no member has a database file from before it",
+  remedy: "leave the servers as they are. If you need different data, restore a backup",
 };
 
 function returnStep(targets: readonly Target[], oldFolder: (target: Target) => string): Step {
   return step({
     id: "return",
     phase: "place",
-    title: `Move the old files of ${targetText(targets)} back`,
+    title: `Move the old database files back: ${targetText(targets)}`,
     before: targets.map(unlocked),
     do: targets.flatMap((target) => {
       const { file, companions } = target.member.databases[target.key];
@@ -139,7 +145,10 @@ function returnStep(targets: readonly Target[], oldFolder: (target: Target) => s
       const move = (to: string): Action => ({ kind: "move", at: target.member.name, from: old(to), to });
       return inLane(target, [file, ...companions].map(move));
     }),
-    undo: { kind: "impossible", reason: "the old files are in use again; a recovery repairs what is left" },
+    undo: {
+      kind: "impossible",
+      reason: "the old database files are in use again. Run a recovery to repair any remaining problems",
+    },
   });
 }
 
@@ -148,7 +157,7 @@ function startAgain(context: PlanContext, targets: readonly Target[], isPlaced: 
   const start = step({
     id: "start",
     phase: "start",
-    title: `Start ${targetText(targets)} again, on the old files`,
+    title: `Start ${targetText(targets)} with the old database files`,
     do: actions,
   });
   const tell = staleAfterUndo(context);

@@ -32,9 +32,9 @@ const inPod = (path: string): string => `/tmp/${baseName(path)}`;
 
 /** The usual titles name files of this machine, and comparisons that only ovnha makes. */
 function titleOf({ title, do: [first] }: Step): string {
-  if (first?.kind === "convert") return `Read the rows of ${DATABASE_NAMES[first.database]} into ${inPod(first.to)}`;
+  if (first?.kind === "convert") return `Extract the ${DATABASE_NAMES[first.database]} data into ${inPod(first.to)}`;
   if (first?.kind === "create-cluster")
-    return `Make a finished file of ${DATABASE_NAMES[first.database]} for each member`;
+    return `Create a new ${DATABASE_NAMES[first.database]} database file for each member`;
   return title;
 }
 
@@ -101,7 +101,7 @@ export class WithKubectl {
         const convert = this.#on(maker, script(CONVERT, from, inPod(action.to)));
         return [
           ...(isFetched ? [] : [this.#send(HERE, action.from, maker, from)]),
-          `${convert}   # needs 2.17.7, 3.0.5, 3.1.2 or later, because older releases can empty sets`,
+          `${convert}   # needs Open vSwitch 2.17.7, 3.0.5, 3.1.2 or later (older versions can empty set columns)`,
         ];
       }
       case "create-cluster":

@@ -19,12 +19,18 @@ export function tasksAfterJoin(
     return count !== undefined && proved.length > count;
   });
   if (outgrown !== undefined)
-    add("the site file expects fewer members", `set expected.members to ${outgrown.proved?.length}`);
+    add(
+      "the cluster will have more members than the site file expects",
+      `set expected.members to ${outgrown.proved?.length} in the site file`,
+    );
   // A pod starts its own ovn-northd, and `protect` works only on hosts.
   if (site.profile.pods !== undefined) return tasks;
   const northd = facts.northd?.[name];
   if (northd === "stopped" || northd === "unknown")
-    add(`the join does not start ovn-northd on ${name}`, "start it afterwards, and enable OVN's services at boot");
+    add(
+      `the join does not start ovn-northd on ${name}`,
+      "start ovn-northd after the join, and enable the OVN services at boot",
+    );
   add(`the join does not install the disk guard on ${name}`, "run `ovnha protect` afterwards");
   return tasks;
 }

@@ -48,8 +48,8 @@ function planForMember(
 ): RestorePlan {
   const target = site.members.find((member) => member.name === name);
   if (target === undefined)
-    throw new PlanError("ARGUMENT", `the site has no member ${JSON.stringify(name)}`, {
-      remedy: `name one of ${site.members.map((member) => member.name).join(", ")}`,
+    throw new PlanError("ARGUMENT", `the site file has no member named ${JSON.stringify(name)}`, {
+      remedy: `specify one of: ${site.members.map((member) => member.name).join(", ")}`,
     });
   const { id, atMs, workFolder } = facts;
   const { accept = [], connectMs = 180_000, survey } = options;
@@ -89,7 +89,7 @@ function planForMember(
         layout,
         needsCluster
           ? CONVERT_TO_CLUSTER
-          : "a standby or a relay copies all rows when it starts; it needs no replacement",
+          : "no replacement is needed, because a standby or relay copies all data when it starts",
       );
       return [];
     }
@@ -97,20 +97,24 @@ function planForMember(
     if (stop.length === 0 || start.length === 0)
       findings.refuse(
         "NO_COMMANDS",
-        `no commands are known that stop and start ${DATABASE_NAMES[key]} on ${name}`,
+        `ovnha has no commands to stop and start ${DATABASE_NAMES[key]} on ${name}`,
         site.profile.pods?.statefulSets === undefined
-          ? "give the commands in the site file"
+          ? 'add "stop" and "start" commands to the site file'
           : noFilesRemedy(site.profile),
       );
     else if (isInDatabasePod(target))
       findings.refuse(
         "NO_COMMANDS",
-        `the files of ${name} are reached only through its pod, which the plan stops`,
+        `ovnha can access the database files on ${name} only through the database pod, which this operation must stop`,
         noFilesRemedy(site.profile),
       );
     const situation = situations.find((one) => one.key === key);
     if (situation === undefined)
-      findings.refuse("NOT_FOUND", `${DATABASE_NAMES[key]} was not observed`, "observe it too");
+      findings.refuse(
+        "NOT_FOUND",
+        `no status was collected for ${DATABASE_NAMES[key]}`,
+        "include this database in the observation",
+      );
     return (situation && decideRenewal(situation, target, options.isNew === true, findings)) ?? [];
   });
   const beside = stoppedWith([target], databases);
@@ -120,8 +124,8 @@ function planForMember(
   if (decisions.some(({ repair }) => repair?.renewals.some(({ ids }) => ids.length > 0)))
     findings.warn(
       "POINT_OF_NO_RETURN",
-      "once the cluster has forgotten the old server id, its file can never come back",
-      "until then everything can be undone",
+      "once the old server ID is removed from the cluster, the old database file can never be used again",
+      "no action is needed. You can undo the operation until that step",
     );
   const remaining =
     options.isNew === true && findings.blockers.length === 0 ? tasksAfterJoin(site, facts, name, decisions) : [];

@@ -30,10 +30,11 @@ export function joinAddress(
   if (wanted !== inUse && !isIntended) {
     findings.warn(
       "ADDRESS",
-      `${joiner.name} joins ${database} at ${inUse}, because the cluster's Raft traffic is ${isSsl ? "not encrypted" : "encrypted"}`,
+      `${joiner.name} will join ${database} at ${inUse}, ` +
+        `because the cluster's Raft traffic is ${isSsl ? "not encrypted" : "encrypted"}`,
       isSsl
-        ? `to move it to TLS, set its ${key}.address to ${wanted} in the site file`
-        : "write that address into the site file",
+        ? `to move the member to TLS, set its ${key}.address to ${wanted} in the site file`
+        : `set the member's ${key}.address to ${inUse} in the site file`,
     );
     return inUse;
   }
@@ -64,13 +65,15 @@ function checkCertificates(situation: Situation, joiner: Server, voters: readonl
     findings.refuse(
       "ADDRESS",
       `${joiner.name} cannot join ${database} over TLS: no certificate files were found in the server options on ${namesOf(lacking)}`,
-      `give ${OPTIONS} to every server and run ovnha restart, or keep the tcp: address in the site file`,
+      `add ${OPTIONS} to every server's options and run \`ovnha restart\`. ` +
+        "To join without TLS, keep the tcp: address in the site file",
     );
   else if (!isRunning)
     findings.warn(
       "ADDRESS",
-      `${joiner.name} joins ${database} over TLS, but its server is not running, so its certificates cannot be checked`,
-      `make sure that it starts with ${OPTIONS}`,
+      `${joiner.name} will join ${database} over TLS, ` +
+        "but its certificates cannot be checked because its server is not running",
+      `make sure that the server starts with ${OPTIONS}`,
     );
 }
 
@@ -82,7 +85,7 @@ function checkKeysLoaded({ database }: Situation, servers: Iterable<Server>, fin
       findings.refuse(
         "ADDRESS",
         `${database} cannot move to TLS: the server on ${name} could not load its key or a certificate (${error})`,
-        `correct the files, and run ovnha restart ${name}`,
+        `fix the key and certificate files, then run \`ovnha restart ${name}\``,
       );
   }
 }
@@ -101,7 +104,7 @@ function checkTlsLinks({ database }: Situation, joiner: Server, voters: readonly
       findings.refuse(
         "ADDRESS",
         `${database}: ${namesOf(cutOff)} cannot connect to ${peer.name} at ${peer.address}, so moving another member to TLS could cost the quorum`,
-        "check that the same authority has signed the certificates of all servers; ovnha doctor shows the errors",
+        "check that the same CA signed the certificates of all servers. Run `ovnha doctor` to see the errors",
       );
   }
 }

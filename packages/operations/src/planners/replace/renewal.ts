@@ -1,5 +1,6 @@
 /** Whether one member may get a new file, by the rules of a recovery, and what the others must do for that. */
 import { majorityOf, type SiteMember } from "@ovnha/cluster/core";
+import { plural } from "../../plan/plural.ts";
 import { commandText } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { judgeOther } from "../../survey/clusters.ts";
@@ -39,7 +40,7 @@ export function decideRenewal(
   const { name } = written;
   const found = servers.find((other) => other.name === name);
   if (leader === undefined || found === undefined) {
-    findings.refuse("NO_QUORUM", `${database} has no leader with a quorum`, "bring it back first: ovnha recover");
+    findings.refuse("NO_QUORUM", `${database} has no leader with a quorum`, "recover the cluster first: ovnha recover");
     return undefined;
   }
   const voters = connectedIn(situation);
@@ -54,25 +55,30 @@ export function decideRenewal(
   const conflict = releaseConflict(situation, found);
   if (conflict !== undefined) findings.refuse(conflict.code, conflict.text, conflict.remedy ?? "");
   if (hasAddress(options.hosts, name, address) === false && server.movedTo !== undefined)
-    findings.refuse("ADDRESS", `the host of ${name} does not have the address of ${address}`, "correct the site file");
+    findings.refuse(
+      "ADDRESS",
+      `the Raft address ${address} uses an IP address that the host of ${name} does not have`,
+      "correct the member's address in the site file",
+    );
   if (isNew && ids.length > 0)
     findings.refuse(
       "ADDRESS",
       `${database} already has a server at ${ids[0]?.address}`,
-      `if that server is down, run: ovnha recover; to give it up, run: ${commandText(["ovnha", "replace", name])}`,
+      "if that server is down, run `ovnha recover`. To discard its database file and replace it, run: " +
+        `${commandText(["ovnha", "replace", name])}`,
     );
   if (!ids.every(isWhole))
     findings.refuse(
       "FULL_ID_UNKNOWN",
-      `only four digits of the old id of ${name} in ${database} are known`,
-      "give access to a member's file in the site file",
+      `the old server ID of ${name} cannot be removed from ${database}, because only its first four digits are known`,
+      "configure access to a member's database file in the site file, so that ovnha can read the full ID",
     );
   const isVoting = voters.includes(found);
   if (isVoting)
     findings.refuse(
       "STILL_ALIVE",
-      `${database}: ${name} is connected to its cluster, so that nothing needs to be replaced`,
-      `to replace only its other database: --db ${key === "nb" ? "sb" : "nb"}`,
+      `${database}: ${name} is connected to the cluster and does not need to be replaced`,
+      `to replace only the member's other database, add --db ${key === "nb" ? "sb" : "nb"}`,
     );
   const isOther = found.clusterId !== undefined && found.clusterId !== clusterId && !found.isJoining;
   return {
@@ -104,7 +110,8 @@ function checkQuorum(
   if (live.length < majorityOf(size))
     findings.refuse(
       "NO_QUORUM",
-      `${database}: ${live.length} of ${size} configured servers are connected without ${target.name}, and ${majorityOf(size)} must be`,
+      `${database} has no quorum without ${target.name}: ${live.length} of ${plural(size, "server")} connected, ` +
+        `${majorityOf(size)} needed`,
       "bring another member back first",
     );
   // A wrong address would have the cluster remove a server that works.
@@ -112,7 +119,7 @@ function checkQuorum(
     if (!isSameAddress(address, member.addresses[key]))
       findings.refuse(
         "ADDRESS",
-        `${name}'s ${database} has the raft address ${address}, and the site file gives ${member.addresses[key]}`,
+        `${name}'s ${database} has the Raft address ${address}, but the site file says ${member.addresses[key]}`,
         "correct the addresses in the site file",
       );
   const others = listed.filter((line) => !ids.includes(line));
@@ -124,21 +131,23 @@ function checkQuorum(
   if (stranger !== undefined)
     findings.warn(
       "ADDRESS",
-      `${database} has a server ${stranger.id.slice(0, 4)} at ${stranger.address}, which the site file does not have`,
-      `it counts for the majority; correct the site file, or if its host is gone for good, run: ${kick}`,
+      `${database} lists server ${stranger.id.slice(0, 4)} at ${stranger.address}, ` +
+        "which is not in the site file but counts toward the quorum",
+      `correct the site file. If the host of that server is permanently gone, remove it instead: ${kick}`,
     );
   if (ids.length > 0) return;
   // A new host can always wait. A member that returns is only refused if its failure would raise the majority.
   if (live.length >= majorityOf(size) && (isNew ? live.length < size : isRiskyToGrow(live.length, size)))
     findings.refuse(
       "QUORUM_AFTER",
-      `${database}: only ${live.length} of ${size} servers are connected, and ${target.name} would count for the majority even if it failed while it joins`,
-      `first bring the missing server back, or remove it: ${kick}`,
+      `${database}: ${target.name} cannot join safely with only ${live.length} of ${size} servers connected, ` +
+        "because a failed join would still count toward the quorum",
+      `first bring the missing server back. If it is permanently gone, remove it with \`${kick}\``,
     );
   if (size % 2 === 1)
     findings.warn(
       "MEMBER_COUNT",
-      `${database} will have ${size + 1} members, which survive no more failures than ${size}`,
+      `${database} will have ${size + 1} members, and will tolerate no more failures than with ${size}`,
       "add or remove one more member afterwards",
     );
 }
@@ -149,8 +158,10 @@ export function checkJoined(whole: Situation, joined: string | undefined, findin
   if (joined === undefined || !accidental.includes(joined)) return;
   findings.refuse(
     "AMBIGUOUS",
-    `${database}: the other members have cluster ${joined}, which was created on wiped disks; the site's own is ${clusterId}`,
-    `to bring that back, run: ovnha recover; if the new one is meant, write its id as expected.clusterIds.${database} into the site file`,
+    `${database}: the other members are in cluster ${joined}, which was bootstrapped on wiped disks. ` +
+      `The original cluster is ${clusterId}`,
+    "to bring back the original cluster, run `ovnha recover`. " +
+      `To keep the new cluster instead, set expected.clusterIds.${database} to ${joined} in the site file`,
   );
 }
 
@@ -162,12 +173,12 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
   const { question: doubt } = findContradiction(situation, server) ?? {};
   // The plan stops the server, and waits until no member hears it.
   if (doubt !== undefined && doubt.code !== "NOT_SILENT") {
-    findings.refuse(doubt.code, `${database} on ${doubt.text}`, doubt.remedy ?? "ovnha doctor shows the cause");
+    findings.refuse(doubt.code, `${database} on ${doubt.text}`, doubt.remedy ?? "run `ovnha doctor` to find the cause");
   } else if (leader === undefined || server.disk === undefined) {
     findings.refuse(
       "NO_FILE",
-      `the file of ${what} could not be compared with a leader's log`,
-      "ovnha doctor shows the cause",
+      `cannot compare ${what} with the leader's Raft log to rule out data loss`,
+      "run `ovnha doctor` to find the cause",
     );
   } else if (clusterId === own) {
     const lastIndex = Math.max(leader.log.index, (leader.view.status?.log?.end ?? 0) - 1);
@@ -176,29 +187,31 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
       findings.refuse(
         "NEWER_FILE",
         `${database} on ${question.text}`,
-        "ovnha recover says how to keep them, or to give them up",
+        "run `ovnha recover` to see how to keep or discard these entries",
       );
   } else if (!isJoining && server.file?.hasLeft !== true) {
     if (judgeOther(server, servers, listed, {}) === "ended") {
       if (!isCarriedOver(situation, server) && options.rows?.[key]?.[clusterId] !== 0)
         findings.refuse(
           "SECOND_CLUSTER",
-          `${what} has cluster ${clusterId}, whose rows are not known to be in cluster ${own}, and they would be set aside`,
-          "ovnha recover compares the two clusters",
+          `${what} belongs to cluster ${clusterId}, and may have data that cluster ${own} lacks. ` +
+            "That data would be discarded (the file is kept)",
+          "run `ovnha recover` to compare the two clusters",
         );
     }
     // Packages and start scripts make such a database on a new host.
     else if (server.listed.length <= 1)
       findings.refuse(
         "SECOND_CLUSTER",
-        `${what} is ${clusterId.startsWith(STANDALONE) ? "a standalone database" : "a cluster of its own"}, and its rows would be set aside`,
-        "make sure that no client needs them",
+        `${what} is ${clusterId.startsWith(STANDALONE) ? "a standalone database" : "a cluster of its own"}, ` +
+          "and its data would be discarded (the file is kept)",
+        "make sure that no client needs this data",
       );
     else
       findings.refuse(
         "NOT_THE_MEMBER",
-        `${what} is one of ${server.listed.length} members of cluster ${clusterId}, which may work`,
-        "correct the site file, or let it leave that cluster first",
+        `${what} is one of ${server.listed.length} members of a different cluster, ${clusterId}, which may be in use`,
+        "if this is the wrong host, correct the site file. Otherwise, make the server leave that cluster first",
       );
   }
 }
@@ -212,7 +225,8 @@ export function checkNeighbour(situation: Situation, name: string, findings: Fin
   if (others.length === connected.length || others.length >= majorityOf(listed.length)) return;
   findings.refuse(
     "NO_QUORUM",
-    `stopping ${name} stops its ${database} too, and only ${others.length} of ${listed.length} members of that would stay connected`,
+    `stopping ${name} also stops its ${database} server, ` +
+      `which would leave that cluster without a quorum (${others.length} of ${listed.length} connected)`,
     `bring another member of ${database} back first`,
   );
 }

@@ -1,5 +1,6 @@
 /** Whether the members have newer rows than the source. As in a rebuild, a later cluster ranks first, and then the log index. */
 import type { PlanCode } from "../../plan/plan.ts";
+import { plural } from "../../plan/plural.ts";
 import { hostFacts, type RestoreFacts, type RowReference, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import type { Findings } from "../findings.ts";
@@ -7,7 +8,7 @@ import { isAlive, serversOf } from "./check-cluster.ts";
 
 type File = Pick<RowReference, "what" | "cid" | "index" | "isSetAside">;
 
-const REMEDY = "ovnha recover finds the newest file, and may bring the cluster back without any loss";
+const REMEDY = "run `ovnha recover` instead, which finds the newest database file and may lose no data";
 
 /** `size`: how many members serve the database. */
 export function checkBehind(
@@ -26,16 +27,19 @@ export function checkBehind(
   if (ahead !== undefined && index !== undefined && applied > index)
     findings.warn(
       "SOURCE_BEHIND",
-      `${ahead.name} has applied index ${applied}, and ${path} ends at ${index}: ${applied - index} entries will be lost`,
-      "take a backup of that member first, or restore from its file (ovnha file rank)",
+      `${ahead.name} is at log index ${applied}, but ${path} ends at ${index}, ` +
+        `so ${plural(applied - index, "log entry", "log entries")} will be lost`,
+      "to keep the newer data, back up that member first, or restore from its database file (see ovnha file rank)",
     );
   const newer = newerFiles(facts, source);
   const [newest] = newer;
   if (newest === undefined) return;
   const text =
     newest.cid === cid
-      ? `${newest.what} ends at index ${newest.index}, and ${path} at ${index}: ${(newest.index ?? 0) - (index ?? 0)} entries will be lost`
-      : `${newest.what} is of cluster ${newest.cid}, which was made from the cluster of ${path}: what was written since will be lost`;
+      ? `${newest.what} ends at log index ${newest.index}, but ${path} ends at ${index}, ` +
+        `so ${plural((newest.index ?? 0) - (index ?? 0), "log entry", "log entries")} will be lost`
+      : `${newest.what} belongs to cluster ${newest.cid}, which was rebuilt after ${path} was written. ` +
+        "All later writes will be lost";
   // A restore over a cluster that works, or over one with a later id, needs a flag that already accepts this loss.
   const isReplaced = newer.some((file) => file.cid !== cid && file.isSetAside !== true);
   const isCovered = isAlive(facts, key, size) || (isReplaced && accept.includes("SOURCE_CLUSTER"));
@@ -54,7 +58,7 @@ function newerFiles(facts: RestoreFacts, source: SourceFacts): File[] {
     family.indexOf(a.cid ?? "") - family.indexOf(b.cid ?? "") || (a.index ?? 0) - (b.index ?? Number.MAX_SAFE_INTEGER);
   const inUse = facts.members.map(({ name }): File => {
     const { fileCid, server } = hostFacts(facts, name, key) ?? {};
-    return { what: `the file of ${name}`, cid: fileCid ?? server?.cid };
+    return { what: `the database file on ${name}`, cid: fileCid ?? server?.cid };
   });
   const read = (facts.references ?? []).filter(({ database }) => database === key);
   return [...read.map((file) => withUsedRows(lineage, file)), ...inUse]

@@ -1,4 +1,5 @@
 /** Judges whether the cluster may be restored now. */
+import { plural } from "../../plan/plural.ts";
 import { CONVERT_TO_CLUSTER } from "../../survey/unclustered.ts";
 import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
@@ -19,20 +20,25 @@ export function judgeCluster(
 ): void {
   const { profile, members } = context.site;
   if (restored.length === 0)
-    findings.refuse("SOURCE_MISMATCH", "no source is given", "give a backup or a database file: --source");
-  if (members.length === 0) findings.refuse("MEMBER_COUNT", "the site file has no member", "add the members");
+    findings.refuse(
+      "SOURCE_MISMATCH",
+      "no file to restore from was specified",
+      "specify a backup or database file: ovnha restore FILE",
+    );
+  if (members.length === 0)
+    findings.refuse("MEMBER_COUNT", "the site file lists no members", "add the members to the site file");
   for (const size of new Set(restored.map((key) => serving(context.site, key).length)))
     if (size % 2 === 0 && size > 0)
       findings.warn(
         "MEMBER_COUNT",
-        `${size} members tolerate no more failures than ${size - 1}`,
+        `a cluster of ${size} members tolerates no more failures than a cluster of ${size - 1}`,
         "use an odd number of members",
       );
   if (cleared.length > 0 && profile.form !== "standalone")
     findings.refuse(
       "NO_COMMANDS",
-      `the profile ${profile.name} does not create a new southbound database`,
-      "restore a backup of it too, or keep the present one: northd then corrects it",
+      `the ${profile.name} profile cannot create an empty Southbound database`,
+      "restore a Southbound backup too, or keep the current Southbound and let ovn-northd update it",
     );
   for (const key of [...restored, ...cleared])
     for (const member of serving(context.site, key)) {
@@ -44,14 +50,16 @@ export function judgeCluster(
       if (!isBare && isInDatabasePod(member))
         findings.refuse(
           "NO_COMMANDS",
-          `the files of ${member.name} are reached only through its pod, which the restore stops`,
+          `ovnha can access the database files on ${member.name} only through the database pod, which the restore must stop`,
           noFilesRemedy(profile),
         );
       if (isBare)
         findings.refuse(
           "NO_COMMANDS",
-          `no command is known that stops and starts ${DATABASE_NAMES[key]} on ${member.name}`,
-          profile.pods?.statefulSets === undefined ? "add stop and start to the site file" : noFilesRemedy(profile),
+          `ovnha has no commands to stop and start ${DATABASE_NAMES[key]} on ${member.name}`,
+          profile.pods?.statefulSets === undefined
+            ? 'add "stop" and "start" commands to the site file'
+            : noFilesRemedy(profile),
         );
     }
   for (const key of [...restored, ...cleared]) {
@@ -67,7 +75,7 @@ function checkCertificates({ members }: Site, facts: RestoreFacts, findings: Fin
   findings.warn(
     "ADDRESS",
     `the restored ${DATABASE_NAMES[key]} uses ssl: for Raft, but the servers on ${namesOf(lacking)} are running without certificates`,
-    "make sure that their start options name the certificates, or the new cluster cannot elect a leader",
+    "add the certificates to the start options of these servers. Otherwise, the new cluster cannot elect a leader",
   );
 }
 
@@ -79,14 +87,17 @@ function judgeLayout(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
   if (named("relay") !== "")
     findings.refuse(
       "NOT_CLUSTERED",
-      `${named("relay")}: a relay has no file of ${DATABASE_NAMES[key]}`,
+      `${named("relay")}: relays have no ${DATABASE_NAMES[key]} database file to restore`,
       'list the Raft members in the site file, and mark each relay with "relay: true"',
     );
   if (named("standalone") !== "" && named("clustered") === "")
     findings.refuse(
       "STILL_ALIVE",
-      `${DATABASE_NAMES[key]} is not a cluster, and runs on ${named("standalone")}; a restore makes a cluster, and everything newer than the source will be lost`,
-      `to keep the layout, stop the active server and put the backup in place of its file; ${CONVERT_TO_CLUSTER}, and first remove --sync-from and any fail-over manager`,
+      `${DATABASE_NAMES[key]} is running standalone on ${named("standalone")}. ` +
+        "A restore turns it into a cluster, and loses all writes newer than the restored file",
+      "to stay standalone, stop the active server and replace its database file with the backup. " +
+        "Otherwise, first remove --sync-from and any failover manager. " +
+        `Then, ${CONVERT_TO_CLUSTER}`,
     );
 }
 
@@ -125,14 +136,19 @@ export function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: 
   if (hasQuorum(connected, size))
     findings.refuse(
       "STILL_ALIVE",
-      `${DATABASE_NAMES[key]} is alive: ${leader === undefined ? "its members elect a leader" : `${leader.name} leads`}, ${connected.length} of ${size} members are connected; everything newer than the source will be lost`,
-      "if only one member is broken, replace it (ovnha replace NAME); to return to an old state on purpose, take a backup first",
+      `${DATABASE_NAMES[key]} still has a quorum ` +
+        `(${leader === undefined ? "election in progress" : `leader ${leader.name}`}, ` +
+        `${connected.length} of ${plural(size, "member")} connected). ` +
+        "A restore loses all writes newer than the restored file",
+      "if only one member is broken, run `ovnha replace NAME` instead. If you do want to roll back, take a backup first",
     );
   else if (isAlive(facts, key, size))
     findings.refuse(
       "STILL_ALIVE",
-      `${DATABASE_NAMES[key]} may work: the servers of ${silentMembers(facts, key).join(", ")} run, but do not answer`,
-      "check the client addresses, the certificates and the load; to restore all the same, stop these servers first",
+      `${DATABASE_NAMES[key]} may still be working: ` +
+        `ovsdb-server is running on ${silentMembers(facts, key).join(", ")}, but is not responding to ovnha`,
+      "check the client addresses, the certificates and the server load. " +
+        "If you still want to restore, stop these servers first",
     );
 }
 

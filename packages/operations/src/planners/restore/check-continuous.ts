@@ -16,19 +16,21 @@ export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findi
     const periodic =
       alternative === undefined
         ? ""
-        : `; for the periodic backup of ${timeText(alternative.takenMs)}: ${otherCommand(sources, continuous)}`;
+        : `. To use the periodic backup from ${timeText(alternative.takenMs)}, run ${otherCommand(sources, continuous)}`;
     findings.warn(
       "SOURCE_CONTINUOUS",
       `the continuous backup restores every change up to ${timeText(takenMs)}, including any mistake`,
-      `to go back to before a mistake: \`ovnha restore ${quote(folderOf(path))} --at TIME\`${periodic}`,
+      `to go back to before a mistake, run \`ovnha restore ${quote(folderOf(path))} --at TIME\`${periodic}`,
     );
   }
   for (const source of sources) {
     const { database: key, databaseName, takenMs, alternative, isContinuous } = source;
     if (alternative === undefined || !isNewer(alternative, source)) continue;
     const [chosen, other] = isContinuous === true ? ["continuous", "periodic"] : ["periodic", "continuous"];
-    const text = `this restores the ${chosen} backup of ${databaseName} of ${timeText(takenMs)}, but the ${other} backup has later changes, up to ${timeText(alternative.takenMs)}`;
-    const remedy = `to keep those changes: ${otherCommand(sources, source)}`;
+    const text =
+      `you are restoring the ${chosen} ${databaseName} backup from ${timeText(takenMs)}, ` +
+      `but the ${other} backup has later changes, up to ${timeText(alternative.takenMs)}`;
+    const remedy = `to keep those changes, run ${otherCommand(sources, source)}`;
     // Going back is the purpose of a restore over the working cluster. A newly bootstrapped empty cluster does not count.
     const isRollback =
       isAlive(facts, key, serving(site, key).length) &&

@@ -1,5 +1,6 @@
 /** Whether a source belongs to this site, and whether the two databases fit together afterwards. */
 import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { plural } from "../../plan/plural.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { sharesAddress } from "../../survey/server.ts";
@@ -26,7 +27,8 @@ export function checkOrigin(
   const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
   if ((present.length > 0 ? present : [known]).some((id) => family.includes(id ?? ""))) return;
   const remedy =
-    "choose a backup of this cluster (ovnha backup list); backups from before an earlier installation also have another cluster id";
+    "choose a backup of this cluster (ovnha backup list). " +
+    "Backups from an earlier installation of this site also have a different cluster ID";
   const own = site.members.flatMap((member) => member.addresses[key] ?? []);
   if (addresses !== undefined && !sharesAddress(addresses, own))
     findings.refuse("SOURCE_CLUSTER", `${path} is from another site, with members at ${addresses.join(", ")}`, remedy);
@@ -37,12 +39,16 @@ export function checkOrigin(
       remedy,
     );
   else if (cid !== undefined && known !== undefined)
-    findings.refuse("SOURCE_CLUSTER", `${path} is from cluster ${cid}, but this site has had cluster ${known}`, remedy);
+    findings.refuse(
+      "SOURCE_CLUSTER",
+      `${path} is from cluster ${cid}, but this site's last known cluster ID is ${known}`,
+      remedy,
+    );
   else if (addresses === undefined)
     findings.warn(
       "SOURCE_CLUSTER",
-      `the origin of ${path} is unknown: nothing shows that it is from this site`,
-      "make sure that it is not the backup of another site",
+      `cannot verify that ${path} is from this site`,
+      "make sure that the file is not a backup of another site",
     );
 }
 
@@ -55,8 +61,10 @@ export function checkNorthbound(facts: RestoreFacts, findings: Findings): void {
   if (source?.database !== "sb" || others.length > 0) return;
   const clusters = clustersOnHosts(facts, "nb");
   if (clusters.length > 1) {
-    const text = `the members have ${clusters.length} clusters of ${DATABASE_NAMES.nb}, and ovn-northd could erase Southbound from the wrong one`;
-    findings.refuse("SECOND_CLUSTER", text, "settle Northbound first: ovnha recover");
+    const text =
+      `the members are split across ${clusters.length} ${DATABASE_NAMES.nb} clusters. ` +
+      "ovn-northd could connect to the wrong one and erase Southbound";
+    findings.refuse("SECOND_CLUSTER", text, "repair Northbound first with `ovnha recover`");
   }
   const north = facts.references?.find(({ database, rows }) => database === "nb" && Object.keys(rows).length > 0);
   if (north === undefined) return;
@@ -65,7 +73,9 @@ export function checkNorthbound(facts: RestoreFacts, findings: Findings): void {
   if (datapaths >= DATAPATHS_MIN && wanted * 2 < datapaths)
     findings.refuse(
       "PAIR_INCOMPLETE",
-      `${source.path} has ${datapaths} datapaths, and ${north.what} has ${wanted} switches and routers; ovn-northd would delete the rest`,
-      "restore Northbound together with it",
+      `${source.path} has ${datapaths} datapaths, ` +
+        `but ${north.what} has only ${plural(wanted, "switch or router", "switches and routers")}. ` +
+        "ovn-northd would delete the other datapaths",
+      "restore Northbound and Southbound together",
     );
 }

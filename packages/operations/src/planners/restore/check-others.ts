@@ -23,12 +23,13 @@ export function checkOthers(
   const family = known === undefined ? [] : new Lineage(facts.records, key).generations(known);
   if (present.length === 0 || !family.includes(cid ?? known ?? "") || present.some((id) => family.includes(id)))
     return undefined;
-  const others = `cluster ${present.join(", ")} of ${database}`;
+  const others = `${database} cluster ${present.join(", ")}`;
   if (present.every((id) => facts.accidental?.includes(id)))
     findings.warn(
       "SECOND_CLUSTER",
-      `wiped members have created ${others}; it is given up with all that clients write to it`,
-      "its files are kept",
+      `wiped members have bootstrapped ${others}. ` +
+        "The restore discards that cluster and everything that clients write to it",
+      "no action is needed. The discarded cluster's database files stay on the members",
     );
   // The flags for a source from another cluster, and for one that works, accept this loss too.
   else if (!accept.includes("SECOND_CLUSTER") && (cid === undefined || accept.includes("SOURCE_CLUSTER")))
@@ -36,8 +37,9 @@ export function checkOthers(
   else
     findings.refuse(
       "SECOND_CLUSTER",
-      `the members have ${others} in place of cluster ${known}, and its rows will be lost`,
-      "if it is yours, as after a rebuild by hand, keep it: ovnha doctor --accept content-lost",
+      `the members are in ${others} instead of the expected cluster ${known}. The restore discards their current data`,
+      "if the current cluster holds your data, for example after a manual rebuild, " +
+        "keep it by running `ovnha doctor --accept content-lost`",
     );
   return facts.members.flatMap(({ name: member }) => {
     const clusterId = hostFacts(facts, member, key)?.fileCid;

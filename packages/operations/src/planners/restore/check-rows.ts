@@ -1,5 +1,6 @@
 /** Whether a source has far fewer rows than what it would replace. */
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { plural } from "../../plan/plural.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
 import type { RestoreFacts, RowReference, SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
@@ -25,7 +26,8 @@ export function judgeRows({ sources, references = [] }: RestoreFacts, findings: 
     findings.refuse(
       "SOURCE_SMALLER",
       `${source.path} ${worst.text}`,
-      `look for a source that has the rows of ${DATABASE_NAMES[source.database]} (ovnha backup list, ovnha file rank)`,
+      "look for a backup (ovnha backup list) or member database file (ovnha file rank) with the complete " +
+        `${DATABASE_NAMES[source.database]} data`,
     );
   }
 }
@@ -34,9 +36,9 @@ function compare(rows: NonNullable<SourceFacts["rows"]>, { what, rows: reference
   const known = withoutLearnedTables(reference);
   const [now, then] = [total(withoutLearnedTables(rows)), total(known)];
   const lost = then - now;
-  if (now < then * SHARE_MIN) return [{ lost, text: `has ${now} rows, and ${what} has ${then}` }];
+  if (now < then * SHARE_MIN) return [{ lost, text: `has only ${plural(now, "row")}, but ${what} has ${then}` }];
   const emptied = Object.entries(known).filter(([table, count]) => count >= TABLE_ROWS_MIN && (rows[table] ?? 0) === 0);
   if (emptied.length === 0) return [];
-  const list = emptied.map(([table, count]) => `${count} rows of ${table}`);
+  const list = emptied.map(([table, count]) => `${count} ${table} rows`);
   return [{ lost, text: `has none of the ${list.join(" and ")} that ${what} has` }];
 }

@@ -9,8 +9,9 @@ export function checkSchema({ sources, references = [] }: RestoreFacts, findings
     if (restored === undefined || present === undefined || compareVersions(restored, present) >= 0) continue;
     findings.warn(
       "SCHEMA_OLD",
-      `the restore takes ${databaseName} back from schema ${present} to ${restored}, so clients that need the newer schema will fail`,
-      "convert the schema again after the restore: `ovnha convert`",
+      `the restore downgrades the ${databaseName} schema from ${present} to ${restored}, ` +
+        "so clients that need the newer schema will fail",
+      "run `ovnha convert` after the restore to upgrade the schema again",
     );
   }
 }

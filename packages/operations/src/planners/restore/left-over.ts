@@ -24,8 +24,9 @@ export function finishedPlans(
   for (const { kind, plan, isPaused } of records)
     findings.warn(
       "NOT_HEALTHY",
-      `the ${kind} ${plan} was interrupted, and this restore does not finish it${isPaused ? "; ovn-northd stays paused" : ""}`,
-      "afterwards, run: ovnha recover",
+      `an earlier operation (${kind} ${plan}) was interrupted, ` +
+        `and this restore does not finish it${isPaused ? ", so ovn-northd stays paused" : ""}`,
+      "after the restore, run: ovnha recover",
     );
   return [];
 }

@@ -2,6 +2,7 @@
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { rowsIn } from "../../plan/places.ts";
 import { PLAN_VERSION, type Plan, type PlanFinding, type RestorePlan } from "../../plan/plan.ts";
+import { plural } from "../../plan/plural.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
@@ -75,8 +76,10 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
   if (sources.length === 0 && surveyed.sources.length > 0)
     findings.refuse(
       "SOURCE_MISMATCH",
-      `this stage needs a source of ${DATABASE_NAMES[isFirstStage ? "nb" : "sb"]}`,
-      isFirstStage ? "give both backups" : "give both backups, or run: ovnha recover --resynchronized",
+      `this stage of the restore needs a backup of ${DATABASE_NAMES[isFirstStage ? "nb" : "sb"]}`,
+      isFirstStage
+        ? "specify both the Northbound and the Southbound backup"
+        : "specify both the Northbound and the Southbound backup, or run: ovnha recover --resynchronized",
     );
   // A confirmation that is given twice must not lead to another restore of Northbound.
   const isRepeated = facts.records?.some(({ awaitsResync }) => awaitsResync) === true;
@@ -106,7 +109,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
       remedy:
         options.resynchronized === true
           ? "repair Northbound first: ovnha recover"
-          : `${AWAITED.remedy}; then add --resynchronized`,
+          : `${AWAITED.remedy}. Then run this command with --resynchronized`,
     });
   const own = databases.flatMap((key) => clustersOnHosts(facts, key));
   // The second stage no longer sees the Northbound that an accidental Southbound was born with.
@@ -123,7 +126,9 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     id,
     createdMs: atMs,
     kind: "restore",
-    title: `Restore ${restored.map((key) => DATABASE_NAMES[key]).join(" and ")} on ${site.members.length} members from ${facts.sources.map(({ path }) => path).join(" and ")}`,
+    title:
+      `Restore ${restored.map((key) => DATABASE_NAMES[key]).join(" and ")} on ` +
+      `${plural(site.members.length, "member")} from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...replaced,
     ...(accidental.length > 0 && { accidental }),
@@ -147,11 +152,13 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
       database: source.database,
       at: source.at,
       path: source.path,
-      what: `${source.isContinuous === true ? "continuous backup" : source.kind}, schema ${source.schemaVersion ?? "without a version"}, of ${new Date(source.takenMs).toISOString()}`,
+      what:
+        `${source.isContinuous === true ? "continuous backup" : source.kind}, ` +
+        `schema ${source.schemaVersion ?? "version unknown"}, dated ${new Date(source.takenMs).toISOString()}`,
       sha256: source.sha256,
     })),
     clients: isFinished ? [] : site.profile.clients,
-    losses: ["the writes since the source", ...traffic],
+    losses: ["all writes newer than the restored data", ...traffic],
     ...refusalOfPlatform(site),
   };
 }

@@ -73,7 +73,7 @@ export async function surveyHosts(site: Site, options: SurveyOptions = {}): Prom
     readNorthd(places, reachable).catch(() => ({})),
   ]);
   if (signal?.aborted === true)
-    throw new PlanError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
+    throw new PlanError("ABORTED", "interrupted while inspecting the hosts", { cause: signal.reason });
   const { freeBytes, disk } = await diskOf(places.host(HERE), workFolder);
   const uuids = Array.from({ length: uuidsFor(site) }, () => randomUUID());
   const found = { members, sources, references, records, northd, workFreeBytes: freeBytes, workDisk: disk };
@@ -217,7 +217,7 @@ async function askFolder(
     return { lock: await host.lock(file), folder: isWritable ? "writable" : "not writable" };
   } catch (error) {
     if (!(error instanceof BackupError)) throw error;
-    const { reason, remedy = "see to the reason" } = error;
+    const { reason, remedy = "fix this problem, then try again" } = error;
     return { lock: "free", folder: "not writable", unsafe: { reason, remedy } };
   }
 }

@@ -98,7 +98,7 @@ export class FileSearch<T> {
     const own = ownServers(situation).toSorted(newestFirst);
     const committed = Math.max(...own.map((server) => server.committed));
     for (const server of own) {
-      const place = `the log of ${server.name}`;
+      const place = `the Raft log on ${server.name}`;
       const found = await this.#noting(place, async () => {
         const [host, path] = [places.host(server.name), server.member.databases[situation.key].file];
         const file = await host.find(path);
@@ -106,7 +106,7 @@ export class FileSearch<T> {
         const read = await withMemberFile(host, path, file.sizeBytes, async (copy) => ({
           found: await this.#read(copy, place, committed),
         }));
-        if (read === undefined) throw new BackupError("IO", "there is no room for a copy in $TMPDIR");
+        if (read === undefined) throw new BackupError("IO", "not enough space in $TMPDIR to copy the database file");
         return read.found;
       });
       if (found !== undefined) return found;
@@ -129,13 +129,14 @@ export class FileSearch<T> {
     using file = await openDbFile(path, { signal });
     const { beginsMs } = await readLogStart(file, signal);
     const about = await inspect(file, { signal });
-    if (about.format === "joining") throw new BackupError("NO_SOURCE", "its server has not joined, so it has no rows");
+    if (about.format === "joining")
+      throw new BackupError("NO_SOURCE", "the file has no data, because its server has not joined a cluster");
     const isCluster = about.format === "clustered";
     const damage = stream && syncedDamage(about, stream);
     if (damage !== undefined) throw new BackupError("DAMAGED", damage);
     // The copy of a running server's file can end within a record.
     if (stream === undefined && about.damage?.isTorn === false)
-      throw new BackupError("DAMAGED", `it is damaged at offset ${about.damage.offset}`);
+      throw new BackupError("DAMAGED", `the file is corrupt at offset ${about.damage.offset}`);
     refuseLostSnapshot(path, about);
     const isBehind = isCluster && about.logEnd <= committed;
     const found = await this.#look({ file, about, place, isBehind, beginsMs, stream });

@@ -22,7 +22,7 @@ export async function listPods(site: Site, here: Host, of: Which): Promise<Pod[]
     .exec([...kubectl, "get", "pods", ...filter, "--output=json"], { timeoutMs: KUBECTL_MS })
     .catch((error: Error) => ({ exitCode: undefined, stdout: "", stderr: error.message }));
   if (exitCode !== 0) return `kubectl cannot list the pods ${textOf(of)}: ${stderr.trim().slice(0, 500)}`;
-  return parsePods(stdout) ?? `kubectl did not print a list of the pods ${textOf(of)}`;
+  return parsePods(stdout) ?? `cannot parse the kubectl output for the pods ${textOf(of)}`;
 }
 
 /** Returns why pods are not ready, in sentences. Empty if there are such pods and all are ready. */

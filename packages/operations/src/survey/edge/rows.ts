@@ -94,5 +94,5 @@ async function ofBackups({ database, path, kind, cid, isContinuous }: SourceFact
   const newest = others.find(({ manifest }) => manifest.cluster?.cid === cid) ?? others[0];
   if (newest === undefined) return undefined;
   const { rows, createdAt } = newest.manifest;
-  return { database, what: `the backup ${basename(newest.path)} of ${createdAt}`, rows };
+  return { database, what: `the backup ${basename(newest.path)} from ${createdAt}`, rows };
 }

@@ -64,7 +64,7 @@ async function askAt(
   if (exitCode !== 0)
     throw new PlanError(
       "TOOL_FAILED",
-      `${serverText(server)} does not answer at ${remote}: ${stderr.trim() || `exit code ${exitCode}`}`,
+      `${serverText(server)} is not responding at ${remote}: ${stderr.trim() || `exit code ${exitCode}`}`,
     );
   return JSON.parse(stdout) as Json;
 }
@@ -89,7 +89,7 @@ export async function askStatus(tools: Host, server: ServerRef): Promise<Cluster
   ];
   const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: ASK_MS + 5_000, readsOnly: true });
   if (exitCode !== 0)
-    throw new PlanError("TOOL_FAILED", `${serverText(server)}: cluster/status fails: ${stderr.trim()}`);
+    throw new PlanError("TOOL_FAILED", `${serverText(server)}: cluster/status failed: ${stderr.trim()}`);
   const answer = readStatusAnswer(stdout);
   return answer.type === "status" ? answer.status : undefined;
 }

@@ -8,6 +8,7 @@ import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { type Manifest, manifestName, parseManifest, parseMark, siteName, verifiedName } from "@ovnha/backup/core";
 import { parseSite } from "@ovnha/cluster";
+import { plural } from "../../plan/plural.ts";
 import type { SourceFacts } from "../facts.ts";
 import { aboutFile, readSmallFile, readStreamState, type StreamState } from "@ovnha/backup/internal";
 import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
@@ -39,7 +40,7 @@ export async function readSource(path: string, given: SourceOptions = {}): Promi
   if ((await aboutFile(full)) === undefined && (await archiveOf(full, options.signal)) === undefined)
     throw new PlanError("NOT_FOUND", `${full} does not exist`, {
       path: full,
-      remedy: "check the path; ovnha backup list FOLDER shows the backups in a folder",
+      remedy: "check the path. To list the backups in a directory, run: ovnha backup list DIRECTORY",
     });
   const source = await readByKind(full, options);
   const isNeutron = source.database === "nb" && (await isNeutronFile(full, options.signal));
@@ -62,10 +63,14 @@ async function readManifest(path: string): Promise<Manifest | undefined> {
 function keyOf(database: string, path: string): DatabaseKey {
   const key = DATABASE_KEYS.find((candidate) => DATABASE_NAMES[candidate] === database);
   if (key !== undefined) return key;
-  throw new PlanError("ARGUMENT", `${path} holds ${database}, which is neither of OVN's two databases`, {
-    path,
-    remedy: `restore ${Object.values(DATABASE_NAMES).join(" and ")}`,
-  });
+  throw new PlanError(
+    "ARGUMENT",
+    `${path} contains the database ${database}, not an OVN Northbound or Southbound database`,
+    {
+      path,
+      remedy: `specify a backup of ${Object.values(DATABASE_NAMES).join(" or ")}`,
+    },
+  );
 }
 
 async function backup(
@@ -77,8 +82,9 @@ async function backup(
   const { file, database, schema, cluster, rows, createdAt, set } = manifest;
   const problems: string[] = [];
   if (digest.sha256 !== file.sha256)
-    problems.push(`it has the SHA-256 ${digest.sha256}, and its manifest says ${file.sha256}`);
-  if (digest.bytes !== file.bytes) problems.push(`it has ${digest.bytes} bytes, and its manifest says ${file.bytes}`);
+    problems.push(`the file's SHA-256 is ${digest.sha256}, but its manifest says ${file.sha256}`);
+  if (digest.bytes !== file.bytes)
+    problems.push(`the file has ${plural(digest.bytes, "byte")}, but its manifest says ${file.bytes}`);
   const verifiedMs = problems.length > 0 ? undefined : await verifiedAt(path, digest.sha256, options, problems);
   const key = keyOf(database, path);
   return {
@@ -134,7 +140,7 @@ async function verifiedAt(
   const report = await verifyBackup(path, { signal });
   if (report.ok) return nowMs;
   problems.push(...report.problems.filter(({ severity }) => severity === "error").map(({ message }) => message));
-  if (problems.length === 0) problems.push("it does not verify");
+  if (problems.length === 0) problems.push("the backup failed verification");
   return undefined;
 }
 
@@ -147,7 +153,7 @@ async function continuousFile(path: string, state: StreamState, { nowMs, signal 
     },
   );
   if (found.format !== "standalone" || found.name !== state.database)
-    problems.push(`it is not the standalone ${state.database} file that its state file describes`);
+    problems.push(`the file is not the standalone ${state.database} database that its state file describes`);
   const key = keyOf(found.name, path);
   return {
     database: key,
@@ -259,10 +265,13 @@ async function readOnce(path: string, signal: AbortSignal | undefined, syncedByt
   // An incomplete copy looks like the file of a server that crashed, so only the operator can decide.
   else if (found.damage?.isTorn === true)
     problems.push(
-      `its last record, at offset ${found.damage.offset}, is not complete. If a crash cut it off, no acknowledged change is missing, and you can accept this. If this is a copy, compare its size with the original`,
+      `the last record, at offset ${found.damage.offset}, is truncated. ` +
+        "If a server crash caused this, no acknowledged write is missing and you can accept the risk. " +
+        "If the file is a copy, compare its size with the original",
     );
-  else if (found.damage !== undefined) problems.push(`damaged at offset ${found.damage.offset}: what follows is lost`);
-  if (found.format === "joining") problems.push("it is of a server that never joined, and holds no rows");
+  else if (found.damage !== undefined)
+    problems.push(`the file is corrupt at offset ${found.damage.offset}, and all later records are lost`);
+  if (found.format === "joining") problems.push("the file has no data, because its server never joined a cluster");
   const counted =
     found.format === "joining"
       ? undefined
@@ -280,9 +289,9 @@ async function readOnce(path: string, signal: AbortSignal | undefined, syncedByt
 /** A crash can leave anything after the synced part of a continuous backup's file, so damage counts only within that part. */
 function syncedPartProblems({ sizeBytes, damage }: Inspection, syncedBytes: number): string[] {
   if (sizeBytes < syncedBytes)
-    return [`it is truncated: it has ${sizeBytes} bytes, and the continuous backup had synced ${syncedBytes}`];
+    return [`the file is truncated to ${plural(sizeBytes, "byte")} (the continuous backup had written ${syncedBytes})`];
   if (damage === undefined || damage.offset >= syncedBytes) return [];
-  return [`damaged at offset ${damage.offset}: what follows is lost`];
+  return [`the file is corrupt at offset ${damage.offset}, and all later records are lost`];
 }
 
 /** Bytes of a row in a standalone file besides its columns. */

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { coversMoment } from "@ovnha/backup/internal";
 import { flatten } from "@ovnha/dbfile/stream";
+import { plural } from "../../../plan/plural.ts";
 import { type OpenedFile, stateAt, transactionsOf } from "../../../survey/edge/member-logs.ts";
 import { addressesBeside, readSource } from "../../../survey/edge/source.ts";
 import type { SourceFacts } from "../../../survey/facts.ts";
@@ -49,9 +50,13 @@ export async function cutAt(
   await flatten(file, path, { includeUncommitted: true, index: state.index, comment, signal });
 
   const warnings: string[] = [];
-  if (mayEndEarly) warnings.push("the file has no later write, so it may have been copied before that moment");
+  if (mayEndEarly)
+    warnings.push("the file ends before the requested time, so writes may be missing if it was copied earlier");
   if (misdated > 0)
-    warnings.push(`${misdated} of the lost writes are dated before that moment; compare the members' clocks`);
+    warnings.push(
+      `the restore also loses ${plural(misdated, "write")} dated before the requested time. ` +
+        "Check that the members' clocks agree",
+    );
   const source: SourceAt = {
     ...(await readSource(path, { signal })),
     takenMs: mayEndEarly ? Math.min(atMs, about.modifiedMs) : atMs,

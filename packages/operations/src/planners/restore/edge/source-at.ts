@@ -34,7 +34,9 @@ export type SourceAtOptions = Pick<SiteSurveyOptions, "history" | "accepted" | "
 export async function readSourceAt(site: Site, options: SourceAtOptions): Promise<SourceAt> {
   const { atMs, path } = options;
   if (atMs > Date.now())
-    throw new PlanError("ARGUMENT", `${timeText(atMs)} is in the future`, { remedy: "add your zone, such as +01:00" });
+    throw new PlanError("ARGUMENT", `${timeText(atMs)} is in the future`, {
+      remedy: "specify a time in the past, and include your time zone, such as +01:00",
+    });
   if (path === undefined) return fromSite(site, options);
   const state = await readStreamState(path);
   return state === undefined ? fromFile(path, options) : fromStream({ path, state }, options);
@@ -58,7 +60,10 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
 
   const reasons = reasonsOf(search);
   if (atEnd === "skip" && search.searched.length > 0)
-    reasons.push("most members' files are missing, so a log counts only up to its last write (ovnha file inspect)");
+    reasons.push(
+      "most members have no database file, " +
+        "so each remaining log is trusted only up to its last write (see ovnha file inspect)",
+    );
   // Files that were replaced before the moment have writes that no longer existed at that moment.
   const wasReplaced = streams.some(({ state }) => state.clusterId === north.clusterId && state.startMs <= atMs);
   const setAside = asideFiles(north, survey.hosts).filter(
@@ -83,7 +88,7 @@ async function fromStream(stream: ListedStream, options: SourceAtOptions): Promi
     throw new PlanError("NOT_FOUND", `${path} does not cover ${new Date(atMs).toISOString()}`, {
       remedy: remedyOf([
         coverageHint(await withSiblings(stream), atMs),
-        "leave out the file or directory to search the members' logs too",
+        "omit the file or directory argument to search the members' Raft logs too",
         backupHint(backups, atMs),
       ]),
     });
@@ -103,10 +108,10 @@ async function fromFile(path: string, options: SourceAtOptions): Promise<SourceA
     if (source === undefined) throw unreached(atMs, reasonsOf(search), []);
     return { ...source, left: whole.left };
   }
-  const warnings = ["a backup has no log, so the writes between it and that moment are lost too"];
+  const warnings = ["a periodic backup has no log, so writes between the backup and the requested time are also lost"];
   if (whole.takenMs <= atMs) return { ...whole, place: path, lastWriteMs: whole.takenMs, mayEndEarly: true, warnings };
   const others = await backupsIn(dirname(path), whole.databaseName);
-  throw unreached(atMs, [`${path} is a backup of ${timeText(whole.takenMs)}`], [backupHint(others, atMs)]);
+  throw unreached(atMs, [`${path} is a backup taken at ${timeText(whole.takenMs)}`], [backupHint(others, atMs)]);
 }
 
 async function backupsIn(directory: string, database: string): Promise<ListedBackup[]> {
@@ -116,7 +121,7 @@ async function backupsIn(directory: string, database: string): Promise<ListedBac
 
 function unreached(atMs: number, reasons: readonly string[], hints: readonly (string | undefined)[]): PlanError {
   const why = reasons.join("; ") || `no member has a file of this site's ${DATABASE_NAMES.nb} cluster`;
-  return new PlanError("NOT_FOUND", `no log reaches back to ${timeText(atMs)}: ${why}`, { remedy: remedyOf(hints) });
+  return new PlanError("NOT_FOUND", `no database log covers ${timeText(atMs)}: ${why}`, { remedy: remedyOf(hints) });
 }
 
 function remedyOf(hints: readonly (string | undefined)[]): string {
@@ -125,7 +130,7 @@ function remedyOf(hints: readonly (string | undefined)[]): string {
 
 function backupHint(backups: readonly ListedBackup[], atMs: number): string | undefined {
   const earlier = backups.find(({ manifest }) => Date.parse(manifest.createdAt) <= atMs);
-  return earlier && `the last backup before it is ${earlier.path}`;
+  return earlier && `the last backup before that time is ${earlier.path}`;
 }
 
 /** Names the first files that were set aside after the moment. They are never chosen: they can be of a discarded cluster. */
@@ -133,7 +138,10 @@ function setAsideHint(newestFirst: ReturnType<typeof asideFiles>, atMs: number):
   const nearest = newestFirst.findLast(({ modifiedMs }) => modifiedMs >= atMs) ?? newestFirst[0];
   if (nearest === undefined) return undefined;
   const files = newestFirst.filter(({ plan }) => plan === nearest.plan).map(({ at, path }) => `${path} on ${at}`);
-  return `an earlier plan set aside files that may cover it (${files.join(", ")}), so copy one to this machine and run: ovnha restore FILE --at ${new Date(atMs).toISOString()}`;
+  return (
+    `an earlier operation kept old database files that may cover that time (${files.join(", ")}). ` +
+    `Copy one to this machine, and run: ovnha restore FILE --at ${new Date(atMs).toISOString()}`
+  );
 }
 
 function reasonsOf({ searched, unread }: FileSearch<SourceAt>): string[] {

@@ -25,6 +25,6 @@ export async function surveyRestore(
     return (await surveySite(site, { ...options, ...known })).hosts;
   } catch (error) {
     if (signal?.aborted !== true) throw error;
-    throw new PlanError("ABORTED", "the survey of the hosts was interrupted", { cause: signal.reason });
+    throw new PlanError("ABORTED", "interrupted while inspecting the hosts", { cause: signal.reason });
   }
 }
