@@ -2,8 +2,9 @@ version: 1
 name: s1-consecutive-restarts
 title: Three masters restarted too fast, one after another
 reason: >-
-  From the second stop on one of three runs, and two are needed. The logs survive, so it heals by itself, but not when two
-  are back: restarted servers refuse votes for one election timer, and from 3.3 on unequal terms make each round a coin toss.
+  After the second stop, only one of three servers is running, so the quorum is lost. The logs survive and the cluster
+  recovers by itself, but with a delay. Restarted servers refuse to vote for one election timer, and since OVS 3.3, unequal
+  terms make half of the election rounds fail.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, restart: m1, how: kill, down: 6s }

@@ -2,8 +2,8 @@ version: 1
 name: s10-partial-cut
 title: The link between the leader and one follower is cut
 reason: >-
-  The others go on. The one that hears nothing retries alone; with pre-vote its term stands still, before 3.3 it climbs and
-  the heal costs one election.
+  The leader and the other follower keep the quorum. The disconnected follower keeps starting elections. With pre-vote, its
+  term stays the same. Before OVS 3.3 its term rises, which forces one election when the link is restored.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, cut: [m1, m2], for: 30s }

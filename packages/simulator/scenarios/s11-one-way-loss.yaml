@@ -1,9 +1,9 @@
 version: 1
 name: s11-one-way-loss
-title: The leader can send, and hears nothing
+title: The leader can send but not receive
 reason: >-
-  TCP needs both ways: what it sends stalls after one retransmission. The others elect; the old leader steps down within two
-  of its windows, and nothing that it took alone is acknowledged.
+  TCP needs both directions, so the leader's messages stall after one retransmission. The followers elect a new leader. The
+  old leader steps down within two election timeouts, without acknowledging any unreplicated write.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, cut: [m2, m1], one-way: true, for: 30s }

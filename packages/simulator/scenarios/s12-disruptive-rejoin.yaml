@@ -1,7 +1,8 @@
 version: 1
 name: s12-disruptive-rejoin
-title: A follower is muted for ten seconds and speaks again
-reason: With pre-vote nothing happens; before 3.3 it comes back with a higher term and deposes the leader once.
+title: A follower's Raft traffic is blocked for ten seconds
+reason: >-
+  With pre-vote, the cluster is unaffected. Before OVS 3.3, the follower returns with a higher term and forces one election.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, mute: m3, for: 10s }

@@ -1,7 +1,9 @@
 version: 1
 name: s13-snapshot-pause
 title: A leader compacts a large database
-reason: It hands over first, and works on the snapshot as a follower (2.16 and later); before that it stops everything.
+reason: >-
+  Since OVS 2.16, the leader transfers leadership first and writes the snapshot as a follower. In earlier versions,
+  compaction blocks all writes.
 cluster: { members: 3, timer: 1s }
 models: { snapshot: 10s }
 schedule:

@@ -1,7 +1,7 @@
 version: 1
 name: s14-two-members
-title: A cluster of two loses one
-reason: Two are needed of two. Writes stop at once and return with the other server.
+title: A two-member cluster loses one member
+reason: The quorum is two of two. Writes stop immediately, and resume when the stopped member returns.
 cluster: { members: 2, timer: 1s }
 schedule:
   - { at: 10s, restart: m2, how: kill, down: 20s }

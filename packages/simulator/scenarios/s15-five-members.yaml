@@ -1,7 +1,9 @@
 version: 1
 name: s15-five-members
-title: Five members lose two, then a third
-reason: Three of five are needed. Two losses cost one fail-over; with the third writes stop until one is back.
+title: A five-member cluster loses two members, then a third
+reason: >-
+  The quorum is three of five. The first two failures cause one failover. After the third, writes stop until a member
+  returns.
 cluster: { members: 5, timer: 1s }
 schedule:
   - { at: 10s, stop: m1, how: kill }

@@ -2,8 +2,8 @@ version: 1
 name: s16-timer-ladder
 title: The election timer is doubled step by step under load
 reason: >-
-  Each doubling commits in one round and causes no election: the new heartbeat gap of two thirds of the new timer is under
-  the old one. Three times the value, and a follower's wish, are refused.
+  Each doubling commits in one round and causes no election, because the new heartbeat interval is still shorter than the
+  old timer. A request to triple the timer is refused, and so is a request sent to a follower.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, change-timer: leader, to: 3s }

@@ -1,7 +1,9 @@
 version: 1
 name: s17-leave-with-members-down
-title: Of five members two are down, and a third leaves
-reason: Four would remain and three are needed, of which two run. It stalls until one returns; from 3.6 on it then completes.
+title: A member leaves while two of five are down
+reason: >-
+  The four remaining members need a quorum of three, but only two are running. The leave stalls until a member returns.
+  Since OVS 3.6, it then completes.
 cluster: { members: 5, timer: 1s }
 schedule:
   - { at: 10s, stop: m4, how: kill }

@@ -1,9 +1,9 @@
 version: 1
 name: s19-watchdog
-title: Three masters restarted too fast, under Kube-OVN's probes and a timer of 5 s
+title: Three fast restarts with Kube-OVN's probes and a 5 s election timer
 reason: >-
-  A probe restarts a server that has been a candidate for 150 s. If the cluster has not recovered by then, each restart delays
-  it further. From 3.3 on, elections after such restarts can take several rounds.
+  A probe restarts a server that has been a candidate for 150 s. If the cluster has not recovered by then, each restart
+  delays recovery further. Since OVS 3.3, elections after such restarts can take several rounds.
 cluster: { members: 3, timer: 5s, watchdog: kube-ovn }
 schedule:
   - { at: 20s, restart: m1, how: kill, down: 20s, boot: kube-ovn }

@@ -1,7 +1,7 @@
 version: 1
 name: s1b-consecutive-exits
-title: The same with a graceful exit, and an election timer of 5 s
-reason: A graceful exit avoids the first fail-over, and no other one. Every wait grows with the election timer.
+title: Three fast restarts with graceful exits and a 5 s election timer
+reason: A graceful exit avoids only the first failover. A longer election timer makes every recovery step slower.
 cluster: { members: 3, timer: 5s }
 schedule:
   - { at: 20s, restart: m1, how: exit, down: 20s }

@@ -1,7 +1,9 @@
 version: 1
 name: s2-slow-rolling
 title: A rolling restart in which each server exits gracefully
-reason: Each stop waits until the cluster is whole again, so two of three always run. A leader transfers its leadership before it exits.
+reason: >-
+  Each restart waits until the cluster is healthy, so two of three servers are always running. The leader transfers
+  leadership before it exits.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { when: healthy, after: 5s, restart: m2, how: exit, down: 6s }

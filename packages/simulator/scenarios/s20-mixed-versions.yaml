@@ -1,9 +1,10 @@
 version: 1
 name: s20-mixed-versions
-title: A rolling upgrade from 3.1.0 to 3.7.1 with fail-overs in between
+title: A rolling upgrade from OVS 3.1.0 to 3.7.1 with failovers in between
 reason: >-
-  A release before 3.3 rejects the pre-votes of a newer one. If the leader is lost while the old member lags, neither can win:
-  a deadlock. Here each step waits for health. Upgrade the leader last, after all members have caught up.
+  OVS before 3.3 rejects pre-votes from newer versions. If the leader fails while the older member is lagging, neither
+  remaining member can win the election. Here, each step waits for a healthy cluster. Upgrade the leader last, after all
+  members have caught up.
 cluster: { members: 3, timer: 1s, profile: "3.1.0" }
 schedule:
   - { when: healthy, after: 5s, upgrade: m3, profile: "3.7.1", down: 3s }

@@ -2,8 +2,8 @@ version: 1
 name: s21-two-databases
 title: Northbound and Southbound on the same three hosts, restarted too fast
 reason: >-
-  Both lose their quorum with the second host, and each recovers at its own time. The service is down while either database
-  is, which is longer than each outage alone. The larger election timer decides.
+  Both databases lose their quorum when the second host stops, and they recover independently. OVN is unavailable while
+  either database is down, so the longer election timer determines the outage.
 cluster: { members: 3 }
 groups:
   - { name: nb, timer: 1s, rate: 2/s }

@@ -1,9 +1,9 @@
 version: 1
 name: s21b-two-databases-gated
-title: The same, each host waits until both databases are whole
+title: A rolling restart that waits until both databases are healthy
 reason: >-
-  Each restart waits until both databases are healthy, so that neither loses its quorum. A fail-over remains for each leader
-  on the host, and a graceful exit avoids that too.
+  Each restart waits until both databases are healthy, so neither loses its quorum. A graceful exit also avoids a failover
+  for each leader on the host.
 cluster: { members: 3 }
 groups:
   - { name: nb, timer: 1s }

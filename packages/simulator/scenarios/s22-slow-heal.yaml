@@ -2,8 +2,9 @@ version: 1
 name: s22-slow-heal
 title: The member with the newest log returns to a lone candidate
 reason: >-
-  From 3.3 on its pre-vote carries a higher term, which makes the voter step down and refuse the real vote that
-  follows. Each round succeeds in half of the cases, which takes 3 election timers and 1.5 s on average. 3.1 does not do this.
+  Since OVS 3.3, the returning member's pre-vote carries a higher term, which makes the other member step down and refuse
+  the real vote. Half of the rounds fail, so recovery takes 3 election timers plus 1.5 s on average. OVS 3.1 is not
+  affected.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, stop: m1, how: kill }

@@ -1,9 +1,9 @@
 version: 1
 name: s23-old-disk-restored
-title: The disk of a member is restored from an old image
+title: A member's disk is restored from an old image
 reason: >-
-  The member has acknowledged writes that it no longer has. With the outdated third member it forms a majority without the
-  newest log. Acknowledged writes are lost, as with a reused server id, and m1, which has them, does not start again.
+  The restored member, m2, no longer has writes that it acknowledged. It forms a quorum with the outdated m3, so those
+  writes are lost. m1 still has the writes, and fails to start again.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, stop: m3, how: kill }

@@ -1,7 +1,9 @@
 version: 1
 name: s24-disk-full
 title: The leader's disk is full
-reason: The leader fails and closes its connections, and the others elect a new one. It recovers with a restart and free space.
+reason: >-
+  The leader fails and closes its connections, and the followers elect a new leader. The failed member recovers once it has
+  free space and is restarted.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, fill-disk: leader, for: 20s }

@@ -2,8 +2,8 @@ version: 1
 name: s24b-slow-disk
 title: One member's disk takes half a second to sync
 reason: >-
-  Two of three disks are enough for a commit, so that writes continue at the speed of the faster two. This is also true if the
-  leader has the slow disk.
+  A commit needs only two of three disks, so writes continue at the speed of the faster two. This is also true if the leader
+  has the slow disk.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, slow-disk: m3, fsync: { dist: lognormal, p50: 500ms, p99: 900ms }, for: 20s }

@@ -1,7 +1,7 @@
 version: 1
 name: s25-swizzle
-title: Members are cut off one by one and healed in another order, again and again
-reason: No rule of Raft breaks, and there is a leader after the last link is healed.
+title: Members are repeatedly isolated and reconnected in a different order
+reason: No Raft guarantee is violated, and the cluster has a leader after the last link is restored.
 cluster: { members: 5, timer: 1s }
 schedule:
   - { at: 10s, swizzle: all, every: 2s }

@@ -1,7 +1,7 @@
 version: 1
 name: s26-lying-disk
 title: Two disks report unsynced data as synced, and the power fails
-reason: Acknowledged writes were never on the disks of a majority. They are lost.
+reason: Acknowledged writes never reached a majority of the disks, so they are lost.
 cluster: { members: 3, timer: 1s }
 clients: [{ kind: writer, rate: 20/s, to: any }]
 schedule:

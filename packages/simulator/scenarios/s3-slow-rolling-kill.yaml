@@ -1,7 +1,7 @@
 version: 1
 name: s3-slow-rolling-kill
-title: The same wait, but each server is killed
-reason: A killed leader cannot transfer its leadership, so one fail-over of about 1.2 election timers follows.
+title: A rolling restart in which each server is killed
+reason: A killed leader cannot transfer leadership, so one failover of about 1.2 election timers follows.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { when: healthy, after: 5s, restart: m2, how: kill, down: 6s }

@@ -1,9 +1,9 @@
 version: 1
 name: s4-wipe-one
-title: One disk is wiped, and its server joins with a new id
+title: One disk is wiped, and its server rejoins under a new server ID
 reason: >-
-  The server is back after a moment, with a new server id. The old id stays configured: four servers are configured and three
-  are needed, so that the next failure stops all writes.
+  The old server ID stays in the Raft configuration. The quorum is now three of four with three servers running, so the next
+  failure stops all writes.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, restart: m3, how: kill, down: 500ms, wipe: all, boot: join }

@@ -2,8 +2,9 @@ version: 1
 name: s5-wipe-rolling
 title: Every disk is wiped on boot, one server after another
 reason: >-
-  Each server joins with a new id, and its old id stays configured. After two restarts, five servers are configured and three
-  run. The third stop removes the majority for good, although all three machines run. The data is still on disk.
+  Each server rejoins under a new server ID, and its old ID still counts toward the quorum. After two restarts, five servers
+  are configured and three are running. The third restart loses the quorum permanently, even with all three machines up. The
+  data is still on disk.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { when: healthy, after: 5s, restart: m3, how: kill, down: 500ms, wipe: all, boot: join }

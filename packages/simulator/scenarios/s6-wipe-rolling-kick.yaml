@@ -1,7 +1,7 @@
 version: 1
 name: s6-wipe-rolling-kick
-title: The same, and the old server id is kicked after each rejoin
-reason: Three servers stay configured and two are needed. Nothing is lost.
+title: Every disk is wiped in turn, and each old server ID is removed
+reason: Removing the old server ID after each rejoin keeps the quorum at two of three. Nothing is lost.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { when: healthy, after: 5s, restart: m3, how: kill, down: 500ms, wipe: all, boot: join, kick: true }

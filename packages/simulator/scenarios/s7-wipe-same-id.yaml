@@ -1,9 +1,10 @@
 version: 1
 name: s7-wipe-same-id
-title: A wiped server comes back with its old id, while the only other copy is down
+title: A wiped server reuses its server ID while the only other copy is down
 reason: >-
-  With its old id, the server still counts as one that has the last writes, but its disk is empty. m3, which missed them, wins
-  with its vote. Acknowledged writes are lost, and m1, which has them, does not start again ("attempts to truncate log").
+  m2 acknowledged the latest writes, but returns with an empty disk and its old server ID. m3, which missed those writes,
+  wins the election with m2's vote, so the writes are lost. m1 still has them, and fails to start again ("attempts to
+  truncate log").
 cluster: { members: 3, timer: 1s }
 clients: [{ kind: writer, rate: 10/s, to: any }]
 schedule:

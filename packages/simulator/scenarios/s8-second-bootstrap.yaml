@@ -1,9 +1,9 @@
 version: 1
 name: s8-second-bootstrap
-title: The first server is wiped while there is no leader, and creates a new cluster
+title: The first server is wiped while there is no leader, causing split brain
 reason: >-
-  A start script that creates a cluster when it sees no leader creates a second one with another cluster id. Both take
-  writes, and they never merge.
+  The start script finds no leader and bootstraps a new cluster with a different cluster ID. Both clusters accept writes,
+  and they never merge.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, stop: m2, how: kill }

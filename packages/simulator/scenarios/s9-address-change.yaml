@@ -2,8 +2,8 @@ version: 1
 name: s9-address-change
 title: All three servers come back at new addresses with their old files
 reason: >-
-  The files contain the old addresses, so that no server can connect to one that has moved. While one server keeps its address,
-  the others connect to it. After all three have moved, there is no connection at all.
+  The database files contain the old addresses, so no server can connect to one that has moved. As long as one server keeps
+  its address, the others connect to it. After all three have moved, no connection is possible.
 cluster: { members: 3, timer: 1s }
 schedule:
   - { at: 10s, move-address: m2 }

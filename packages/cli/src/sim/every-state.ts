@@ -5,7 +5,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { print, table } from "../terminal/text.ts";
+import { count, print, table } from "../terminal/text.ts";
 import { release } from "./scenario.ts";
 import type { SweepOptions } from "./sweep-options.ts";
 
@@ -31,10 +31,10 @@ function readScope(text: string): Scope {
     }
     const limits = Object.hasOwn(SCOPE, key) ? SCOPE[key as keyof typeof SCOPE] : undefined;
     if (limits === undefined)
-      throw new UsageError(`--every-state: there is no limit "${key}"; use ${Object.keys(SCOPE).join(", ")} or ovs`);
+      throw new UsageError(`--every-state: unknown limit "${key}"; use ${Object.keys(SCOPE).join(", ")} or ovs`);
     const [least, most] = limits;
     if (!/^\d+$/.test(value) || Number(value) < least || Number(value) > most)
-      throw new UsageError(`--every-state: ${key} is a whole number from ${least} to ${most}, not "${value}"`);
+      throw new UsageError(`--every-state: ${key} must be an integer from ${least} to ${most}, not "${value}"`);
     scope[key as keyof typeof SCOPE] = Number(value);
   }
   return scope;
@@ -48,7 +48,7 @@ export async function visitStates(terminal: Terminal, options: SweepOptions): Pr
     throw new UsageError(`--members ${members}: --every-state needs 2 to ${MEMBERS_MAX} members`);
   const { signal } = terminal;
   const onProgress = (states: number, depth: number): void =>
-    terminal.progress.show(`${states} states, ${depth} moves deep`);
+    terminal.progress.show(`${count(states, "state")} checked, depth ${depth}`);
   const scope = readScope(everyState === true || everyState === undefined ? "" : everyState);
   const search = exploreSteps({ members, ...scope, signal, onProgress });
   let step = search.next();
@@ -58,23 +58,23 @@ export async function visitStates(terminal: Terminal, options: SweepOptions): Pr
   if (options.json === true) printJson(terminal, step.value);
   else {
     const { bold, green, red } = colours(terminal);
-    const size = `${states} states, at most ${depth} moves from the beginning`;
+    const size = `${count(states, "state")}, up to ${count(depth, "step")} deep`;
     const ending = isComplete
-      ? "all states in this scope"
+      ? "The search covered every state in its scope."
       : signal.aborted
-        ? "interrupted"
-        : "the search reached its limits";
-    if (counterexample === undefined) print(terminal, `${green(bold("nothing broke"))} in ${size}: ${ending}\n`);
+        ? "The search was interrupted."
+        : "The search reached its limits. To search further, raise them with --every-state depth=N,states=N.";
+    if (counterexample === undefined) print(terminal, `${green(bold("No Raft violation"))} in ${size}. ${ending}\n`);
     else {
       print(
         terminal,
-        `${red(bold(counterexample.property))} is broken: ${counterexample.text}\n${size}. The shortest way:\n`,
+        `${red(bold(counterexample.property))} is violated: ${counterexample.text}\nChecked ${size}. Shortest sequence that causes the violation:\n`,
       );
       for (const [i, move] of counterexample.steps.entries())
         print(terminal, `  ${String(i + 1).padStart(2)}. ${move}\n`);
     }
     const rows = Object.entries(seen).map(([name, number]) => [name, String(number)]);
-    terminal.out(`\n${table(terminal, ["seen", "times"], rows)}`);
+    terminal.out(`\n${table(terminal, ["event", "count"], rows)}`);
   }
   if (signal.aborted) return EXIT.interrupted;
   return counterexample === undefined ? EXIT.good : EXIT.critical;

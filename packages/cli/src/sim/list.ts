@@ -11,6 +11,7 @@ import { colours } from "../terminal/terminal.ts";
 import { print, table } from "../terminal/text.ts";
 import { widthOf } from "../terminal/wrap.ts";
 import { readScenario, SCENARIO_HELP } from "./scenario.ts";
+import { printNext } from "./next-command.ts";
 
 type Options = { readonly schema?: boolean; readonly json?: boolean };
 
@@ -38,10 +39,12 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       }));
       if (json === true) return printJson(terminal, { scenarios });
       const rows = scenarios.map(({ name: id, title, expect }) => [id, expect.verdict?.join(", ") ?? "", title]);
-      const wide = table(terminal, ["scenario", "ends", "what happens"], rows);
+      const wide = table(terminal, ["scenario", "expected result", "what happens"], rows);
       const fits = !terminal.isTerminal || wide.split("\n").every((line) => widthOf(line) <= terminal.columns);
-      if (fits) return terminal.out(wide);
-      for (const [id = "", ends, title] of rows)
-        print(terminal, `${colours(terminal).bold(id)}${ends === "" ? "" : ` (ends: ${ends})`}\n  ${title}\n`);
+      if (fits) terminal.out(wide);
+      else
+        for (const [id = "", ends, title] of rows)
+          print(terminal, `${colours(terminal).bold(id)}${ends === "" ? "" : ` (expected: ${ends})`}\n  ${title}\n`);
+      printNext(terminal, "To run a scenario, pass its name or prefix", ["run", "s5"]);
     });
 }

@@ -18,32 +18,34 @@ export async function liveOfSite(terminal: Terminal, flags: KubernetesFlags): Pr
 export async function liveOfFiles(terminal: Terminal, files: readonly string[], db?: string): Promise<LiveCluster> {
   const absent = files.find((file) => file !== "-" && !existsSync(file));
   if (absent !== undefined)
-    throw new UsageError(`--status ${absent}: there is no such file; save the output of cluster/status in it`);
+    throw new UsageError(`--status ${absent}: no such file; pass a file that contains cluster/status output`);
   const { names, report } = await readPasted(files, terminal, db === undefined ? undefined : [db]);
   if (db !== undefined && report.statuses.length === 0)
-    throw new UsageError(`--db ${db}: no status is of this database; pass its cluster/status, or leave out --db`);
+    throw new UsageError(
+      `--db ${db}: the input has no cluster/status output for this database; add that output, or omit --db`,
+    );
   // With --db, a file may have only the other database.
   const empty = names.find((name) => db === undefined && report.statuses.every(({ source }) => source !== name));
   if (empty !== undefined) {
     const error = report.errors.find(({ source }) => source === empty);
     const remedy = error?.meaning ?? 'Pass the output of "ovs-appctl -t SOCKET cluster/status DATABASE".';
-    throw new UsageError(`--status ${empty}: ${error?.text ?? "no line is part of a status"}. ${remedy}`);
+    throw new UsageError(`--status ${empty}: ${error?.text ?? "no cluster/status output found"}. ${remedy}`);
   }
   const whole = report.statuses.find(({ cut }) => cut === undefined) ?? report.statuses[0];
   const statuses = report.statuses.filter(({ database }) => database === whole?.database);
   const others = new Set(report.statuses.map(({ database }) => database).filter((name) => name !== whole?.database));
   const problems = statuses.flatMap(({ source, line, cut, skipped }) => {
-    const place = `--status ${source}: the status at line ${line}`;
-    if (skipped?.reason === "repeated") return [`${place} is not used: ${skipped.text}`];
+    const place = `--status ${source}: the cluster/status output at line ${line}`;
+    if (skipped?.reason === "repeated") return [`${place} is ignored: ${skipped.text}`];
     return cut === undefined ? [] : [`${place} is incomplete: ${cut}`];
   });
   const used = statuses.filter(({ skipped }) => skipped?.reason !== "repeated");
   // A list that lacks a server would give a plan for a smaller cluster.
   if (used.every(({ cut }) => cut !== undefined))
-    throw new UsageError(`${problems.join("; ")}; pass the whole output of cluster/status`);
+    throw new UsageError(`${problems.join("; ")}; pass the complete cluster/status output`);
   if (others.size > 0)
     problems.push(
-      `the plan is only for ${whole?.database}; the text also has ${[...others].join(", ")}, which --db selects`,
+      `simulating only ${whole?.database}. The input also contains ${[...others].join(", ")}. Use --db to select another database.`,
     );
   for (const problem of problems) print({ ...terminal, out: terminal.err }, `ovnha: warning: ${problem}\n`);
   return liveCluster(used.map(({ status }) => status));

@@ -4,7 +4,8 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { print, table } from "../terminal/text.ts";
+import { count, print, table } from "../terminal/text.ts";
+import { printNext } from "./next-command.ts";
 
 export async function compareMeasures(terminal: Terminal, seeds: number, isJson: boolean): Promise<number> {
   const rows = await withProgress(terminal, async (onProgress) => {
@@ -28,13 +29,20 @@ export async function compareMeasures(terminal: Terminal, seeds: number, isJson:
       simulated,
       agrees ? green("agrees") : isSure ? red("differs") : yellow("too few seeds"),
     ]);
-    terminal.out(table(terminal, ["", "OVS", "what", "measured", "simulated", ""], cells));
+    const agreeing = rows.filter(({ agrees }) => agrees).length;
+    print(
+      terminal,
+      `The simulator agrees with ${agreeing} of ${count(rows.length, "recorded measurement")}. T is the election timer.\n\n`,
+    );
+    terminal.out(table(terminal, ["", "OVS", "experiment", "measured", "simulated", ""], cells));
     const unsure = rows.filter(({ isSure }) => !isSure).length;
     if (unsure > 0)
-      print(
-        terminal,
-        `\n${unsure} of ${rows.length} rows cannot be judged with ${seeds} seeds; use --seeds ${SURE_SEEDS} or more.\n`,
-      );
+      printNext(terminal, `${seeds} seeds are too few to evaluate ${count(unsure, "row")}. To use more`, [
+        "twin",
+        "--measures",
+        "--seeds",
+        SURE_SEEDS,
+      ]);
   }
   if (terminal.signal.aborted) return EXIT.interrupted;
   if (rows.some(({ agrees, isSure }) => !agrees && isSure)) terminal.onOutcome?.("differs");

@@ -39,7 +39,7 @@ export function printRun(
   const { bold, dim, red, green } = colours(terminal);
   const say = (text: string): void => print(terminal, `${text}\n`);
   const { word, text, isJudged } = run.verdict;
-  say(`${isJudged === false ? bold("not judged") : verdictInColour(terminal, word)}  ${text}`);
+  say(`${isJudged === false ? bold("not evaluated") : verdictInColour(terminal, word)}  ${text}`);
   say(
     dim(`${run.scenario}, OVS ${run.profile}, seed ${run.seed}: ${duration(run.endUs / 1000)}, ${run.events} events`),
   );
@@ -52,18 +52,22 @@ export function printRun(
     if (cause !== "") say(`    after    ${cause}`);
     if (causes[i] !== undefined) say(`    cause    ${causes[i].text}`);
   }
-  if (run.outages.length > OUTAGES_MAX) say(`  and ${run.outages.length - OUTAGES_MAX} more outages`);
+  if (run.outages.length > OUTAGES_MAX) say(`  and ${count(run.outages.length - OUTAGES_MAX, "more outage")}`);
   const { configured, needed, alive, ghosts } = run.quorum;
-  const lost = ghosts === 0 ? "" : `, ${ghosts} of them without a disk to return with`;
-  say(`  quorum     ${needed} of ${configured} configured servers${lost}; ${alive} running`);
+  const lost = ghosts === 0 ? "" : ` (${count(ghosts, "stale server ID")})`;
+  say(`  quorum     ${needed} of ${count(configured, "configured server")} needed${lost}; ${alive} running`);
   say(`  writes     ${run.acked} acknowledged, ${run.ackedLost} of them lost; ${run.unknown} with an unknown outcome`);
-  const elected = `${run.leaderChanges} won, of ${count(run.elections, "attempt")}`;
+  const elected = `${run.leaderChanges} won in ${count(run.elections, "attempt")}`;
   say(`  elections  ${elected}; leader at the end: ${run.leader ?? "none"}`);
   say(`  recovery   ${bold(run.verdict.recovery)}`);
   if (run.verdict.guessesJoin === true)
-    say("  note       joins took no time here; a real one may outlast the wait, and lose the quorum for good");
+    say(
+      "  note       joins were instant in this simulation. If a real join is still in progress at the next restart, the quorum can be lost permanently.",
+    );
   if (run.earlyAcks > 0)
-    say(`  note       ${run.earlyAcks} entries were acknowledged before they were synced (see truncationUnsyncs)`);
+    say(
+      `  note       ${run.earlyAcks} ${run.earlyAcks === 1 ? "entry was" : "entries were"} acknowledged before being synced to disk (the simulated OVS behaviour truncationUnsyncs)`,
+    );
   for (const { checker, text, atUs } of run.violations.slice(0, VIOLATIONS_MAX))
     say(`  ${red("violation")}  ${duration(atUs / 1000)} ${checker}: ${text}`);
   for (const failure of options.failures) say(`  ${red("unexpected")} ${failure}`);

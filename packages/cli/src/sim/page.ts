@@ -9,8 +9,8 @@ import { checkWritable, writeOutput } from "../terminal/files.ts";
 import { readScenario, SCENARIO_HELP } from "./scenario.ts";
 
 const HELP = `
-The page needs no network and no server. Without a scenario, it opens with the
-question of how long to wait between restarts.
+The page works offline and needs no server. Without a scenario, it opens the
+rolling restart planner.
 
 Example: ovnha sim page s5 --write wiped.html`;
 
@@ -21,7 +21,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .addHelpText("after", HELP)
     .action(async (name: string | undefined, { write }: { readonly write?: string }) => {
       if (write === undefined && terminal.isTerminal)
-        throw new UsageError("the page is for a browser; name its file, such as --write simulator.html");
+        throw new UsageError("cannot print an HTML page to a terminal; write it to a file with --write simulator.html");
       // The file is overwritten, so it must not be the scenario or anything else that was named by mistake.
       if (write?.endsWith(".html") === false) throw new UsageError(`--write ${write}: the name must end in .html`);
       checkWritable("--write", write);

@@ -19,9 +19,10 @@ import { writeOutput } from "../terminal/files.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { print, table } from "../terminal/text.ts";
+import { count, print, table } from "../terminal/text.ts";
 import type { PlanOptions, Question } from "./plan-options.ts";
 import { nameIn } from "./plan-text.ts";
+import { printNext } from "./next-command.ts";
 
 export async function printMap(
   question: Question,
@@ -34,19 +35,40 @@ export async function printMap(
   const axes = { waits: options.wait, downsMs: options.down, seeds: options.seeds };
   const asked = { members, ghosts, electionTimerMs, order, how, wipe, kick, profile, ...axes };
   const map = await withProgress(terminal, (onProgress) => heatMap(asked, { signal, onProgress }));
-  terminal.progress.show("looking for the smallest wait …");
+  terminal.progress.show("searching for the shortest safe wait …");
   const found = await smallestWaits({ ...question, signal, breathe }, map.downsMs).finally(terminal.progress.clear);
   // A table of a cluster with an inactive member describes it as it would be after the repair.
   const repair = (live?.inactive ?? []).map(({ member }) => nameIn(live, member)).join(", ");
-  const answer = repair === "" ? found.answer : `Restart no member before ${repair} takes part again. ${found.answer}`;
+  const answer =
+    repair === ""
+      ? found.answer
+      : `Do not restart any member until you have reconnected ${repair} to the cluster. ${found.answer}`;
   if (options.json === true) printJson(terminal, { ...map, ...found, answer });
   else {
     print(terminal, `${colours(terminal).bold(answer)}\n\n`);
     printTable(terminal, { ...map, order: map.order.map((member) => nameIn(live, member)) }, found.smallestWaitsMs);
+    if (live === undefined)
+      printNext(terminal, "To print the restart procedure", procedureArguments(map, options.target));
+    else
+      print(
+        terminal,
+        "\nTo print the restart procedure, run the command again with one --down value and --wait healthy.\n",
+      );
   }
   if (options.write !== undefined)
     writeOutput(options.write, options.write.endsWith(".svg") ? heatMapSvg(map) : simulatorPage({ map }));
   return signal.aborted ? EXIT.interrupted : EXIT.good;
+}
+
+/** Returns the arguments for a single plan with the table's settings and its longest downtime. */
+function procedureArguments(map: HeatMap, targetMs: number | undefined): (string | number)[] {
+  return [
+    ...["plan", ...map.order, "--members", map.members, "--timer", timeText(map.electionTimerMs)],
+    ...["--how", map.how, "--down", timeText(Math.max(...map.downsMs)), "--ovs", map.profile],
+    ...(map.wipe ? ["--wipe", "--kick"] : []),
+    ...(map.ghosts > 0 ? ["--ghosts", map.ghosts] : []),
+    ...(targetMs === undefined ? [] : ["--target", timeText(targetMs)]),
+  ];
 }
 
 function printTable(terminal: Terminal, map: HeatMap, smallestMs: readonly (number | undefined)[]): void {
@@ -64,19 +86,22 @@ function printTable(terminal: Terminal, map: HeatMap, smallestMs: readonly (numb
     waitText(wait),
     ...cells.slice(row * downsMs.length, (row + 1) * downsMs.length).map(cellText),
   ]);
-  const smallest = [bold("smallest wait"), ...smallestMs.map((ms) => (ms === undefined ? "-" : bold(timeText(ms))))];
+  const smallest = [bold("minimum wait"), ...smallestMs.map((ms) => (ms === undefined ? "-" : bold(timeText(ms))))];
   print(terminal, `${dim(mapTitle(map))}\n\n`);
   terminal.out(`${table(terminal, ["wait \\ down", ...downsMs.map(timeText)], [...rows, smallest])}\n`);
   for (const word of Object.keys(MAP_WORDS) as PlanWord[])
     if (cells.some((cell) => cell.word === word))
       print(terminal, `${paint[word](word.padEnd(8))} ${MAP_WORDS[word]}\n`);
-  print(terminal, `The cells tell only how long writes stop: median–worst of ${seeds} seeds.\n`);
+  print(terminal, `Each cell shows only how long writes stop (median–worst of ${count(seeds, "run")}).\n`);
   if (map.wipe ? !map.kick || map.ghosts > 0 : map.ghosts > 0)
-    print(terminal, "The cells leave ghosts, so none is a good plan. The answer is for a plan that kicks them.\n");
-  if (map.wipe) print(terminal, "The cells assume that a join copies the database in no time.\n");
+    print(
+      terminal,
+      "Every plan in the table leaves stale server IDs, so none is recommended. The advice above the table assumes that you remove those IDs.\n",
+    );
+  if (map.wipe) print(terminal, "The table assumes that a joining member copies the database instantly.\n");
   const done = cells.reduce((sum, cell) => sum + cell.seeds, 0);
   if (terminal.signal.aborted)
-    terminal.out(`interrupted: this is the result of ${done} of ${seeds * cells.length} runs\n`);
+    terminal.out(`Interrupted: these results cover ${done} of ${seeds * cells.length} runs.\n`);
 }
 
 function wordOf({ word = "safe", fatalShare, outageMs: { p50, max } }: MapCell): string {

@@ -2,6 +2,7 @@
 import { type LiveCluster, type PlanVariant, type RestartAdvice, stopCommand } from "@ovnha/simulator/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, duration, print } from "../terminal/text.ts";
+import { printManual } from "./plan-manual.ts";
 
 /** `isSite`: `live` was observed through a site file, so `ovnha` knows the paths and the commands of the members. */
 type About = {
@@ -9,12 +10,21 @@ type About = {
   readonly live: LiveCluster | undefined;
   readonly isSite: boolean;
   readonly timerMs: number | undefined;
+  /** The command that diagnoses `live`. */
+  readonly doctor: string;
 };
+
+const STOP_METHODS = {
+  kill: "SIGKILL",
+  terminate: "SIGTERM",
+  exit: "a graceful exit",
+  powerloss: "a power cycle",
+} as const;
 
 const MEANINGS = {
   safe: "writes never stop",
-  brief: "writes stop for no longer than a fail-over",
-  outage: "writes stop for longer than a fail-over",
+  brief: "writes stop for no longer than a failover",
+  outage: "writes stop for longer than a failover",
   fatal: "the quorum or acknowledged writes are lost",
   blocked: "the cluster never becomes ready for the next restart",
 } as const;
@@ -38,14 +48,14 @@ function printLive(terminal: Terminal, live: LiveCluster, timerMs?: number): voi
   const names = Object.keys(live.ids).map((member) => nameIn(live, member));
   const leader = live.leader === undefined ? "unknown" : nameIn(live, live.leader);
   const isChanged = timerMs !== undefined && timerMs !== live.electionTimerMs;
-  const timer = `timer ${live.electionTimerMs} ms${isChanged ? `, changed to ${timerMs} ms by --timer` : ""}`;
-  const about = `${names.join(", ")}; leader ${leader}; ${count(live.ghosts, "silent id")}; ${timer}`;
+  const timer = `election timer ${live.electionTimerMs} ms${isChanged ? `, changed to ${timerMs} ms by --timer` : ""}`;
+  const about = `${names.join(", ")}; leader ${leader}; ${count(live.ghosts, "unresponsive server")}; ${timer}`;
   print(terminal, `${dim(`cluster/status: ${about}`)}\n`);
   for (const { id, isAlive, why } of live.withoutStatus) {
     const meaning = isAlive
-      ? "it counts as running"
-      : "it counts as down, or as an id that no server has; if it runs, give its status too";
-    print(terminal, `${yellow("no status")}     ${id}: ${why}; ${meaning}\n`);
+      ? "The simulation treats this server as running."
+      : "The simulation treats this server as down or stale. If it is running, pass its cluster/status output too.";
+    print(terminal, `${yellow(`No cluster/status output from ${id}`)}: ${why}. ${meaning}\n`);
   }
   terminal.out("\n");
 }
@@ -63,84 +73,69 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   const word = asked.word === "fatal" ? "FATAL" : asked.word;
   // "safe" and "brief" speak only of writes. They would read as approval of a plan that breaks another part of the rule.
   const isMisleading = !found.meetsTarget && (word === "safe" || word === "brief");
-  say(`Result  ${bold(paint(isMisleading ? "not good" : word))}: ${isMisleading ? found.why : MEANINGS[asked.word]}`);
+  say(
+    `Result  ${bold(paint(isMisleading ? "not recommended" : word))}: ${isMisleading ? found.why : MEANINGS[asked.word]}`,
+  );
   const hasCommands = found.steps.every(({ ovnha = [] }) => ovnha.length > 0);
   if ((!found.meetsTarget || !hasCommands) && !isMisleading) say(`Why     ${found.why}`);
   if (fatalStep !== undefined)
     say(`Fatal   restart number ${fatalStep} (${nameIn(live, asked.order[fatalStep - 1] ?? "")})`);
-  if (isSimulated && asked.outageMs.max > 0) say(`Writes  ${outage(asked)}; acceptable: ${duration(found.targetMs)}`);
+  if (isSimulated && asked.outageMs.max > 0) say(`Writes  ${outage(asked)} (target: ${duration(found.targetMs)})`);
   if (instead === undefined) {
     // The reason can advise a kick, and a status does not tell a lost server from one that is only down.
     if ((live?.ghosts ?? 0) > 0) say(`\n${KICK_ONLY_IF_GONE}`);
+    if (live !== undefined) say(`\nTo diagnose the cluster:\n  ${about.doctor}`);
+    else say("\nTo watch this plan in a browser, run the command again with --write plan.html.");
     return;
   }
-  say(
-    found.meetsTarget
-      ? `\n${bold("Do this")}`
-      : `\n${bold("Do this instead")}: ${describe(instead, live)} ${dim(`(writes ${outage(instead)})`)}`,
-  );
-  if (instead.kickGhosts || found.steps[0]?.ovnha?.[0]?.startsWith("ovnha kick ")) say(KICK_ONLY_IF_GONE);
-  if (hasCommands) printCommands(terminal, found.steps);
-  else say("ovnha restart and ovnha replace refuse this, because no majority would remain. Add members first.");
+  if (!found.meetsTarget)
+    say(`\n${bold("Do this instead")}: ${describe(instead, live)}. ${dim(`Writes ${outage(instead)}.`)}`);
+  const kicks = instead.kickGhosts || found.steps[0]?.ovnha?.[0]?.startsWith("ovnha kick ") === true;
+  if (!hasCommands)
+    say(
+      "\n`ovnha restart` and `ovnha replace` refuse this plan, because the cluster would lose its quorum. Add members first.",
+    );
   if (!about.isSite || !hasCommands) {
-    say(`\n${bold("Or by hand")}, with your paths in place of those of the Debian packages`);
-    printByHand(terminal, found.steps);
+    if (kicks) say(`\n${KICK_ONLY_IF_GONE}`);
+    if (hasCommands) say("\nFollow either the manual procedure or the ovnha commands at the end.");
+    printManual(terminal, found.steps, instead.wait);
   }
-  if (asked.wipe && instead.wipe) say(`\n${bold("Better")}: ${keepTheDisks(members)}`);
+  if (asked.wipe && instead.wipe) say(`\n${bold("Tip")}: ${keepTheDisks(members)}`);
   if (better !== undefined) {
-    const command = about.isSite ? "" : `:\n  $ ${stopCommand("exit", live?.database).replace(/ {2,}#.*/, "")}`;
+    const command = about.isSite
+      ? ""
+      : ` To stop a server that way:\n  $ ${stopCommand("exit", live?.database).replace(/ {2,}#.*/, "")}`;
     const gain =
       better.outageMs.max === 0
         ? "writes never stop"
-        : `the worst case is ${duration(better.outageMs.max)} instead of ${duration(instead.outageMs.max)}`;
-    say(`\n${bold("Better")}: let a leader transfer its leadership first (--how exit); then ${gain}${command}`);
+        : `the longest write outage is ${duration(better.outageMs.max)} instead of ${duration(instead.outageMs.max)}`;
+    say(
+      `\n${bold("Tip")}: With a graceful exit (--how exit), the leader transfers leadership first, and ${gain}.${command}`,
+    );
   }
+  if (!hasCommands) return;
+  if (kicks) say(`\n${KICK_ONLY_IF_GONE}`);
+  printCommands(terminal, found.steps);
 }
 
 const KICK_ONLY_IF_GONE =
-  "If a silent server is only down or cut off, bring it back and plan again. Kick it only if it is gone for good, because it cannot return with its files.";
+  "If an unresponsive server is only down or unreachable, bring it back and run `ovnha sim plan` again. Remove its server ID only if the server is permanently gone, because a removed server cannot rejoin with its database file.";
 
 function printCommands(terminal: Terminal, steps: RestartAdvice["steps"]): void {
+  const heading = colours(terminal).bold("Procedure with ovnha");
+  print(terminal, `\n${heading}\nEach command first checks that the quorum is kept. Add --dry-run to preview it.\n`);
   for (const { number, ovnha = [] } of steps)
     for (const [i, line] of ovnha.entries()) terminal.out(`${i === 0 ? numbered(number) : "    "} ${line}\n`);
-  print(terminal, "Each command first checks that the quorum stays; --dry-run only prints its plan.\n");
 }
 
 const numbered = (number: number): string => `${String(number).padStart(3)}.`;
-
-/** A gate that all steps have in common is printed once. */
-function printByHand(terminal: Terminal, steps: RestartAdvice["steps"]): void {
-  let printed = "";
-  for (const { number, gate, gateWithinMs, backOut, manual = [] } of steps) {
-    const next = gate.join("\n");
-    if (next !== printed && next !== "") {
-      const isCommon = steps.filter((each) => each.gate.join("\n") === next).length > 1;
-      const giveUp = isCommon
-        ? "restart no other member; bring back the one that is missing, and check its log"
-        : backOut;
-      print(
-        terminal,
-        `before ${isCommon ? "each" : `step ${number}`}:\n${gate.map((line) => `    - ${line}\n`).join("")}    give up after ${duration(gateWithinMs)}: ${giveUp}\n`,
-      );
-    }
-    printed = next;
-    let placed = "";
-    for (const { place, kind, text, notes } of manual) {
-      if (place !== placed) print(terminal, `${placed === "" ? numbered(number) : "    "} ${place}:\n`);
-      placed = place;
-      for (const note of notes) terminal.out(`     # ${note}\n`);
-      // A command has a line of its own and is never broken, so that it can be copied. Words become a comment.
-      terminal.out(`     ${kind === "command" ? "" : "# now "}${text}\n`);
-    }
-  }
-}
 
 /** What a wipe costs even if everything goes well. */
 function keepTheDisks(members: number): string {
   const configured = members + 1;
   const needed = Math.floor(configured / 2) + 1;
   const spare = members - needed;
-  return `keep the disks; then no id changes and no kick is necessary. Between a join and its kick, ${configured} ids are configured, ${needed} are needed and ${members} servers run: ${spare === 0 ? "none" : spare} may fail. If a disk must go, let the member leave first (ovnha leave)`;
+  return `Keep the disks if you can, so that server IDs do not change. Until a wiped member's old ID is removed, the quorum is ${needed} of ${configured} with ${count(members, "server")} running, so the cluster tolerates ${spare <= 0 ? "no failures" : count(spare, "failure")}. If you must wipe a disk, remove the member first with \`ovnha leave\`.`;
 }
 
 function describe({ order, how, wait, wipe, kick, kickGhosts }: PlanVariant, live: LiveCluster | undefined): string {
@@ -148,15 +143,15 @@ function describe({ order, how, wait, wipe, kick, kickGhosts }: PlanVariant, liv
     typeof wait === "number"
       ? `${duration(wait)} apart`
       : wait === "healthy"
-        ? "each when the whole cluster is healthy"
-        : "each when the last one is connected";
-  const disk = wipe ? (kick ? ", disks wiped, old ids kicked" : ", disks wiped") : "";
-  return `${kickGhosts ? "kick the silent ids, then restart " : ""}${order.map((member) => nameIn(live, member)).join(", ")} by ${how}, ${gate}${disk}`;
+        ? "waiting for a healthy cluster before each restart"
+        : "waiting for each member to reconnect";
+  const disk = wipe ? (kick ? " (disks wiped, old server IDs removed)" : " (disks wiped)") : "";
+  return `${kickGhosts ? "Remove the stale server IDs, then restart " : "Restart "}${order.map((member) => nameIn(live, member)).join(", ")} with ${STOP_METHODS[how]}, ${gate}${disk}`;
 }
 
 /** Returns what happens to writes, without the subject of the sentence. */
 function outage({ outageMs }: PlanVariant): string {
   return outageMs.max === 0
     ? "never stop"
-    : `stop for ${duration(outageMs.p50)} in the median, and ${duration(outageMs.max)} at worst`;
+    : `stop for ${duration(outageMs.p50)} (median), ${duration(outageMs.max)} at worst`;
 }

@@ -4,7 +4,7 @@ import { type LiveCluster, planWait, whatIf } from "@ovnha/simulator/core";
 import type { CommandContext } from "../command.ts";
 import { integer, list, option, time } from "../terminal/arguments.ts";
 import { type KubernetesFlags, placeIn } from "../site/kubernetes.ts";
-import { siteArguments } from "../site/site.ts";
+import { quoted, siteArguments } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { checkWritable, writeOutput } from "../terminal/files.ts";
@@ -17,26 +17,30 @@ import { readWait, release } from "./scenario.ts";
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[members...]", "restart these, in this order (default: the leader last)")
-    .option("--members <n>", "size of the cluster (default: 3)", integer(1, 9))
+    .argument("[members...]", "members in restart order (default: all, leader last)")
+    .option("--members <n>", "cluster size (default: 3)", integer(1, 9))
     .option("--timer <time>", "election timer (default: 1s)", time)
-    .option("--how <way>", "kill, terminate, exit or powerloss", "terminate")
-    .addOption(option("--down <times>", "from stop to caught up; several: a table", list(time), "40s"))
-    .addOption(option("--wait <times>", "between stops: times, healthy, joined", list(readWait), "healthy"))
-    .option("--wipe", "each member loses its disk and joins again")
-    .option("--kick", "with --wipe: the old server ids are removed")
-    .option("--ghosts <n>", "configured ids that no server has", integer(0, 9))
-    .option("--ovs <version>", "release of Open vSwitch", release, "3.7.1")
-    .option("--target <time>", "the longest acceptable time without writes", time)
-    .option("--seeds <n>", "simulations of each plan", integer(1, 10_000), 30)
-    .option("--status [files...]", "begin with cluster/status of the site, or of files")
+    .option("--how <way>", "stop method: kill, terminate, exit or powerloss", "terminate")
+    .addOption(
+      option("--down <times>", "downtime per member, including catch-up; a list prints a table", list(time), "40s"),
+    )
+    .addOption(
+      option("--wait <times>", "interval between stops: a duration, healthy or joined", list(readWait), "healthy"),
+    )
+    .option("--wipe", "each member loses its disk and rejoins")
+    .option("--kick", "with --wipe: remove the old server IDs")
+    .option("--ghosts <n>", "number of stale server IDs", integer(0, 9))
+    .option("--ovs <version>", "Open vSwitch version", release, "3.7.1")
+    .option("--target <time>", "longest acceptable write outage", time)
+    .option("--seeds <n>", "simulated runs per plan", integer(1, 10_000), 30)
+    .option("--status [files...]", "model your cluster, or saved cluster/status output")
     .option("--db <name>", "with --status FILE: nb or sb (default: the first)")
     .option("--write <file>", "write a scenario (.yaml), page (.html) or table (.svg)")
     .option("--json", "print JSON")
     .action(async (order: readonly string[], options: PlanOptions & KubernetesFlags) => {
       checkWritable("--write", options.write);
       if (options.db !== undefined && !Array.isArray(options.status))
-        throw new UsageError("--db selects among the statuses of files; add --status FILE, or leave out --db");
+        throw new UsageError("--db requires --status FILE; add --status FILE, or omit --db");
       const live = options.status === undefined ? undefined : await readLive(options.status, options, terminal);
       const question = questionOf(order, options, live);
       const isTable = options.down.length > 1 || options.wait.length > 1;
@@ -71,7 +75,9 @@ function questionOf(order: readonly string[], options: PlanOptions, live: LiveCl
 /** An option must not contradict what the members report. */
 function agreed(option: string, given: number | undefined, reported: number | undefined): number | undefined {
   if (given === undefined || reported === undefined || given === reported) return given ?? reported;
-  throw new UsageError(`${option} ${given}: the members report ${reported}; leave out ${option} or --status`);
+  throw new UsageError(
+    `${option} ${given} conflicts with cluster/status, which shows ${reported}; omit ${option} or --status`,
+  );
 }
 
 /** Members can also be named as in the site file, or by the beginning of their server ids. */
@@ -81,7 +87,9 @@ function memberOf(name: string, live: LiveCluster | undefined): string {
   if (named !== undefined) return named;
   // In the simulation, this name would stand for another member than in the site file.
   if ([name, inSite[0]?.[1] ?? ""].every((each) => /^m\d+$/.test(each)))
-    throw new UsageError(`${name} is no member that answers; name one of ${inSite.map(([, each]) => each).join(", ")}`);
+    throw new UsageError(
+      `${name} is not a member, or is not responding; use one of ${inSite.map(([, each]) => each).join(", ")}`,
+    );
   const isId = /^[0-9a-f]{4}/.test(name);
   const found = Object.entries(live?.ids ?? {}).find(([, id]) => isId && (id.startsWith(name) || name.startsWith(id)));
   return found?.[0] ?? name;
@@ -111,7 +119,7 @@ async function judge(
     );
   }
   const { signal } = terminal;
-  terminal.progress.show("trying plans …");
+  terminal.progress.show("simulating restarts …");
   const labels = live === undefined || options.json === true ? question.labels : labelsForPeople(live);
   const advice = await planWait({ ...question, labels, signal, breathe }).finally(terminal.progress.clear);
   // Without these options, the commands would reach another cluster than the one that was asked.
@@ -121,7 +129,9 @@ async function judge(
   if (options.json === true) printJson(terminal, { ...(live === undefined ? {} : { live }), ...found });
   else {
     const isSite = options.status === true;
-    printAdvice(terminal, found, { members: question.members ?? 3, live, isSite, timerMs: options.timer });
+    const files = typeof options.status === "object" ? options.status : [];
+    const doctor = `ovnha doctor${isSite ? place : files.map((file) => ` ${quoted(file)}`).join("")}`;
+    printAdvice(terminal, found, { members: question.members ?? 3, live, isSite, timerMs: options.timer, doctor });
   }
   if (signal.aborted) return EXIT.interrupted;
   terminal.onOutcome?.(found.asked.word);

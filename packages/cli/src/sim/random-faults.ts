@@ -4,9 +4,10 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { print, table } from "../terminal/text.ts";
+import { count, print, table } from "../terminal/text.ts";
 import { saveScenario } from "./smallest.ts";
 import type { SweepOptions } from "./sweep-options.ts";
+import { printNext } from "./next-command.ts";
 
 const RUNS = 1000;
 const RELEASE = "3.7.1";
@@ -32,8 +33,9 @@ export async function tryFaults(terminal: Terminal, options: SweepOptions): Prom
     if (options.json === true) printJson(terminal, { runs, seen });
     else {
       const rows = Object.entries(seen).map(([name, number]) => [name, String(number)]);
-      print(terminal, `${green(bold("nothing broke"))} in ${runs} random schedules\n`);
-      terminal.out(table(terminal, ["seen", "schedules"], rows));
+      print(terminal, `${green(bold("No Raft violation"))} in ${count(runs, "random fault schedule")}\n`);
+      terminal.out(table(terminal, ["event", "schedules"], rows));
+      print(terminal, "\nTo try other schedules, run the command again with a different --first-seed.\n");
     }
     return signal.aborted ? EXIT.interrupted : EXIT.good;
   }
@@ -43,14 +45,18 @@ export async function tryFaults(terminal: Terminal, options: SweepOptions): Prom
   if (options.json === true)
     printJson(terminal, { runs, seen, smallest: { ...smallest, run: { ...run, trace: undefined } } });
   else {
-    print(terminal, `${red(bold("broken"))} after ${runs} random schedules: ${failures.join("; ")}\n`);
     print(
       terminal,
-      `${bold("The smallest schedule that fails")} (${scenario.steps.length} steps, made smaller ${shrinks} times):\n\n`,
+      `${red(bold("Raft violation"))} after ${count(runs, "random fault schedule")}: ${failures.join("; ")}\n`,
+    );
+    print(
+      terminal,
+      `${bold("Smallest failing schedule")} (${count(scenario.steps.length, "step")}, after ${count(shrinks, "reduction")}):\n\n`,
     );
     terminal.out(formatScenario(scenario));
     print(terminal, `\n${storyOf(run).join("\n")}\n`);
-    if (options.save !== undefined) terminal.out(`\nTo run it again:\n  ovnha sim replay ${options.save}\n`);
+    if (options.save !== undefined) printNext(terminal, "To run it again", ["replay", options.save]);
+    else print(terminal, "\nTo save this schedule for replay, run the command again with --save FILE.\n");
   }
   return signal.aborted ? EXIT.interrupted : EXIT.critical;
 }

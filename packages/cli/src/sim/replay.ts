@@ -9,10 +9,11 @@ import { checkWritable } from "../terminal/files.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { print } from "../terminal/text.ts";
+import { count, print } from "../terminal/text.ts";
 import { exitOfVerdict, expectsSomething, printRun } from "./output.ts";
 import { readScenario, SCENARIO_HELP } from "./scenario.ts";
 import { printSmallest, saveScenario } from "./smallest.ts";
+import { printNext } from "./next-command.ts";
 
 type Options = {
   readonly shrink?: boolean;
@@ -24,43 +25,52 @@ type Options = {
 };
 
 const OUTCOME_TEXTS = {
-  same: "The same trace as when it was saved",
-  moved: "The code has changed since it was saved, and the same seed fails in the same way",
-  "other-seed": "The code has changed since it was saved, and another seed fails in the same way",
-  gone: "It does not fail any more",
+  same: "Reproduced the saved failure exactly",
+  moved: "Reproduced the saved failure with the same seed, but the simulator has changed and the events differ",
+  "other-seed": "Reproduced the saved failure with a different seed, because the simulator has changed",
+  gone: "The saved failure no longer occurs",
 } as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("<scenario>", SCENARIO_HELP)
-    .option("--shrink", "make the schedule as small as possible")
+    .option("--shrink", "reduce the schedule to the steps that cause the failure")
     .option("--seed <n>", "with --shrink: the seed that fails (default: the saved one, or 1)", integer(0))
-    .option("--towards <outcome>", "with --shrink: keep what leads to this, such as outage or permanent")
-    .option("--tries <n>", "at most this number of simulations", integer(1, 1_000_000), 2000)
-    .option("--save <file>", "with --shrink: write the small schedule")
+    .option("--towards <outcome>", "with --shrink: the outcome to preserve, such as outage or permanent")
+    .option("--tries <n>", "maximum number of simulations", integer(1, 1_000_000), 2000)
+    .option("--save <file>", "with --shrink: write the reduced schedule")
     .option("--json", "print JSON")
     .action(async (name: string, options: Options) => {
       checkWritable("--save", options.save);
       const { towards } = options;
       if (towards !== undefined && !OUTCOMES.includes(towards))
-        throw new UsageError(`--towards ${towards}: there is no such outcome; use ${OUTCOMES.join(", ")}`);
+        throw new UsageError(`--towards ${towards}: unknown outcome; use ${OUTCOMES.join(", ")}`);
       const scenario = await readScenario(name);
       if (options.shrink === true) return end(await makeSmall(terminal, scenario, options));
       if (scenario.found === undefined)
         throw new UsageError(
-          `${name} holds no saved failure; write one with: ovnha sim replay ${name} --shrink --save FILE; or run it with: ovnha sim run ${name}`,
+          `${name} contains no saved failure. Save one with \`ovnha sim replay ${name} --shrink --save FILE\`, or run the scenario with \`ovnha sim run ${name}\`.`,
         );
-      end(await runAgain(terminal, scenario, options));
+      end(await runAgain(terminal, name, scenario, options));
     });
 }
 
-async function runAgain(terminal: Terminal, scenario: Scenario, { tries, json }: Options): Promise<number> {
+async function runAgain(
+  terminal: Terminal,
+  name: string,
+  scenario: Scenario,
+  { tries, json }: Options,
+): Promise<number> {
   const { run, ...found } = await replayFinding(scenario, { seeds: tries, signal: terminal.signal, breathe });
   if (json === true) printJson(terminal, { ...found, found: scenario.found, run: { ...run, trace: undefined } });
   else {
     const { bold } = colours(terminal);
-    print(terminal, `${bold(OUTCOME_TEXTS[found.outcome])} (seed ${run.seed}, ${found.tried} tried).\n\n`);
+    print(
+      terminal,
+      `${bold(OUTCOME_TEXTS[found.outcome])} (seed ${run.seed}, ${count(found.tried, "seed")} tried).\n\n`,
+    );
     printRun(terminal, run, { story: true, failures: found.failures, isChecked: expectsSomething(scenario) });
+    printNext(terminal, "To watch this run in a browser", ["run", name, "--seed", run.seed, "--write", "run.html"]);
   }
   if (terminal.signal.aborted) return EXIT.interrupted;
   terminal.onOutcome?.(found.outcome === "gone" ? "gone" : run.verdict.word);
@@ -86,10 +96,10 @@ async function makeSmall(terminal: Terminal, scenario: Scenario, options: Option
 /** Why there is nothing to make smaller, and what to do instead. */
 function whyNothing(scenario: Scenario, seed: number, towards: string | undefined): string {
   const { verdict } = simulate(scenario, { seed, trace: "none" });
-  const result = `Seed ${seed} of ${scenario.name} ends as "${verdict.word}" (${verdict.text})`;
+  const result = `Nothing to shrink. Seed ${seed} of ${scenario.name} ends as "${verdict.word}" (${verdict.text})`;
   if (towards !== undefined) return `${result}, not as ${towards}; try another --seed.\n`;
   const isExpected = scenario.expect.verdict?.includes(verdict.word) === true;
   const why = isExpected ? "as the scenario expects" : "which is not a failure";
   if (verdict.word === "safe") return `${result}, ${why}; try another --seed.\n`;
-  return `${result}, ${why}. To find the steps that lead to it:\n  ovnha sim replay ${scenario.name} --shrink --towards ${verdict.word}\n`;
+  return `${result}, ${why}. To find the steps that lead to this outcome:\n  ovnha sim replay ${scenario.name} --shrink --towards ${verdict.word}\n`;
 }

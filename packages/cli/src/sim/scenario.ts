@@ -5,7 +5,7 @@ import { profileOf } from "@ovnha/raft";
 import type { Scenario } from "@ovnha/simulator/core";
 import { InvalidArgumentError } from "commander";
 
-export const SCENARIO_HELP = "a file, or a shipped one such as s5 or s5@3.1.0,timer=5s";
+export const SCENARIO_HELP = "a file or built-in name: s5, s5@3.1.0,timer=5s";
 
 export async function readScenario(text: string): Promise<Scenario> {
   const { findScenario } = await import("@ovnha/simulator");
@@ -24,7 +24,7 @@ export async function change(scenario: Scenario, settings: string): Promise<Scen
 export function readWait(text: string): number | "healthy" | "joined" {
   const wait = text === "healthy" || text === "joined" ? text : parseDuration(text);
   if (wait !== undefined) return wait;
-  throw new InvalidArgumentError("Not a time such as 40s or 1m30s, and neither healthy nor joined.");
+  throw new InvalidArgumentError('Expected a duration such as 40s or 1m30s, "healthy" or "joined".');
 }
 
 /** A release of Open vSwitch that the simulator knows. */

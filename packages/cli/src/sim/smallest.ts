@@ -2,7 +2,8 @@
 import { formatScenario, type Scenario, type Shrunk, storyOf } from "@ovnha/simulator/core";
 import { writeOutput } from "../terminal/files.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { print } from "../terminal/text.ts";
+import { count, print } from "../terminal/text.ts";
+import { printNext } from "./next-command.ts";
 
 export function saveScenario(scenario: Scenario, file: string | undefined): void {
   if (file !== undefined) writeOutput(file, formatScenario(scenario));
@@ -12,12 +13,13 @@ export function saveScenario(scenario: Scenario, file: string | undefined): void
 export function printSmallest(terminal: Terminal, small: Shrunk, steps: number, file: string | undefined): void {
   const { scenario, run, failures, attempts } = small;
   const { bold, red } = colours(terminal);
-  print(terminal, `${red(bold("fails"))}: ${failures.length > 0 ? failures.join(", ") : run.verdict.text}\n`);
+  print(terminal, `${red(bold("Failure"))}: ${failures.length > 0 ? failures.join(", ") : run.verdict.text}\n`);
   print(
     terminal,
-    `${bold("The smallest schedule that fails")} (${scenario.steps.length} of ${steps} steps, ${attempts} simulations):\n\n`,
+    `${bold("Smallest failing schedule")} (${scenario.steps.length} of ${count(steps, "step")}, found in ${count(attempts, "simulation")}):\n\n`,
   );
   terminal.out(formatScenario(scenario));
   print(terminal, `\n${storyOf(run).join("\n")}\n`);
-  if (file !== undefined) terminal.out(`\nTo run it again:\n  ovnha sim replay ${file}\n`);
+  if (file !== undefined) printNext(terminal, "To run it again", ["replay", file]);
+  else print(terminal, "\nTo save this schedule for replay, run the command again with --save FILE.\n");
 }

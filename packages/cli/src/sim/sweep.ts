@@ -10,14 +10,15 @@ import { checkWritable } from "../terminal/files.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { duration, print, table } from "../terminal/text.ts";
+import { count, duration, print, table } from "../terminal/text.ts";
 import { expectsSomething, verdictInColour } from "./output.ts";
 import { readScenario, SCENARIO_HELP } from "./scenario.ts";
 import { printSmallest, saveScenario } from "./smallest.ts";
 import type { SweepOptions } from "./sweep-options.ts";
+import { printNext } from "./next-command.ts";
 
 const HELP = `
-Without a scenario, random faults are tried until a rule of Raft breaks.`;
+Without a scenario, injects random faults until a Raft guarantee is violated.`;
 
 /** Options that have no effect with a scenario, because it has its own schedule. */
 const RANDOM_ONLY = { members: "--members", timer: "--timer", faults: "--faults", identityFaults: "--identity-faults" };
@@ -25,32 +26,39 @@ const RANDOM_ONLY = { members: "--members", timer: "--timer", faults: "--faults"
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("[scenario]", SCENARIO_HELP)
-    .option("--seeds <n>", "how many (default: as the scenario says, or 1000)", integer(1, 10_000_000))
-    .option("--first-seed <n>", "begin with this seed", integer(0), 1)
-    .option("--workers <n>", "processes (default: one for each core)", integer(1, 64))
-    .option("--members <n>", "random faults: size of the cluster", integer(1, 9), 3)
+    .option("--seeds <n>", "number of runs (default: from the scenario, or 1000)", integer(1, 10_000_000))
+    .option("--first-seed <n>", "first random seed", integer(0), 1)
+    .option("--workers <n>", "worker processes (default: one per core)", integer(1, 64))
+    .option("--members <n>", "random faults: cluster size", integer(1, 9), 3)
     .addOption(option("--timer <time>", "random faults: election timer", time, "1s"))
-    .option("--faults <n>", "random faults: at most this number", integer(1, 40), 8)
-    .option("--identity-faults", "random faults: also reused ids and old disks")
-    .option("--every-state [scope]", "instead, visit every state; such as wipes=1,depth=40")
-    .option("--save <file>", "write the smallest schedule that fails, for replay")
+    .option("--faults <n>", "random faults: maximum per run", integer(1, 40), 8)
+    .option("--identity-faults", "random faults: add reused server IDs and disk rollbacks")
+    .option("--every-state [scope]", "search exhaustively, with limits such as wipes=1,depth=40")
+    .option("--save <file>", "write the smallest failing schedule, for sim replay")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (name: string | undefined, options: SweepOptions) => {
       checkWritable("--save", options.save);
       if (options.everyState !== undefined) {
-        if (name !== undefined) throw new UsageError(`--every-state needs no scenario; leave out ${name}`);
+        if (name !== undefined) throw new UsageError(`--every-state does not take a scenario; omit ${name}`);
         return end(await (await import("./every-state.ts")).visitStates(terminal, options));
       }
       if (name === undefined) return end(await (await import("./random-faults.ts")).tryFaults(terminal, options));
       for (const [key, flag] of Object.entries(RANDOM_ONLY))
         if (command.getOptionValueSource(key) === "cli")
-          throw new UsageError(`${flag} is for random faults, and ${name} has its own schedule; leave one of them out`);
-      end(await sweepScenario(terminal, await readScenario(name), options));
+          throw new UsageError(
+            `${flag} applies only to random faults, not to a scenario; omit either ${flag} or ${name}`,
+          );
+      end(await sweepScenario(terminal, name, await readScenario(name), options));
     });
 }
 
-async function sweepScenario(terminal: Terminal, scenario: Scenario, options: SweepOptions): Promise<number> {
+async function sweepScenario(
+  terminal: Terminal,
+  name: string,
+  scenario: Scenario,
+  options: SweepOptions,
+): Promise<number> {
   const { seeds, firstSeed, workers } = options;
   const { signal } = terminal;
   const result = await withProgress(terminal, (onProgress) =>
@@ -60,6 +68,8 @@ async function sweepScenario(terminal: Terminal, scenario: Scenario, options: Sw
   else printSweep(terminal, result, expectsSomething(scenario));
   if (signal.aborted) return EXIT.interrupted;
   await shrinkFirst(terminal, scenario, result, options);
+  if (options.json !== true && result.failed.length === 0)
+    printNext(terminal, "To inspect the worst run", ["run", name, "--seed", result.worstSeed, "--story"]);
   if (result.failedCount === 0 && result.failures.length === 0) return EXIT.good;
   const { verdict = [] } = scenario.expect;
   const critical = (["violation", "permanent"] as const).find(
@@ -91,21 +101,21 @@ async function shrinkFirst(
 function printSweep(terminal: Terminal, result: Sweep, isChecked: boolean): void {
   const { dim, red, green } = colours(terminal);
   const say = (text: string): void => print(terminal, `${text}\n`);
-  if (result.seeds === 0) return say("interrupted before the first seed was finished");
+  if (result.seeds === 0) return say("Interrupted before the first run finished.");
   const words = Object.entries(result.words).filter(([, number]) => number > 0);
   say(
-    `${words.map(([word, number]) => `${verdictInColour(terminal, word as "safe")} ${number}`).join("   ")}   ${dim(`of ${result.seeds} seeds, ${result.scenario}, OVS ${result.profile}`)}\n`,
+    `${words.map(([word, number]) => `${verdictInColour(terminal, word as "safe")} ${number}`).join("   ")}   ${dim(`of ${count(result.seeds, "run")}, ${result.scenario}, OVS ${result.profile}`)}\n`,
   );
   const { p50, p90, p99, max } = result.outageMs;
   const times = [duration(p50), duration(p90), duration(p99), `${duration(max)} (seed ${result.worstSeed})`];
-  terminal.out(`${table(terminal, ["longest time without writes", "p50", "p90", "p99", "worst"], [["", ...times]])}\n`);
+  terminal.out(`${table(terminal, ["longest write outage", "p50", "p90", "p99", "worst"], [["", ...times]])}\n`);
   say(
-    `acknowledged writes lost: ${result.ackedLost}   applied twice: ${result.duplicates}   without writes: ${duration(result.unavailableMs.mean)} on average`,
+    `acknowledged writes lost: ${result.ackedLost}   applied twice: ${result.duplicates}   mean total outage: ${duration(result.unavailableMs.mean)}`,
   );
   for (const failure of result.failures) say(`${red("unexpected")} ${failure}`);
   for (const { seed, failures } of result.failed) say(`${red("unexpected")} seed ${seed}: ${failures.join("; ")}`);
   if (result.failedCount > result.failed.length)
-    say(`${red("unexpected")} and ${result.failedCount - result.failed.length} more seeds`);
+    say(`${red("unexpected")} and ${count(result.failedCount - result.failed.length, "more seed")}`);
   if (isChecked && result.failedCount === 0 && result.failures.length === 0) say(green("as expected"));
-  if (terminal.signal.aborted) say(`interrupted: this is the result of ${result.seeds} seeds`);
+  if (terminal.signal.aborted) say(`Interrupted: these results cover ${count(result.seeds, "run")}.`);
 }

@@ -22,7 +22,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
-import { duration, print, table } from "../terminal/text.ts";
+import { count, duration, print, table } from "../terminal/text.ts";
 import { readScenario } from "./scenario.ts";
 
 type Options = {
@@ -35,11 +35,11 @@ type Options = {
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[scenarios...]", "default: all shipped ones that real servers can run")
+    .argument("[scenarios...]", "default: all built-in scenarios that real servers can run")
     .option("--measures", "compare with recorded measurements; needs no servers")
-    .option("--seeds <n>", "simulations of each scenario", integer(2, 100_000), 200)
-    .option("--parallel <n>", "real clusters at a time", integer(1, 32), 5)
-    .option("--keep", "keep the folders of the real servers")
+    .option("--seeds <n>", "simulated runs per scenario", integer(2, 100_000), 200)
+    .option("--parallel <n>", "real clusters to run at once", integer(1, 32), 5)
+    .option("--keep", "keep the real servers' directories")
     .option("--json", "print JSON")
     .action(async (names: readonly string[], options: Options) => {
       if (options.measures === true) {
@@ -77,6 +77,8 @@ async function compareAll(
     printJson(terminal, { ovs: version, results, ...(notStarted.length > 0 && { notStarted }) });
   else if (notStarted.length > 0) print(terminal, `not started: ${notStarted.join(", ")}\n`);
   if (terminal.signal.aborted) return EXIT.interrupted;
+  if (options.json !== true && options.keep !== true && results.some(({ agrees }) => !agrees))
+    print(terminal, "To keep the real servers' files and logs, run the command again with --keep.\n");
   return results.every(({ agrees }) => agrees) ? EXIT.good : EXIT.warning;
 }
 
@@ -170,18 +172,20 @@ function printResult(terminal: Terminal, result: Result, version: string): void 
   if (interrupted !== undefined) {
     say(`  ${tellInterruption(interrupted)}`);
     const { during, acked, unknown, longestOutageMs, refusals } = interrupted;
-    const pause = longestOutageMs === 0 ? "no pause" : `the longest pause ${duration(longestOutageMs)}`;
+    const pause = longestOutageMs === 0 ? "no write outage" : `longest write outage ${duration(longestOutageMs)}`;
     if (during !== "forming")
-      say(`  until then: ${acked} writes acknowledged, ${unknown} with an unknown outcome, ${pause}`);
-    for (const refusal of refusals) say(`  does not start: ${refusal}`);
+      say(
+        `  before the interruption: ${count(acked, "write")} acknowledged, ${unknown} with an unknown outcome, ${pause}`,
+      );
+    for (const refusal of refusals) say(`  failed to start: ${refusal}`);
     if (rows.length === 0 && during !== "forming") say("  no checkpoint was reached, so there is nothing to compare");
   }
   if (verdict !== undefined) {
-    const counts = Object.entries(verdict.simulated).map(([each, seeds]) => `${each} with ${seeds} seeds`);
+    const counts = Object.entries(verdict.simulated).map(([each, seeds]) => `${each} in ${count(seeds, "run")}`);
     say(`  real servers: ${verdict.real}; simulated: ${counts.join(", ")}`);
   }
   for (const folder of kept) say(`  kept: ${folder}`);
   const cells = rows.map((row) => [row.what, row.real, row.simulated, row.agrees ? green("agrees") : red("differs")]);
-  const head = ["", `measured on ${version}`, "simulated", "verdict"];
+  const head = ["", `measured on ${version}`, "simulated", "result"];
   if (cells.length > 0) terminal.out(`${table(terminal, head, cells, { indent: "  " })}\n`);
 }

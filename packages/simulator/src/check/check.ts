@@ -98,7 +98,7 @@ export class Check {
       this.violated(
         "log-matching",
         server.host.name,
-        `${server.host.name} has another log than other members before the same entry ${index} of term ${entry.term}`,
+        `${server.host.name} shares entry ${index} of term ${entry.term} with other members, but its earlier log entries differ`,
       );
   }
 
@@ -110,7 +110,7 @@ export class Check {
       this.violated(
         "election-safety",
         host.name,
-        `two servers lead term ${node.term}: ${other.slice(0, 4)} and ${host.name}`,
+        `two servers are leader in term ${node.term}: ${other.slice(0, 4)} and ${host.name}`,
       );
     cluster.leaders.set(node.term, node.sid);
     if (cluster.leaders.size > 4096) cluster.leaders.delete(cluster.leaders.keys().next().value ?? 0);
@@ -121,7 +121,7 @@ export class Check {
       this.violated(
         "leader-completeness",
         host.name,
-        `${host.name} leads term ${node.term} without committed entries: its log ends at ${chain.end - 1}, ${last} was committed`,
+        `${host.name} is leader in term ${node.term} but lacks committed entries: its log ends at ${chain.end - 1}, and entry ${last} was committed`,
       );
   }
 
@@ -160,7 +160,7 @@ export class Check {
       const known = cluster.hashAt(index);
       if (hash === undefined) {
         if (index > chain.base)
-          this.violated("speech", host.name, `${host.name} commits ${index}, which its file does not hold`);
+          this.violated("speech", host.name, `${host.name} commits entry ${index}, which is not in its database file`);
         continue;
       }
       if (known === undefined) {
@@ -171,7 +171,7 @@ export class Check {
         this.violated(
           "state-machine-safety",
           host.name,
-          `${host.name} commits another entry ${index} than was committed before`,
+          `${host.name} commits an entry at index ${index}, where a different entry was already committed`,
         );
         return;
       }
@@ -196,7 +196,7 @@ export class Check {
       this.violated(
         "commit-majority",
         host.name,
-        `${host.name} commits entry ${index}, which ${holders} of ${node.servers.length} members have on disk`,
+        `${host.name} commits entry ${index}, which is on disk on only ${holders} of ${node.servers.length} members`,
       );
   }
 
@@ -238,14 +238,14 @@ export class Check {
       this.violated(
         "speech",
         host.name,
-        `${host.name} sends ${message.type} about entry ${needed} with ${disk.syncedIndex} on disk`,
+        `${host.name} sends ${message.type} about entry ${needed}, but has synced only up to entry ${disk.syncedIndex}`,
       );
     const term = termOf(message);
     if (term > disk.syncedTerm)
       this.violated(
         "speech",
         host.name,
-        `${host.name} sends ${message.type} of term ${term} with ${disk.syncedTerm} on disk`,
+        `${host.name} sends ${message.type} of term ${term}, but has synced only term ${disk.syncedTerm}`,
       );
   }
 

@@ -32,7 +32,7 @@ export function findScenario(what: string): Scenario {
   const names = files.map(({ name }) => name);
   const meant = nearestWord(word, names) ?? names.find((name) => word.length > 3 && name.includes(word));
   throw new ScenarioError(
-    `there is no file and no shipped scenario "${what}"${meant === undefined ? "" : `: did you mean ${meant}?`}; "ovnha sim list" prints the shipped ones`,
+    `no file or built-in scenario is named "${what}"${meant === undefined ? "." : `; did you mean ${meant}?`} Run "ovnha sim list" to see the built-in scenarios.`,
   );
 }
 

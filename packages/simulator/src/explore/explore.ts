@@ -122,7 +122,7 @@ function stepsOf(trail: Trail): string[] {
 /** What has to be so in every state. */
 function check(place: Place): { readonly property: string; readonly text: string } | undefined {
   for (const [term, who] of Object.entries(place.leaders))
-    if (who.length > 1) return { property: "election safety", text: `two servers lead term ${term}` };
+    if (who.length > 1) return { property: "election safety", text: `two servers are leader in term ${term}` };
   const nodes = place.nodes.filter((node) => node !== undefined);
   for (const node of nodes)
     for (let index = node.logStart; index <= node.commitIndex; index++) {
@@ -142,7 +142,7 @@ function check(place: Place): { readonly property: string; readonly text: string
       if (isOlder && keyOf(node.log[index - node.logStart]) !== theirs)
         return {
           property: "leader completeness",
-          text: `${node.nickname} leads term ${node.term} without the committed entry ${index}`,
+          text: `${node.nickname} is leader in term ${node.term} without the committed entry ${index}`,
         };
     }
   }
@@ -157,7 +157,7 @@ function check(place: Place): { readonly property: string; readonly text: string
       ) {
         const [x, y] = [a.log[index - a.logStart]!, b.log[index - b.logStart]!];
         if (x.term === y.term && keyOf(x) !== keyOf(y))
-          return { property: "log matching", text: `two entries ${index} of term ${x.term}` };
+          return { property: "log matching", text: `two different entries have index ${index} and term ${x.term}` };
         if (!isEqual && x.term === y.term) isEqual = true;
         else if (isEqual && x.term === y.term) continue;
         else isEqual = false;

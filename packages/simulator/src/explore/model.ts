@@ -157,7 +157,7 @@ export function inWords(move: Move): string {
     case "crash":
       return `${name(move.at)} crashes`;
     case "wipe":
-      return `${name(move.at)} crashes and loses its file; its id is kept`;
+      return `${name(move.at)} crashes and loses its database file, but keeps its server ID`;
     case "restart":
       return `${name(move.at)} starts`;
     case "deliver":

@@ -172,5 +172,5 @@ export class LoadedMachine {
 
 function read({ image, isRefused }: Stored): FileContent | undefined {
   if (image === undefined) return undefined;
-  return isRefused === true ? { ...contentOf(image), damage: "a server refuses this file" } : contentOf(image);
+  return isRefused === true ? { ...contentOf(image), damage: "ovsdb-server cannot load this file" } : contentOf(image);
 }

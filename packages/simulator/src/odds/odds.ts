@@ -69,14 +69,16 @@ export function odds(question: OddsQuestion): Odds {
   checkWhole("ghosts", ghosts, 0, 99);
   checkWhole("samples", samples, 100, 100_000_000);
   if (!(mtbfHours > 0) || !(mttrHours > 0) || !Number.isFinite(mtbfHours + mttrHours))
-    throw new ScenarioError("mtbf and mttr are times greater than nothing");
+    throw new ScenarioError("mtbf and mttr must be greater than 0");
   if (!(zoneAvailability >= 0 && zoneAvailability <= 1))
-    throw new ScenarioError("the availability of a zone is a share from 0 to 1");
+    throw new ScenarioError("zone availability must be between 0 and 1");
   if (!(zoneMttrHours > 0) || !Number.isFinite(zoneMttrHours))
-    throw new ScenarioError("the mean time until a zone is up again is a time greater than nothing");
+    throw new ScenarioError("the mean time to repair a zone must be greater than 0");
   const inZones = zones.reduce((total, size) => total + size, 0);
   if (inZones !== members)
-    throw new ScenarioError(`the zones ${zones.join("+")} hold ${inZones} members, and there are ${members}`);
+    throw new ScenarioError(
+      `the zone sizes ${zones.join("+")} add up to ${inZones}, but must equal the cluster size, ${members}`,
+    );
   const machine = mtbfHours / (mtbfHours + mttrHours);
   const share =
     zoneAvailability === 1
@@ -133,5 +135,5 @@ export function odds(question: OddsQuestion): Odds {
 
 function checkWhole(what: string, value: number, least: number, most: number): void {
   if (Number.isInteger(value) && value >= least && value <= most) return;
-  throw new ScenarioError(`${what}: a whole number from ${least} to ${most}, not ${value}`);
+  throw new ScenarioError(`${what} must be an integer from ${least} to ${most}, not ${value}`);
 }

@@ -37,7 +37,7 @@ export function fragmentOf({ story: { choices, scenario, clicks, seed }, atUs }:
 }
 
 function refuse(key: string, value: string, wanted: string): never {
-  throw new ScenarioError(`"${key}" is "${value.slice(0, 40)}", and must be ${wanted}`);
+  throw new ScenarioError(`"${key}" is "${value.slice(0, 40)}", but must be ${wanted}`);
 }
 
 const KEYS = "members ovs timer how down wait wipe kick ghosts silent scenario did seed at".split(" ");
@@ -45,7 +45,7 @@ const KEYS = "members ovs timer how down wait wipe kick ghosts silent scenario d
 /** Reads a fragment. Throws `ScenarioError` if it is too large or malformed; `scenarioOf` checks the rest. */
 export function placeOf(fragment: string): Place {
   if (fragment.length > LINK_MAX)
-    throw new ScenarioError(`it has ${fragment.length} characters, and at most ${LINK_MAX} are read`);
+    throw new ScenarioError(`it has ${fragment.length} characters, but the limit is ${LINK_MAX}`);
   const values = new URLSearchParams(fragment);
   for (const key of values.keys())
     if (!KEYS.includes(key)) throw new ScenarioError(`"${key.slice(0, 40)}" is not one of ${KEYS.join(", ")}`);
@@ -62,7 +62,7 @@ export function placeOf(fragment: string): Place {
     read(key, "yes or no", (text) => (text === "yes" ? true : text === "no" ? false : undefined)) ?? false;
   const wait = values.get("wait");
   const ghosts = whole("ghosts", 0, MEMBERS_MAX);
-  const silentIds = read("silent", "server ids such as 0996-52b7", (text) =>
+  const silentIds = read("silent", "server IDs such as 0996-52b7", (text) =>
     /^[0-9a-f]{4}(-[0-9a-f]{4}){0,15}$/.test(text) ? text.split("-") : undefined,
   );
   const choices: Choices = {
@@ -79,7 +79,7 @@ export function placeOf(fragment: string): Place {
   };
   const story: Story = {
     choices,
-    scenario: read("scenario", "JSON; the link may have been cut short", jsonOf),
+    scenario: read("scenario", "JSON; the link may have been truncated", jsonOf),
     clicks: (values.get("did")?.split("_") ?? []).map(clickOf),
     seed: whole("seed", 0, Number.MAX_SAFE_INTEGER) ?? 1,
   };

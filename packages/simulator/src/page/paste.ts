@@ -21,26 +21,28 @@ const HEADLINES: Readonly<Record<Health, string>> = {
   ok: "No fault found",
   warning: "Warning",
   critical: "Critical",
-  unknown: "Not enough to judge",
+  unknown: "Not enough information",
   "not-applicable": "Not a Raft cluster",
 };
 
 export function unexplained(why: string): Explanation {
-  return { headline: "No verdict", isGood: false, lines: [why], gaps: [], starts: [] };
+  return { headline: "No result", isGood: false, lines: [why], gaps: [], starts: [] };
 }
 
 /** Throws for a text that is too large. */
 export function explain(text: string): Explanation {
   const { health, verdict, observation, errors, logs, unknowns, next, statuses } = explainPaste(text);
   if (statuses.length === 0)
-    return unexplained("The text has no status. Paste what ovs-appctl prints for cluster/status.");
+    return unexplained("No cluster/status output found. Paste the output of ovs-appctl cluster/status.");
   const lines: string[] = [];
   const starts: Explanation["starts"][number][] = [];
   for (const { database, health, quorum, findings } of verdict.databases) {
     // A list that lacks a server would give the numbers of a smaller cluster.
     const isCut = statuses.every((each) => each.database !== database || each.cut !== undefined);
-    const votes = quorum.configured === 0 ? "" : ` ${quorum.needed} of ${quorum.configured} voters are needed.`;
-    lines.push(`${database}: ${isCut ? "the status is cut short. Paste all of it." : `${health}.${votes}`}`);
+    const votes = quorum.configured === 0 ? "" : ` The quorum is ${quorum.needed} of ${quorum.configured}.`;
+    lines.push(
+      `${database}: ${isCut ? "the cluster/status output is truncated. Paste all of it." : `${health}.${votes}`}`,
+    );
     for (const { severity, title, members } of findings)
       lines.push(`${severity}: ${title}${members.length > 0 ? `: ${members.join(", ")}` : ""}`);
     if (isCut) continue;
@@ -48,10 +50,13 @@ export function explain(text: string): Explanation {
       const live = liveCluster(observation, database);
       const { members, ghosts, electionTimerMs, withoutStatus } = live;
       const silentIds = withoutStatus.filter(({ isAlive }) => !isAlive).map(({ id }) => id);
-      lines.push(`${spareOf(live)}.`, ...(ghosts > 0 ? [`Silent: ${silentIds.join(", ")}. ${IF_ONLY_DOWN}`] : []));
+      lines.push(
+        `${spareOf(live)}.`,
+        ...(ghosts > 0 ? [`Not responding: ${silentIds.join(", ")}. ${IF_ONLY_DOWN}`] : []),
+      );
       const choices = { ...FIRST_CHOICES, members, ghosts, electionTimerMs, ...(ghosts > 0 && { silentIds }) };
       starts.push({
-        text: `Restart a cluster like ${database}: ${members} running, ${ghosts} silent, timer ${electionTimerMs} ms`,
+        text: `Simulate restarting ${database}: ${members} running, ${ghosts} unresponsive, election timer ${electionTimerMs} ms`,
         story: { choices, clicks: [], seed: 1 },
       });
     } catch (error) {
@@ -60,16 +65,16 @@ export function explain(text: string): Explanation {
     }
   }
   if (errors.length + logs.length > 0)
-    lines.push("The text has logs or error messages too. ovnha doctor explains them.");
+    lines.push("The text also contains logs or error messages. To analyze those, save them and run ovnha doctor FILE.");
   const gaps = [
     ...unknowns.map((text) => `Not known: ${text}`),
-    ...next.map(({ where, command }) => `Paste next, from ${where}: ${command}`),
+    ...next.map(({ where, command }) => `Next, paste the output of this command from ${where}: ${command}`),
   ];
   const about = { headline: HEADLINES[health], isGood: health === "ok" };
   return { ...about, lines: limited(lines), gaps: limited(gaps), starts: starts.slice(0, LINES_MAX) };
 }
 
 function limited(lines: readonly string[]): string[] {
-  const more = lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more lines.`] : [];
+  const more = lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more.`] : [];
   return [...lines.slice(0, LINES_MAX).map((line) => line.slice(0, LINE_LENGTH_MAX)), ...more];
 }

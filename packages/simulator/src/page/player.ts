@@ -38,7 +38,7 @@ const HEADLINES: Readonly<Record<Answer["word"], string>> = {
   brief: "Writes pause briefly",
   outage: "Writes stop",
   permanent: "The cluster is lost",
-  violation: "Data is lost or split",
+  violation: "Data is lost or diverges",
 };
 
 /** A lane is at most this many pixels wide, and a browser would hang on a shape for each change of a wild run. */
@@ -79,7 +79,7 @@ function answerOf(run: Run, why: string | undefined, story: Story): Answer {
   const { verdict, quorum, gaveUp } = run;
   const { word, text, recovery, isJudged = true, guessesJoin: isGuess = false } = verdict;
   const isUp = word === "safe" || word === "brief";
-  const ghosts = quorum.ghosts === 1 ? "a ghost remains" : `${quorum.ghosts} ghosts remain`;
+  const ghosts = quorum.ghosts === 1 ? "a stale server ID remains" : `${quorum.ghosts} stale server IDs remain`;
   const flaws = [gaveUp && "the plan is stuck", quorum.ghosts > 0 && ghosts, isGuess && "only if every join is quick"];
   const flaw = flaws.find((each) => each !== false);
   const but = flaw === undefined ? "" : `, but ${flaw}`;
@@ -87,16 +87,16 @@ function answerOf(run: Run, why: string | undefined, story: Story): Answer {
     aboutSilent(story),
     `${capitalized(text)}.`,
     why !== undefined && `Why: ${why}.`,
-    quorum.ghosts > 0 && "A ghost is the old id of a wiped disk. It counts as a voter, and never votes.",
+    quorum.ghosts > 0 && "A wiped master leaves a stale server ID, which counts toward the quorum but never votes.",
     isGuess && ABOUT_JOINS,
-    gaveUp && "A step waited for a condition that never came, so the rest was skipped.",
-    recovery !== NO_RECOVERY && `To repair it: ${recovery}.`,
-    run.isTraceCut && "The run has too many events: the pictures are true only for its beginning.",
+    gaveUp && "A step's condition was never met, so the remaining steps were skipped.",
+    recovery !== NO_RECOVERY && `To recover: ${recovery}.`,
+    run.isTraceCut && "The run has too many events, so the charts are accurate only for its first part.",
   ];
   return {
     word,
     isGood: isJudged && isUp && but === "",
-    headline: isJudged ? `${HEADLINES[word]}${isUp ? but : ""}` : "Not judged",
+    headline: isJudged ? `${HEADLINES[word]}${isUp ? but : ""}` : "Not evaluated",
     lines: lines.filter((line): line is string => typeof line === "string" && line !== ""),
   };
 }
@@ -104,7 +104,7 @@ function answerOf(run: Run, why: string | undefined, story: Story): Answer {
 /** Says what the run assumes about the silent servers of a real cluster. */
 function aboutSilent({ choices: { silentIds = [], ghosts = 0, members, kick }, scenario }: Story): string | false {
   const names = silentIds.slice(0, ghosts).map((id, i) => `${id} (here m${members + i + 1})`);
-  const assumed = `This run takes ${names.join(", ")} for ${kick ? "gone for good" : "down"}. ${IF_ONLY_DOWN}`;
+  const assumed = `This run treats ${names.join(", ")} as ${kick ? "permanently gone" : "down"}. ${IF_ONLY_DOWN}`;
   return scenario === undefined && names.length > 0 && assumed;
 }
 

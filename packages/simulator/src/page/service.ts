@@ -20,7 +20,7 @@ export class Service {
    */
   show(atUs: number | undefined, story?: Story): { readonly overview: Overview | undefined; readonly moment: Moment } {
     if (story !== undefined) this.#player = new Player(story);
-    if (this.#player === undefined) throw new RangeError("there is no story yet");
+    if (this.#player === undefined) throw new RangeError("no scenario is loaded yet");
     const { overview } = this.#player;
     return { overview: story && overview, moment: this.#player.momentAt(atUs ?? overview.decisiveUs) };
   }

@@ -36,7 +36,7 @@ export const FIRST_CHOICES: Choices = {
 };
 
 export const IF_ONLY_DOWN =
-  "If a silent server is only down or cut off, bring it back before any restart. Kick it only if it is gone for good.";
+  "If an unresponsive server is only down or unreachable, bring it back before any restart. Remove its server ID only if the server is permanently gone.";
 
 /** Returns the restart plan that the choices describe. */
 export function planOf(choices: Choices): RestartPlan {

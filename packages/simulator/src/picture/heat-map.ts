@@ -4,6 +4,7 @@ import type { PlanWord } from "../plan/word.ts";
 import { escaped } from "./escaped.ts";
 import { MAP_STYLE } from "./heat-map-style.ts";
 import { ABOUT_JOINS, needsCondition } from "../plan/rule.ts";
+import { counted } from "../plural.ts";
 
 const CELL = { width: 112, height: 54 } as const;
 const LEFT = 132;
@@ -12,10 +13,10 @@ const BOTTOM = 66;
 
 export const MAP_WORDS: Readonly<Record<PlanWord, string>> = {
   safe: "writes never stop",
-  brief: "writes stop for a fail-over at most",
-  outage: "writes stop for longer, and the cluster recovers",
+  brief: "writes stop for no longer than a failover",
+  outage: "writes stop for longer than a failover, then the cluster recovers",
   fatal: "the quorum or acknowledged writes are lost",
-  blocked: "the next restart has to wait forever",
+  blocked: "the cluster never becomes ready for the next restart",
 };
 
 /** Two significant digits below 10 s, whole seconds above. */
@@ -24,9 +25,9 @@ export const shortSeconds = (ms: number): string =>
 
 /** Returns the question of a map in a sentence. */
 export function mapTitle({ members, order, how, wipe, kick, ghosts, electionTimerMs, profile }: HeatMap): string {
-  const disk = wipe ? (kick ? ", disks wiped, old ids kicked" : ", disks wiped") : "";
-  const extra = ghosts === 0 ? "" : `, ${ghosts} ghost${ghosts === 1 ? "" : "s"}`;
-  return `${order.join(", ")} of ${members} restarted by ${how}${disk}${extra}; election timer ${timeText(electionTimerMs)}, OVS ${profile}`;
+  const disk = wipe ? (kick ? ", disks wiped, old server IDs removed" : ", disks wiped") : "";
+  const extra = ghosts === 0 ? "" : `, ${counted(ghosts, "stale server ID")}`;
+  return `Restart ${order.join(", ")} in a ${members}-member cluster (stop method: ${how})${disk}${extra}; election timer ${timeText(electionTimerMs)}, OVS ${profile}`;
 }
 
 /** The command that asks about one cell. */
@@ -48,7 +49,7 @@ export function linesOf({ word, outageMs, fatalShare, seeds }: MapCell): readonl
   if (word === "safe") return ["safe"];
   if (word === "blocked") return ["blocked"];
   if (word === "fatal")
-    return ["FATAL", fatalShare === 1 ? "in every try" : `${Math.round(fatalShare * seeds)} of ${seeds}`];
+    return ["FATAL", fatalShare === 1 ? "in every run" : `${Math.round(fatalShare * seeds)} of ${seeds}`];
   return [`${word} ${shortSeconds(outageMs.p50)}`, `worst ${shortSeconds(outageMs.max)}`];
 }
 
@@ -65,7 +66,7 @@ function drawCell(map: HeatMap, cell: MapCell, row: number, column: number): str
   const shade = shadeOf(cell);
   const [first = "", ...rest] = linesOf(cell);
   const middle = x + CELL.width / 2;
-  const about = `wait ${waitText(cell.wait)}, down ${timeText(cell.downMs)}: ${[first, ...rest].join(", ")}; ${cell.seeds} seeds, worst seed ${cell.worstSeed}`;
+  const about = `wait ${waitText(cell.wait)}, down ${timeText(cell.downMs)}: ${[first, ...rest].join(", ")}; ${counted(cell.seeds, "run")}, worst seed ${cell.worstSeed}`;
   const hatch = cell.word === "fatal" || cell.word === "blocked" ? ` class="hatch-${cell.word}"` : undefined;
   const box = `x="${x + 1}" y="${y + 1}" width="${CELL.width - 2}" height="${CELL.height - 2}" rx="3"`;
   return [
@@ -86,7 +87,7 @@ function border({ waits, downsMs }: HeatMap): string {
   const points = rows.flatMap((row, column) =>
     [column, column + 1].map((edge) => `${LEFT + edge * CELL.width},${TOP + row * CELL.height}`),
   );
-  return `<polyline points="${points.join(" ")}" class="halo"/><polyline points="${points.join(" ")}" class="border"><title>above this line, the next member stops before the last one is back</title></polyline>`;
+  return `<polyline points="${points.join(" ")}" class="halo"/><polyline points="${points.join(" ")}" class="border"><title>above this line, the next member stops before the previous one is back</title></polyline>`;
 }
 
 /** Returns a map as SVG. Each cell has its result as text, and the colours follow the light or dark theme. */
@@ -106,12 +107,12 @@ export function heatMapSvg(map: HeatMap): string {
   );
   const drawn = cells.map((cell, i) => drawCell(map, cell, Math.floor(i / downsMs.length), i % downsMs.length));
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-labelledby="map-title map-about">
-<title id="map-title">${escaped(`Wait and down time: ${mapTitle(map)}`)}</title>
+<title id="map-title">${escaped(`Wait and downtime: ${mapTitle(map)}`)}</title>
 <desc id="map-about">${escaped(sentences(map).join(" "))}</desc>
 <style>${MAP_STYLE}</style>
 <defs><pattern id="hatch-fatal" width="8" height="8" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="2" height="8" class="stripe-fatal"/></pattern><pattern id="hatch-blocked" width="8" height="8" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)"><rect width="2" height="8" class="stripe-blocked"/></pattern></defs>
 <rect width="${width}" height="${height}" class="paper"/>
-<text x="${middle}" y="24" class="axis">each is down for</text>
+<text x="${middle}" y="24" class="axis">downtime per member</text>
 <text transform="translate(22 ${TOP + (waits.length * CELL.height) / 2}) rotate(-90)" class="axis">${waits.length < 4 ? "wait" : "wait between two stops"}</text>
 ${heads.join("")}${sides.join("")}
 ${drawn.join("\n")}
@@ -126,8 +127,8 @@ function legend(map: HeatMap, y: number): string {
     ["safe", "safe"],
     ["brief", "brief"],
     ["outage0", "outage"],
-    ["outage1", "10 s and more"],
-    ["outage2", "a minute and more"],
+    ["outage1", "10 s or more"],
+    ["outage2", "a minute or more"],
     ["fatal", "fatal"],
     ["blocked", "blocked"],
   ].filter(([shade]) =>
@@ -141,7 +142,7 @@ function legend(map: HeatMap, y: number): string {
     x += 40 + text.length * 7;
     return part;
   });
-  const line = `<line x1="12" x2="28" y1="${y + 34}" y2="${y + 34}" class="border"/><text x="34" y="${y + 38}" class="key">above this line, the next member stops before the last one is back</text>`;
+  const line = `<line x1="12" x2="28" y1="${y + 34}" y2="${y + 34}" class="border"/><text x="34" y="${y + 38}" class="key">above this line, the next member stops before the previous one is back</text>`;
   if (needsCondition(map))
     parts.push(`<text x="12" y="${y + 58}" class="key">no fixed wait is safe: a real join takes longer</text>`);
   return parts.join("") + (map.waits.some((wait) => typeof wait === "number") ? line : "");
@@ -152,17 +153,20 @@ export function sentences(map: HeatMap): string[] {
   const { downsMs, cells } = map;
   // The page gets its map as JSON, in which undefined has become null.
   const enoughMs = map.enoughMs.map((ms) => ms ?? undefined);
-  const none = needsCondition(map) ? ABOUT_JOINS : "No wait of the map is long enough.";
+  const none = needsCondition(map) ? ABOUT_JOINS : "No wait in the table is long enough.";
   const said = enoughMs.every((ms) => ms === undefined)
     ? [none]
     : downsMs.map((downMs, column) => {
         const ms = enoughMs[column];
-        const down = `Each down for ${timeText(downMs)}: `;
+        const down = `With ${timeText(downMs)} of downtime per member, `;
         return ms === undefined
-          ? `${down}no wait of the map is long enough.`
-          : `${down}from a wait of ${timeText(ms)} on nothing is worse than a fail-over.`;
+          ? `${down}no wait in the table is long enough.`
+          : `${down}a wait of ${timeText(ms)} or more causes at most a failover.`;
       });
   const fatal = cells.filter(({ word }) => word === "fatal").length;
-  if (fatal > 0) said.push(`${fatal} of ${cells.length} cells are fatal: the cluster does not recover.`);
+  if (fatal > 0)
+    said.push(
+      `${fatal} of ${counted(cells.length, "cell")} ${fatal === 1 ? "is" : "are"} fatal: the cluster does not recover.`,
+    );
   return said;
 }

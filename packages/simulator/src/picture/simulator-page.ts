@@ -25,7 +25,7 @@ export type PageOptions = {
 export function simulatorPage(options: PageOptions = {}): string {
   const { scenario, seed = 1, map } = options;
   if (!Number.isSafeInteger(seed) || seed < 0)
-    throw new ScenarioError(`seed is ${seed}; give a whole number from 0, because a link to the page holds no other`);
+    throw new ScenarioError(`seed must be an integer of 0 or more, not ${seed}`);
   return pageBelow("", scenario === undefined && map !== undefined ? { ...options, ...worstOf(map) } : options);
 }
 

@@ -1,5 +1,6 @@
 /** A run as text, one event per line. */
 import type { Run, TraceEvent } from "../run/trace.ts";
+import { counted } from "../plural.ts";
 
 /** `12.345 s`, from the start of the schedule. */
 export function clock(us: number): string {
@@ -19,29 +20,29 @@ export function sentence(event: TraceEvent): string | undefined {
     case "stop":
       return `${event.member} is down`;
     case "refused":
-      return `${event.member} does not start: ${event.why}`;
+      return `${event.member} fails to start: ${event.why}`;
     case "role":
-      if (event.role === "leader") return `${event.member} leads term ${event.term}`;
-      return event.role === "candidate" ? undefined : `${event.member} follows, term ${event.term}`;
+      if (event.role === "leader") return `${event.member} becomes leader in term ${event.term}`;
+      return event.role === "candidate" ? undefined : `${event.member} is a follower in term ${event.term}`;
     case "election":
-      if (event.transfer) return `${event.member} takes over on request, term ${event.term}`;
-      return `${event.member} ${event.prevote ? "asks whether it could win" : "asks for votes in"} term ${event.term}`;
+      if (event.transfer) return `${event.member} starts an election after a leadership transfer, term ${event.term}`;
+      return `${event.member} ${event.prevote ? "requests pre-votes in" : "requests votes in"} term ${event.term}`;
     case "connected":
       return `${event.member} ${event.connected ? "is connected" : "reports that it is disconnected"}`;
     case "joined":
-      return `${event.member} is a member`;
+      return `${event.member} has joined the cluster`;
     case "left":
-      return `${event.member} has left`;
+      return `${event.member} has left the cluster`;
     case "failed":
       return `${event.member} has failed`;
     case "servers":
-      return `${event.member} has ${event.servers.length} configured servers: ${event.servers.join(", ")}`;
+      return `${event.member} has ${counted(event.servers.length, "configured server")}: ${event.servers.join(", ")}`;
     case "timer":
       return `${event.member} has an election timer of ${event.ms} ms`;
     case "truncated":
       return `${event.member} discards entries ${event.to} to ${event.from - 1}`;
     case "snapshot":
-      return `${event.member} has ${event.what} a snapshot through ${event.index}`;
+      return `${event.member} has ${event.what} a snapshot up to index ${event.index}`;
     case "suppressed":
       return `${event.member} ignores the ${event.prevote ? "pre-vote request" : "vote request"} of ${event.from}`;
     case "violation":
@@ -76,7 +77,7 @@ export function storyOf(run: Run, options: StoryOptions = {}): string[] {
     for (const event of shown) tell(event.atUs, sentence(event) ?? "");
     const rest = vain.slice(shown.length);
     const last = rest.at(-1);
-    if (last !== undefined) tell(last.atUs, `… ${rest.length} more attempts and refusals by then`);
+    if (last !== undefined) tell(last.atUs, `… ${rest.length} more election attempts and ignored requests`);
     vain = [];
   };
   for (const event of run.trace) {

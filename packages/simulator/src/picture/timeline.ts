@@ -34,7 +34,7 @@ export function timeline(run: Run, width = 72): string[] {
   lines.push(`${"writes".padEnd(indent)}${run.acked + run.outages.length === 0 ? "none" : writes}`);
   const end = `${(run.endUs / 1e6).toFixed(0)} s`;
   lines.push(`${" ".repeat(indent)}0 s${end.padStart(columns - 3)}`);
-  lines.push(`${" ".repeat(indent)}█ leads  ─ follows  ? candidate  j joins  x failed  · no writes  ▪ some`);
+  lines.push(`${" ".repeat(indent)}█ leader  ─ follower  ? candidate  j joins  x failed  · no writes  ▪ some`);
   return lines;
 }
 

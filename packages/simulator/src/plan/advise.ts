@@ -56,16 +56,20 @@ export function advise(question: TimerQuestion): TimerAdvice {
   if (!(stalls.p50Ms > 0) || stalls.p99Ms < stalls.p50Ms || stalls.perDay < 0 || !(falsePerDay > 0))
     throw new ScenarioError("stalls: p50 must be above 0 and at most p99, perDay 0 or more, and falsePerDay above 0");
   if (!Number.isInteger(members) || members < 1 || members > 99)
-    throw new ScenarioError("members: a whole number from 1 to 99");
-  if (currentMs < LEAST_MS || currentMs > MOST_MS) throw new ScenarioError("an election timer is 100ms to 600s");
+    throw new ScenarioError(`members must be an integer from 1 to 99, not ${members}`);
+  if (currentMs < LEAST_MS || currentMs > MOST_MS)
+    throw new ScenarioError(`the election timer must be between 100ms and 600s, not ${currentMs}ms`);
   const rate = (timerMs: number): number => falseElectionsPerDay(timerMs, members, rttMs / 2, stalls);
   // The last heartbeat may be a third of the timer old when the job begins.
   const forJobMs = 1.5 * longestJobMs;
-  if (forJobMs > MOST_MS) throw new ScenarioError("no election timer outlasts a job of over 400 s; shorten the job");
+  if (forJobMs > MOST_MS)
+    throw new ScenarioError(
+      "no election timer is long enough for a job that blocks Raft for over 400 s; shorten the job",
+    );
   const isEnough = (timerMs: number): boolean => timerMs >= forJobMs && rate(timerMs) <= falsePerDay;
   if (!isEnough(MOST_MS))
     throw new ScenarioError(
-      `even an election timer of 600 s means ${rate(MOST_MS).toPrecision(2)} needless elections per day; shorten the stalls`,
+      `even the maximum election timer (10 min) allows ${rate(MOST_MS).toPrecision(2)} spurious elections per day; reduce the leader's stalls`,
     );
   let [low, high] = [LEAST_MS / GRID_MS, MOST_MS / GRID_MS];
   while (low < high) {
@@ -76,17 +80,17 @@ export function advise(question: TimerQuestion): TimerAdvice {
   const timerMs = high * GRID_MS;
   const up = members - 1;
   const notes: string[] = [];
-  if (members < 3) notes.push("a cluster of fewer than three members survives no failure, whatever its timer is");
+  if (members < 3)
+    notes.push("a cluster of fewer than three members cannot tolerate a failure with any election timer");
   const split = members < 3 ? 0 : splitVote(members, up, rttMs / 2);
   if (split > 0.05)
     notes.push(
-      `one vote in ${Math.round(1 / split)} splits: the random part of a timeout is one second whatever the timer is, and does not grow with it`,
+      `one election in ${Math.round(1 / split)} has a split vote. A longer timer does not help, because the timeout's random jitter is fixed at 1 s`,
     );
-  if (currentMs < forJobMs) notes.push("with the present timer, each run of the longest job can cause an election too");
+  if (currentMs < forJobMs) notes.push("with the current timer, each run of the longest job can cause an election too");
   if (timerMs > 16_000)
-    notes.push("a timer above 16 s makes every fail-over slow; look for the cause of the stalls first");
-  if (timerMs <= 2 * rttMs)
-    notes.push("the timer is not much longer than a round trip, so that heartbeats arrive too late");
+    notes.push("a timer above 16 s makes every failover slow; look for the cause of the stalls first");
+  if (timerMs <= 2 * rttMs) notes.push("the timer is not much longer than a round trip, so heartbeats arrive too late");
   return {
     electionTimerMs: timerMs,
     falsePerDay: rate(timerMs),

@@ -64,19 +64,21 @@ export function mapScenarios(question: MapQuestion): Scenario[] {
   const runs = waits.length * downsMs.length * seeds;
   if (runs > MAP_LIMITS.runs)
     throw new ScenarioError(
-      `${waits.length} waits by ${downsMs.length} downs of ${seeds} seeds are ${runs} runs, and ${MAP_LIMITS.runs} are the most: take fewer seeds or cells`,
+      `the table needs ${runs} runs (${waits.length} × ${downsMs.length} cells, ${seeds} seeds each), but the limit is ${MAP_LIMITS.runs}; use fewer seeds, waits or downtimes`,
     );
   return sorted(waits).flatMap((wait) => sorted(downsMs).map((downMs) => whatIf({ ...question, wait, downMs })));
 }
 
 function check(axis: "waits" | "downs", values: readonly Wait[]): void {
   if (values.length === 0 || values.length > MAP_LIMITS.axis)
-    throw new ScenarioError(`${axis}: ${values.length} are given; 1 to ${MAP_LIMITS.axis} are drawn`);
+    throw new ScenarioError(`${axis}: expected 1 to ${MAP_LIMITS.axis} values, got ${values.length}`);
   const twice = values.find((value, i) => values.indexOf(value) !== i);
-  if (twice !== undefined) throw new ScenarioError(`${axis}: ${waitText(twice)} is there twice: name each once`);
+  if (twice !== undefined) throw new ScenarioError(`${axis}: ${waitText(twice)} is listed twice; remove the duplicate`);
   for (const value of values)
     if (typeof value === "number" && !(value >= 0 && value <= MAP_LIMITS.ms))
-      throw new ScenarioError(`${axis}: ${waitText(value)} is too long; at most ${formatDuration(MAP_LIMITS.ms)}`);
+      throw new ScenarioError(
+        `${axis}: ${waitText(value)} is out of range; the maximum is ${formatDuration(MAP_LIMITS.ms)}`,
+      );
 }
 
 /** Beyond all times. */

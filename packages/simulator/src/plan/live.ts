@@ -1,6 +1,7 @@
 /** Turns what the members of a running cluster report into a question for the planner. */
-import { type ClusterStatus, type Observation, serverRowOf, statusOf } from "@ovnha/cluster/core";
+import { type ClusterStatus, formatDuration, type Observation, serverRowOf, statusOf } from "@ovnha/cluster/core";
 import { ScenarioError } from "../scenario/error.ts";
+import { counted } from "../plural.ts";
 
 /** A configured member of which there is no `cluster/status`. */
 export type WithoutStatus = {
@@ -63,12 +64,15 @@ export function liveCluster(seen: Observation | readonly ClusterStatus[], databa
   const newest = [...reports].sort((a, b) => rank(b) - rank(a)).find(({ status }) => status.servers?.length);
   if (newest === undefined)
     throw new ScenarioError(
-      "no status lists the servers of the cluster; give the output of cluster/status of a member that has joined",
+      "the cluster/status output lists no servers; pass the output from a member that has joined the cluster",
     );
   const servers = newest.status.servers ?? [];
   const hasStatus = (id: string): boolean => reports.some((report) => report.id === id);
   const configured = servers.map(({ short }) => short);
-  if (!configured.some(hasStatus)) throw new ScenarioError("none of the statuses comes from a configured member");
+  if (!configured.some(hasStatus))
+    throw new ScenarioError(
+      "the cluster/status output is only from servers outside the Raft configuration; pass the output from a current member",
+    );
   const withoutStatus = configured.filter((id) => !hasStatus(id)).map((id) => findEvidence(id, reports, answers));
   const ghosts = withoutStatus.filter(({ isAlive }) => !isAlive).map(({ id }) => id);
   const leader = leaderOf(reports);
@@ -112,7 +116,7 @@ function observed({ databases }: Observation, database: string | undefined): Obs
     const names = databases.map(({ database: name }) => name).join(", ") || "none";
     throw new ScenarioError(
       database === undefined
-        ? "no member gave its cluster/status; check that the control sockets can be reached"
+        ? "could not read cluster/status from any member; check that the control sockets are reachable"
         : `the observation has no database ${database}; it has ${names}`,
     );
   }
@@ -149,18 +153,18 @@ function reportOf(status: ClusterStatus): Report[] {
 function refuseMixed(reports: readonly Report[]): void {
   const twice = reports.find(({ id }, i) => reports.findIndex((other) => other.id === id) !== i);
   if (twice !== undefined)
-    throw new ScenarioError(`two statuses come from server ${twice.id}; give one status for each member`);
+    throw new ScenarioError(`the cluster/status output of server ${twice.id} appears twice; pass it once per member`);
   const databases = new Set(reports.flatMap(({ status }) => status.name ?? []));
   if (databases.size > 1)
     throw new ScenarioError(
-      `the statuses belong to different databases (${[...databases].join(", ")}); give those of one database`,
+      `the cluster/status outputs are from different databases (${[...databases].join(", ")}); pass the outputs of only one database`,
     );
   const clusters = new Set(
     reports.flatMap(({ status: { clusterId } }) => (typeof clusterId === "object" ? clusterId.short : [])),
   );
   if (clusters.size > 1)
     throw new ScenarioError(
-      `the statuses belong to different clusters (${[...clusters].join(", ")}); give those of one cluster`,
+      `the cluster/status outputs are from different clusters (${[...clusters].join(", ")}); pass the outputs of only one cluster`,
     );
 }
 
@@ -192,7 +196,7 @@ function whyInactive(
     const { state, role } = own.status;
     if (state !== undefined && state !== "cluster member") return `it reports the status "${state}"`;
     if (role === "leader")
-      return `it still acts as the leader of term ${own.term}, but ${leader ?? "another server"} leads term ${term}`;
+      return `it still acts as the leader of term ${own.term}, but ${leader ?? "another server"} is the leader of term ${term}`;
     if (role === "candidate") return "it is a candidate and has no leader";
     if (own.status.leader === "unknown") return "it has no leader";
     if (own.term < term) return `it is in term ${own.term}, and other members are in term ${term}`;
@@ -201,12 +205,12 @@ function whyInactive(
   const lead = reports.find((report) => report.id === leader && report.status.role === "leader");
   const ms = lead?.status.servers?.find(({ short }) => short === id)?.lastMessageMs;
   if (lead === undefined || ms === undefined || ms <= silenceMaxMs(lead)) return undefined;
-  return `the leader received its last message ${ms} ms ago`;
+  return `the leader received its last message ${formatDuration(ms)} ago`;
 }
 
 /** Looks for signs of life of a member that gave no status. */
 function findEvidence(id: string, reports: readonly Report[], answers: Answers): WithoutStatus {
-  if (answers.has(id)) return { id, isAlive: true, why: "it answers clients" };
+  if (answers.has(id)) return { id, isAlive: true, why: "it responds to clients" };
   for (const report of reports) {
     const { servers = [], connections = [] } = report.status;
     const server = servers.find(({ short }) => short === id);
@@ -214,12 +218,12 @@ function findEvidence(id: string, reports: readonly Report[], answers: Answers):
     const isLinked = connections.some(
       ({ direction, isConnected, nickname }) => direction === "in" && isConnected && nickname === server?.nickname,
     );
-    if (isLinked) return { id, isAlive: true, why: `it has a session to ${report.id}` };
+    if (isLinked) return { id, isAlive: true, why: `it is connected to ${report.id}` };
     const ms = server?.lastMessageMs;
     if (ms !== undefined && ms <= silenceMaxMs(report))
-      return { id, isAlive: true, why: `${report.id} received a message from it ${ms} ms ago` };
+      return { id, isAlive: true, why: `${report.id} received a message from it ${formatDuration(ms)} ago` };
   }
-  return { id, isAlive: false, why: "no member with a status has a session from it or received a message recently" };
+  return { id, isAlive: false, why: "no member reports a connection or a recent message from it" };
 }
 
 /** How many more members can fail before writes stop, in a sentence. */
@@ -227,8 +231,8 @@ export function spareOf({ members, ghosts, inactive }: Pick<LiveCluster, "member
   const configured = members + ghosts;
   const needed = Math.floor(configured / 2) + 1;
   const active = members - inactive.length;
-  const count = `${active} of ${configured} configured members are active, and ${needed} are needed`;
-  if (active < needed) return `${count}: writes have stopped`;
-  if (active === needed) return `${count}: if one more stops, writes stop`;
-  return `${count}: ${active - needed} more can fail before writes stop`;
+  const count = `${active} of ${counted(configured, "configured member")} ${active === 1 ? "is" : "are"} active and the quorum is ${needed}`;
+  if (active < needed) return `${count}, so writes have stopped`;
+  if (active === needed) return `${count}, so one more failure stops writes`;
+  return `${count}, so the cluster tolerates ${counted(active - needed, "more failure")}`;
 }

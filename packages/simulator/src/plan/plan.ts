@@ -24,6 +24,7 @@ import {
 import { runUntilSettled, type Settled } from "./settle.ts";
 import { type PlanStep, stepsOf } from "./steps.ts";
 import { type PlanWord, planWordOf } from "./word.ts";
+import { counted } from "../plural.ts";
 
 /** The result of `liveCluster` is a question by itself. */
 export type PlanQuestion = RuleQuestion & {
@@ -54,7 +55,7 @@ export type PlanVariant = Pick<CompletePlan, "how" | "wait" | "order" | "wipe" |
 };
 
 export type RestartAdvice = {
-  /** What to do, in one sentence with the rule behind it. */
+  /** What to do, and the rule behind it. */
   readonly answer?: string | undefined;
   /** The plan in question. */
   readonly asked: PlanVariant;
@@ -168,36 +169,40 @@ function answerOf(question: Plan, found: Pick<RestartAdvice, "meetsTarget" | "sm
   if (question.signal?.aborted === true) return INTERRUPTED;
   if (smallestWaitMs !== undefined) {
     const answer = waitAnswer(question, [{ waitMs: smallestWaitMs, downMs: question.downMs }]);
-    return meetsTarget ? capitalized(answer) : `Do not follow this plan; ${answer}`;
+    return meetsTarget ? capitalized(answer) : `Do not follow this plan. ${capitalized(answer)}`;
   }
-  if (meetsTarget) return `Follow this plan${needsCondition(question) ? `, and ${UNTIL_JOINED}` : ""}: ${rule}.`;
-  if (instead === undefined) return `Do not follow this plan: no plan that was tried ensures that ${rule}.`;
+  if (meetsTarget)
+    return `Follow this plan${needsCondition(question) ? `, and ${UNTIL_JOINED}` : ""}. ${capitalized(rule)}.`;
+  if (instead === undefined)
+    return `Do not follow this plan. Neither this plan nor any simulated alternative ensures that ${rule}.`;
   const joins = needsCondition(instead);
   const gate = joins ? UNTIL_JOINED : "wait for a healthy cluster before each restart";
   const changes = [
-    instead.kickGhosts && "kick the ids that no server has",
+    instead.kickGhosts && "remove the stale server IDs",
     (joins || (instead.wait !== question.wait && instead.order.length > 1)) && gate,
-    !joins && instead.kick && !question.kick && "kick the old id of each wiped member",
+    !joins && instead.kick && !question.kick && "remove each wiped member's old server ID",
     instead.how !== question.how && "stop each server with a graceful exit",
     instead.order[0] !== question.order[0] && "restart in another order",
     instead.wipe !== question.wipe && "keep the disks",
   ].filter((change) => change !== false);
-  return `Do not follow this plan; ${changes.join(", and ") || "wait for a healthy cluster first"}: then ${rule}.`;
+  return `Do not follow this plan. Instead, ${changes.join(", and ") || "wait for a healthy cluster first"}. That way, ${rule}.`;
 }
 
 /** An inactive member is already the one that may be missing: a restart of another member could stop all writes. */
 function blocked(question: Plan, base: Base, targetMs: number): RestartAdvice {
   const { inactive = [], labels = {} } = question;
-  const each = inactive.map(({ member, why }) => `${labels[member] ?? member} does not take part: ${why}`);
+  const each = inactive.map(
+    ({ member, why }) => `${labels[member] ?? member} is not participating in the cluster: ${why}`,
+  );
   const never = Number.POSITIVE_INFINITY;
   return {
     answer:
-      "Restart no member now: one that runs does not take part in the cluster, so a restart could stop all writes.",
+      "Do not restart any member now. A member is running but not participating in the cluster, so a restart could stop all writes.",
     asked: { ...base, word: "blocked", outageMs: { p50: never, p90: never, p99: never, max: never }, fatalShare: 0 },
     targetMs,
     meetsTarget: false,
     fatalStep: undefined,
-    why: `${each.join("; ")}. ${spareOf({ ...question, inactive })}. Repair this first, and restart no other member`,
+    why: `${each.join("; ")}. ${spareOf({ ...question, inactive })}. Fix this before you restart any other member`,
     smallestWaitMs: undefined,
     instead: undefined,
     better: undefined,
@@ -265,39 +270,43 @@ function whyOf(
   const { members, ghosts } = question;
   const configured = members + ghosts;
   if (asked.word === "fatal" && asked.wipe && !asked.kick)
-    return `each wiped server joins with a new id and its old id stays configured; after restart ${fatalStep ?? "?"} too few of the configured ids belong to a server that can vote`;
+    return `a wiped member rejoins under a new server ID, and its old ID still counts toward the quorum. After restart ${fatalStep ?? "?"}, too few servers can vote`;
   if (asked.word === "fatal")
     return ghosts > 0
-      ? `${configured} ids are configured, ${Math.floor(configured / 2) + 1} votes are needed, and only ${members} servers can vote: this plan takes one vote too many`
-      : "the quorum or acknowledged writes are lost; the story of the worst seed shows how";
+      ? `stale server IDs leave only ${members} of ${configured} configured servers able to vote, and this plan leaves fewer than the quorum of ${Math.floor(configured / 2) + 1}`
+      : "the quorum or acknowledged writes are lost in at least one simulated run";
   if (asked.word === "blocked" && asked.wipe && !asked.kick)
-    return "the plan waits for all configured servers, but the old id of a wiped server never connects; kick it";
+    return "the plan waits for all configured servers, but a wiped member's old server ID never reconnects. Remove the old ID";
   if (asked.word === "blocked")
     return ghosts > 0
-      ? `the plan waits for all configured servers, but ${ghosts === 1 ? "one id is silent; if its server is gone for good, kick it" : `${ghosts} ids are silent; if their servers are gone for good, kick them`} first`
-      : "the plan waits for a healthy cluster, and the cluster does not become healthy in time";
+      ? `the plan waits for all configured servers, but ${ghosts === 1 ? "one is not responding. If that server is permanently gone, remove its server ID" : `${ghosts} are not responding. If those servers are permanently gone, remove their server IDs`} first`
+      : "the plan waits for a healthy cluster, but the cluster does not become healthy in time";
   if (spareAtFirst(question) < 1)
-    return `each restart stops all writes: ${members - 1} of ${configured} configured servers can vote while one is down, which is no majority`;
-  if (meetsTarget) return asked.word === "safe" ? "writes never stop" : "only fail-overs, each within the target";
+    return `each restart stops all writes, because the remaining servers (${members - 1} of ${configured}) are not a quorum`;
+  if (meetsTarget)
+    return asked.word === "safe"
+      ? "writes never stop"
+      : "writes stop only during failovers, and never for longer than the target";
   const { end } = asked;
   if (end !== undefined && !endsAsTolerant(question, end)) {
-    const spare = `members that may fail: ${spareAtFirst(question)} before the plan, ${Math.max(0, end.spare)} after it`;
+    const spare = `The cluster tolerates ${counted(spareAtFirst(question), "failure")} before the restarts and ${Math.max(0, end.spare)} afterwards`;
     return end.ghosts > ghosts
-      ? `the old id of a wiped server stays configured, counts for the majority and never votes; ${spare}`
-      : `not every server is back at the end; ${spare}`;
+      ? `a wiped member's old server ID still counts toward the quorum, but never votes. ${spare}`
+      : `not every server is running again at the end. ${spare}`;
   }
-  if (guessesJoin(asked)) return `${NO_FIXED_WAIT}; a stop before its end can lose the quorum for good`;
+  if (guessesJoin(asked))
+    return `${NO_FIXED_WAIT}. Stopping the next member during a join can lose the quorum permanently`;
   if (overlaps(question, asked))
     return asked.outageMs.max > targetOf(question)
-      ? "the next server stops before the last one is back, so that fewer than a majority run"
-      : "the next server stops before the last one is back, so that two are down at a time";
+      ? "the next server stops before the previous one is back, so the cluster loses its quorum"
+      : "the next server stops before the previous one is back, so two are down at once";
   if (keepsRule(question, asked))
-    return "it kept the rule with these seeds, but a wait this short did not with further ones";
+    return "this wait is borderline. It passed the first simulated runs, but a wait this short failed in additional runs";
   if (
     typeof asked.wait === "number" &&
     asked.order.length > 1 &&
     asked.wait < (smallestWaitMs ?? Number.POSITIVE_INFINITY)
   )
-    return "the next server stops before the last one can vote again";
-  return "the other members notice a stopped leader only after its election timer; a graceful exit transfers the leadership first";
+    return "the next server stops before the previous one can vote again";
+  return "the other members notice a stopped leader only after the election timer expires. A graceful exit avoids this delay by transferring leadership first";
 }

@@ -34,9 +34,9 @@ export function needsCondition({ wipe, order }: Pick<CompletePlan, "wipe" | "ord
   return wipe && order.length > 1;
 }
 
-export const UNTIL_JOINED = "wait until each wiped member has joined and its old id is kicked";
+export const UNTIL_JOINED = "wait until each wiped member has rejoined and its old server ID has been removed";
 export const NO_FIXED_WAIT = "no fixed wait is safe, because a join takes as long as copying the database";
-export const ABOUT_JOINS: string = `${capitalized(UNTIL_JOINED)}: ${NO_FIXED_WAIT}.`;
+export const ABOUT_JOINS: string = `${capitalized(UNTIL_JOINED)}. ${capitalized(NO_FIXED_WAIT)}.`;
 
 /** A new ghost counts even if as many members may fail as before, because the next one will take a vote. */
 export function endsAsTolerant(plan: CompletePlan, end: Pick<Settled, "spare" | "ghosts">): boolean {
@@ -46,7 +46,7 @@ export function endsAsTolerant(plan: CompletePlan, end: Pick<Settled, "spare" | 
 const secondsText = (ms: number): string => `${Number((ms / 1000).toFixed(2))} s`;
 
 export function ruleText(question: RuleQuestion): string {
-  return `only one member is down at a time, writes stop for at most ${secondsText(targetOf(question))}, and the cluster ends as tolerant as it began`;
+  return `only one member is down at a time, writes stop for at most ${secondsText(targetOf(question))}, and the cluster keeps its fault tolerance`;
 }
 
 export function capitalized(text: string): string {
@@ -94,7 +94,7 @@ export async function smallestWait(question: RuleQuestion): Promise<number | und
 }
 
 export type SmallestWaits = {
-  /** One sentence with the waits and the rule. */
+  /** A text with the waits and the rule. */
   readonly answer: string;
   /** For each down time, what `planWait` returns as `smallestWaitMs`. */
   readonly smallestWaitsMs: readonly (number | undefined)[];
@@ -116,7 +116,7 @@ export async function smallestWaits(question: RuleQuestion, downsMs: readonly nu
   return { answer: `No fixed wait ensures that ${ruleText(question)}.`, smallestWaitsMs };
 }
 
-export const INTERRUPTED = "The search was interrupted before it had an answer.";
+export const INTERRUPTED = "The search was interrupted before it found an answer. Run it again.";
 
 /** The waits, the kicks that `smallestWait` assumes, the rule, and what the down time must include. It begins in lower case. */
 export function waitAnswer(
@@ -125,9 +125,9 @@ export function waitAnswer(
 ): string {
   const cases = waits.map(
     ({ waitMs, downMs }, i) =>
-      `${secondsText(waitMs)} ${i === 0 ? "from stop to stop if each member" : "if it"} is down for ${secondsText(downMs)}`,
+      `${secondsText(waitMs)} ${i === 0 ? "between stops if each member" : "if each"} is down for ${secondsText(downMs)}`,
   );
   const { ghosts } = completePlan(question);
-  const before = ghosts > 0 ? "kick the ids that no server has, and " : "";
-  return `${before}wait at least ${cases.join(", or ")}: then ${ruleText(question)}. The down time must include loading the database and catching up.`;
+  const before = ghosts > 0 ? "remove the stale server IDs, then " : "";
+  return `${before}wait at least ${cases.join(", or ")}. That way, ${ruleText(question)}. The downtime must include loading the database and catching up.`;
 }

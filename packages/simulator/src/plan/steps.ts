@@ -82,14 +82,14 @@ function stopAction(how: StopHow, database: string | undefined): Action {
       return noted(
         `ovs-appctl -t ${controlSocket} exit`,
         southbound.controlSocket,
-        "a leader transfers its leadership first",
+        "a leader transfers leadership first",
       );
     case "terminate":
       return noted(`kill -TERM "$(cat ${pidFile})"`, southbound.pidFile);
     case "kill":
       return noted(`kill -KILL "$(cat ${pidFile})"`, southbound.pidFile);
     case "powerloss":
-      return instruction("switch off the machine");
+      return instruction("power off the machine");
   }
 }
 
@@ -154,14 +154,14 @@ function kickStep(facts: StepFacts): PlanStep {
   return {
     number: 1,
     gate: [
-      "no server has this id any more, not even one that is down or cut off and will return",
-      "cluster/status of the leader shows no session from this id and no recent message",
-      "cluster/status of every running member shows the same leader and the same term",
+      "no server uses the ID any more, including servers that are temporarily down or unreachable",
+      "cluster/status on the leader shows no connection or recent message from the ID",
+      "cluster/status on every running member shows the same leader and term",
     ],
     gateWithinMs: 20 * (electionTimerMs + 1000),
     ovnha: ghostKicks(facts),
-    ...byHand(kicks.length > 0 ? kicks : [kickAction("ID", database, "for every id that no server has")]),
-    backOut: "kick no id; find out which server has it",
+    ...byHand(kicks.length > 0 ? kicks : [kickAction("ID", database, "repeat for each stale server ID")]),
+    backOut: "do not remove the ID. Find out which server uses it",
   };
 }
 
@@ -177,22 +177,26 @@ function restartsOf(variant: Variant, facts: StepFacts): PlanStep[] {
     ovnha: ovnhaOf(variant, facts, member),
     ...byHand([
       on(member, stopAction(how, database)),
-      ...(wipe ? [on(member, instruction("move the database file away, so that the server joins with a new id"))] : []),
+      ...(wipe
+        ? [on(member, instruction("move the database file away, so that the server rejoins under a new ID"))]
+        : []),
       on(member, instruction("start the server")),
-      ...(wipe && kick ? [kickAction("OLD-ID", database, "after the new id has joined")] : []),
+      ...(wipe && kick
+        ? [kickAction("OLD-ID", database, "only after the member has rejoined under its new server ID")]
+        : []),
     ]),
-    backOut: `restart no other member; bring ${labels[member] ?? member} back first, and check its log`,
+    backOut: `do not restart another member. Bring ${labels[member] ?? member} back first, and check its log`,
   }));
 }
 
 function gateOf({ wait }: Variant, last: string | undefined, electionTimerMs: number): string[] {
   if (wait === "healthy")
     return [
-      "cluster/status of every member shows the same leader and the same term",
-      "every configured server is connected, and every configured id belongs to a server",
-      "match_index of every follower has reached the commit index of the leader",
+      "cluster/status on every member shows the same leader and term",
+      "every configured server is connected, and no server ID is stale",
+      "every follower's match_index has reached the leader's commit index",
       `all of this has been true for ${formatDuration(SETTLE_TIMERS * electionTimerMs)}`,
     ];
   if (last === undefined) return [];
-  return [wait === "joined" ? `${last} is connected` : `${formatDuration(wait)} have passed since the last stop`];
+  return [wait === "joined" ? `${last} is connected` : `the previous stop was at least ${formatDuration(wait)} ago`];
 }

@@ -54,17 +54,19 @@ export function completePlan(given: RestartPlan): CompletePlan {
   const { members = 3, ghosts = 0, how = "terminate", wipe = false, kick = false } = given;
   const [leader = "m1", ...others] = Array.from({ length: members }, (_, i) => `m${i + 1}`);
   const { order = [...others, leader] } = given;
-  if (order.length === 0) throw new ScenarioError("the plan restarts no member; name at least one");
+  if (order.length === 0) throw new ScenarioError("the restart order is empty; name at least one member");
   if (members + ghosts > MEMBERS_MAX)
     throw new ScenarioError(`${members + ghosts} servers are configured; at most ${MEMBERS_MAX} can be simulated`);
-  if (!HOWS.includes(how)) throw new ScenarioError(`"${how}" is not a way to stop a server; use ${HOWS.join(", ")}`);
+  if (!HOWS.includes(how)) throw new ScenarioError(`unknown stop method "${how}"; use ${HOWS.join(", ")}`);
   for (const name of order)
     if (!/^m[1-9]\d*$/.test(name) || Number(name.slice(1)) > members)
       throw new ScenarioError(`there is no member "${name}"; the cluster has m1 to m${members}`);
   const twice = order.find((name, i) => order.indexOf(name) !== i);
   if (twice !== undefined) throw new ScenarioError(`the plan restarts ${twice} twice; name each member once`);
   if (kick && !wipe)
-    throw new ScenarioError("kick removes the old server id of a wiped member; use it together with wipe");
+    throw new ScenarioError(
+      'the "kick" option removes the old server ID of a wiped member; add "wipe", or omit "kick"',
+    );
   return {
     members,
     electionTimerMs: given.electionTimerMs ?? 1000,
@@ -129,12 +131,12 @@ export function whatIf(given: RestartPlan): Scenario {
     typeof wait === "number"
       ? `${wait / 1000} s apart`
       : wait === "healthy"
-        ? "each when the cluster is healthy"
-        : "each when the last one has joined";
+        ? "waiting for a healthy cluster before each restart"
+        : "waiting for each member to rejoin";
   return {
     version: 1,
     name: "what-if",
-    title: `${order.join(", ")} restart, ${pace}`,
+    title: `Restart ${order.join(", ")}, ${pace}`,
     reason: "",
     cluster: { members: members + ghosts, electionTimerMs, profile, flags: {}, profiles: {}, watchdog: "none" },
     models: {

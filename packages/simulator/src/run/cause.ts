@@ -108,7 +108,7 @@ function whyStranded({ writers, states }: Group, { voters, leader }: Cause): str
   if (members.some((member) => voterOf(member)?.state === "reachable")) return undefined;
   const [member] = members;
   if (member === undefined) return "no writer is connected to a member";
-  return `a writer still waits for ${member}${voterOf(member) === undefined ? `, which is no voter of ${leader}` : ""}`;
+  return `a writer is still waiting for ${member}${voterOf(member) === undefined ? `, which is not in the Raft configuration of ${leader}` : ""}`;
 }
 
 function mainCause(causes: readonly Cause[], { fromUs, toUs, healed }: Outage): Cause | undefined {
@@ -202,12 +202,13 @@ function viewOf({ states, owners, voters: last }: Group, from: State | undefined
 function textOf(group: Group, view: View & Pick<Cause, "leader">): string {
   const { lastLeader = "", leads, states } = group;
   const { reachable, needed, leader, voters } = view;
-  if (voters.length === 0) return "the trace has no configuration";
+  if (voters.length === 0) return "the trace has no Raft configuration";
   const have = reachable === 1 ? "1 voter is" : `${reachable} voters are`;
   const votes = `${have} reachable and ${needed} ${needed === 1 ? "is" : "are"} needed`;
   const missing = reasonsOf(view);
   if (reachable < needed) return `${votes}, because ${listed(missing)}`;
-  if (leader !== undefined) return `${leader} leads: ${votes}${missing.length === 0 ? "" : `; ${listed(missing)}`}`;
+  if (leader !== undefined)
+    return `${leader} is the leader: ${votes}${missing.length === 0 ? "" : `; ${listed(missing)}`}`;
   const own = voters.filter(({ member }) => member === lastLeader);
   const [lost] = own.some(({ state }) => state === "reachable") ? [] : reasonsOf({ ...view, voters: own.slice(-1) });
   const stale = leads.has(lastLeader) ? states.get(lastLeader) : undefined;
@@ -219,7 +220,7 @@ function textOf(group: Group, view: View & Pick<Cause, "leader">): string {
   const newer = present.filter((member) => states.get(member)?.preVote === true);
   const older = present.filter((member) => !newer.includes(member));
   if (newer.length > 0 && newer.length < needed)
-    return `${votes}, but a release before 3.3 (${listed(older)}) rejects the pre-votes of ${listed(newer)}: a deadlock if its own log is too short to win`;
+    return `${votes}, but OVS before 3.3 (${listed(older)}) rejects the pre-votes of ${listed(newer)}. The election deadlocks if the older version's log is too far behind to win`;
   if (lost === undefined) return `${votes}, but they have not elected a leader`;
   return `${votes}, but they have not replaced the leader yet: ${lost}`;
 }
@@ -236,8 +237,9 @@ function reasonsOf({ voters, seenBy }: View): string[] {
     return members.length === 0 ? [] : [`${names(members)} ${members.length === 1 ? "is" : "are"} ${words}`];
   });
   const ghosts = having("ghost");
-  if (ghosts.length === 1) reasons.push(`the old id of ${names(ghosts)} still counts`);
-  if (ghosts.length > 1) reasons.push(`${ghosts.length} old ids of ${names(ghosts)} still count`);
+  if (ghosts.length === 1) reasons.push(`the stale server ID of ${names(ghosts)} still counts toward the quorum`);
+  if (ghosts.length > 1)
+    reasons.push(`${ghosts.length} stale server IDs of ${names(ghosts)} still count toward the quorum`);
   return reasons;
 }
 

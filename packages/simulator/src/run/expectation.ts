@@ -1,27 +1,35 @@
 /** Compares the result of a run with what its scenario expects. */
 import type { Expectation } from "../scenario/types.ts";
 import type { Run } from "./trace.ts";
+import { counted } from "../plural.ts";
 
 /** Returns what differs from the expected result, one sentence each. */
 export function disappointments(expected: Expectation, run: Run): string[] {
   const found: string[] = [];
   const { verdict, ackedLost, leader, configured, ghosts, clusters } = expected;
   if (verdict !== undefined && !verdict.includes(run.verdict.word))
-    found.push(`the verdict is ${run.verdict.word} (${run.verdict.text}), not ${verdict.join(" or ")}`);
+    found.push(`the result is ${run.verdict.word} (${run.verdict.text}), expected ${verdict.join(" or ")}`);
   if (ackedLost === "some") {
-    if (run.ackedLost === 0) found.push("no acknowledged write is lost");
+    if (run.ackedLost === 0) found.push("expected acknowledged writes to be lost, but none were");
   } else if (ackedLost !== undefined && run.ackedLost !== ackedLost)
-    found.push(`${run.ackedLost} acknowledged writes are lost, not ${ackedLost}`);
+    found.push(
+      `${counted(run.ackedLost, "acknowledged write is", "acknowledged writes are")} lost, expected ${ackedLost}`,
+    );
   if (leader !== undefined && (run.leader !== undefined) !== leader)
-    found.push(run.leader === undefined ? "there is no leader at the end" : `${run.leader} leads at the end`);
+    found.push(
+      run.leader === undefined
+        ? "there is no leader at the end"
+        : `${run.leader} is the leader at the end, expected no leader`,
+    );
   if (configured !== undefined && run.quorum.configured !== configured)
-    found.push(`${run.quorum.configured} servers are configured, not ${configured}`);
-  if (ghosts !== undefined && run.quorum.ghosts !== ghosts) found.push(`${run.quorum.ghosts} ghosts, not ${ghosts}`);
-  if (clusters !== undefined && run.clusters !== clusters) found.push(`${run.clusters} clusters, not ${clusters}`);
+    found.push(`${counted(run.quorum.configured, "server is", "servers are")} configured, expected ${configured}`);
+  if (ghosts !== undefined && run.quorum.ghosts !== ghosts)
+    found.push(`${counted(run.quorum.ghosts, "stale server ID")}, expected ${ghosts}`);
+  if (clusters !== undefined && run.clusters !== clusters)
+    found.push(`${counted(run.clusters, "cluster")}, expected ${clusters}`);
   for (const { failed, atUs, line } of run.checkpoints)
     for (const what of failed) found.push(`at ${atUs / 1e6} s${line === undefined ? "" : ` (line ${line})`}: ${what}`);
-  if (run.gaveUp)
-    found.push("a condition of the schedule was not met in time, so that the rest of the schedule was left out");
+  if (run.gaveUp) found.push("a step's condition was not met in time, so the rest of the schedule was skipped");
   return found;
 }
 
@@ -32,10 +40,12 @@ export function outageDisappointments(expected: Expectation, longestMs: readonly
   const found: string[] = [];
   const at = quantile(longestMs, outageMs.quantile);
   if (outageMs.atMost !== undefined && at > outageMs.atMost)
-    found.push(`the longest outage is ${at / 1000} s, more than ${outageMs.atMost / 1000} s`);
+    found.push(`the longest outage is ${at / 1000} s, expected at most ${outageMs.atMost / 1000} s`);
   const least = Math.min(...longestMs);
   if (outageMs.atLeast !== undefined && least < outageMs.atLeast)
-    found.push(`the shortest of the longest outages is ${least / 1000} s, less than ${outageMs.atLeast / 1000} s`);
+    found.push(
+      `in one run, the longest outage is only ${least / 1000} s, expected at least ${outageMs.atLeast / 1000} s`,
+    );
   return found;
 }
 
@@ -48,8 +58,9 @@ export function quantile(values: readonly number[], q: number): number {
 /** Returns what no schedule may cause: violations of Raft, lost writes, or no leader although a majority is healthy. */
 export function broken(run: Run): string[] {
   const found = run.violations.map(({ checker, text }) => `${checker}: ${text}`);
-  if (run.ackedLost > 0) found.push(`${run.ackedLost} acknowledged writes are lost`);
-  if (violatesLiveness(run)) found.push("liveness: all faults are over, and there is no leader");
+  if (run.ackedLost > 0)
+    found.push(`${counted(run.ackedLost, "acknowledged write is", "acknowledged writes are")} lost`);
+  if (violatesLiveness(run)) found.push("liveness: no leader was elected after all faults ended");
   return found;
 }
 

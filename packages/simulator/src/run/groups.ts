@@ -95,7 +95,7 @@ const WORDS = ["safe", "brief", "outage", "permanent", "violation"] as const;
 function merge(scenario: Scenario, seed: number, runs: readonly Run[]): Run {
   const names = scenario.groups.map(({ name }) => name);
   const [first] = runs;
-  if (first === undefined) throw new RangeError("a scenario with groups has at least one");
+  if (first === undefined) throw new RangeError("the scenario's groups list is empty; add at least one group");
   const tagged = <T>(each: (run: Run, tag: string) => readonly T[]): T[] =>
     runs.flatMap((run, i) => each(run, names[i] ?? ""));
   const sum = (each: (run: Run) => number): number => runs.reduce((total, run) => total + each(run), 0);
@@ -158,13 +158,13 @@ function verdictOf(
   if (word === "permanent" || word === "violation" || worst.leader === undefined)
     return { word, text: `${tag}: ${worst.verdict.text}`, recovery };
   if (worst.verdict.isJudged === false) return { ...worst.verdict, recovery };
-  if (longestUs === 0) return { word: "safe", text: "writes were never interrupted, in any group", recovery };
+  if (longestUs === 0) return { word: "safe", text: "writes were never interrupted in any database", recovery };
   const timerMs = Math.max(...scenario.groups.map((group) => scenarioOf(scenario, group).cluster.electionTimerMs));
   const isBrief = longestUs / 1000 <= 2 * (timerMs + 1000);
   const seconds = (longestUs / 1e6).toFixed(longestUs < 1e7 ? 2 : 0);
   return {
     word: isBrief ? "brief" : "outage",
-    text: `at least one group took no writes for at most ${seconds} s${isBrief ? "" : ", then the cluster recovered"}`,
+    text: `writes to one or more databases stopped for at most ${seconds} s${isBrief ? "" : ", then the cluster recovered"}`,
     recovery,
   };
 }

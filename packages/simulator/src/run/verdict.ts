@@ -5,6 +5,7 @@ import { usableLeader } from "../world/conditions.ts";
 import type { Host } from "../world/host.ts";
 import type { Server } from "../world/server.ts";
 import type { World } from "../world/world.ts";
+import { counted } from "../plural.ts";
 
 export type Judgement = Pick<
   Run,
@@ -56,33 +57,33 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
   if (ackedLost > 0)
     return {
       word: "violation",
-      text: `${ackedLost} acknowledged writes are lost`,
-      recovery: `rebuild the cluster from the file of ${bestFile(world)}`,
+      text: `${counted(ackedLost, "acknowledged write is", "acknowledged writes are")} lost`,
+      recovery: `rebuild the cluster from the database file of ${bestFile(world)}`,
     };
   if (violations.length > 0)
     return { word: "violation", text: violations[0]?.text ?? "", recovery: recoveryOf(world, lead) };
   if (configured === 0)
     return {
       word: "permanent",
-      text: "no leader, and none can come: no member has a database file",
+      text: "the quorum is permanently lost: no member has a database file",
       recovery: "restore the database from a backup",
     };
   if (lead === undefined && returning < needed)
     return {
       word: "permanent",
-      text: `no leader, and none can come: ${needed} of ${configured} configured servers are needed, ${returning} ${returning === 1 ? "has" : "have"} a disk to return with`,
-      recovery: `rebuild the cluster from the file of ${bestFile(world)} (ovsdb-tool cluster-to-standalone)`,
+      text: `the quorum is permanently lost: it needs ${needed} of ${counted(configured, "configured server")}, but ${returning === 0 ? "none has" : `only ${counted(returning, "still has", "still have")}`} the original database file`,
+      recovery: `rebuild the cluster from the database file of ${bestFile(world)} (ovsdb-tool cluster-to-standalone)`,
     };
   if (lead === undefined)
     return {
       word: "outage",
       text: isDeadlocked(world)
-        ? "no leader at the end: mixed releases are in a deadlock"
-        : `no leader at the end: ${quorum.alive} of ${configured} configured servers run, ${needed} are needed`,
+        ? "no leader at the end: the election is deadlocked between different OVS versions"
+        : `no leader at the end: ${quorum.alive} of ${counted(configured, "configured server")} ${quorum.alive === 1 ? "is" : "are"} running, and the quorum is ${needed}`,
       recovery: recoveryOf(world, lead),
     };
   if (world.clients.outages.length === 0 && world.scenario.clients.every(({ kind }) => kind !== "writer")) {
-    const text = "no writer has tried the cluster; add one to clients";
+    const text = 'the scenario sends no writes; add a writer under "clients"';
     return { word: "safe", text, recovery: recoveryOf(world, lead), isJudged: false };
   }
   if (world.clients.outages.length === 0)
@@ -99,19 +100,19 @@ function recoveryOf(world: World, lead: Lead): string {
   const down = world.hosts.filter(({ server, isMember }) => server === undefined && isMember);
   const refused = down.filter(({ refusal }) => refusal !== undefined);
   if (refused.length > 0)
-    return `${refused.map(({ name, refusal }) => `${name} does not start (${refusal})`).join("; ")}: kick its server id, and let it join again`;
+    return `${refused.map(({ name, refusal }) => `${name} fails to start (${refusal})`).join("; ")}. Remove ${refused.length === 1 ? "its server ID, and let it" : "their server IDs, and let them"} rejoin`;
   if (lead === undefined) {
     if (down.length > 0) return `start ${down.map(({ name }) => name).join(", ")}`;
-    if (isDeadlocked(world)) return "upgrade the members that run a release before 3.3";
+    if (isDeadlocked(world)) return "upgrade the members that run an OVS version before 3.3";
     const leaving = world.hosts.filter(({ server }) => server !== undefined && !mayCampaign(server.node));
     return leaving.length === 0 || canElect(world)
-      ? "wait: enough servers are running"
-      : `restart ${leaving.map(({ name }) => name).join(", ")}: a member that is leaving never starts an election; a restart ends its attempt to leave`;
+      ? "wait for an election, because enough servers are running"
+      : `restart ${leaving.map(({ name }) => name).join(", ")} to cancel the pending cluster/leave, because a leaving member never starts an election`;
   }
   const ghosts = world.ghostsNow();
   const orphans = ghosts.filter((sid) => !world.hosts.some(({ disk }) => isMemberFile(disk.header, sid)));
   if (orphans.length > 0)
-    return `kick ${orphans.map((sid) => sid.slice(0, 4)).join(", ")}: configured, and no server has that id`;
+    return `remove the stale server ${orphans.length === 1 ? "ID" : "IDs"} ${orphans.map((sid) => sid.slice(0, 4)).join(", ")} from the Raft configuration`;
   return down.length === 0 ? NO_RECOVERY : `start ${down.map(({ name }) => name).join(", ")}`;
 }
 

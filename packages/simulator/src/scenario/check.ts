@@ -31,7 +31,8 @@ function checkNames({ cluster, steps, clients }: Scenario): StepProblem[] {
   steps.forEach(({ action, as, if: condition }, i) => {
     if (action.do === "join") {
       const next = `m${members.size + 1}`;
-      if (action.name !== next) problems.push({ step: i, text: `the next member is ${next}, not ${action.name}` });
+      if (action.name !== next)
+        problems.push({ step: i, text: `the next member to join must be named ${next}, not ${action.name}` });
       members.add(next);
     }
     for (const target of targetsOf(action)) check(target, i);
@@ -57,7 +58,7 @@ function checkGroups({ groups, steps }: Scenario): StepProblem[] {
   if (groups.length === 0) return [];
   const names = groups.map(({ name }) => name);
   const same = names.find((name, i) => names.indexOf(name) !== i);
-  const twice = same === undefined ? [] : [{ step: undefined, text: `two groups have the name ${same}` }];
+  const twice = same === undefined ? [] : [{ step: undefined, text: `two groups have the name ${same}; rename one` }];
   const vague = steps.flatMap(({ action, if: condition }, step) => {
     const word = targetsOf(action).find((target) => target !== "all" && TARGET_WORDS.includes(target));
     const what =
@@ -67,7 +68,7 @@ function checkGroups({ groups, steps }: Scenario): StepProblem[] {
           ? 'the result of "if" can differ'
           : word === undefined
             ? undefined
-            : `"${word}" can be another member`;
+            : `"${word}" can be a different member`;
     return what === undefined ? [] : [{ step, text: `${what} in each group; with groups, name the members` }];
   });
   return [...twice, ...vague];

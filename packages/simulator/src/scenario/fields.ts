@@ -134,7 +134,7 @@ export function list<T>(item: Field<T>, least: number, most: number): Field<read
     read: (value, path, complain) => {
       if (!Array.isArray(value)) return complain(path, `${shown(value)} is not valid; write a list`);
       if (value.length < least || value.length > most)
-        return complain(path, `this list has ${value.length} elements; write ${least} to ${most}`);
+        return complain(path, `this list must have ${least} to ${most} elements, but has ${value.length}`);
       return value.map((each, i) => item.read(each, [...path, i], complain) as T);
     },
     write: (value) => value.map(item.write),

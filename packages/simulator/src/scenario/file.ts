@@ -37,7 +37,7 @@ import { bandwidth, bytes, delay, duration, rate, release } from "./values.ts";
 const STEPS_MAX = 1000;
 
 const timer = checked(duration, (ms) =>
-  ms >= 100 && ms <= 600_000 ? undefined : "an election timer is between 100ms and 600s",
+  ms >= 100 && ms <= 600_000 ? undefined : "the election timer must be between 100ms and 600s",
 );
 const word = choice(["safe", "brief", "outage", "permanent", "violation"]);
 
@@ -137,7 +137,7 @@ type File = Omit<Scenario, "clients" | "forMs" | "seeds" | "steps"> & {
 };
 
 const version: Field<1> = {
-  read: (value, path, complain) => (value === 1 ? 1 : complain(path, "write version: 1")),
+  read: (value, path, complain) => (value === 1 ? 1 : complain(path, "unsupported scenario version; write version: 1")),
   write: (value) => value,
   schema: { const: 1 },
 };
@@ -204,5 +204,5 @@ export function writeScenario(scenario: Scenario): JsonSchema {
  * `scenarios/scenario.schema.json`. Reading a scenario checks more, such as whether members exist.
  */
 export function scenarioSchema(): JsonSchema {
-  return { $schema: "https://json-schema.org/draft/2020-12/schema", title: "A scenario of ovnha sim", ...file.schema };
+  return { $schema: "https://json-schema.org/draft/2020-12/schema", title: "ovnha simulator scenario", ...file.schema };
 }

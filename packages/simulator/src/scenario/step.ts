@@ -97,7 +97,7 @@ function readVerb(value: Readonly<Record<string, unknown>>, path: Path, complain
   const [verb, other] = found.filter((key) => !isDetail(key));
   if (verb !== undefined && other === undefined) return verb;
   if (verb !== undefined)
-    return complain(path, `a step has one verb, and this one has ${verb} and ${other}; write two steps`);
+    return complain(path, `a step can have only one verb, but this step has ${verb} and ${other}; write two steps`);
   const unknown = Object.keys(value).find((key) => !TERM_KEYS.includes(key));
   if (unknown === undefined) return complain(path, `this step has no verb; the verbs are ${VERB_NAMES.join(", ")}`);
   const meant = nearestWord(unknown, VERB_NAMES);

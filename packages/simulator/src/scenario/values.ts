@@ -68,7 +68,8 @@ export const bandwidth: Field<number> = {
 /** A release of Open vSwitch that the simulator knows. */
 export const release: Field<string> = {
   read: (value, path, complain) => {
-    if (typeof value !== "string") return complain(path, `${shown(value)} is not a release; write one such as "3.1.0"`);
+    if (typeof value !== "string")
+      return complain(path, `${shown(value)} is not an Open vSwitch version; write one such as "3.1.0"`);
     try {
       profileOf(value);
       return value;
@@ -77,7 +78,7 @@ export const release: Field<string> = {
     }
   },
   write: (value) => value,
-  schema: { type: "string", description: "a release of Open vSwitch", examples: ["3.1.0"] },
+  schema: { type: "string", description: "an Open vSwitch version", examples: ["3.1.0"] },
 };
 
 /** A number of milliseconds, or a duration with its unit. */
@@ -133,7 +134,10 @@ export const delay: Field<Delay> = {
         return { dist: "uniform", fromMs, toMs };
       }
       default:
-        return complain([...path, "dist"], "write dist: constant, uniform, exponential or lognormal");
+        return complain(
+          [...path, "dist"],
+          "missing or unknown distribution; write dist: constant, uniform, exponential or lognormal",
+        );
     }
   },
   write: (value) => {
@@ -159,7 +163,7 @@ export const member: Field<Target> = {
 export const stepName: Field<string> = {
   ...text(
     /^(?!m\d+$|leader$|followers$|others$|random$|all$|ghosts$)[a-z][a-z0-9-]{0,39}$/,
-    "a name that has no other meaning, of lower-case letters, digits and dashes",
+    "a name of lower-case letters, digits and dashes that is not a member name or a reserved word",
   ),
 };
 

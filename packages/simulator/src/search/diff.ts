@@ -77,7 +77,7 @@ export function withSettings(scenario: Scenario, text: string): Scenario {
       cluster = { ...cluster, flags: { ...cluster.flags, [key]: value === "on" } };
     else
       throw new ScenarioError(
-        `"${each}" is not a setting; write a release such as 3.1.0, timer=5s, members=5, or a behaviour and on or off (${BEHAVIOUR_NAMES.join(", ")})`,
+        `"${each}" is not a setting; write an OVS version such as 3.1.0, timer=5s, members=5, or a behaviour and on or off (${BEHAVIOUR_NAMES.join(", ")})`,
       );
   }
   return { ...scenario, cluster };
@@ -95,7 +95,7 @@ function release(text: string): string {
 function timer(text: string): number {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 100 && ms <= 600_000) return ms;
-  throw new ScenarioError(`"${text}" is not an election timer; write 100ms to 600s`);
+  throw new ScenarioError(`"${text}" is not a valid election timer; write a duration from 100ms to 600s`);
 }
 
 function members(text: string, { steps }: Scenario): number {

@@ -86,14 +86,14 @@ export const MEASURES: readonly Measure[] = [
   },
   {
     id: "M2",
-    what: "the same, T = 5 s",
+    what: "the leader is killed, T = 5 s",
     schedule: schedule(quiet({ members: 3, timer: "5s" }), kill()),
     value: (run) => leads(run, FAULT_S),
     measured: { "3.1.0": { mean: 4.771, seconds: [3.492, 4.647] } },
   },
   {
     id: "M3",
-    what: "the same, five members, T = 1 s",
+    what: "the leader is killed, five members, T = 1 s",
     schedule: schedule(quiet({ members: 5, timer: "1s" }), kill()),
     value: (run) => leads(run, FAULT_S),
     measured: { "3.1.0": { mean: 1.013, seconds: [1.432] } },
@@ -107,7 +107,7 @@ export const MEASURES: readonly Measure[] = [
   },
   {
     id: "M5",
-    what: "one is wiped; then one more is lost",
+    what: "one member is wiped, then another fails",
     schedule: schedule(THREE, [
       { at: "10s", restart: "m3", down: "500ms", wipe: "all", boot: "join" },
       { at: "20s", restart: "m2", down: "20s" },
@@ -120,25 +120,25 @@ export const MEASURES: readonly Measure[] = [
     what: "three wiped in turn, fast restarts",
     schedule: schedule(THREE, wipes("300ms")),
     always: (run) => run.verdict.word === "permanent",
-    measured: { "3.1.0": { words: "the third is fatal" }, "3.7.1": { words: "the third is fatal" } },
+    measured: { "3.1.0": { words: "the third restart is fatal" }, "3.7.1": { words: "the third restart is fatal" } },
   },
   {
     id: "M7",
-    what: "the same, each down for 6 s",
+    what: "three wiped in turn, each down for 6 s",
     schedule: schedule(THREE, wipes("6s")),
     always: (run) => run.leader === undefined && run.quorum.ghosts > 0,
-    measured: { "3.1.0": { words: "the second is fatal" }, "3.7.1": { words: "the second is fatal" } },
+    measured: { "3.1.0": { words: "the second restart is fatal" }, "3.7.1": { words: "the second restart is fatal" } },
   },
   {
     id: "M8",
-    what: "the same with a kick after each",
+    what: "three wiped in turn, each old ID removed",
     schedule: schedule(THREE, wipes("300ms", true)),
     always: (run) => run.leader !== undefined && run.quorum.configured === 3,
-    measured: { "3.1.0": { words: "healthy at three" } },
+    measured: { "3.1.0": { words: "healthy with three members" } },
   },
   {
     id: "M9",
-    what: "wiped, back with its old id",
+    what: "a wiped member reuses its server ID",
     schedule: schedule(THREE, [
       { at: "10s", stop: "m3" },
       { at: "15s", stop: "m1" },
@@ -158,7 +158,7 @@ export const MEASURES: readonly Measure[] = [
   },
   {
     id: "M10",
-    what: "the first is wiped while there is no leader",
+    what: "the first member is wiped while there is no leader",
     schedule: schedule(THREE, [
       { at: "10s", stop: "m2" },
       { at: "10s", stop: "m3" },
@@ -167,11 +167,11 @@ export const MEASURES: readonly Measure[] = [
       { at: "20s", start: "m3", boot: "same-disk" },
     ]),
     always: (run) => run.clusters === 2,
-    measured: { "3.1.0": { words: "two clusters for ever" } },
+    measured: { "3.1.0": { words: "permanent split brain" } },
   },
   {
     id: "M11",
-    what: "two, then all three addresses are gone",
+    what: "two, then all three addresses change",
     schedule: schedule(THREE, [
       { at: "10s", "move-address": "m2" },
       { at: "10s", restart: "m2", down: "1s" },
@@ -182,18 +182,18 @@ export const MEASURES: readonly Measure[] = [
       { at: "70s", restart: "m1", down: "1s" },
     ]),
     always: (run) => run.checkpoints[0]?.leader !== undefined && run.leader === undefined,
-    measured: { "3.1.0": { words: "fine with one unmoved, none with three" } },
+    measured: { "3.1.0": { words: "works with two changed, no leader with three" } },
   },
   {
     id: "M12",
-    what: "a follower is muted for 10 s: another leader after its release",
+    what: "a follower is muted for 10 s: new leader afterwards",
     schedule: schedule(QUIET, [{ at: "10s", mute: "m3", for: "10s" }]),
     value: (run) => leads(run, 20),
     measured: { "3.1.0": { seconds: [2.2] }, "3.7.1": { never: true } },
   },
   {
     id: "M13",
-    what: "leader to follower cut for 10 s: another leader after the heal",
+    what: "leader to follower cut for 10 s: new leader afterwards",
     schedule: schedule(QUIET, [{ at: "10s", cut: ["m1", "m2"], for: "10s" }]),
     value: (run) => leads(run, 20),
     measured: { "3.1.0": { seconds: [4.7] }, "3.7.1": { never: true } },
@@ -250,7 +250,7 @@ export const MEASURES: readonly Measure[] = [
     what: "the leader is frozen for 2.5 T",
     schedule: schedule(QUIET, [{ at: "10s", pause: "m1", for: "2500ms" }]),
     always: (run) => leads(run, FAULT_S) !== undefined,
-    measured: { "3.1.0": { words: "always another leader" }, "3.7.1": { words: "always another leader" } },
+    measured: { "3.1.0": { words: "always a new leader" }, "3.7.1": { words: "always a new leader" } },
   },
   {
     id: "M16",
@@ -268,7 +268,7 @@ export const MEASURES: readonly Measure[] = [
   },
   {
     id: "M17b",
-    what: "the same, graceful",
+    what: "as above, with graceful exits",
     schedule: schedule(THREE, inARow("exit", "6s", 2)),
     value: leaderless,
     measured: { "3.1.0": { seconds: [7.9] }, "3.7.1": { seconds: [8.1] } },
@@ -282,7 +282,7 @@ export const MEASURES: readonly Measure[] = [
   },
   {
     id: "M18b",
-    what: "the same, graceful",
+    what: "as above, with graceful exits",
     schedule: schedule(header({ members: 3, timer: "5s" }), inARow("exit", "20s", 8)),
     value: leaderless,
     measured: { "3.1.0": { seconds: [33.5] }, "3.7.1": { seconds: [22.9] } },
@@ -306,11 +306,11 @@ export const MEASURES: readonly Measure[] = [
     always: (run) =>
       run.leaderChanges === 0 &&
       events(run, "timer").every((event) => event.type === "timer" && event.ms !== 2001 && event.ms !== 8000),
-    measured: { "3.1.0": { words: "each doubling applies, more and a follower are refused" } },
+    measured: { "3.1.0": { words: "doubling works; refused if larger or on a follower" } },
   },
   {
     id: "M21",
-    what: "the newest member returns to a lone candidate: heal",
+    what: "the member with the newest log rejoins a lone candidate: recovery",
     schedule: schedule(QUIET, [
       { at: "5s", stop: "m3" },
       { at: "7s", transfer: "leader" },

@@ -54,7 +54,7 @@ function rowOf(each: Measure, scenario: Scenario, profile: string, reading: Read
     return {
       ...base,
       measured: reading.words ?? "",
-      simulated: `so in ${count} of ${seeds}`,
+      simulated: `same in ${count} of ${seeds}`,
       agrees: count === seeds,
       isSure: true,
     };

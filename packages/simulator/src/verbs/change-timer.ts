@@ -6,7 +6,7 @@ import type { Verb } from "./verb.ts";
 
 export const changeTimer: Verb<"change-timer", { readonly target: Target; readonly toMs: number }> = {
   name: "change-timer",
-  about: "asks a member to change the election timer; only the leader does, and at most doubles it",
+  about: "asks a member to change the election timer; only the leader accepts, and only up to twice the current value",
   keys: { target: keyed("change-timer", member), toMs: keyed("to", duration) },
   says: ({ toMs }) => `receives the command to change the election timer to ${toMs} ms`,
   simulate: {

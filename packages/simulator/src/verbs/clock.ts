@@ -11,7 +11,7 @@ type Clock = {
 
 export const clock: Verb<"clock", Clock> = {
   name: "clock",
-  about: "makes the clock of a member fast, or slow with a negative `ppm`",
+  about: "makes a member's clock run fast, or slow with a negative `ppm`",
   keys: { target: keyed("clock", member), ppm: number(-500_000, 500_000) },
   says: ({ ppm }) => `has a clock that is ${Math.abs(ppm)} ppm too ${ppm < 0 ? "slow" : "fast"}`,
   simulate: {

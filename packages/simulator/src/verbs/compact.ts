@@ -6,9 +6,9 @@ import type { Verb } from "./verb.ts";
 
 export const compact: Verb<"compact", { readonly target: Target }> = {
   name: "compact",
-  about: "compacts the database file of a member; a leader transfers its leadership first",
+  about: "compacts a member's database file; a leader transfers leadership first",
   keys: { target: keyed("compact", member) },
-  says: () => "compacts its file",
+  says: () => "compacts its database file",
   simulate: { member: (world, host) => compactFile(world, host) },
   real: ({ target }) => ({
     type: "members",

@@ -13,7 +13,7 @@ type Degrade = {
 
 export const degrade: Verb<"degrade", Degrade> = {
   name: "degrade",
-  about: "gives all links of a member another latency, another bandwidth, or both",
+  about: "changes the latency, the bandwidth or both on all of a member's network links",
   keys: {
     target: keyed("degrade", member),
     latency: optional(delay),
@@ -23,7 +23,7 @@ export const degrade: Verb<"degrade", Degrade> = {
   problemOf: ({ latency, bandwidth: bytes }) =>
     latency === undefined && bytes === undefined ? "degrade needs latency, bandwidth, or both" : undefined,
   says: () => "has a slow network",
-  saysAtEnd: () => "has its usual network again",
+  saysAtEnd: () => "has normal network speed again",
   simulate: {
     member: (world, host, params, atEnd) => {
       world.net.degraded.set(host.index, params);

@@ -5,6 +5,7 @@ import type { Checkpoint } from "../run/trace.ts";
 import { holds, leaderOf, usableLeader } from "../world/conditions.ts";
 import type { World } from "../world/world.ts";
 import type { Verb } from "./verb.ts";
+import { counted } from "../plural.ts";
 
 /** What must be true at this time. Absent properties are not checked. */
 type Expected = {
@@ -44,11 +45,11 @@ function checkpoint(world: World, expected: Expected, line: number | undefined):
   const clusters = world.clustersNow().size;
   const failed: string[] = [];
   if (expected.leader !== undefined && expected.leader !== (leader !== undefined))
-    failed.push(leader === undefined ? "there is no leader" : "there is a leader");
+    failed.push(leader === undefined ? "there is no leader" : "there is a leader, expected none");
   if (expected.configured !== undefined && expected.configured !== configured)
-    failed.push(`${configured} servers are configured, not ${expected.configured}`);
+    failed.push(`${counted(configured, "server is", "servers are")} configured, expected ${expected.configured}`);
   if (expected.clusters !== undefined && expected.clusters !== clusters)
-    failed.push(`there are ${clusters} clusters, not ${expected.clusters}`);
+    failed.push(`found ${counted(clusters, "cluster")}, expected ${expected.clusters}`);
   if (expected.connected !== undefined && !holds(world, { is: "connected", target: expected.connected }))
     failed.push(`${expected.connected} is not connected`);
   return {

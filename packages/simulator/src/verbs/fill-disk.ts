@@ -5,7 +5,7 @@ import type { Verb } from "./verb.ts";
 
 export const fillDisk: Verb<"fill-disk", { readonly target: Target; readonly forMs: number | undefined }> = {
   name: "fill-disk",
-  about: "leaves no free space on the disk of a member",
+  about: "fills a member's disk",
   keys: { target: keyed("fill-disk", member), forMs: optional(keyed("for", duration)) },
   says: () => "has a full disk",
   saysAtEnd: () => "has free space on its disk again",

@@ -7,7 +7,7 @@ type Heal = { readonly what?: string | undefined };
 
 export const heal: Verb<"heal", Heal> = {
   name: "heal",
-  about: "heals `all` links, or ends the effect of the step with this name",
+  about: "restores `all` network links, or ends the fault that the named step started",
   keys: {
     what: keyed<string | undefined>("heal", {
       read: (value, path, complain) => (value === "all" ? undefined : member.read(value, path, complain)),

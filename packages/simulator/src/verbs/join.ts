@@ -8,7 +8,7 @@ type Join = { readonly name: string; readonly via?: readonly Target[] | undefine
 
 export const join: Verb<"join", Join> = {
   name: "join",
-  about: "adds the next member; `via` lists the members that it asks. Default: all",
+  about: "adds a new member; `via` lists the members to join through (default: all)",
   keys: {
     name: keyed("join", text(/^m\d+$/, "the name of the next member, such as m4")),
     via: optional(list(member, 1, 16)),

@@ -15,15 +15,15 @@ type Kick = {
 
 export const kick: Verb<"kick", Kick> = {
   name: "kick",
-  about: "removes a member from the cluster, its `earlier` server ids, or the ids of all `ghosts`",
+  about: "removes a member, its `earlier` server IDs, or all stale server IDs (`ghosts`) from the Raft configuration",
   keys: {
     target: { ...keyed("kick", member), targets: (value) => (value === "ghosts" ? [] : [value]) },
     id: optional(choice(["current", "earlier"])),
   },
   says: ({ target, id }) =>
     target === "ghosts"
-      ? "kicks the ids that no server has"
-      : `kicks ${id === "earlier" ? `the earlier ids of ${target}` : target}`,
+      ? "removes the stale server IDs"
+      : `removes ${id === "earlier" ? `the old server IDs of ${target}` : target}`,
   simulate: {
     world: (world, { target, id }, { tell }) => {
       kickIds(world, target, id, tell);
@@ -58,6 +58,6 @@ export function kickIds(
           return id === "earlier" ? all.filter((sid) => sid !== current && sid in configured) : [current];
         });
   tell(kick.says({ target, id }), leader === undefined ? [] : [leader]);
-  if (leader?.server === undefined) return tell("there is no leader that can kick a server");
+  if (leader?.server === undefined) return tell("cannot remove a server ID, because there is no leader");
   world.command(leader, (server) => sids.map((sid) => clusterKick(server.node, server.nowMs, sid, server)));
 }

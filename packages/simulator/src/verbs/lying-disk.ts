@@ -5,7 +5,7 @@ import type { Verb } from "./verb.ts";
 
 export const lyingDisk: Verb<"lying-disk", { readonly target: Target }> = {
   name: "lying-disk",
-  about: "makes the disk of a member report unsynced data as synced",
+  about: "makes a member's disk report unsynced data as synced",
   keys: { target: keyed("lying-disk", member) },
   says: () => "has a disk that reports unsynced data as synced",
   simulate: {

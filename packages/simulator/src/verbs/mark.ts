@@ -3,7 +3,7 @@ import type { Verb } from "./verb.ts";
 
 export const mark: Verb<"mark", { readonly text: string }> = {
   name: "mark",
-  about: "writes a note into the story of the run",
+  about: "adds a note to the run's event list (`--story`)",
   keys: { text: keyed("mark", text(undefined, "a text of at most 200 characters", 200)) },
   says: ({ text: note }) => note,
   simulate: {

@@ -6,9 +6,9 @@ import type { Verb } from "./verb.ts";
 
 export const moveAddress: Verb<"move-address", { readonly target: Target }> = {
   name: "move-address",
-  about: "gives a member another address",
+  about: "changes a member's address",
   keys: { target: keyed("move-address", member) },
-  says: () => "gets another address",
+  says: () => "gets a new address",
   simulate: {
     member: (world, host) => {
       host.address = addressOf(host.index, ++world.moves);

@@ -5,9 +5,9 @@ import type { Verb } from "./verb.ts";
 
 export const mute: Verb<"mute", { readonly target: Target; readonly forMs: number | undefined }> = {
   name: "mute",
-  about: "stops the Raft messages of a member, as `cluster/failure-test stop-raft-rpc` does",
+  about: "blocks a member's Raft messages, as `cluster/failure-test stop-raft-rpc` does",
   keys: { target: keyed("mute", member), forMs: optional(keyed("for", duration)) },
-  says: () => "sends and receives no Raft messages",
+  says: () => "stops sending and receiving Raft messages",
   saysAtEnd: () => "is no longer muted",
   simulate: {
     member: (world, host, _params, atEnd) => {

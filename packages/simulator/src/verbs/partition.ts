@@ -9,8 +9,7 @@ type Partition = { readonly sides: readonly (readonly Target[])[]; readonly forM
 
 export const partition: Verb<"partition", Partition> = {
   name: "partition",
-  about:
-    "cuts all links between sides: `partition: [[m1, m2], [m3]]`; the members that it does not name are one more side",
+  about: "creates a network partition: `partition: [[m1, m2], [m3]]`; unlisted members form one more side",
   keys: { sides: keyed("partition", list(list(member, 1, 16), 1, 16)), forMs: optional(keyed("for", duration)) },
   problemOf: ({ sides }) => {
     const twice = sides.flat().find((name, i, all) => name !== "random" && all.indexOf(name) !== i);

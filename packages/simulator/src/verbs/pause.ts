@@ -5,7 +5,7 @@ import type { Verb } from "./verb.ts";
 
 export const pause: Verb<"pause", { readonly target: Target; readonly forMs: number | undefined }> = {
   name: "pause",
-  about: "freezes the process of a member (SIGSTOP)",
+  about: "freezes a member's process (SIGSTOP)",
   keys: { target: keyed("pause", member), forMs: optional(keyed("for", duration)) },
   says: () => "is frozen",
   saysAtEnd: () => "is no longer frozen",

@@ -9,7 +9,10 @@ import type { Tell } from "./verb.ts";
 /** Leaves the step out if its condition does not hold. Ends its effect after `for`, or when it is healed by its name. */
 export function perform(world: World, { action, line, as, if: condition }: UntimedStep): void {
   if (condition !== undefined && !holds(world, condition)) {
-    world.trace.add({ type: "mark", text: `skipped ${action.do}: ${conditionField.write(condition)} does not hold` });
+    world.trace.add({
+      type: "mark",
+      text: `skipped ${action.do}: the condition ${conditionField.write(condition)} is not met`,
+    });
     if (as !== undefined) world.named.set(as, { hosts: [], end: () => {} });
     return;
   }

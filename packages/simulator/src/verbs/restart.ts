@@ -19,7 +19,7 @@ type Restart = {
 
 export const restart: Verb<"restart", Restart> = {
   name: "restart",
-  about: "stops a member and starts it after `down`; `wipe` removes its database, and `kick` its old server id",
+  about: "stops a member and starts it after `down`; `wipe` removes its database, and `kick` removes its old server ID",
   keys: {
     target: keyed("restart", member),
     how: withDefault(stopHow, "kill"),

@@ -5,7 +5,7 @@ import type { Verb } from "./verb.ts";
 
 export const resume: Verb<"resume", { readonly target: Target }> = {
   name: "resume",
-  about: "lets a frozen process run again (SIGCONT)",
+  about: "resumes a frozen process (SIGCONT)",
   keys: { target: keyed("resume", member) },
   says: () => "runs again",
   simulate: { member: (_world, host) => host.server?.wake() },

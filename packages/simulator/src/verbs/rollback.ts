@@ -5,7 +5,7 @@ import { seconds, type Verb } from "./verb.ts";
 
 export const rollback: Verb<"rollback", { readonly target: Target; readonly toMs: number }> = {
   name: "rollback",
-  about: "kills a member and restores its disk as it was at the time `to`, like the snapshot of a virtual machine",
+  about: "kills a member and rolls its disk back to the time `to`, like restoring a virtual machine snapshot",
   keys: { target: keyed("rollback", member), toMs: keyed("to", duration) },
   says: ({ toMs }) => `has its disk restored as it was at ${seconds(toMs)}`,
   simulate: {

@@ -7,10 +7,10 @@ type SlowDisk = { readonly target: Target; readonly fsync: Delay; readonly forMs
 
 export const slowDisk: Verb<"slow-disk", SlowDisk> = {
   name: "slow-disk",
-  about: "gives the disk of a member another time for each `fsync`",
+  about: "changes the `fsync` latency of a member's disk",
   keys: { target: keyed("slow-disk", member), fsync: delay, forMs: optional(keyed("for", duration)) },
   says: () => "has a slow disk",
-  saysAtEnd: () => "has its usual disk again",
+  saysAtEnd: () => "has normal disk speed again",
   simulate: {
     member: (world, host, { fsync }, atEnd) => {
       host.fsync = fsync;

@@ -13,7 +13,7 @@ type Start = {
 
 export const start: Verb<"start", Start> = {
   name: "start",
-  about: "starts a member; `via` lists the members that a server without a database asks to join",
+  about: "starts a member; `via` lists the members to join through if the server has no database file",
   keys: {
     target: keyed("start", member),
     boot: optional(bootPolicy),

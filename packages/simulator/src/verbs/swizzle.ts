@@ -8,7 +8,7 @@ import type { Verb } from "./verb.ts";
 /** FoundationDB calls this swizzle-clogging. It finds errors that a single cut does not. */
 export const swizzle: Verb<"swizzle", { readonly everyMs: number }> = {
   name: "swizzle",
-  about: "cuts random members off one by one, and heals them in another order",
+  about: "isolates random members one by one, then reconnects them in a different order",
   only: "all",
   keys: { everyMs: keyed("every", duration) },
   says: () => "is cut off in turn",

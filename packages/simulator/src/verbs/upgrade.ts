@@ -8,7 +8,7 @@ type Upgrade = { readonly target: Target; readonly profile: string; readonly dow
 
 export const upgrade: Verb<"upgrade", Upgrade> = {
   name: "upgrade",
-  about: "restarts a member with another release",
+  about: "restarts a member with a different Open vSwitch version",
   keys: {
     target: keyed("upgrade", member),
     profile: keyed("profile", release, "to", "version", "release"),
@@ -22,5 +22,5 @@ export const upgrade: Verb<"upgrade", Upgrade> = {
         world.later(downMs, () => world.start(host, "same-disk"));
       }),
   },
-  real: () => ({ type: "impossible", why: "upgrade needs two releases on one machine" }),
+  real: () => ({ type: "impossible", why: "upgrade needs two Open vSwitch versions on one machine" }),
 };

@@ -5,7 +5,7 @@ import type { Verb } from "./verb.ts";
 
 export const write: Verb<"write", { readonly target: Target }> = {
   name: "write",
-  about: "sends one write through one member, whatever state it is in; `writes` in the result has its outcome",
+  about: "sends one write through one member, regardless of its state; the result lists the outcome under `writes`",
   keys: { target: keyed("write", member) },
   says: () => "receives a write",
   simulate: { member: (world, host) => world.clients.writeOnce(host) },

@@ -32,7 +32,7 @@ export function prepare(
   via: readonly Host<Server>[] = world.hosts.filter(({ isMember }) => isMember),
 ): StartFile | undefined {
   const { disk } = host;
-  if (disk.header !== undefined) return { how: "the file that it had", origin: "same-file" };
+  if (disk.header !== undefined) return { how: "its existing database file", origin: "same-file" };
   switch (policy) {
     case "same-disk":
       return undefined;
@@ -64,7 +64,7 @@ export function bootstrap(world: Surroundings, host: Host<Server>): StartFile {
       }),
     ),
   );
-  return { how: "a new cluster", origin: "new-cluster" };
+  return { how: "a newly bootstrapped cluster", origin: "new-cluster" };
 }
 
 function join(
@@ -79,8 +79,8 @@ function join(
   );
   const how =
     identity === undefined
-      ? "an empty file and a new server id, to join"
-      : "an empty file and its old server id, to join";
+      ? "an empty file and a new server ID, and asks to join"
+      : "an empty file and its old server ID, and asks to join";
   return { how, origin: "join" };
 }
 

@@ -126,7 +126,7 @@ export class Clients {
       world.check.violated(
         "prerequisite",
         client.spec.name,
-        `write ${operation.id} was built on another entry than the one that comes before it, ${index}, in the log`,
+        `write ${operation.id} is entry ${index}, but its prerequisite is not the preceding log entry`,
       );
     if (index > this.maxAckedIndex) this.maxAckedIndex = index;
     this.acknowledged.push({ cid, index, eid });

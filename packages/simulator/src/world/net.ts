@@ -194,7 +194,7 @@ export class Net {
     if (waiting > BACKLOG_MAX && node.profile.backlogLimits) this.hangUp(link, fromEnd);
     else if (waiting > STALLED_MAX)
       throw new RangeError(
-        `${waiting} messages of ${host.name} wait for one link, and ${node.profile.version} has no limit`,
+        `${waiting} messages from ${host.name} are queued on one link, and OVS ${node.profile.version} has no backlog limit`,
       );
   }
 

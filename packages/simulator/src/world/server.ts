@@ -160,7 +160,8 @@ export class Server implements Effects {
 
   #hold(input: Arrival): void {
     if (this.isDead) return;
-    if (this.held.length >= HELD_MAX) throw new RangeError(`${this.host.name} is frozen and ${HELD_MAX} messages wait`);
+    if (this.held.length >= HELD_MAX)
+      throw new RangeError(`${this.host.name} is frozen with ${HELD_MAX} messages queued; shorten the pause`);
     this.held.push(input);
   }
 

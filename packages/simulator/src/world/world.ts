@@ -67,7 +67,7 @@ export class World {
   addHost(release?: Profile): Host<Server> {
     const { cluster, models } = this.scenario;
     const index = this.hosts.length;
-    if (index >= HOSTS_MAX) throw new RangeError(`a world has at most ${HOSTS_MAX} hosts`);
+    if (index >= HOSTS_MAX) throw new RangeError(`a simulation can have at most ${HOSTS_MAX} hosts`);
     const profile = release ?? profileOf(cluster.profiles[`m${index + 1}`] ?? cluster.profile, cluster.flags);
     const host = new Host<Server>({ index, seed: this.seed, profile, fsync: models.fsync });
     this.hosts.push(host);
@@ -85,7 +85,7 @@ export class World {
   /** m1 creates the cluster and the others join. Time 0 is when the cluster has settled. */
   form(): void {
     const [first] = this.hosts;
-    if (first === undefined) throw new RangeError("a cluster needs a member");
+    if (first === undefined) throw new RangeError("a cluster needs at least one member");
     bootstrap(this, first);
     for (const host of this.hosts) {
       this.start(host, "join");
@@ -113,7 +113,7 @@ export class World {
     while (!holds()) {
       if (this.nowUs > endUs || this.queue.size === 0)
         throw new RangeError(
-          `the cluster could not be created: waited for ${what}; use shorter latency and fsync times, or a longer election timer`,
+          `could not create the simulated cluster: timed out waiting for ${what}; use shorter latency and fsync times, or a longer election timer`,
         );
       this.run(this.queue.nextUs());
     }
@@ -337,7 +337,7 @@ export class World {
 
   #nameOf(sid: string): string {
     const host = this.hosts.find(({ server, disk }) => (server?.node.sid ?? disk.header?.server_id) === sid);
-    return host === undefined ? `ghost ${sid.slice(0, 4)}` : host.name;
+    return host === undefined ? `stale ID ${sid.slice(0, 4)}` : host.name;
   }
 
   /** Two clusters with one name never merge. */
@@ -347,7 +347,7 @@ export class World {
       this.check.violated(
         "one-cluster",
         "all",
-        `${size} clusters with the same name take writes, and they never merge`,
+        `split brain: ${size} separate clusters accept writes for the same database`,
       );
   }
 }

@@ -33,7 +33,7 @@ export class Background {
     clearTimeout(this.#timer);
     this.band = [];
     this.isBandDone = false;
-    this.#seeds.giveUp("the story has changed");
+    this.#seeds.giveUp("the scenario has changed");
     if (questionOf(story) === this.#asked) return;
     this.#asked = "";
     this.advice = undefined;
@@ -53,7 +53,7 @@ export class Background {
     this.#asked = question;
     const advice = await this.#waits
       .call("advise", story.choices)
-      .catch(({ message }: Error) => ({ text: `No wait was found: ${message}.`, waitMs: undefined }));
+      .catch(({ message }: Error) => ({ text: `Could not find a safe wait: ${message}.`, waitMs: undefined }));
     if (question !== this.#asked) return;
     this.advice = advice;
     this.#draw();

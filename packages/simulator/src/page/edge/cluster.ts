@@ -62,8 +62,8 @@ function tourView(session: Session, stop: number): VNode {
 
 function nowView(session: Session, { cause, areWritesStopped, atUs }: Moment): VNode {
   const isBad = areWritesStopped || cause.leader === undefined;
-  const stopped = cause.leader === undefined ? "Writes are stopped." : "A client waits.";
-  const state = areWritesStopped ? stopped : isBad ? "Nothing can be written." : "Writes go through.";
+  const stopped = cause.leader === undefined ? "Writes are stopped." : "A client is waiting.";
+  const state = areWritesStopped ? stopped : isBad ? "Nothing can be written." : "Writes succeed.";
   return h(
     "div",
     { class: isBad ? "now bad" : "now" },
@@ -82,7 +82,7 @@ function votesView({ cause: { voters, reachable, needed } }: Moment): VNode {
   });
   const columns = { gridTemplateColumns: `repeat(${boxes.length},minmax(0,64px))` };
   const bracket = { gridColumn: `1 / span ${Math.min(needed, boxes.length)}` };
-  const label = `${reachable} of ${voters.length} voters are reachable, and a write needs ${needed}`;
+  const label = `${reachable} of ${voters.length} voters reachable; a write needs ${needed}`;
   return h(
     "div",
     { id: "votes", style: columns, role: "img", "aria-label": label },
@@ -103,7 +103,7 @@ function actionsView(session: Session, { story, moment }: Shown): VNode {
     h(
       "p",
       { class: "faint" },
-      "Press a master to choose it, or a line to cut that link. Actions happen at this moment.",
+      "Click a master to select it, or a line to cut that link. Actions apply at the current playback time.",
     ),
     h(
       "div",
@@ -117,7 +117,7 @@ function actionsView(session: Session, { story, moment }: Shown): VNode {
       buttons(FOR_CLUSTER),
       button("undo", "Undo", () => session.undo(), "z", { "aria-disabled": story.clicks.length === 0 }),
       button("calm", "Clear plan", () => session.show(calmStory(story), 0), undefined, {
-        title: "begins again with a cluster to which nothing happens",
+        title: "starts over with a healthy cluster and no scheduled faults",
       }),
     ),
   );
@@ -146,7 +146,7 @@ function eventsView({ events, flights }: Moment): VNode {
   return h(
     "div",
     { class: "faint" },
-    h("p", { id: "flights" }, `Messages on their way: ${named.join(", ") || "none at this instant"}${more}.`),
-    h("ol", { id: "events", "aria-label": "The last events, newest first" }, lines),
+    h("p", { id: "flights" }, `Messages in flight: ${named.join(", ") || "none at this instant"}${more}.`),
+    h("ol", { id: "events", "aria-label": "Recent events, newest first" }, lines),
   );
 }

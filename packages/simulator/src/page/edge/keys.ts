@@ -6,18 +6,23 @@ import type { Session } from "./session.ts";
 export type Button = { readonly act: Act; readonly text: string; readonly key: string; readonly about: string };
 
 export const FOR_MEMBER: readonly Button[] = [
-  { act: "kill", text: "Kill", key: "k", about: "ends the server at once, as SIGKILL does" },
-  { act: "stop", text: "Stop", key: "s", about: "ends the server gracefully; a leader hands over first" },
+  { act: "kill", text: "Kill", key: "k", about: "kills the server immediately (SIGKILL)" },
+  { act: "stop", text: "Stop", key: "s", about: "stops the server gracefully; a leader transfers leadership first" },
   { act: "wipe", text: "Wipe", key: "w", about: "kills the server and empties its disk" },
-  { act: "start", text: "Start", key: "u", about: "starts the server; after a wipe, it joins with a new id" },
-  { act: "freeze", text: "Freeze", key: "f", about: "halts the server without ending it, as SIGSTOP does" },
-  { act: "thaw", text: "Thaw", key: "t", about: "lets a frozen server run again" },
-  { act: "isolate", text: "Cut off", key: "c", about: "cuts all links of the master" },
+  { act: "start", text: "Start", key: "u", about: "starts the server; after a wipe, it rejoins under a new server ID" },
+  { act: "freeze", text: "Freeze", key: "f", about: "suspends the server process (SIGSTOP)" },
+  { act: "thaw", text: "Thaw", key: "t", about: "resumes a frozen server" },
+  { act: "isolate", text: "Cut off", key: "c", about: "cuts all of the master's network links" },
 ];
 
 export const FOR_CLUSTER: readonly Button[] = [
-  { act: "heal", text: "Heal links", key: "h", about: "heals all links" },
-  { act: "kick", text: "Kick ghosts", key: "g", about: "removes the ids that no running server has from the voters" },
+  { act: "heal", text: "Heal links", key: "h", about: "restores all network links" },
+  {
+    act: "kick",
+    text: "Kick stale IDs",
+    key: "g",
+    about: "removes server IDs that no running server uses from the Raft configuration",
+  },
 ];
 
 const isDown = (state: MemberState): boolean => state === "down" || state === "wiped";

@@ -6,6 +6,7 @@ import { whatIf } from "../../plan/what-if.ts";
 import { writeScenario } from "../../scenario/file.ts";
 import { h } from "./parts.ts";
 import type { Session } from "./session.ts";
+import { counted } from "../../plural.ts";
 
 export function mapView(session: Session, map: HeatMap): VNode {
   const { waits, downsMs, cells, seeds } = map;
@@ -30,7 +31,8 @@ export function mapView(session: Session, map: HeatMap): VNode {
     return h("tr", null, head, cells.filter((cell) => cell.wait === wait).map(cellView));
   });
   const fewest = Math.min(...cells.map((cell) => cell.seeds));
-  const partly = fewest < seeds ? ` It was interrupted: some cells have ${fewest} of them.` : "";
+  const partly =
+    fewest < seeds ? ` The simulation was interrupted, so some cells have only ${counted(fewest, "run")}.` : "";
   const used = Object.entries(MAP_WORDS).filter(([word]) => cells.some((cell) => cell.word === word));
   // JSON has turned the undefined members of this list into null.
   const enoughMs = map.enoughMs.map((ms) => ms ?? undefined);
@@ -38,7 +40,11 @@ export function mapView(session: Session, map: HeatMap): VNode {
     "section",
     { id: "map" },
     h("h2", null, "How long to wait between restarts"),
-    h("p", null, `${mapTitle(map)}. Each cell is the worst of ${seeds} seeds.${partly} Press a cell to play it.`),
+    h(
+      "p",
+      null,
+      `${mapTitle(map)}. Each cell shows the worst of ${counted(seeds, "run")}.${partly} Select a cell to play it.`,
+    ),
     h(
       "div",
       { class: "wide" },

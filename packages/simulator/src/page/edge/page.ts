@@ -10,26 +10,29 @@ import type { Session, Shown } from "./session.ts";
 const COUNTS = ["", "One master", "Two masters", "Three masters", "Four masters", "Five masters"];
 
 const LEAD =
-  "OVN keeps its database on a few machines, the masters. A write needs more than half of their votes. " +
-  "This page simulates them in your browser.";
+  "OVN replicates its databases across a few machines, the masters. Each write needs a majority (the quorum). " +
+  "This page simulates such a cluster in your browser.";
 
 const WORDS = {
-  Master: "A machine that runs the database server of Open vSwitch. The command ovnha calls it a member.",
-  Voter: "A server id in the cluster's list. A write needs more than half of them, whether they run or not.",
-  Leader: "The one master that orders the writes. If it falls silent, the others elect a new one.",
-  Follower: "A master that copies the writes of the leader.",
-  Candidate: "A master that hears no leader, and asks the others to elect it.",
-  "Election timer": "How long the masters wait for a silent leader. No write succeeds until they have a new one.",
+  Master: "A machine that runs ovsdb-server. The ovnha command calls it a member.",
+  Voter:
+    "A server ID in the Raft configuration (the member list). Every voter counts toward the quorum, even while it is down.",
+  Leader: "The one master that orders the writes. If it stops responding, the others elect a new one.",
+  Follower: "A master that replicates the leader's writes.",
+  Candidate: "A master that has lost contact with the leader and is asking the others to elect it.",
+  "Election timer":
+    "How long the masters wait for an unresponsive leader before they elect a new one. No write succeeds in the meantime.",
   "Stopped by":
-    "After kill or SIGTERM, the others must notice that the leader is gone. With a graceful exit, it hands over first.",
-  Ghost: "An id whose disk was wiped. It never votes again, and counts until it is kicked.",
-  Kick: "To remove an id from the cluster's list. That is a write, so it works only while enough voters are left.",
-  Tolerant: "A cluster is as tolerant as before if as many masters may fail without stopping the writes.",
+    "After kill or SIGTERM, the others must notice that the leader is gone. With a graceful exit, the leader transfers leadership first.",
+  "Stale server ID":
+    "The old ID of a wiped master. It never votes again, but counts toward the quorum until it is removed.",
+  Kick: "To remove a server ID from the Raft configuration. This works only while the cluster has a quorum.",
+  "Fault tolerance": "The number of masters that can fail without stopping writes.",
   Wait: "The time from stopping one master to stopping the next. The leader is restarted last.",
-  Healthy: "Every voter runs, is connected and has all writes.",
+  Healthy: "Every voter is running, is connected and has all writes.",
   Term: "The number of the last election. Each box of a log is one entry, and shows the term in which it was written.",
-  Commit: "The last entry that the master knows to be safe with most voters. Entries after it are dashed.",
-  Seed: "It decides the random timing. The same seed gives the same run everywhere.",
+  Commit: "The last entry that the master knows to be stored on a majority of voters. Entries after it are dashed.",
+  Seed: "A number that determines the random timing. The same seed gives the same run everywhere.",
   "Trace hash": "A checksum of all events of a run. Two runs with the same hash are the same.",
 };
 
@@ -38,7 +41,7 @@ const toQuestion = (): void => document.getElementById("question")?.scrollIntoVi
 export function page(session: Session): VNode {
   const { story, shown, problem, opening } = session;
   const { members, ghosts = 0 } = story.choices;
-  const silent = ghosts === 0 ? "" : ` and ${ghosts} silent`;
+  const silent = ghosts === 0 ? "" : ` and ${ghosts} unresponsive`;
   const question = `${COUNTS[members] ?? `${members} masters`}${silent}: what if I restart ${members === 1 ? "it" : "them"} like this?`;
   const beginTour = (): void => {
     session.tour(0);
@@ -63,7 +66,7 @@ export function page(session: Session): VNode {
       h(
         "p",
         { id: "summary" },
-        `Verdict: ${shown.overview.answer.headline}. `,
+        `Result: ${shown.overview.answer.headline}. `,
         button("why", "Why, and what to change", toQuestion, undefined, { class: "link" }),
       ),
     h("div", { role: "alert" }, problem !== "" && h("p", { id: "problem", class: "note bad" }, problem)),
@@ -80,7 +83,7 @@ function shareView(session: Session, { story, overview }: Shown): VNode {
   const onChange = ({ currentTarget: field }: { currentTarget: HTMLInputElement }): void => {
     const seed = field.valueAsNumber;
     if (Number.isSafeInteger(seed) && seed >= 0) return session.show({ ...session.story, seed }, session.atUs);
-    session.notice = "A seed is a whole number from 0 on.";
+    session.notice = "The seed must be an integer of 0 or more.";
     session.draw();
   };
   const save = (): void => {
@@ -131,7 +134,7 @@ function pasteView(session: Session): VNode {
     h(
       "p",
       null,
-      h("label", { for: "pasted" }, "Paste what ", command, " prints on each master. It stays in this browser."),
+      h("label", { for: "pasted" }, "Paste what ", command, " prints on each master. The text stays in this browser."),
     ),
     h("textarea", { id: "pasted", rows: 8, spellcheck: false }),
     h("div", { class: "row" }, button("explain", "Explain", explain)),
@@ -160,7 +163,7 @@ function helpView(session: Session): VNode {
   return h(
     "details",
     null,
-    h("summary", { id: "help" }, "Words and keys"),
+    h("summary", { id: "help" }, "Glossary and keyboard shortcuts"),
     h(
       "div",
       { class: "two" },
@@ -173,7 +176,7 @@ function helpView(session: Session): VNode {
         "div",
         null,
         [...FOR_MEMBER, ...FOR_CLUSTER].map(({ text, key, about }) => entry(`${text} (${key})`, `${about}.`)),
-        entry("1 to 9", "choose a master. An action at an earlier moment replaces your later ones."),
+        entry("1 to 9", "select a master. If you rewind and act, your later actions are discarded."),
         h("p", null, h("label", null, keys, " Use single keys as shortcuts")),
       ),
     ),

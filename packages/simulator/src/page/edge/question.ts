@@ -6,6 +6,7 @@ import type { Choices } from "../story.ts";
 import { BAND_SEEDS } from "./background.ts";
 import { button, h, type Option, select } from "./parts.ts";
 import type { Session, Shown } from "./session.ts";
+import { counted } from "../../plural.ts";
 
 const timeText = (ms: unknown): string => `${Number(ms) / 1000} s`;
 const times = (...seconds: number[]): Option<number>[] => seconds.map((each) => [each * 1000, `${each} s`]);
@@ -31,7 +32,7 @@ export function questionView(session: Session): VNode {
   const isPlan = story.scenario === undefined;
   return h(
     "section",
-    { id: "question", class: shown?.story === story ? "two" : "two stale", "aria-label": "The plan and its verdict" },
+    { id: "question", class: shown?.story === story ? "two" : "two stale", "aria-label": "Restart plan and result" },
     isPlan ? choicesView(session) : scenarioView(session),
     shown ? verdictView(session, shown) : h("p", { class: "note" }, "Simulating …"),
     shown && isPlan && adviceView(session),
@@ -55,16 +56,16 @@ function choicesView(session: Session): VNode {
       select(`choice-${key}`, choices[key], options, (value) => session.choose({ [key]: value }), textOf),
     );
   return h("div", { class: "choices" }, [
-    field("wait", "Wait from stop to stop", WAITS, (wait) => (wait === "joined" ? "until joined" : timeText(wait))),
-    field("downMs", "Each is down for", times(2, 5, 10, 20, 40, 90, 180), timeText),
+    field("wait", "Wait between stops", WAITS, (wait) => (wait === "joined" ? "until joined" : timeText(wait))),
+    field("downMs", "Downtime per master", times(2, 5, 10, 20, 40, 90, 180), timeText),
     field("how", "Stopped by", HOWS),
     field("members", "Masters", plain(1, 2, 3, 4, 5, 7)),
     field("electionTimerMs", "Election timer", times(1, 2, 5, 10, 16), timeText),
     field("profile", "Open vSwitch", RELEASES),
     field("wipe", "Disk on boot", flag("kept", "wiped")),
-    (wipe || ghosts > 0) && field("kick", "Old ids", flag("stay", "are kicked")),
+    (wipe || ghosts > 0) && field("kick", "Old server IDs", flag("kept", "removed")),
     choices.ghosts !== undefined &&
-      field("ghosts", choices.silentIds ? "Silent at first" : "Ghosts at first", plain(0, 1, 2)),
+      field("ghosts", choices.silentIds ? "Unresponsive at start" : "Stale IDs at start", plain(0, 1, 2)),
   ]);
 }
 
@@ -76,7 +77,7 @@ function scenarioView(session: Session): VNode {
     h(
       "div",
       { class: "row" },
-      button("ask", "Ask about a rolling restart instead", () => session.choose({})),
+      button("ask", "Plan a rolling restart instead", () => session.choose({})),
     ),
   );
 }
@@ -94,7 +95,7 @@ function verdictView(session: Session, { overview, story }: Shown): VNode {
         "p",
         null,
         `This includes ${length === 1 ? "your action" : `your ${length} actions`} above. `,
-        button("forget", "Take back", () => session.show({ ...story, clicks: [] }), undefined, { class: "link" }),
+        button("forget", "Undo", () => session.show({ ...story, clicks: [] }), undefined, { class: "link" }),
       ),
   );
 }
@@ -110,14 +111,14 @@ function adviceView(session: Session): VNode {
   const offer = (id: string, text: string, better: Choices["wait"]): VNode => {
     const choose = (): void => session.choose({ wait: better, kick: needsKick });
     const more = { "aria-pressed": wait === better && !lacksKick };
-    return button(id, `${text}${needsKick ? " and kick" : ""}`, choose, undefined, more);
+    return button(id, `${text}${needsKick ? " and remove old IDs" : ""}`, choose, undefined, more);
   };
   return h(
     "div",
     { id: "advice", "aria-busy": advice === undefined },
     h("h3", null, "How long must I wait?"),
     advice === undefined
-      ? h("p", { class: "faint" }, "Searching for the smallest wait that is enough …")
+      ? h("p", { class: "faint" }, "Searching for the shortest safe wait …")
       : h("p", null, h("b", null, warning), h("span", { id: "wait-answer" }, advice.text)),
     (waitMs !== undefined || (wipe && members > 2)) &&
       h(
@@ -134,8 +135,8 @@ const WORDS = {
   safe: "never stop",
   brief: "pause briefly",
   outage: "stop",
-  permanent: "stop for good",
-  violation: "are lost or split",
+  permanent: "stop permanently",
+  violation: "are lost or diverge",
 };
 
 function bandView(session: Session, { story }: Shown): VNode {
@@ -151,10 +152,11 @@ function bandView(session: Session, { story }: Shown): VNode {
   });
   const dots = Array.from({ length: BAND_SEEDS }, (_, i) => h("i", { class: band[i]?.word ?? "" }));
   const span = [...new Set([leastMs, mostMs].map(shortSeconds))].join(" to ");
-  const duration = mostMs > 0 && rank(worst?.word ?? "") <= rank("outage") ? ` Their longest stops take ${span}.` : "";
+  const duration =
+    mostMs > 0 && rank(worst?.word ?? "") <= rank("outage") ? ` The longest outage per run is ${span}.` : "";
   const none = isBandDone ? "Other runs take too long to compute." : "Running …";
   const text = worst
-    ? `Of ${band.length} runs with other random timing, writes ${counts.join(", ")}.${duration} `
+    ? `Of ${counted(band.length, "run")} with different random timing, writes ${counts.join(", ")}.${duration} `
     : none;
   const showWorst = (): void => session.show({ ...story, seed: worst?.seed ?? story.seed });
   return h(

@@ -56,8 +56,8 @@ function linksView(session: Session, { members, traffic }: Moment, { pointOf }: 
     const count = traffic[pairOf(a.name, b.name)] ?? 0;
     const label =
       cuts > 0
-        ? `${a.name} is cut from ${b.name}: heal ${session.healsAlone(a.name, b.name) ? "it" : "all links"}`
-        : `Cut ${a.name} from ${b.name}`;
+        ? `${a.name} is cut off from ${b.name}: heal ${session.healsAlone(a.name, b.name) ? "this link" : "all links"}`
+        : `Cut the link between ${a.name} and ${b.name}`;
     const text = ["", "cut one way", "cut"][cuts] || (count > 0 && members.length <= 3 ? `${count} msg/s` : "");
     // A large ring has over a hundred links, so the Tab key visits only those of the chosen member.
     const tabindex = a === chosen || b === chosen ? 0 : -1;
@@ -118,7 +118,7 @@ function ghostsView({ cause }: Moment, { height }: Layout): VNode[] {
   const texts = all.length > GHOSTS_SHOWN ? [...all.slice(0, GHOSTS_SHOWN - 1), `${rest} more`] : all;
   return texts.map((text, i) => {
     const x = WIDTH / 2 + (i - (texts.length - 1) / 2) * 62;
-    const about = { role: "img", "aria-label": `Ghost: ${text}` };
+    const about = { role: "img", "aria-label": `Stale server ID: ${text}` };
     return h(
       "g",
       { class: "ghost", transform: `translate(${x} ${height + 20})`, ...about },

@@ -97,7 +97,7 @@ export class Session {
     Object.assign(this, { story, atUs, tourStop, problem: "", notice: "" });
     clearTimeout(this.#unwantedTimer);
     this.#unwantedTimer = setTimeout(() => {
-      if (this.#asked !== this.story) this.#player.giveUp("the story has changed");
+      if (this.#asked !== this.story) this.#player.giveUp("the scenario has changed");
     }, UNWANTED_MAX_MS);
     void this.#follow();
   }
@@ -197,14 +197,14 @@ export class Session {
     const turn = ++this.#pastes;
     const explanation = await this.#reader
       .call("explain", text)
-      .catch((error: Error) => unexplained(`The text cannot be explained: ${error.message}.`));
+      .catch((error: Error) => unexplained(`Could not analyze the pasted text: ${error.message}.`));
     // A text that a later one has replaced is not a failure.
     if (turn === this.#pastes) this.explanation = explanation;
     this.draw();
   }
 
   async copyLink(): Promise<void> {
-    this.notice = "This story is too large for a link. Save the YAML.";
+    this.notice = "This scenario is too large for a link. Save it as YAML instead.";
     if (this.#writeAddress())
       try {
         await navigator.clipboard.writeText(location.href);
@@ -239,7 +239,7 @@ export class Session {
       } catch (error) {
         knowsStory = false;
         if (this.story !== story) continue;
-        this.problem = `This cannot be played: ${(error as Error).message.slice(0, 2000)}`;
+        this.problem = `This scenario cannot be played: ${(error as Error).message.slice(0, 2000)}`;
         if (hasFailed) break;
         hasFailed = true;
         this.#pause();

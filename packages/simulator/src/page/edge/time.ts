@@ -11,8 +11,8 @@ const TICKS_MAX = 5;
 const SPEEDS: readonly Option<number>[] = [0.001, 0.1, 1, 4, 16, 64].map((speed) => [speed, `${speed}×`]);
 const KEY = [
   ["leader", "leads"],
-  ["follower", "follows, is reachable, or writes work"],
-  ["candidate", "asks for votes, or to join"],
+  ["follower", "follower, reachable, or writes succeed"],
+  ["candidate", "candidate or joining"],
   ["frozen", "frozen, muted or failed"],
   ["down", "down"],
   ["short", "too few voters, or no writes"],
@@ -39,7 +39,7 @@ function draw({ lanes, voters, outages, endUs }: Overview): Drawn[] {
   const lines = [h("path", { class: "rules", d: rules }), h("path", { class: "needed", d: needed })];
   const stops = outages.map(({ fromUs, toUs }) => bar(fromUs, toUs, "stopped"));
   return [
-    { name: "voters", about: "Reachable voters against needed", shapes: h("g", null, areas, lines) },
+    { name: "voters", about: "Reachable voters compared with the quorum", shapes: h("g", null, areas, lines) },
     { name: "writes", about: "When writes stop", shapes: h("g", null, bar(0, endUs, "follower"), stops) },
     ...lanes.map(({ member, changes }) => {
       const bars = changes.map(({ fromUs, state }, i) => bar(fromUs, changes[i + 1]?.fromUs ?? endUs, state));

@@ -36,7 +36,7 @@ export class Remote {
     this.#worker = worker;
     worker.postMessage({ method, args } satisfies Request);
     return await new Promise<Result<M>>((resolve, reject) => {
-      const tooLong = `it takes more than ${this.#limitMs / 1000} s to compute; shorten it, or use the command ovnha sim`;
+      const tooLong = `the simulation takes more than ${this.#limitMs / 1000} s to compute; shorten the scenario, or use the ovnha sim command`;
       const timer = setTimeout(() => this.giveUp(tooLong), this.#limitMs);
       this.#finish = ({ value, error }) => {
         clearTimeout(timer);
@@ -45,7 +45,7 @@ export class Remote {
         else reject(new Error(error));
       };
       worker.onmessage = ({ data }: MessageEvent<Reply>) => this.#finish?.(data);
-      worker.onerror = ({ message }) => this.giveUp(message ?? "this browser does not start a worker");
+      worker.onerror = ({ message }) => this.giveUp(message ?? "this browser could not start a Web Worker");
     });
   }
 

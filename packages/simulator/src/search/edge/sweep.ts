@@ -92,7 +92,7 @@ function runWorker(
     child.on("exit", (code, by) => {
       // One that was ended with everything else while it had only begun to load has no results to lose.
       if (code === 0 || (by !== null && signal?.aborted === true)) return resolve();
-      reject(new Error(`a process of the sweep ended with ${by ?? `status ${code}`}`));
+      reject(new Error(`a simulation worker process exited with ${by ?? `status ${code}`}`));
     });
     feed();
   });

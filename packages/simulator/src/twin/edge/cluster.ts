@@ -80,8 +80,7 @@ export class RealCluster implements AsyncDisposable {
     const deadlineMs = performance.now() + limitMs;
     while (!(await holds())) {
       this.#launching.signal?.throwIfAborted();
-      if (performance.now() > deadlineMs)
-        throw new Error(`waited ${limitMs / 1000} s for ${what}, which did not happen`);
+      if (performance.now() > deadlineMs) throw new Error(`timed out after ${limitMs / 1000} s waiting for ${what}`);
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }

@@ -99,7 +99,7 @@ export function compare(real: RealRun, runs: readonly Run[]): Comparison[] {
     const isWithin = real.longestOutageMs >= low - SLACK_MS && real.longestOutageMs <= high + SLACK_MS;
     const seconds = (ms: number): string => (ms / 1000).toFixed(2);
     rows.push({
-      what: "longest pause, s",
+      what: "longest write outage (s)",
       real: seconds(real.longestOutageMs),
       simulated: `${seconds(low)} … ${seconds(quantile(longest, 0.5))} … ${seconds(high)}`,
       agrees: isWithin,

@@ -23,7 +23,7 @@ export class Diary {
   constructor(scenario: Scenario, tell: (text: string) => void = () => {}) {
     this.#scenario = scenario;
     this.#tell = tell;
-    tell("forms its cluster");
+    tell("creating the cluster");
   }
 
   get nowMs(): number {
@@ -45,7 +45,7 @@ export class Diary {
 
   settle(): void {
     this.#during = "settling";
-    this.#tell("waits until writes flow");
+    this.#tell("waiting for writes to succeed");
   }
 
   interruption(): Interruption {
@@ -61,8 +61,8 @@ export class Diary {
 
 /** Returns in a sentence how far an interrupted run came. */
 export function tellInterruption({ during, atMs, stepsDone, steps, last }: Interruption): string {
-  if (during === "forming") return "interrupted while the cluster was created; there is nothing to compare";
-  const where = `interrupted ${formatDuration(atMs)} into its schedule, ${stepsDone} of ${steps} steps begun`;
-  if (during === "settling") return `${where}, while it waited for writes to flow`;
-  return last === undefined ? where : `${where}, the last one "${last}"`;
+  if (during === "forming") return "interrupted while the cluster was being created; there is nothing to compare";
+  const where = `interrupted ${formatDuration(atMs)} into the schedule, at step ${stepsDone} of ${steps}`;
+  if (during === "settling") return `${where}, while waiting for writes to succeed`;
+  return last === undefined ? where : `${where} ("${last}")`;
 }

@@ -10,7 +10,8 @@ export function whyNot(scenario: Scenario): string | undefined {
   if (scenario.cluster.watchdog !== "none") return "it has a simulated watchdog";
   if (isSlowSnapshot(scenario)) return "its snapshots take longer than those of a small database";
   if (scenario.models.databaseBytes > DATABASE_BYTES) return "it needs a large database";
-  if (scenario.groups.length > 0 && needsNetworks(scenario)) return "it has groups, and links can only be cut for one";
+  if (scenario.groups.length > 0 && needsNetworks(scenario))
+    return "it has database groups, but network faults are supported for only one database";
   if (needsNetworks(scenario) && !canNetns())
     return "it cuts links or moves addresses, which needs network namespaces; run it as root on Linux with iproute2";
   const version = ovsVersion();
@@ -19,7 +20,7 @@ export function whyNot(scenario: Scenario): string | undefined {
     if (effect.type !== "members" || version === undefined) continue;
     for (const each of effect.effects)
       if (each.do === "appctl" && each.since !== undefined && isOlder(version, each.since))
-        return `"${each.command.join(" ")}" needs Open vSwitch ${each.since} or later, and this is ${version}`;
+        return `"${each.command.join(" ")}" needs Open vSwitch ${each.since} or later, but ${version} is installed`;
   }
   return undefined;
 }

@@ -42,7 +42,7 @@ export class Asker {
   /** Replies are small and come one at a time: what does not parse yet is not all there. */
   #onText(text: string): void {
     this.#text += text;
-    if (this.#text.length > 1 << 26) return this.#end(new Error("a reply of more than 64 MiB"));
+    if (this.#text.length > 1 << 26) return this.#end(new Error("the server's reply exceeds 64 MiB"));
     let reply: Reply & { readonly method?: string };
     try {
       reply = JSON.parse(this.#text) as typeof reply;
