@@ -23,16 +23,21 @@ type Flags = ChangeFlags &
   RiskFlags & { readonly restart?: string; readonly maxPause?: number; readonly settle?: number };
 
 const HELP = `
-Each leader hands over, while a writer and a reader measure the pause. No data
-changes. Exit codes: 0 passed; 1 refused, or slower than usual; 2 failed.`;
+Tests a failover. Each leader transfers leadership, while a writer and a reader
+measure how long they are blocked. Your network configuration does not change.
+Exit codes: 0 passed; 1 refused, or slower than usual; 2 failed.`;
 
 const EXIT_OF = { passed: EXIT.good, slower: EXIT.warning, refused: EXIT.warning, failed: EXIT.critical } as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addAcceptOption(addChangeOptions(command))
     .option("--restart <member>", "also restart this member")
-    .option("--max-pause <time>", "a longer pause fails the drill (default: 4 election timers, at least 10s)", time)
-    .option("--settle <time>", "how long all must be healthy (default: 2 election timers)", time)
+    .option(
+      "--max-pause <time>",
+      "fail if clients are blocked for longer (default: 4 election timers, at least 10s)",
+      time,
+    )
+    .option("--settle <time>", "how long all members must stay healthy (default: 2 election timers)", time)
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => end(await run(flags, terminal)));
 }
@@ -49,7 +54,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   // With --yes, standard output is one line for a log.
   if (!isJson && (flags.yes !== true || flags.dryRun === true)) print(terminal, renderPlan(plan));
   if (plan.blockers.length === 0) {
-    const declined = await confirm(terminal, flags, "Carry out this drill?", (to) => print(to, renderPlan(plan)));
+    const declined = await confirm(terminal, flags, "Run this failover test?", (to) => print(to, renderPlan(plan)));
     if (declined !== undefined && isJson) printJson(terminal, { plan });
     if (declined !== undefined) return declined;
   }
@@ -79,7 +84,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
 function lineOf({ atMs, outcome, reason, pauses }: DrillRecord): string {
   const measured = pauses.map(
     ({ database, fault, member, writeMs, readMs }) =>
-      `${database} ${fault} of ${member}: write ${duration(writeMs)}, read ${duration(readMs)}`,
+      `${database} ${fault === "hand-over" ? "leadership transfer from" : `${fault} of`} ${member}: write pause ${duration(writeMs)}, read pause ${duration(readMs)}`,
   );
   const parts = [reason?.replace(/\s+/g, " ") ?? [], measured].flat();
   return `${new Date(atMs).toISOString()} drill ${outcome}: ${parts.join("; ")}`;
@@ -91,7 +96,9 @@ async function keep(site: Site, terminal: Terminal, record: DrillRecord): Promis
     await memoryOf(site, terminal).recordDrill(record);
     return EXIT.good;
   } catch (error) {
-    terminal.err(`ovnha: the record of the drill was not stored: ${(error as Error).message}; set XDG_STATE_HOME\n`);
+    terminal.err(
+      `ovnha: cannot save the drill result: ${(error as Error).message}. Set XDG_STATE_HOME to a writable directory.\n`,
+    );
     return EXIT.warning;
   }
 }

@@ -15,12 +15,13 @@ export interface AdviceContext {
 /** Returns the text of an event, followed by what the operator should do, if anything. */
 export function withAdvice({ event, text, decision }: KeeperEvent, context: AdviceContext): string {
   const sentence = text.endsWith(".") ? text : `${text}.`;
-  if (event === "failed") return `${sentence} A server may be left stopped. Run ${whereAndWhat("recover", context)}`;
+  if (event === "failed")
+    return `${sentence} A database server may still be stopped. Run ${whereAndWhat("recover", context)}`;
   if (decision?.nextCommand !== undefined)
     return `${sentence} Run ${whereAndWhat(decision.nextCommand, context, decision.backups)}`;
   if (decision?.state !== "proposing") return text;
   const byOperator = decision.right === "hand-over" ? "" : `, or run ${whereAndWhat("recover", context)}`;
-  return `${sentence} To allow it, add ${decision.right} to keeper.may in the site file${byOperator}`;
+  return `${sentence} The keeper is not allowed to do this. Add ${decision.right} to keeper.may in the site file${byOperator}`;
 }
 
 /** Alerts are read on other machines, so the advice names the machine that has the site file and the backups. */

@@ -17,9 +17,9 @@ import { KeeperLog } from "./log.ts";
 type Flags = KubernetesFlags & { readonly site?: string; readonly interval: number; readonly json?: boolean };
 
 const HELP = `
-It only proposes, unless the site file allows more:
+By default the keeper only proposes repairs. Allow them in the site file:
   keeper: { may: [start, remove-ids, rejoin, hand-over, contain, rebuild] }
-With "rebuild", it makes a new cluster from a surviving member's file.
+With "rebuild", the keeper creates a new cluster from a surviving member's file.
 Add "restore" to let it use the continuous backup when all members are wiped.
 When a member is wiped or the quorum is lost, it saves an emergency backup.`;
 
@@ -27,16 +27,18 @@ const INTERVAL_MS = { least: 100, most: 30_000 };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .option("--site <file>", "the site file; it is read again in each round")
-    .addOption(option("--interval <time>", "between two rounds", time, "10s"))
-    .option("--json", "one JSON object for each event")
+    .option("--site <file>", "the site file, reloaded before each check")
+    .addOption(option("--interval <time>", "time between checks", time, "10s"))
+    .option("--json", "print one JSON object per event")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => {
       if (flags.interval < INTERVAL_MS.least || flags.interval > INTERVAL_MS.most)
         throw new UsageError("--interval must be from 100ms to 30s");
       const site = await resolveSite(flags, terminal);
       if (site.path === undefined || databasesOf(site).length === 0)
-        throw new UsageError("keep needs a site file with the members of OVN's databases; write one with: ovnha init");
+        throw new UsageError(
+          "the keeper needs a site file that lists the OVN database members. Create one with: ovnha init",
+        );
       await keep(site, site.path, flags, terminal);
       end(EXIT.good);
     });
@@ -58,7 +60,9 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
       log.setAside(setAside);
       await memory
         .recordDecision({ atMs: Date.now(), state, text, ...budget, setAside })
-        .catch((error: Error) => log.error(`the keeper's state cannot be saved: ${error.message}; set XDG_STATE_HOME`));
+        .catch((error: Error) =>
+          log.error(`cannot save the keeper's state: ${error.message}. Set XDG_STATE_HOME to a writable directory`),
+        );
     },
     onEvent: (event) => {
       log.event(event, site);
@@ -90,11 +94,13 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
   // A keeper that has ended no longer sees a repair, so its last request for one must not outlive it.
   const last = await memory.lastDecision().catch(() => undefined);
   if (last !== undefined && last.state !== "idle")
-    await memory.recordDecision({ ...last, state: "waiting", text: "the keeper has ended" }).catch(() => {});
+    await memory.recordDecision({ ...last, state: "waiting", text: "the keeper has exited" }).catch(() => {});
   await log.flush(site);
 }
 
 function rightsOf({ keeper }: Site): string {
   const { may = [] } = keeper ?? {};
-  return may.length === 0 ? "the keeper only proposes" : `the keeper may: ${may.join(", ")}`;
+  return may.length === 0
+    ? "the keeper only proposes repairs, because keeper.may allows no actions"
+    : `allowed actions: ${may.join(", ")}`;
 }

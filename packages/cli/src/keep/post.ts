@@ -14,7 +14,7 @@ export async function post(url: URL, body: object, key: "webhook" | "alertmanage
   target.username = "";
   target.password = "";
   const failure = (reason: string, isFinal: boolean): Failure => ({
-    text: `the ${key} at ${target.host} did not accept an event (${reason}); check keeper.${key} in the site file`,
+    text: `cannot send an event to the ${key} at ${target.host} (${reason}). Check keeper.${key} in the site file`,
     isFinal,
   });
   return await fetch(target, {
@@ -29,7 +29,7 @@ export async function post(url: URL, body: object, key: "webhook" | "alertmanage
   }).then(
     async ({ ok, status, body: reply }) => {
       await reply?.cancel().catch(() => {});
-      return ok ? undefined : failure(`status ${status}`, FINAL.includes(status));
+      return ok ? undefined : failure(`HTTP status ${status}`, FINAL.includes(status));
     },
     (error: Error) => failure((error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.name, false),
   );

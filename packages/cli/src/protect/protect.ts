@@ -20,16 +20,17 @@ import { shipped } from "./shipped.ts";
 type Flags = SiteFlags & ConfirmFlags & { readonly undo?: boolean; readonly continuous?: boolean };
 
 const HELP = `
-Run it as root on a host with systemd. That host gets the keeper, nightly
-backups and the exporter. Every member gets the disk guard, which keeps a server
-with an empty disk from starting. No server is restarted. A host without
-Node.js 20.19 or newer is skipped and named, and the exit code is then 3.
-Run it again after an upgrade of ovnha, or after you have added a member.`;
+Run this as root on a host with systemd. That host gets automatic recovery
+(ovnha keep), nightly backups and the Prometheus exporter. Every member gets
+the disk guard, which prevents a server from starting on an empty disk.
+No server is restarted. Hosts without Node.js 20.19 or newer are skipped with
+a warning, and the exit code is then 3.
+Run the command again after you upgrade ovnha or add a member.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"))
-    .option("--continuous", "also run the continuous backup; later runs keep it")
-    .option("--undo", "remove what protect has installed; the backups stay")
+    .option("--continuous", "also install the continuous backup (kept by later runs)")
+    .option("--undo", "uninstall everything, but keep the backups")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => end(await run(flags, terminal)));
@@ -38,7 +39,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const { continuous } = flags;
   if (flags.undo === true && continuous === true)
-    throw new UsageError("--undo removes all units, not only the continuous backup; leave out --continuous");
+    throw new UsageError(
+      "--undo removes all ovnha units, not only the continuous backup. To remove them all, omit --continuous",
+    );
   const site = await resolveSite(flags, terminal);
   const options = { memory: memoryOf(site, terminal), signal: terminal.signal };
   const isUndo = flags.undo === true;
@@ -46,7 +49,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
   if (flags.json !== true) show(terminal);
   const hasSteps = plan.steps.length > 0;
-  const question = (): Promise<number | undefined> => confirm(terminal, flags, "Carry out this plan?", show);
+  const question = (): Promise<number | undefined> => confirm(terminal, flags, "Run this plan?", show);
   const declined = plan.blockers.length > 0 ? EXIT.warning : hasSteps ? await question() : undefined;
   if (declined !== undefined) {
     if (flags.json === true) printJson(terminal, { plan });
@@ -63,8 +66,8 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   if (flags.json === true)
     printJson(terminal, { plan, result: { outcome: plan.isPartial ? "partial" : "done" }, unprotected });
   else {
-    const undo = ` To take it back: ovnha protect --undo${siteArguments(flags)}`;
-    if (plan.isPartial) terminal.out("Not finished: see the warnings above.\n");
+    const undo = ` To uninstall, run: ovnha protect --undo${siteArguments(flags)}`;
+    if (plan.isPartial) terminal.out("Some hosts were skipped. See the warnings above.\n");
     else if (hasSteps) terminal.out(`Done.${isUndo ? "" : undo}\n`);
     printUnprotected(terminal, unprotected);
   }
@@ -72,10 +75,9 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
 }
 
 function planText({ blockers, warnings, steps, isPartial }: ProtectionPlan): string {
-  if (blockers.length > 0)
-    return `Refused, and nothing was changed:\n${blockers.map((text) => `  ${text}\n`).join("")}`;
+  if (blockers.length > 0) return `Refused. Nothing was changed.\n${blockers.map((text) => `  ${text}\n`).join("")}`;
   const lines = steps.map(({ at, title }, index) => `${String(index + 1).padStart(3)}. ${at}: ${title}\n`);
   const notes = warnings.map((text) => `warning: ${text}\n`).join("");
   if (steps.length > 0) return `${notes}Plan:\n${lines.join("")}\n`;
-  return isPartial ? notes : `${notes}Nothing is left to do.\n`;
+  return isPartial ? notes : `${notes}Nothing to do.\n`;
 }

@@ -12,9 +12,9 @@ export class JournalWriteError extends PlanError {
 
   constructor(path: string, cause: Error) {
     const repair = "repair the disk, or free space on it";
-    super("IO", `${path} cannot be written: ${cause.message}`, {
+    super("IO", `cannot write ${path}: ${cause.message}`, {
       path,
-      remedy: `${repair}, then resume or undo the plan`,
+      remedy: `${repair}, then resume or undo the operation`,
       cause,
     });
     this.repair = repair;

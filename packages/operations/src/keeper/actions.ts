@@ -63,7 +63,7 @@ const REPAIR = {
 export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     description:
-      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), which has at most a third of the real cluster's rows. The files stay in place. If an ovn-northd does not respond, the Northbound servers are stopped first, without that pause.",
+      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. If an ovn-northd does not respond, the new cluster's Northbound servers are stopped first, without the pause.",
     allowedBy: ["contain"],
     preconditions: [...ALWAYS, noInterruptedRebuild, stopsOtherNorthbound, pauseIsVisible, planIsAutomatic],
     needsEvidence: false,
@@ -72,7 +72,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   },
   resume: {
     description:
-      "Resumes an ovn-northd that a keeper has paused, once the real Northbound cluster works and no other cluster runs.",
+      "Resumes an ovn-northd that a keeper has paused, once the original Northbound cluster is working and no other cluster is running.",
     allowedBy: ["contain", "rejoin", "start"],
     preconditions: [...ALWAYS, noInterruptedRebuild],
     needsEvidence: false,
@@ -81,7 +81,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   },
   "close-records": {
     description:
-      "Marks the keeper's failed or interrupted plans as finished on the members, once the databases are healthy.",
+      "Marks the keeper's failed or interrupted operations as finished on the members, once the databases are healthy.",
     allowedBy: ["contain", "rejoin", "start"],
     preconditions: [...ALWAYS, noInterruptedRebuild, northdNotPaused],
     needsEvidence: false,

@@ -29,10 +29,10 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   const wait = (text: string): KeeperDecision => failureAlert(failures, title) ?? { state: "waiting", text };
 
   if (needsEvidence && !isConfirmed(evidence, needOf(candidate), evidenceSeconds))
-    return wait(`collecting evidence for: ${title}`);
+    return wait(`confirming that the fault persists before this repair: ${title}`);
 
   if (retry.isExhausted(key, attempts)) {
-    const text = `the keeper already tried this repair in the last 24 hours, and it is needed again: ${title}`;
+    const text = `the keeper already tried this repair in the last 24 hours, and will not repeat it: ${title}`;
     return { state: "stopped", code: "already-tried", text, nextCommand: "doctor" };
   }
 
@@ -40,17 +40,17 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   if (right === undefined) return { state: "proposing", right: allowedBy[0], action, key, plan, losses, text: title };
 
   if (obeysDailyLimit && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts)) {
-    const text = `keeper.actionsPerDay (${actionsPerDay}) is reached, and this repair is needed: ${title}`;
+    const text = `the keeper has reached its daily limit (keeper.actionsPerDay is ${actionsPerDay}), and will not run this repair: ${title}`;
     return { state: "stopped", code: "daily-limit", text, nextCommand: "doctor" };
   }
 
-  if (!isDue) return wait(`pausing after an unsuccessful attempt at: ${title}`);
+  if (!isDue) return wait(`the last attempt did not succeed, and the keeper will retry after a delay: ${title}`);
   return { state: "acting", right, action, key, plan, losses, text: title };
 }
 
 /** Returns the alert for an action that has failed this many times in a row, or undefined if that is too few. */
 export function failureAlert(failures: number, description: string): KeeperDecision | undefined {
   if (failures < BACKOFF.alertAfter) return undefined;
-  const text = `this action has failed ${failures} times: ${description}`;
+  const text = `this repair has failed ${failures} times in a row: ${description}`;
   return { state: "needs-person", code: "keeps-failing", text, nextCommand: "doctor" };
 }

@@ -34,6 +34,9 @@ function withUnusedEntries(decision: Decision, files: readonly SourceFacts[]): D
   const { index: lastIndex = 0 } = "takenMs" in rebuild.source ? rebuild.source : rebuild.source.log;
   const unused = files
     .filter(({ database, index = 0 }) => database === key && index > lastIndex)
-    .map(({ path, index }) => `the changes after entry ${lastIndex}, which ${path} has up to entry ${index}`);
+    .map(
+      ({ path, index }) =>
+        `the changes after Raft log entry ${lastIndex} (${path} still has them, up to entry ${index})`,
+    );
   return { ...decision, losses: [...losses, ...unused] };
 }

@@ -58,7 +58,7 @@ function candidateOf(context: KeeperContext, picture: Picture, isNorthboundOnly:
   const steps = stepsOf(picture).filter(({ id }) => id !== "resume" || northboundWorks(context));
   const members = namesOf([...new Set(accidental.map(({ member }) => member))]);
   const target = isNorthboundOnly ? `${members} (Northbound only)` : members;
-  const title = `${pause.length > 0 ? "pause ovn-northd; " : ""}stop the accidental cluster on ${target}`;
+  const title = `${pause.length > 0 ? "pause ovn-northd and " : ""}stop the newly bootstrapped cluster on ${target}`;
   const plan = keeperPlan(context, decisions, title, pausingUnresponsiveFirst(context, steps));
   return { action: "contain", key: `${KEYS.contain} ${target}`, plan, decisions };
 }

@@ -28,7 +28,7 @@ export function proposeClosingRecords(context: KeeperContext): Candidate[] {
   const supersedes = unfinishedKeeperPlans(context).map(({ plan }) => plan);
   const isHealthy = context.recovery.every(({ works, problems }) => works && problems.length === 0);
   if (supersedes.length === 0 || !isHealthy) return [];
-  const plan = keeperPlan(context, context.recovery, "close the records of earlier attempts", []);
+  const plan = keeperPlan(context, context.recovery, "mark the keeper's earlier repair attempts as finished", []);
   return [{ action: "close-records", key: KEYS.closeRecords, plan: { ...plan, supersedes }, decisions: [] }];
 }
 

@@ -77,7 +77,7 @@ function choose(context: KeeperContext, { urgent, repairs, problem }: Needs, evi
   if (otherOperation === undefined) return first;
 
   if (isGateHeld === true && urgent.some(({ action }) => action === "contain")) {
-    const text = `a newly bootstrapped cluster accepts writes, and the keeper cannot stop it while ${otherOperation}. End the hold with \`ovnha gate --release\``;
+    const text = `a newly bootstrapped cluster is accepting writes, and the keeper cannot stop it while ${otherOperation}. Cancel the reservation with \`ovnha gate --release\``;
     return { state: "needs-person", code: "other-operation", text, nextCommand: "doctor" };
   }
   return { state: "waiting", code: "other-operation", text: otherOperation };

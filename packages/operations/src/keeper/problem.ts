@@ -29,7 +29,8 @@ function describeProblem(context: KeeperContext, refusal: Refusal | undefined): 
       text: symptoms === "" ? reason.text : `${reason.text}. Symptoms: ${symptoms}`,
       ...advice,
     };
-  if (symptoms !== "") return { code: "no-action", text: `the keeper has no repair for this: ${symptoms}`, ...advice };
+  if (symptoms !== "")
+    return { code: "no-action", text: `the keeper cannot repair this automatically: ${symptoms}`, ...advice };
   return criticalFault(context.facts);
 }
 

@@ -62,7 +62,7 @@ export function proposeHandOvers(context: KeeperContext): Candidate[] {
     if (leader === undefined || wrong.length === 0 || !isOnlySlow || (verdict?.quorum.toleranceLeft ?? 0) < 1)
       return [];
     if (handOverBlockers(site, database, leader).length > 0) return [];
-    const title = `[${key}] hand the leadership away from the slow disk of ${leader}`;
+    const title = `[${key}] transfer leadership away from ${leader}, which has a slow disk`;
     const plan = keeperPlan(context, decisions, title, [handOverStep(site, database, leader)]);
     return [{ action: "hand-over", key: `hand-over ${key} ${leader}`, plan, decisions }];
   });

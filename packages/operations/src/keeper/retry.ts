@@ -14,7 +14,7 @@ export interface RetryPolicy {
 const SUCCESSES_MAX = 3;
 
 export const ONCE_A_DAY: RetryPolicy = {
-  rule: "one attempt that changes something in 24 hours, and a second if the first was interrupted",
+  rule: "one attempt in 24 hours (not counting attempts that change nothing), and a second if the first was interrupted",
   isExhausted: (key, actions) =>
     attemptsToday(key, actions).some(({ outcome }) => outcome !== "refused") && !isInterrupted(key, actions),
 };

@@ -57,7 +57,7 @@ export function changedVolume(
   });
   if (doubtful === undefined) return undefined;
   return volumes[`${database} ${doubtful.name}`] === undefined
-    ? `this keeper has never seen the file of ${doubtful.name}, whose disk may not be mounted`
+    ? `this keeper has never seen the database file on ${doubtful.name}, so it cannot tell a wiped disk from an unmounted one. Check that the disk is mounted`
     : elsewhere(doubtful, "before");
 }
 
@@ -71,11 +71,11 @@ export function unmountedId({ database, servers, repair }: Decision, volumes: Vo
     if (known !== undefined && !isSame(known, now)) return elsewhere(server, "before");
     const wasSeen = ids.some(({ id }) => known?.serverId?.startsWith(id));
     const hasOwnDisks = servers.some((other) => other.disk?.volume?.isRoot === false);
-    return !wasSeen && now.isRoot && hasOwnDisks ? elsewhere(server, "that of other members") : [];
+    return !wasSeen && now.isRoot && hasOwnDisks ? elsewhere(server, "on the other members") : [];
   });
   return reason;
 }
 
 function elsewhere({ name }: Server, than: string): string {
-  return `the data directory of ${name} is on another file system than ${than}, so its disk may not be mounted`;
+  return `the data directory on ${name} is on a different file system than ${than}. Check that its disk is mounted`;
 }

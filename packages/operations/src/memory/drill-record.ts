@@ -1,4 +1,5 @@
 /** What a drill has measured, and how that compares with earlier drills. */
+import { formatDuration } from "@ovnha/cluster/core";
 
 /** What the clients of one database went through in one step. */
 export type DrillPause = {
@@ -36,7 +37,9 @@ export function whySlower(pauses: readonly DrillPause[], earlier: readonly Drill
     if (same.length < USUAL.least) return [];
     const usualMs = same.map((pause) => pause.readMs).sort((first, second) => first - second)[same.length >> 1] ?? 0;
     if (readMs <= Math.max(CLEARLY.factor * usualMs, usualMs + CLEARLY.moreMs)) return [];
-    return [`${database} paused for ${readMs} ms in the ${fault}, and usually for ${usualMs} ms`];
+    return [
+      `${database} paused for ${formatDuration(readMs)} during the ${fault === "hand-over" ? "leadership transfer" : fault} (usually ${formatDuration(usualMs)})`,
+    ];
   });
   return texts.join("; ") || undefined;
 }

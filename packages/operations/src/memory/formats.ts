@@ -58,11 +58,17 @@ const historySchema = z.object({ version: z.literal(1), databases: ofEach(databa
 export function parseHistory(json: unknown, path: string): History {
   const { version } = (json ?? {}) as { readonly version?: unknown };
   if (typeof version === "number" && version > 1)
-    throw new PlanError("ARGUMENT", `${path} was written by a newer ovnha (version ${version})`, { path });
+    throw new PlanError(
+      "ARGUMENT",
+      `${path} was written by a newer ovnha (format version ${version}). Upgrade ovnha to read it`,
+      { path },
+    );
   const result = historySchema.safeParse(json);
   if (result.success) return result.data as History;
-  const place = result.error.issues[0]?.path.join(".") || "at the top";
-  throw new PlanError("ARGUMENT", `${path} is not a history, or it is damaged (${place})`, { path });
+  const place = result.error.issues[0]?.path.join(".") || "top level";
+  throw new PlanError("ARGUMENT", `${path} is corrupt, or is not an ovnha history file (invalid value at ${place})`, {
+    path,
+  });
 }
 
 const pauseSchema = z.object({

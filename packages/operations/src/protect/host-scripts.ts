@@ -121,7 +121,7 @@ export const RESTART_UNITS = 'systemctl reset-failed "$@" 2>/dev/null || :; syst
 const REMOVE_UNITS = `
 for file in $2; do
   if grep -rE "^(Requires|Requisite|BindsTo)=.*\${file%.*}" ${UNIT_FOLDER} >&2
-  then echo "That line needs $file. Remove the line first." >&2; exit 1; fi
+  then echo "Cannot remove $file, because the line above requires it. Remove that line first." >&2; exit 1; fi
 done
 systemctl disable --quiet $1; sync -f ${UNIT_FOLDER}
 systemctl reset-failed $1 2>/dev/null || :
@@ -135,7 +135,7 @@ export function removeUnits({ units, files }: UnitSet): string[] {
 /** Arguments: the identity file, and texts that it must contain. */
 export const CHECK_IDENTITY = `
 file=$1; shift
-for id; do grep -qsF "$id" "$file" || { echo "$file does not name the running server $id" >&2; exit 1; }; done`;
+for id; do grep -qsF "$id" "$file" || { echo "$file does not contain the running server ID $id" >&2; exit 1; }; done`;
 
 const FAIL =
   'fail() { { echo "$1 $2:"; journalctl --quiet --boot --output=cat --lines=25 --unit="$1"; } >&2; exit 1; }';
@@ -154,10 +154,10 @@ done`;
 export const AWAIT_UNIT: string = `${FAIL}
 for second in $(seq 120); do
   sleep 1
-  systemctl is-active --quiet "$1" || fail "$1" 'has ended'
+  systemctl is-active --quiet "$1" || fail "$1" 'has exited'
   if [ -n "$2" ]; then [ ! -e "$2" ] || exit 0; elif [ "$second" = 3 ]; then exit 0; fi
 done
-fail "$1" 'has not finished its first round in 120 s'`;
+fail "$1" 'has not finished its first check in 2 min'`;
 
 /** Arguments: the continuous backup's unit, its directory, and databases. Files from before this call do not count. */
 export const AWAIT_STREAMS: string = `${FAIL}
@@ -165,7 +165,7 @@ unit=$1 directory=$2 since=$(date +%s.%N) seconds=0; shift 2
 for database; do
   until [ -n "$(find "$directory/" -name "$database-*.stream.json" -newermt "@$since" 2>/dev/null)" ]; do
     systemctl is-active --quiet "$unit" || fail "$unit" 'has exited'
-    [ "$seconds" -lt 300 ] || fail "$unit" "has not backed up $database in 300 s"
+    [ "$seconds" -lt 300 ] || fail "$unit" "has not backed up $database in 5 min"
     sleep 1; seconds=$((seconds + 1))
   done
 done`;

@@ -81,7 +81,10 @@ export function planInstall(facts: InstallFacts): ProtectionPlan {
   const files = site.members.flatMap(({ serves, databases }) => serves.map((key) => databases[key].file));
   const odd = [...new Set([site.path, site.backups, site.identity, ...files])]
     .filter((path) => path !== undefined && !PLAIN_PATH.test(path))
-    .map((path) => `A unit cannot name ${JSON.stringify(path)}. Use an absolute path without spaces or special signs.`);
+    .map(
+      (path) =>
+        `Cannot use ${JSON.stringify(path)} in a systemd unit. Use an absolute path without spaces or special characters.`,
+    );
   const blockers = [...odd, ...(plan.steps.length === 0 ? [] : findDoubts(facts))];
   return joinPlans([{ blockers }, plan]);
 }
@@ -97,10 +100,12 @@ function findDoubts({ verdict, observation }: InstallFacts): string[] {
     const findings = verdict.databases.find((each) => each.database === database)?.findings ?? [];
     const doubts = [
       ...findings.filter(({ severity }) => severity === "critical").map(({ title }) => title),
-      ...members.filter((seen) => !serverRowOf(seen)?.connected).map(({ member }) => `${member} does not serve it`),
+      ...members
+        .filter((seen) => !serverRowOf(seen)?.connected)
+        .map(({ member }) => `${member} is not connected to the cluster`),
     ];
     if (doubts.length === 0) return [];
-    return `${database} is not healthy, so a wrong cluster could be remembered: ${doubts[0]}. First run \`ovnha doctor\`.`;
+    return `${database} is not healthy: ${doubts[0]}. Installing now could record the wrong cluster ID. Run \`ovnha doctor\` first.`;
   });
 }
 
@@ -119,14 +124,14 @@ function missingNodeText({ name, node, member, isHere }: ProtectedHost): string 
     ...(isHere ? ["the keeper", "backups", "restore tests", "the exporter"] : []),
   ];
   const remedy = "Install Node.js 20.19 or newer in /usr/bin or /usr/local/bin, and run `ovnha protect` again.";
-  return `${name}: systemd finds ${found}. Skipped on this host: ${skipped.join(", ")}. ${remedy}`;
+  return `${name}: found ${found} in systemd's PATH. Skipped on this host: ${skipped.join(", ")}. ${remedy}`;
 }
 
 function putProgram({ shipped }: InstallFacts, host: ProtectedHost): InstallStep[] {
   if (host.program === shipped.sha256) return [];
   const commands = [script(PUT_PROGRAM, PROGRAM, shipped.sha256)];
   const replaces = host.program === undefined ? [] : [PROGRAM];
-  return [{ at: host.name, title: `Copy the program to ${PROGRAM}`, commands, input: shipped.program, replaces }];
+  return [{ at: host.name, title: `Install ovnha as ${PROGRAM}`, commands, input: shipped.program, replaces }];
 }
 
 type Installation = UnitSet & {
@@ -146,8 +151,8 @@ function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Install
   const isEnabled = units.every((unit) => host.enabled.includes(unit));
   const foreign = host.foreign.filter((path) => files.includes(baseName(path)));
   if (foreign.length > 0) {
-    const text = `${at}: ${foreign.join(" and ")} was written or edited by hand, and stays as it is.`;
-    const remedy = `Enable ${units.join(" and ")} yourself, or disable the unit and move its file away.`;
+    const text = `${at}: ${foreign.join(" and ")} ${foreign.length === 1 ? "was" : "were"} created or edited manually, and will not be changed.`;
+    const remedy = `To keep your version, enable ${units.join(" and ")} yourself. Otherwise disable the unit and move its file elsewhere.`;
     if (!isEnabled) return { blockers: [`${text} ${remedy}`] };
     // A guard that is enabled protects only after its first run. The operator may have stopped a service on purpose.
     return { warnings: [text], steps: wanted.isWorking || !wanted.isGuard ? [] : [{ at, title, commands: proof }] };
@@ -173,10 +178,16 @@ function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Install
 function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): PlanPart {
   const guard = guardOf(facts.site, member, host.active);
   if (guard === undefined && host.enabled.some((unit) => unit.startsWith("ovnha-check-dirs")))
-    return { warnings: [`${host.name}: a server does not run in its unit, so the disk guard was not checked.`] };
+    return {
+      warnings: [
+        `${host.name}: the disk guard was not checked, because a database server is not running in its systemd unit.`,
+      ],
+    };
   if (guard === undefined) {
-    const text = `${host.name} gets no disk guard: its servers do not run in the units, or with the file names, of the Debian or RPM packages.`;
-    return { warnings: [`${text} Run \`ovnha backup check-dirs\` before their start; its --help has an example.`] };
+    const text = `Cannot install the disk guard on ${host.name}: its servers do not use the systemd units or file names of the Debian or RPM packages.`;
+    return {
+      warnings: [`${text} Run \`ovnha backup check-dirs\` before each server start. Its --help has an example.`],
+    };
   }
   const identity = facts.site.identity ?? IDENTITY_PATH;
   // A standalone server has no id.
@@ -188,7 +199,7 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Plan
   return install(facts, host, {
     ...guard,
     isGuard: true,
-    title: "Arm the disk guard: run it once, and let the servers require it",
+    title: "Enable the disk guard, which checks the disk now and at server start",
     isWorking: ids.every((id) => host.identity.includes(id)),
     proof: [
       script(RUN_UNITS, ...guard.units),
@@ -227,11 +238,13 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   const backupTitle = `Back up to ${folder} ${hasTimer ? "" : "now and "}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
   return joinPlans([
     site.backups === undefined ? nameBackups(site, host) : {},
-    start(KEEPER, `Start the keeper, which reads ${site.path}`, keeperDecides, [["rm", "-f", decisionFile]]),
+    start(KEEPER, `Start the keeper (automatic recovery) with ${site.path}`, keeperDecides, [
+      ["rm", "-f", decisionFile],
+    ]),
     start(BACKUP, backupTitle, hasTimer ? [] : firstBackup),
     startContinuousBackup(facts, host, changes),
-    start(REHEARSAL, "Rehearse a restore every week, on a scratch server", []),
-    start(EXPORTER, "Serve metrics on port 9476 of all addresses, without a password", [
+    start(REHEARSAL, "Schedule a weekly restore test on a temporary server", []),
+    start(EXPORTER, "Serve metrics on port 9476 (all addresses, no authentication)", [
       script(AWAIT_UNIT, ...EXPORTER.units),
     ]),
   ]);
@@ -248,7 +261,7 @@ function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes
   );
   if (standalone !== undefined) {
     const text = `A continuous backup needs clustered databases, but ${standalone.database} is standalone.`;
-    return facts.continuous === true ? { blockers: [`${text} Leave out --continuous.`] } : { warnings: [text] };
+    return facts.continuous === true ? { blockers: [`${text} Omit --continuous.`] } : { warnings: [text] };
   }
   const backups = site.backups ?? BACKUPS;
   const directory = streamDirectoryIn(backups);
@@ -278,7 +291,7 @@ function nameBackups({ text = "", path }: InstallFacts["site"], host: ProtectedH
   try {
     parseSite(text + line, path);
   } catch {
-    return { blockers: [`${path} names no folder for backups. Add the key backups, such as ${BACKUPS}.`] };
+    return { blockers: [`${path} has no backup directory. Add the key "backups" with a path such as ${BACKUPS}.`] };
   }
   const commands = [["mkdir", "-p", "-m", "750", BACKUPS], script('printf %s "$2" >> "$1"; sync "$1"', path, line)];
   return { steps: [{ at: host.name, title: `Add "backups: ${BACKUPS}" to ${path}`, commands }] };

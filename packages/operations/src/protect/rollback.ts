@@ -30,7 +30,7 @@ export function withRollback(steps: readonly InstallStep[]): ProtectionStep[] {
       ["systemctl", "daemon-reload"],
       ...steps.slice(0, index + 1).flatMap(({ resume = [] }) => resume),
     ];
-    const failureNote = "The update of this host was rolled back: it keeps its previous program and units.";
+    const failureNote = "The update was rolled back. This host keeps its previous ovnha version and systemd units.";
     return { ...step, commands, onFailure, failureNote };
   });
 }

@@ -35,7 +35,9 @@ function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): P
   const removed = sets.filter((set) => foreignOf(set).length === 0 && set.files.some((name) => name in host.own));
   const isNeededBy = (paths: readonly string[]): boolean =>
     paths.some((path) => !removed.some(({ files }) => files.includes(baseName(path))));
-  const warnings = sets.flatMap(foreignOf).map((path) => `${at}: ${path} was written or edited by hand, and stays.`);
+  const warnings = sets
+    .flatMap(foreignOf)
+    .map((path) => `${at}: ${path} was created or edited manually, and will not be removed.`);
 
   const steps = removed.map((set) => {
     const files = set.files.filter((name) => name in host.own);
@@ -62,11 +64,13 @@ function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): P
     steps.push({ at, title: `Remove "backups" from ${site.path}; the backups stay in ${site.backups}`, commands });
   }
   if (host.program !== undefined && isNeededBy(host.usingProgram))
-    warnings.push(`${at}: ${PROGRAM} stays, because other units run it.`);
+    warnings.push(`${at}: ${PROGRAM} will not be removed, because other systemd units use it.`);
   else if (host.program !== undefined)
     steps.push({ at, title: `Remove ${PROGRAM}`, commands: [script(REMOVE, PROGRAM)] });
   const isDown = host.member !== undefined && guardOf(site, host.member, host.active) === undefined;
   if (isDown && removed.some((set) => GUARDS.includes(set)))
-    warnings.push(`${at}: a server does not run. If its disk is empty, its next start may create a second cluster.`);
+    warnings.push(
+      `${at}: a database server is not running. If its disk is empty, starting it without the disk guard may bootstrap a second cluster.`,
+    );
   return { blockers: [], warnings, steps };
 }

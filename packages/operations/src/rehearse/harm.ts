@@ -73,26 +73,26 @@ export function harmOf(comparison: Comparison): string | undefined {
       const now = after.seats.get(name);
       return clusterId === id && runs && (now?.clusterId !== id || !now.runs);
     });
-    if (taken !== undefined) return `the working cluster ${id.slice(0, 4)} of ${database} loses its member ${taken[0]}`;
+    if (taken !== undefined) return `the working ${database} cluster ${id.slice(0, 4)} would lose member ${taken[0]}`;
   }
   // An undo returns to what was there, and that includes a second cluster.
   const wasThere = (id: string): boolean =>
     before.working.has(id) || (comparison.undo !== false && stage.wasObserved(id));
   const serving = [...after.working].filter(([id]) => id === clusters.own || !wasThere(id));
-  if (serving.length > 1) return `two clusters of ${database} accept writes`;
+  if (serving.length > 1) return `two ${database} clusters would accept writes (split brain)`;
   // No undo brings back a server whose file was deleted under it, and the plan has announced that it gives up those rows.
   const isBeyondUndo =
     givesUpRows(comparison.plan, database) && stage.members.some(({ afterStop }) => afterStop !== undefined);
   if (comparison.undo !== false && isBeyondUndo) return undefined;
   const had = before.working.get(clusters.own ?? "");
   const has = serving[0]?.[1];
-  if (had !== undefined && has === undefined) return `${database} loses its quorum`;
-  if (losesEntries(comparison, had, has)) return `${database} loses acknowledged writes`;
+  if (had !== undefined && has === undefined) return `${database} would lose its quorum`;
+  if (losesEntries(comparison, had, has)) return `${database} would lose acknowledged writes`;
   if (comparison.isUndoAsked) return undefined;
   // A seat in a cluster that does not work is worth less than a new cluster that does.
   if (had === undefined && has !== undefined && has.clusterId === stage.created) return undefined;
   const lost = stage.members.find((member) => losesSeat(comparison, member, has));
-  return lost && `${database} loses its member ${lost.name}`;
+  return lost && `${database} would lose member ${lost.name}`;
 }
 
 /** Whether the plan replaces the rows of a database with others on purpose. */

@@ -132,7 +132,7 @@ export class Northd {
       this.#instances.set(member, after);
       const bad = [...early, ...after].find((one) => this.#erases(one));
       if (bad !== undefined)
-        this.harm ??= `ovn-northd on ${member} can erase ${DATABASE_NAMES.sb} with the rows of the emptier ${DATABASE_NAMES.nb} ${bad.holds?.slice(0, 4)} in ${where}`;
+        this.harm ??= `during ${where}, ovn-northd on ${member} could erase ${DATABASE_NAMES.sb} by syncing it from ${DATABASE_NAMES.nb} cluster ${bad.holds?.slice(0, 4)}, which has fewer rows`;
     }
     return this.harm;
   }

@@ -42,7 +42,7 @@ export function* rehearse<P extends Plan>(
       return;
     }
     wasComplete ||= variation.isComplete;
-    reason ||= `simulated servers do not pass the checks of the step "${variation.stoppedAt?.title}"`;
+    reason ||= `the simulation could not get past the step "${variation.stoppedAt?.title}"`;
     yield { ...plan, rehearsal: wasComplete ? { variations: count } : { variations: 0, reason } };
   }
 }
@@ -53,7 +53,7 @@ function taskOf(plan: Plan, site: Site, seen: Observation, options: RehearsalOpt
   const move = state && nextMove(plan, state, asked === false ? "forward" : "undo");
   if (move?.kind === "refused") return move.reason;
   const left = remainingEffects(plan, options);
-  if (left.length === 0) return "no step that is left changes a server";
+  if (left.length === 0) return "no remaining step changes a server";
   // Without the operator's consent, `execute` refuses such an undo itself, and says what to do.
   const undo = asked !== false && state !== undefined && hasServed(plan, state) ? "lose writes" : asked;
   const names = new Set([...plan.databases, ...left.map(({ database }) => database)]);
@@ -63,10 +63,10 @@ function taskOf(plan: Plan, site: Site, seen: Observation, options: RehearsalOpt
   const known = all.filter((one) => names.has(one.seen.database));
   for (const { database, member } of left.filter((effect) => !isAboutNorthd(effect))) {
     const one = known.find((each) => each.seen.database === database);
-    if (one === undefined || !hasFacts(one)) return `no server and no file of ${database} could be observed`;
-    if (!one.members.some(({ name }) => name === member)) return `${member} was not observed for ${database}`;
+    if (one === undefined || !hasFacts(one)) return `no ${database} server or database file could be read`;
+    if (!one.members.some(({ name }) => name === member)) return `the state of ${database} on ${member} is unknown`;
   }
-  if (known.length === 0) return "no database of the plan was observed";
+  if (known.length === 0) return "the state of the affected databases is unknown";
   const isSmall = ({ members }: KnownDatabase): boolean => members.length <= SERVERS_MAX;
   if (!known.every(isSmall)) return `a cluster lists more than ${SERVERS_MAX} servers`;
   const beside = besideNorthd(all, options).filter((one) => !known.includes(one) && isSmall(one));
@@ -81,11 +81,11 @@ function blockerOf({ harm, assumed, course, isNorthd }: Variation, count: number
   const how = [...assumed, ...course].join("; ");
   return {
     code: "REHEARSAL",
-    text: `${harm}, in variation ${count} of the rehearsal${how === "" ? "" : ` (${how})`}`,
+    text: `a simulation of this plan shows that ${harm} (simulated run ${count}${how === "" ? "" : `: ${how}`})`,
     remedy: isNorthd
-      ? "pause ovn-northd on all members (ovn-appctl -t ovn-northd pause), because its service can stop the databases too; then make a new plan"
+      ? "pause ovn-northd on all members (ovn-appctl -t ovn-northd pause), then run the command again. Do not stop its service, which can also stop the databases"
       : assumed.length > 0
-        ? "make the silent members reachable, or stop them and confirm that with ovnha recover --stopped MEMBER"
-        : "repair what ovnha doctor reports, then make a new plan",
+        ? "make the unreachable members reachable. If you cannot, stop them, and confirm that with ovnha recover --stopped MEMBER"
+        : "fix the problems that ovnha doctor reports, then run the command again",
   };
 }

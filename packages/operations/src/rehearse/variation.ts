@@ -122,7 +122,7 @@ class Trial {
       this.#undo(plan.steps.slice(0, this.#begun));
     }
     this.#checker.pass(this.#roundMs());
-    this.#harm ??= this.#northd.look("the end");
+    this.#harm ??= this.#northd.look("the final phase");
     for (const [stage, before] of this.#before) this.#harm ??= this.#judge({ plan, stage, before, undo, isUndoAsked });
     const assumed = [...new Set(this.#stages.flatMap((stage) => stage.assumed))];
     const isNorthd = this.#harm !== undefined && this.#harm === this.#northd.harm;
@@ -182,7 +182,7 @@ class Trial {
       );
     }
     const lost = working.find((stage) => !hasMajority(stage));
-    if (lost !== undefined) this.#harm ??= `${lost.database} loses its quorum`;
+    if (lost !== undefined) this.#harm ??= `${lost.database} would lose its quorum`;
     return stoppedAt;
   }
 
@@ -210,7 +210,7 @@ class Trial {
     this.#checker.pass(COMMAND_MS);
     this.#harm ??= this.#northd.look(where);
     const down = this.#guarded.find((stage) => !hasMajority(stage));
-    if (down !== undefined) this.#harm ??= `${down.database} loses its quorum in ${where}`;
+    if (down !== undefined) this.#harm ??= `${down.database} would lose its quorum in ${where}`;
     // Members start side by side, and one of them may need longer than an election.
     const starts = effects.filter(({ type }) => type === "start" || type === "restart");
     const waiting = [...new Set(starts.map(({ member }) => member))];

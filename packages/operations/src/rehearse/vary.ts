@@ -44,8 +44,8 @@ export function vary(known: readonly KnownMember[], draw: Draw): Varied {
       : withLog(placed, { lastIndex, commitIndex: Math.min(lastIndex, log.commitIndex) });
   });
   const assumed = [
-    ...alive.map(({ name }) => `${name} still runs behind a cut link`),
-    ...ahead.map(({ name }) => `${name} has newer entries`),
+    ...alive.map(({ name }) => `${name} is still running behind a network partition`),
+    ...ahead.map(({ name }) => `${name} has newer Raft log entries`),
   ];
   return { members, assumed };
 }

@@ -69,7 +69,7 @@ function missingTarget(
   const effect = isRequired ? ", so OVN would ignore the rule" : "";
   return {
     kind: `target ${from.table} ${column} ${kind}`,
-    text: `${labelOf(from)} refers in ${column} to the ${kind} ${name}, which does not exist${effect}`,
+    text: `column ${column} of ${labelOf(from)} refers to the ${kind} ${name}, which does not exist${effect}`,
     remedy: remedyFor(reference, target, live),
     disablesRule: isRequired,
   };
@@ -79,7 +79,7 @@ function remedyFor({ kind, name, targets }: NameReference, target: TableRow | un
   if (target !== undefined) {
     const now = live.tables.get(target.table)?.get(target.row._uuid);
     if (now === undefined) return `run ${undeleteCommand(target)}`;
-    return `restore that name in ${labelOf({ table: target.table, row: now })}, which has changed`;
+    return `restore the name ${name} in ${labelOf({ table: target.table, row: now })}, which has changed since`;
   }
   if (targets.length === 0 || !PLAIN_NAME.test(name)) return `create or undelete the ${kind}`;
   return `run ${targets.map((one) => `\`ovnha undelete ${one.table} ${one.name}\``).join(" or ")}`;
@@ -99,8 +99,8 @@ function missingReferrers(lost: LostRows, own: ReadonlyMap<string, TableRow>, li
     if (isRecreated || reference === undefined || target === undefined) continue;
     broken.push({
       kind: `referrer ${from.table} ${reference.column}`,
-      text: `${labelOf(from)} referred to ${labelOf(target)} in ${reference.column}, and was deleted too`,
-      remedy: `run ${undeleteCommand(from)}`,
+      text: `${labelOf(from)}, which referred to ${labelOf(target)} in column ${reference.column}, was also deleted`,
+      remedy: `to restore it too, run ${undeleteCommand(from)}`,
       disablesRule: false,
     });
   }

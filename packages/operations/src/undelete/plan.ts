@@ -1,5 +1,6 @@
 /** Plans the one transaction that brings a deleted row back, with its children and the references to them. */
 import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/ovsdb/core";
+import { plural } from "../plan/plural.ts";
 import { findBrokenNames, nameColumns } from "./broken-names.ts";
 import { type Conflict, conflictColumns, findConflicts, isInRuleList } from "./conflicts.ts";
 import {
@@ -47,7 +48,7 @@ export type UndeleteChanges = {
 
 /** ovsdb-server needs about 0.7 s to insert 10,000 ports, and its election timer may be 1 s. */
 const LARGE_ROWS = 5_000;
-const LARGE = "so large a transaction keeps each server busy for a second or more, so an election may follow";
+const LARGE = "this large transaction blocks each server for a second or more, which may trigger a leader election";
 
 export const byUuid = (uuid: string): Json => [["_uuid", "==", ["uuid", uuid]]];
 const isLimited = ({ column: { type } }: Reference): boolean => type.value !== undefined || Number.isFinite(type.max);
@@ -92,11 +93,16 @@ export function planChanges(
     draft.requireParent(restored.some((one) => one.isStrong && one.uuid === first.row._uuid));
   draft.refuseNames(isByUuid);
   for (const { lost: own, rival, what } of addressRivals(lost, returning, live)) {
-    const text = `${labelOf(rival)} now has ${what}, the address of ${labelOf(own)}`;
+    const text = `${labelOf(rival)} now uses the address ${what}, which belonged to ${labelOf(own)}`;
     const effect = isDynamic(rival, what)
       ? "ovn-northd could move the running port to another IP address, and leave both ports with one MAC address"
-      : "both could lose traffic";
-    draft.risk("ADDRESS_TAKEN", `${own.table} ${rival.table}`, text, `${effect}; find out which needs it`);
+      : "with a duplicate address, both could lose traffic";
+    draft.risk(
+      "ADDRESS_TAKEN",
+      `${own.table} ${rival.table}`,
+      text,
+      `${effect}. Check which of the two needs the address`,
+    );
   }
   for (const conflict of findConflicts(lost, returning, restored, live)) draft.noteConflict(conflict);
   for (const { kind, text, remedy, disablesRule } of findBrokenNames(lost, returning, live)) {
@@ -150,7 +156,7 @@ class Remarks<Remark extends { readonly text: string }> {
 
   all(): Remark[] {
     return [...this.#kinds.values()].map(({ first, others }) =>
-      others === 0 ? first : { ...first, text: `${first.text}; and ${others} more like it` },
+      others === 0 ? first : { ...first, text: `${first.text} (and ${plural(others, "similar case")})` },
     );
   }
 }
@@ -196,7 +202,7 @@ class Draft {
       const value = old.type.value === undefined ? kept.map(([key]) => key) : new Map(kept);
       if (column === undefined)
         this.warnings.add(`${table} ${name}`, {
-          text: `${labelOf(one)} loses ${name}, which the schema no longer has`,
+          text: `${labelOf(one)} will be restored without column ${name}, which the schema no longer has`,
         });
       else if (kept.length > 0)
         columns[name] = columnCodec(table, column, "auto").encode(
@@ -217,9 +223,9 @@ class Draft {
     const warn = (kind: string, text: string): void =>
       this.warnings.add(`${kind} ${from.table} ${column.name}`, { text: `${labelOf(from)} ${text}` });
     if (now === undefined || present === undefined)
-      warn("gone", `referred to ${labelOf(target)} in ${column.name}, and is gone`);
+      warn("gone", `referred to ${labelOf(target)} in column ${column.name}, but no longer exists`);
     else if (elements.length >= present.type.max || elements.some(([other]) => other === key))
-      warn("newer", `keeps its newer ${column.name}, in place of ${labelOf(target)}`);
+      warn("newer", `keeps its newer value in column ${column.name}, and will not refer to ${labelOf(target)} again`);
     else {
       const encoded = (): Json => columnCodec(from.table, present, "auto").encode(now[column.name]);
       const mustNotChange = isLimited(reference) || isInRuleList(reference);
@@ -235,9 +241,9 @@ class Draft {
     const { first, incoming } = this.#lost;
     const parent = incoming.find(({ isStrong, uuid }) => isStrong && uuid === first.row._uuid)?.from;
     const text = `${labelOf(first)} cannot exist without ${parent === undefined ? "a parent" : labelOf(parent)}`;
-    let remedy = parent === undefined ? "make it again by hand" : `first run ${undeleteCommand(parent)}`;
+    let remedy = parent === undefined ? "recreate the row manually" : `first run ${undeleteCommand(parent)}`;
     if (parent !== undefined && this.#exists(parent.table, parent.row._uuid))
-      remedy = "the parent refers to a newer row; to go back to the old row, remove that reference first";
+      remedy = "the parent row now refers to a newer row. To restore the old row, remove that reference first";
     this.blockers.add("parent", { code: "MISSING_TARGET", text, remedy });
   }
 
@@ -247,10 +253,10 @@ class Draft {
     const namesakes = new Set<string>();
     for (const { lost, rival } of nameRivals(this.#lost, [...this.returning.values()], this.#live)) {
       const wasNamesake = lost === first && content.tables.get(first.table)?.get(rival.row._uuid)?.["name"] === name;
-      const text = `${labelOf(rival)} (${rival.row._uuid.slice(0, 8)}) has taken the place of ${labelOf(lost)}`;
+      const text = `${labelOf(rival)} (${rival.row._uuid.slice(0, 8)}) has the same name or unique key as the deleted ${labelOf(lost)}`;
       const remedy = wasNamesake
-        ? `both had this name; run ${undeleteCommand(first)}`
-        : "if the newer row is in use, it has replaced the old one; only otherwise rename it, and try again";
+        ? `both rows had this name before the deletion. To select the deleted row by UUID, run ${undeleteCommand(first)}`
+        : "if the newer row is in use, keep it, because it has replaced the deleted row. Otherwise rename the newer row, and try again";
       if (wasNamesake && isByUuid) namesakes.add(rival.row._uuid);
       else this.blockers.add(`name ${lost.table}`, { code: "NAME_TAKEN", text, remedy });
     }
@@ -263,13 +269,13 @@ class Draft {
     const kind = `${lost.table} ${subject}`;
     const text = `${labelOf(present)} has the same ${subject} as ${labelOf(lost)}`;
     if (hasCoexisted) this.warnings.add(kind, { text: `${text}; both existed before the deletion too` });
-    else this.risk("CONFLICT", kind, text, "to go back to the old row, delete or change the newer row first");
+    else this.risk("CONFLICT", kind, text, "to restore the old row, delete or change the newer row first");
   }
 
   risk(code: UndeleteRisk, kind: string, text: string, remedy: string): void {
     const flag = `--accept ${code.toLowerCase().replace("_", "-")}`;
     if (this.#accept.includes(code)) this.warnings.add(`${code} ${kind}`, { text: `${text} (accepted)` });
-    else this.blockers.add(`${code} ${kind}`, { code, text, remedy: `${remedy}; or accept it: ${flag}` });
+    else this.blockers.add(`${code} ${kind}`, { code, text, remedy: `${remedy}. To proceed anyway, add ${flag}` });
   }
 
   #mayStay(reference: Reference): boolean {
@@ -279,10 +285,12 @@ class Draft {
     if (row === undefined) return false;
     const target = { table, row };
     if (!this.#exists(table, uuid)) {
-      const text = `${labelOf(from)} referred to ${labelOf(target)} in ${column.name}, which is gone`;
+      const text = `column ${column.name} of ${labelOf(from)} referred to ${labelOf(target)}, which no longer exists`;
       this.risk("MISSING_TARGET", `${from.table} ${column.name}`, text, `first run ${undeleteCommand(target)}`);
     } else if (PORTS.includes(table) && this.#lost.rows.has(uuid) && !this.#shared.has(uuid))
-      this.warnings.add("moved", { text: `${labelOf(target)} has moved to another parent, and stays there` });
+      this.warnings.add("moved", {
+        text: `${labelOf(target)} now belongs to another parent row, and will not be moved back`,
+      });
     else {
       this.#guard(table, uuid, {});
       return true;

@@ -17,8 +17,8 @@ export function stillThere(table: string, wanted: string, present: readonly AnyR
   const start = wanted.length < UUID_START_MIN ? undefined : wanted.toLowerCase();
   const row = present.find(({ _uuid, name }) => name === wanted || (start !== undefined && _uuid.startsWith(start)));
   if (row === undefined) return undefined;
-  const remedy = "nothing needs to come back; to see what has changed, run `ovnha file diff BACKUP live`";
-  return { code: "EXISTS", text: `${table} ${wanted} exists`, remedy };
+  const remedy = "there is nothing to undelete. To see what has changed, run `ovnha file diff BACKUP live`";
+  return { code: "EXISTS", text: `${table} ${wanted} already exists`, remedy };
 }
 
 export function ambiguous(table: string, wanted: string, rows: readonly FoundRow[]): UndeleteBlocker {
@@ -26,14 +26,14 @@ export function ambiguous(table: string, wanted: string, rows: readonly FoundRow
     .toSorted((a, b) => (b.deleted?.index ?? 0) - (a.deleted?.index ?? 0))
     .slice(0, LISTED_MAX)
     .map(({ uuid, deleted }) => uuid.slice(0, 8) + (deleted?.dateMs ? ` (deleted ${timeText(deleted.dateMs)})` : ""));
-  const text = `${rows.length} deleted rows of ${table} match ${wanted}: ${lines.join(", ")}`;
-  return { code: "AMBIGUOUS", text, remedy: "give one of these ids in place of the name" };
+  const text = `${rows.length} deleted ${table} rows match ${wanted}: ${lines.join(", ")}`;
+  return { code: "AMBIGUOUS", text, remedy: "use one of these UUIDs instead of the name" };
 }
 
 /** The row was deleted, but no file has it at the moment that was asked for. */
 export function notAtThatTime(table: string, wanted: string, atMs: number): UndeleteBlocker {
-  const text = `${table} ${wanted} was found, but no file has its state of ${timeText(atMs)}`;
-  const remedy = "leave out --at for its last state, or give a later time; a time without a zone is UTC";
+  const text = `${table} ${wanted} was found, but no file has its state at ${timeText(atMs)}`;
+  const remedy = "omit --at to restore the row's last state, or specify a later time (UTC unless you add a zone)";
   return { code: "NOT_FOUND", text, remedy };
 }
 
@@ -46,14 +46,18 @@ export function notFound(
   const places = searched.map(({ place, beginsMs }) => place + (beginsMs ? ` (from ${timeText(beginsMs)})` : ""));
   const shown =
     places.length > LISTED_MAX ? [...places.slice(0, 5), `${places.length - 6} more`, places.at(-1)] : places;
-  const other = "give another backup or a member's file with --from";
+  const other = "specify another backup or a member's database file with --from";
   if (shown.length === 0)
-    return { code: "NOT_FOUND", text: `no file could be searched for ${table} ${wanted}`, remedy: other };
-  const text = `no deleted ${table} ${wanted} is in ${shown.join(", ")}`;
+    return {
+      code: "NOT_FOUND",
+      text: `there is no readable backup or database file to search for ${table} ${wanted}`,
+      remedy: other,
+    };
+  const text = `no deleted ${table} ${wanted} was found in ${shown.join(", ")}`;
   const lookUp = `\`ovnha file diff BACKUP live\` or \`ovnha file show FILE ${table} --at TIME\``;
   return {
     code: "NOT_FOUND",
     text,
-    remedy: `only a name or a UUID identifies a row; look it up with ${lookUp}, or ${other}`,
+    remedy: `look up the row's name or UUID with ${lookUp}, or ${other}`,
   };
 }

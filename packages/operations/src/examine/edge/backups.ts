@@ -60,6 +60,6 @@ async function checkMount(folder: string, signal: AbortSignal | undefined): Prom
     await localRunner().run("df", ["-P", folder], { timeoutMs: MOUNT_MS, signal });
   } catch (cause) {
     if (cause instanceof RunnerError && cause.code === "NOT_FOUND") return;
-    throw new Error(`the file system of ${folder} does not answer; check its mount`, { cause });
+    throw new Error(`the file system at ${folder} is not responding. Check the mount`, { cause });
   }
 }

@@ -75,7 +75,7 @@ export class Examiner implements Disposable {
     const context = this.#context;
     const isGlance = depth === "glance";
     for (let number = 1; ; number++) {
-      if (!isGlance) onProgress?.(`asking the members … ${number} of ${Math.max(number, samples)}`);
+      if (!isGlance) onProgress?.(`querying the members … ${number} of ${Math.max(number, samples)}`);
       const more = number - samples;
       const begun = new Map(more < 0 ? [] : this.#definitions.map(([name, { ask }]) => [name, ask(context)]));
       const observation = await this.#observe(questionsAt(depth, more));
@@ -153,7 +153,7 @@ export class Examiner implements Disposable {
     this.#sources.clear();
     const read = await this.#read(observation, tracked, begun, ({ isSlow }) => PATIENCE_MS[isSlow ? "slow" : "usual"]);
     const probes = probe === true ? await probeUntilFast(site, databases) : [];
-    if (content === true) onProgress?.("comparing the content of the members");
+    if (content === true) onProgress?.("comparing the members' data");
     const contents = content === true ? await compareContents(site, databases) : [];
     return this.#conclude({ ...read, ...tracked, observation, probes, contents });
   }

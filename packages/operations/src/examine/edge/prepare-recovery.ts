@@ -1,6 +1,6 @@
 /** Finds out what `recover` is to do now: a new plan from what is there, the rest of the last one, or an undo. */
 import { setTimeout as pause } from "node:timers/promises";
-import { assess, ClusterError, type Site } from "@ovnha/cluster/core";
+import { formatDuration, assess, ClusterError, type Site } from "@ovnha/cluster/core";
 import { canCommit } from "@ovnha/cluster/internal";
 import { withChartBackups } from "../../memory/edge/chart-backups.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
@@ -88,7 +88,7 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     const [harm] = (await rehearseInSurvey(last.plan, begun.site, survey, { ...request, state: last.state })).blockers;
     if (harm !== undefined)
       throw new PlanError("REFUSED", harm.text, {
-        remedy: "to repair the site from what is there, run: ovnha recover",
+        remedy: "to plan a new repair from the current state, run: ovnha recover",
       });
     return { ...begun, plan: last.plan };
   }
@@ -122,7 +122,7 @@ async function examineSurvey(
 async function outlive(site: Site, found: readonly UnderWay[], { signal, onNote }: RecoveryRequest): Promise<boolean> {
   let running = found.find(({ state }) => state === "running");
   if (running === undefined) return false;
-  onNote?.(`${running.text}; waiting up to ${LIFE_MS / 1_000} s to see whether its process still lives`);
+  onNote?.(`${running.text}. Waiting up to ${formatDuration(LIFE_MS)} to see whether that process is still running`);
   for (const endMs = performance.now() + LIFE_MS + RENEW_MS; performance.now() < endMs; ) {
     const ageMs = running.ageMs ?? 0;
     await pause(POLL_MS, undefined, { signal });
@@ -182,8 +182,12 @@ function owesReset({ plan, state }: LastRecovery): boolean {
 function takeBack(site: Site, survey: Survey, undo: true | "lose writes"): RecoveryPlan {
   const [newest] = (survey.hosts.records ?? []).filter(({ undoes }) => undoes === undefined);
   if (newest === undefined || newest.stage === "undone")
-    throw new PlanError("NOT_FOUND", "neither this machine nor the members know of a recovery that could be undone", {
-      remedy: "to repair the site, run: ovnha recover",
-    });
+    throw new PlanError(
+      "NOT_FOUND",
+      "there is no recovery to undo: none is recorded on this machine or on the members",
+      {
+        remedy: "to repair the site, run: ovnha recover",
+      },
+    );
   return planTakeBack(site, survey, newest, undo === "lose writes");
 }

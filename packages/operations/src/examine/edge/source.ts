@@ -1,4 +1,5 @@
 /** Something that an examination reads besides the members. It may be slow, hang or fail, and must never hold up the rest. */
+import { formatDuration } from "@ovnha/cluster/core";
 
 export type Reading<T> = { readonly isUp: boolean; readonly value?: T };
 
@@ -30,7 +31,7 @@ export class Source<T> {
       this.#current = { startedMs, ended };
       await within(patienceMs, ended);
     } else if (this.#current !== undefined && startedMs - this.#current.startedMs > READ_MS_MAX)
-      this.#fail(`no answer within ${READ_MS_MAX / 1_000} s`);
+      this.#fail(`no response within ${formatDuration(READ_MS_MAX)}`);
     return this.#last;
   }
 

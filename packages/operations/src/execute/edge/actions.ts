@@ -124,7 +124,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "tell":
       return note(action.text);
     case "by hand":
-      throw new PlanError("REFUSED", `an operator has to do this: ${action.text}`);
+      throw new PlanError("REFUSED", `this step needs manual action: ${action.text}`);
     default:
       return action satisfies never;
   }
@@ -133,26 +133,26 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
 /** A failure here must not stop the restore: the cluster is up, and clients use it. */
 async function backupAndCompare(action: Of<"backup">, context: Context): Promise<Outcome> {
   const { signal, freshBackup } = context;
-  if (freshBackup === undefined) return note("no backup was taken: take one now (ovnha backup take)");
+  if (freshBackup === undefined) return note("no new backup was taken. Take one now with: ovnha backup take");
   const notes: string[] = [];
   try {
     const taken = await freshBackup(action.remotes, signal);
     for (const key of action.databases) {
       const [backup, source] = [taken[key], action.sources[key]];
       if (backup === undefined) continue;
-      notes.push(`fresh backup: ${backup}`);
+      notes.push(`new backup: ${backup}`);
       if (source === undefined) continue;
       notes.push(
         await compareBackup(key, source, backup, signal).catch((error: unknown) => {
           signal?.throwIfAborted();
-          return `${backup} cannot be compared with the source: ${(error as Error).message}`;
+          return `cannot compare the new backup ${backup} with the restored data: ${(error as Error).message}`;
         }),
       );
     }
   } catch (error) {
     signal?.throwIfAborted();
     context.suspectLinks?.();
-    notes.push(`the fresh backup failed, take one now (ovnha backup take): ${(error as Error).message}`);
+    notes.push(`the new backup failed: ${(error as Error).message}. Take one now with: ovnha backup take`);
   }
   return { facts: {}, notes };
 }
@@ -183,8 +183,13 @@ async function changeFiles(actions: readonly FileAction[], context: Context): Pr
     if (action.kind !== "move") return [];
     // A server that starts without a file may make an empty database.
     if (answers[index] === "missing" && action.required === true)
-      throw host.error("NOT_FOUND", action.from, `${action.from} does not exist`, "go back to the old files");
-    if (answers[index] === "moved") return [`${action.from} is now ${action.to}`];
+      throw host.error(
+        "NOT_FOUND",
+        action.from,
+        `${action.from} does not exist`,
+        "undo the operation to return to the old database files",
+      );
+    if (answers[index] === "moved") return [`moved ${action.from} to ${action.to}`];
     return answers[index] === "missing" ? [`${action.from} does not exist`] : [];
   });
   return { ...NOTHING, moves: texts.map((text) => ({ at: first.at, text })) };
@@ -201,10 +206,14 @@ async function putFile(action: Of<"put">, context: Context): Promise<Outcome> {
     // The host keeps a file only if it has this hash, so the one here is read again only to tell where it was damaged.
     const local = await digestFile(from, context.signal);
     if (local.sha256 === sha256) throw cause;
-    throw new PlanError("DAMAGED", `${from} has the SHA-256 ${local.sha256}, and was made with ${sha256}`, {
-      path: from,
-      remedy: "make a new plan",
-    });
+    throw new PlanError(
+      "DAMAGED",
+      `${from} has changed since ovnha created it (SHA-256 ${local.sha256}, expected ${sha256})`,
+      {
+        path: from,
+        remedy: "start a new operation instead of resuming this one",
+      },
+    );
   }
 }
 
@@ -217,7 +226,12 @@ async function fetchFile({ at, from, to, mayGrow }: Of<"fetch">, context: Contex
   if (await isThere(to)) {
     const { sha256 } = await digestFile(to, context.signal);
     if (sha256 === wanted) return NOTHING;
-    throw host.error("EXISTS", to, `${to} is there, and is not ${from}`, "make a new plan");
+    throw host.error(
+      "EXISTS",
+      to,
+      `cannot download ${from}: ${to} already exists with different content`,
+      "start a new operation instead of resuming this one",
+    );
   }
   const partial = `${to}.${process.pid}.partial`;
   const hash = createHash("sha256");
@@ -245,8 +259,8 @@ async function fetchFile({ at, from, to, mayGrow }: Of<"fetch">, context: Contex
       throw host.error(
         "DAMAGED",
         from,
-        `${from} arrived with the SHA-256 ${arrived}, not ${wanted}`,
-        "see whether a server writes to it, and try again",
+        `the downloaded copy of ${from} has the wrong checksum (SHA-256 ${arrived}, expected ${wanted})`,
+        "check whether a server is writing to the file, and try again",
       );
     await file.sync();
     await file.close();
@@ -257,5 +271,5 @@ async function fetchFile({ at, from, to, mayGrow }: Of<"fetch">, context: Contex
     await file.close().catch(() => {});
     await unlink(partial).catch(() => {});
   }
-  return wanted === undefined ? NOTHING : note(`${to} has the SHA-256 ${wanted}`);
+  return wanted === undefined ? NOTHING : note(`downloaded ${to} (SHA-256 ${wanted})`);
 }

@@ -1,4 +1,5 @@
 /** Shows that the old cluster works again after the undo of a restore. */
+import { formatDuration } from "@ovnha/cluster/core";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Plan } from "../../plan/plan.ts";
 import type { PlanState } from "../../plan/progress.ts";
@@ -24,7 +25,9 @@ export async function awaitWrites(stop: Step, { plan, context, options, notes }:
     const before = restored.find((check) => check.servers[0]?.databaseName === database);
     if (before === undefined) continue;
     if (before.acceptedUntilMs === undefined) {
-      notes.push(`${database} did not work before this restore; to repair it, run: ovnha recover`);
+      notes.push(
+        `${database} was already unavailable before the restore that was undone. To repair it, run: ovnha recover`,
+      );
       continue;
     }
     options.onProgress?.({ type: "waiting", step: stop, reason: `${database} has not committed a write yet` });
@@ -35,10 +38,10 @@ export async function awaitWrites(stop: Step, { plan, context, options, notes }:
       if (!(outcome instanceof Error)) break;
       const waitedMs = performance.now() - startMs;
       if (waitedMs > action.waitMs)
-        return `the old files are back, but ${database} has committed no write in ${Math.round(waitedMs / 1_000)} s: ${outcome.message}`;
+        return `the old database files are back in place, but ${database} has not committed a write after ${formatDuration(waitedMs)}: ${outcome.message}`;
       await pause(pauseAfter(waitedMs), undefined, { signal });
     }
-    notes.push(`${database} works again`);
+    notes.push(`${database} is working again`);
   }
   return undefined;
 }

@@ -1,5 +1,6 @@
 /** Whether the conditions of a plan hold that are asked at hosts and servers. The watcher judges the others. */
 import { digestFile } from "@ovnha/backup";
+import { plural } from "../../plan/plural.ts";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";
 import { clientRows } from "../../survey/client-rows.ts";
@@ -51,52 +52,53 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
   switch (check.kind) {
     case "reachable": {
       const { exitCode } = await context.host(check.at).run(["true"]);
-      return exitCode === 0 ? undefined : `${check.at}: commands do not run: exit code ${exitCode}`;
+      return exitCode === 0 ? undefined : `${check.at}: cannot run commands (exit code ${exitCode})`;
     }
     case "space": {
       const free = await context.host(check.at).freeBytes(check.path);
       return free >= check.bytes
         ? undefined
-        : `${check.at}: ${check.path} has ${free} bytes free, and ${check.bytes} are needed`;
+        : `${check.at}: not enough disk space in ${check.path} (${Math.floor(free / 2 ** 20)} MiB free, ${Math.ceil(check.bytes / 2 ** 20)} MiB needed)`;
     }
     case "writable":
       return (await context.host(check.at).isWritable(check.path))
         ? undefined
-        : `${check.at}: ${check.path} cannot be written`;
+        : `${check.at}: ${check.path} is not writable`;
     case "no rows": {
       const host = context.host(check.at);
       const file = await host.find(check.path);
       if (file === undefined) return undefined;
       const counted = await countRows(host, check.path, file.sizeBytes);
-      if (counted === undefined) return `this machine has no room for a copy of ${check.path} of ${check.at}`;
+      if (counted === undefined)
+        return `this machine does not have enough disk space to copy ${check.path} from ${check.at}`;
       const rows = clientRows(check.database, counted.rows);
       if (rows <= (check.atMost ?? 0)) return undefined;
       throw new OutdatedPlanError(
         "REFUSED",
-        `${check.at}: ${check.path} now has ${rows} rows that the plan did not know`,
+        `${check.at}: ${check.path} now has ${plural(rows, "row")}, more than when the operation was planned`,
       );
     }
     case "copied": {
       const now = await context.host(check.at).hash(check.path);
       const isSame = now === undefined || now === (await digestFile(check.copy, context.signal)).sha256;
-      return isSame ? undefined : `${check.at}: a server has written to ${check.path} since it was fetched`;
+      return isSame ? undefined : `${check.at}: a server has written to ${check.path} since ovnha copied it`;
     }
     case "placed":
       return (await context.host(check.at).find(check.path)) === undefined
-        ? `${check.at}: ${check.path} is gone, and a server without a file may create an empty cluster`
+        ? `${check.at}: ${check.path} is missing, and a server that starts without it may bootstrap an empty cluster`
         : undefined;
     case "unlocked": {
       const lock = await context.host(check.at).lock(check.path);
       if (lock === "free") return undefined;
       return lock === "held"
         ? `${check.at}: a server has ${check.path} open, and must be stopped`
-        : `${check.at}: whether a server has ${check.path} open cannot be found out`;
+        : `${check.at}: cannot determine whether a server has ${check.path} open`;
     }
     case "lost":
       return judgeLost(check, context);
     case "silent":
       return (await answers(check.server, context))
-        ? `a server still answers for ${check.server.databaseName} on ${check.server.member}`
+        ? `the ${check.server.databaseName} server on ${check.server.member} is still running`
         : undefined;
     case "connected":
       return judgeConnected(check.server, await ask(check.server, context), check.cid);
@@ -105,17 +107,17 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
       const connected = found.filter((facts) => isWorking(facts) && facts.cid === check.cid);
       return hasQuorum(connected, found.length)
         ? undefined
-        : `${connected.length} of ${found.length} members of ${check.servers[0]?.databaseName} are connected`;
+        : `${check.servers[0]?.databaseName} has no quorum (${connected.length} of ${plural(found.length, "member")} connected)`;
     }
     case "together":
       return lookTogether(check.servers, check.cid, context, true);
     case "forgotten": {
       const listed = await configuredServers(context.tools(check.server.member), check.server);
-      if (listed.length === 0) return `${check.server.member} lists no servers`;
+      if (listed.length === 0) return `${check.server.member} lists no servers in its Raft configuration`;
       const still = listed.find(({ shortId }) => check.sid.startsWith(shortId));
       return still === undefined
         ? undefined
-        : `${check.server.member} still lists server ${check.sid} at ${still.address}`;
+        : `${check.server.member} still has server ID ${check.sid} (${still.address}) in its Raft configuration`;
     }
     default:
       return check satisfies never;
@@ -135,7 +137,7 @@ async function judgeLost(
   if (!hasQuorum(connected, servers.length)) return undefined;
   const [first] = servers;
   const what = servers.length === 1 ? `${first?.member} is` : `${connected.length} of ${servers.length} members are`;
-  return `${first?.databaseName} works: ${what} connected, and what was written since this plan was made would be lost`;
+  return `${first?.databaseName} is working (${what} connected), so continuing would lose any writes made since the operation was planned`;
 }
 
 async function answers(server: ServerRef, context: Context): Promise<boolean> {
@@ -148,11 +150,11 @@ async function answers(server: ServerRef, context: Context): Promise<boolean> {
 }
 
 function judgeConnected(server: ServerRef, facts: ServerFacts | undefined, cid: string | undefined): Verdict {
-  const who = `${server.member}'s ${server.databaseName}`;
-  if (facts === undefined) return `${who} is not served at ${server.remotes[0]}`;
+  const who = `${server.databaseName} on ${server.member}`;
+  if (facts === undefined) return `${who} is not available at ${server.remotes[0]}`;
   if (facts.model !== "clustered") return `${who} is ${facts.model}, not clustered`;
   if (!facts.connected) return `${who} is not connected to its cluster`;
-  if (cid !== undefined && facts.cid !== cid) return `${who} is of cluster ${facts.cid ?? "(none)"}, not of ${cid}`;
+  if (cid !== undefined && facts.cid !== cid) return `${who} has cluster ID ${facts.cid ?? "(none)"}, expected ${cid}`;
   return undefined;
 }
 
@@ -169,17 +171,17 @@ export async function lookTogether(
     if (verdict !== undefined) return verdict;
   }
   const cids = new Set(first.map((facts) => facts?.cid));
-  if (cids.size > 1) return `the members are of ${cids.size} clusters: ${[...cids].join(", ")}`;
-  if (new Set(first.map((facts) => facts?.sid)).size < servers.length) return "two members have the same server id";
+  if (cids.size > 1) return `the members belong to ${cids.size} different clusters: ${[...cids].join(", ")}`;
+  if (new Set(first.map((facts) => facts?.sid)).size < servers.length) return "two members have the same server ID";
   const leaders = servers.filter((_server, index) => first[index]?.leader === true);
-  if (leaders.length === 0 && hasLeader) return "no member leads";
-  if (leaders.length > 1) return `${leaders.map(({ member }) => member).join(" and ")} both say that they lead`;
+  if (leaders.length === 0 && hasLeader) return "the cluster has no leader";
+  if (leaders.length > 1) return `${leaders.map(({ member }) => member).join(" and ")} each claim to be the leader`;
   // What the leader had applied before the others are asked again, they have to reach; clients may go on writing.
   const index = Math.max(...first.map((facts) => facts?.index ?? 0));
   for (const server of servers) {
     const facts = await ask(server, context);
     if ((facts?.index ?? 0) < index)
-      return `${server.member} has applied index ${facts?.index ?? 0}, and another ${index}`;
+      return `${server.member} has not caught up (log index ${facts?.index ?? 0} of ${index})`;
   }
   return undefined;
 }

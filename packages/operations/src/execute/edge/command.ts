@@ -1,4 +1,5 @@
 /** One command of a step, at its place. If it fails, the error says how much of it may have taken effect. */
+import { formatDuration } from "@ovnha/cluster/core";
 import { RunnerError, type RunResult } from "@ovnha/runner";
 import { BackupError } from "@ovnha/backup/core";
 import { signHolds } from "@ovnha/cluster/internal";
@@ -12,7 +13,7 @@ import type { Context } from "./context.ts";
 /** What a runner may take beyond the limit of a command to end it, in ms; at most that limit again. */
 const GRACE_MS = 5_000;
 
-const UNKNOWN = "it may have taken effect, or a part of it: check before you continue";
+const UNKNOWN = "The command may have taken effect, fully or partly, so check before you continue";
 
 /** These mean that nothing was started. */
 const NOT_STARTED: ReadonlySet<string> = new Set(["NOT_FOUND", "NOT_STARTED", "BAD_ARGUMENT"]);
@@ -28,11 +29,11 @@ export async function runCommand(action: RunAction, context: Context): Promise<s
   try {
     const { exitCode, signal, stdout, stderr } = await run({ ...action, command }, host);
     if (exitCode === 0) return [];
-    const output = `${stderr.trim() || stdout.trim()}`.slice(0, 1000) || "it printed nothing";
+    const output = `${stderr.trim() || stdout.trim()}`.slice(0, 1000) || "no output";
     throw new PlanError(
       "TOOL_FAILED",
       exitCode === undefined
-        ? `${text} was ended by ${signal ?? "a signal"}: ${output}; ${UNKNOWN}`
+        ? `${text} was killed by ${signal ?? "a signal"}: ${output}. ${UNKNOWN}`
         : `${text} failed with exit code ${exitCode}: ${output}`,
     );
   } catch (error) {
@@ -48,7 +49,7 @@ export async function runCommand(action: RunAction, context: Context): Promise<s
 function notRun(text: string, error: unknown): PlanError {
   const { message } = error as Error;
   const isNothing = error instanceof RunnerError && NOT_STARTED.has(error.code);
-  return new PlanError("TOOL_FAILED", `${text}: ${message}; ${isNothing ? "nothing was done" : UNKNOWN}`, {
+  return new PlanError("TOOL_FAILED", `${text}: ${message}. ${isNothing ? "The command was not started" : UNKNOWN}`, {
     cause: error,
   });
 }
@@ -67,7 +68,7 @@ function run({ command, timeoutMs, uncut, folder }: RunAction, host: Host): Prom
 async function inTime<T>(work: Promise<T>, limitMs: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(new Error(`the runner gave no result within ${limitMs} ms`)), limitMs);
+    timer = setTimeout(() => reject(new Error(`timed out after ${formatDuration(limitMs)}`)), limitMs);
   });
   try {
     return await Promise.race([work, late]);

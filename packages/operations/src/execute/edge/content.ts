@@ -12,6 +12,7 @@ import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { REBUILT_MARKER, storedPieces } from "@ovnha/backup/internal";
 import { digestFile, ioError } from "@ovnha/backup";
+import { plural } from "../../plan/plural.ts";
 import { unreadable } from "../../survey/edge/source.ts";
 import { isThere, removeDrafts } from "./local.ts";
 import { findPendingDeletion } from "./pending-deletion.ts";
@@ -49,17 +50,17 @@ export async function convertSource(
   const made = await digestFile(to, signal);
   const warnings = skipped.map(
     ({ index, reason }) =>
-      `${expect.databaseName}: log entry ${index} is left out, as ovsdb-server leaves it out: ${reason}`,
+      `${expect.databaseName}: skipped Raft log entry ${index}, which ovsdb-server also skips: ${reason}`,
   );
   if (flattened?.pendingDeletion !== undefined)
     warnings.push(
-      `${expect.databaseName}: log entry ${flattened.pendingDeletion} is left out, because it deletes ports or datapaths and is not marked as committed. If Northbound no longer has them, ovn-northd deletes them again.`,
+      `${expect.databaseName}: skipped Raft log entry ${flattened.pendingDeletion}, because it deletes ports or datapaths and is not marked as committed. If Northbound no longer has them, ovn-northd will delete them again.`,
     );
   return {
     facts: { [hashOf(to).fact]: made.sha256, [rowsIn(to).fact]: JSON.stringify(rows) },
     warnings,
     notes: [
-      `${to}: ${sumOf(Object.values(rows))} rows, schema ${schemaVersion ?? "without a version"}, SHA-256 ${made.sha256}`,
+      `${to}: ${plural(sumOf(Object.values(rows)), "row")}, schema ${schemaVersion ?? "without a version"}, SHA-256 ${made.sha256}`,
     ],
   };
 }
@@ -91,10 +92,14 @@ async function copySource(
   });
   const now = hash.digest("hex");
   if (sha256 === undefined || (now === sha256 && (bytes === sizeBytes || !isBackup))) return;
-  throw new PlanError("INCONSISTENT", `${from} has changed since the plan was made (SHA-256 ${now}, not ${sha256})`, {
-    path: from,
-    remedy: "make a new plan",
-  });
+  throw new PlanError(
+    "INCONSISTENT",
+    `${from} has changed since the operation was planned (SHA-256 ${now}, expected ${sha256})`,
+    {
+      path: from,
+      remedy: "start a new operation instead of resuming this one",
+    },
+  );
 }
 
 async function makeStandalone(
@@ -117,7 +122,7 @@ async function makeStandalone(
   const accept = ({ index, stoppedBy }: Pick<Flattened, "index" | "stoppedBy">): void => {
     // The survey only counts the rows of the first transaction, so the plan has promised them.
     if (index === 0 && stoppedBy !== undefined)
-      throw new PlanError("DAMAGED", `${from} has no transaction that can be read: ${stoppedBy.message}`, {
+      throw new PlanError("DAMAGED", `${from} has no readable transaction: ${stoppedBy.message}`, {
         path: from,
         remedy: "use another backup",
       });
@@ -125,15 +130,15 @@ async function makeStandalone(
     const isOther =
       found.format !== "clustered" || found.clusterId !== expect.clusterId || reached < (expect.index ?? 0);
     if (expect.sha256 !== undefined || expect.clusterId === undefined || !isOther) return;
-    const what = `${from} cannot be read up to entry ${expect.index} of cluster ${expect.clusterId}`;
+    const what = `cannot read ${from} up to Raft log entry ${expect.index} of cluster ${expect.clusterId}`;
     if (stoppedBy === undefined)
-      throw new OutdatedPlanError("INCONSISTENT", `${what}: it has changed since the plan was made`, {
+      throw new OutdatedPlanError("INCONSISTENT", `${what}: the file has changed since the operation was planned`, {
         path: from,
-        remedy: "make a new plan",
+        remedy: "start a new operation instead of resuming this one",
       });
     throw new PlanError("INCONSISTENT", `${what}: ${stoppedBy.message}`, {
       path: from,
-      remedy: "check the file with ovnha file inspect, and give it to ovnha restore",
+      remedy: "check the file with ovnha file inspect, then pass it to ovnha restore",
     });
   };
   const comment = `converted from ${basename(from)} for a restore`;
@@ -155,7 +160,7 @@ async function openSource(
   } catch (cause) {
     if (!(cause instanceof DbFileError)) throw cause;
     if (cause.code !== "LIMIT" || bytesMax === undefined) throw unreadable(cause, from);
-    throw new PlanError("DAMAGED", `${from} contains more than the ${bytesMax} bytes that its manifest says`, {
+    throw new PlanError("DAMAGED", `${from} is larger than the ${bytesMax} bytes recorded in its manifest`, {
       path: from,
       remedy: "use another backup",
       cause,
@@ -215,14 +220,15 @@ async function checkStandalone(
     new PlanError("DAMAGED", `${path} ${what}`, { path, remedy: "take another backup" });
   if (found.format !== "standalone") throw bad(`is ${found.format}, not standalone`);
   const { name, damage, schemaVersion } = found;
-  if (damage !== undefined) throw bad(`is damaged at offset ${damage.offset}`);
-  if (name !== expect.databaseName) throw bad(`holds ${name}, not ${expect.databaseName}`);
+  if (damage !== undefined) throw bad(`is corrupt at offset ${damage.offset}`);
+  if (name !== expect.databaseName) throw bad(`contains ${name}, expected ${expect.databaseName}`);
   if (expect.schemaVersion !== undefined && schemaVersion !== expect.schemaVersion)
-    throw bad(`has the schema ${schemaVersion ?? "without a version"}, not ${expect.schemaVersion}`);
+    throw bad(`has schema version ${schemaVersion ?? "(none)"}, expected ${expect.schemaVersion}`);
   const { rows, skipped } = flattened ?? (await countRows(path, { signal }));
   for (const [table, wanted] of Object.entries(expect.rows ?? {})) {
     const count = Object.hasOwn(rows, table) ? rows[table] : 0;
-    if (count !== wanted) throw bad(`has ${count} rows in ${table}, and its manifest says ${wanted}`);
+    if (count !== wanted)
+      throw bad(`has ${plural(count ?? 0, "row")} in ${table}, but the backup manifest lists ${wanted}`);
   }
   return { rows, skipped, schemaVersion };
 }
@@ -244,9 +250,13 @@ export async function makeMemberFiles(
   const [first] = actions;
   const { from, cid, electionTimerMs, finished } = first;
   if (finished !== undefined && !Object.keys(finished.servers).every((id) => actions.some(({ sid }) => sid === id)))
-    throw new PlanError("JOURNAL", `the plan does not make a file for every member of cluster ${cid}`, {
-      remedy: "make a new plan",
-    });
+    throw new PlanError(
+      "JOURNAL",
+      `the saved plan does not create a database file for every member of cluster ${cid}`,
+      {
+        remedy: "start a new operation instead of resuming this one",
+      },
+    );
   const common = { source: from, clusterId: cid, comment: `${REBUILT_MARKER}${basename(from)}`, signal };
   const { rows } =
     finished === undefined
@@ -266,7 +276,7 @@ export async function makeMemberFiles(
   return {
     facts: Object.fromEntries(await Promise.all(facts)),
     notes: actions.map(
-      ({ sid }) => `cluster ${cid}, server ${sid}: ${sumOf(rows.values())} rows, every value compared`,
+      ({ sid }) => `cluster ${cid}, server ${sid}: ${plural(sumOf(rows.values()), "row")}, all values verified`,
     ),
   };
 }
@@ -283,7 +293,7 @@ async function makeFirstMember(
   if (differences.length === 0) return made;
   throw new PlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
     path: to,
-    remedy: "report this; restore with ovsdb-tool create-cluster by hand",
+    remedy: "report this as a bug in ovnha, and restore manually with ovsdb-tool create-cluster",
   });
 }
 
@@ -303,7 +313,7 @@ export async function makeJoining(action: Of<"join-cluster">, signal: AbortSigna
   const { sha256 } = await digestFile(to, signal);
   return {
     facts: { [hashOf(to).fact]: sha256 },
-    notes: [`server ${sid} joins cluster ${cid} through ${remotes.join(", ")}`],
+    notes: [`server ${sid} will join cluster ${cid} through ${remotes.join(", ")}`],
   };
 }
 
@@ -319,9 +329,9 @@ async function checkIds(
     found.serverId === wanted.sid &&
     found.damage === undefined;
   if (!isRight)
-    throw new PlanError("INCONSISTENT", `${path} is not the file that this plan makes`, {
+    throw new PlanError("INCONSISTENT", `${path} is corrupt, or was not created by this operation`, {
       path,
-      remedy: "choose another work folder, and make a new plan",
+      remedy: "start a new operation with a different work directory",
     });
 }
 
@@ -334,8 +344,9 @@ export async function compareBackup(
 ): Promise<string> {
   const { rows, differences } = await differencesOf(source, backup, signal);
   const name = DATABASE_NAMES[key];
-  if (differences.length === 0) return `${name}: all ${rows} rows are as in the source, every value compared`;
-  return `${name} differs from the source: ${differences.join(", ")}; clients may have written to it since`;
+  if (differences.length === 0)
+    return `${name}: the new backup matches the restored data (${plural(rows, "row")}, all values compared)`;
+  return `${name}: the new backup differs from the restored data in ${differences.join(", ")}. Clients may have written since the restore`;
 }
 
 /** Returns the number of rows in the first file, and a text for each table in which the second one differs. */
@@ -348,7 +359,7 @@ async function differencesOf(
   const differences = tables.flatMap(({ table, rows, missing, changed, added }) =>
     missing + changed + added === 0
       ? []
-      : `${table} (of ${rows} rows ${missing} missing, ${changed} changed; ${added} new)`,
+      : `${table} (${plural(rows, "row")}: ${missing} missing, ${changed} changed, ${added} added)`,
   );
   return { rows: sumOf(tables.map(({ rows }) => rows)), differences };
 }

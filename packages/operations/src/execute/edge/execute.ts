@@ -79,7 +79,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   const { site, runners, signal, freshBackup } = options;
   const workFolder = options.workFolder ?? plan.workFolder;
   if (workFolder !== undefined && !isAbsolute(workFolder))
-    throw new PlanError("ARGUMENT", `the work folder ${workFolder} is not an absolute path`);
+    throw new PlanError("ARGUMENT", `the work directory must be an absolute path: ${workFolder}`);
   const direction: Direction = options.undo === undefined || options.undo === false ? "forward" : "undo";
   const sha256 = planHash(plan);
   const links = new Links(placesOf(site, runners, signal), options.outageMs ?? OUTAGE_MS, signal);
@@ -172,7 +172,9 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     fact: ({ fact }) => {
       const value = state.facts.get(fact);
       if (value !== undefined) return value;
-      throw new PlanError("JOURNAL", `the journal does not have the ${fact}`, { remedy: "make a new plan" });
+      throw new PlanError("JOURNAL", `the operation's journal is missing the value "${fact}"`, {
+        remedy: "start a new operation instead of resuming this one",
+      });
     },
   };
   const run: Run = {
@@ -186,7 +188,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     isLocked,
     checkLinks: async ({ acts }) => {
       if (await links.mayHaveMissed(acts))
-        throw new PlanError("TOOL_FAILED", "the site could not be reached during this step");
+        throw new PlanError("TOOL_FAILED", "the connection to the members was lost during this step");
     },
     notes,
     confirmed: [],
@@ -309,9 +311,9 @@ function refuse(move: Move): void {
 function wouldLoseWrites({ accidental }: Plan): PlanError {
   return new PlanError(
     "REFUSED",
-    `new servers have been started, and an undo loses what clients have written to them${accidentText(accidental)}`,
+    `the new servers have already started, so an undo would lose everything that clients have written to them${accidentText(accidental)}`,
     {
-      remedy: "take a backup first, then accept the loss: --accept lose-writes",
+      remedy: "to undo anyway, take a backup first, then add --accept lose-writes",
     },
   );
 }
@@ -319,13 +321,17 @@ function wouldLoseWrites({ accidental }: Plan): PlanError {
 function interrupted(signal: AbortSignal, { plan, state }: Run, workFolder: string | undefined): PlanError {
   const begun = plan.steps.filter(({ id }) => state().steps.get(id) !== "waiting");
   const stops = begun.some(({ effects = [] }) => effects.some(({ type }) => type === "stop"));
-  return new PlanError("ABORTED", `the operation was interrupted${stops ? ", and servers may be left stopped" : ""}`, {
-    cause: signal.reason,
-    remedy:
-      workFolder === undefined
-        ? "check the cluster, then make a new plan"
-        : `go on with: ${resumeCommand(plan.kind, workFolder, state().undoing ? "--undo" : "--resume")}`,
-  });
+  return new PlanError(
+    "ABORTED",
+    `the operation was interrupted${stops ? ", and some database servers may still be stopped" : ""}`,
+    {
+      cause: signal.reason,
+      remedy:
+        workFolder === undefined
+          ? "check the cluster with ovnha doctor, then run the command again"
+          : `to continue, run: ${resumeCommand(plan.kind, workFolder, state().undoing ? "--undo" : "--resume")}`,
+    },
+  );
 }
 
 type End =
@@ -361,7 +367,7 @@ async function tryMove(move: StepMove, run: Run, workFolder: string | undefined)
 }
 
 const LEAVE_ALONE =
-  "leave the servers running, and undo this plan; if a restore is still needed, take a backup first and make a new plan";
+  "leave the servers running, and undo this operation. If you still need a restore, take a backup first, then start a new restore";
 
 function waysOn(
   move: StepMove,
@@ -373,13 +379,14 @@ function waysOn(
   const canUndo = move.step.phase === "prove" ? false : undoOf(plan, state(), workFolder);
   if (error instanceof AliveError) return { remedy: LEAVE_ALONE, repair: LEAVE_ALONE, canResume: false, canUndo };
   const repair = error instanceof JournalWriteError ? error.repair : own;
-  const solve = repair ?? "solve the problem";
+  const solve = repair ?? "fix the cause";
   if (error instanceof WithdrawnError)
     return { remedy: solve, repair, canResume: false, canUndo, withdrawn: error.withdrawn };
   if (move.kind === "undo") return { remedy: `${solve}, then continue the undo`, repair, canResume: false, canUndo };
-  if (workFolder === undefined) return { remedy: `${solve}, then make a new plan`, repair, canResume: false, canUndo };
+  if (workFolder === undefined)
+    return { remedy: `${solve}, then run the command again`, repair, canResume: false, canUndo };
   return {
-    remedy: `${solve}, then resume the plan${canUndo !== false ? ", or undo it" : ""}`,
+    remedy: `${solve}, then resume ${canUndo !== false ? "or undo " : ""}the operation`,
     repair,
     canResume: true,
     canUndo,

@@ -79,7 +79,7 @@ export class JoinWatch {
   async look(): Promise<void> {
     for (const joiner of await this.#failed())
       if (performance.now() - (this.#diedMs.get(joiner) ?? 0) > RETURN_MS)
-        throw new PlanError("TOOL_FAILED", withTitle(this.#step, "a new server has died"));
+        throw new PlanError("TOOL_FAILED", withTitle(this.#step, "the joining server has exited"));
   }
 
   /** Takes dead voters out after the step has failed, and returns the error to report. `perform` carries out an extra step. */
@@ -100,11 +100,14 @@ export class JoinWatch {
     await this.#withdraw(name, own, perform).catch((cause: Error) => failures.push(cause.message));
     const stillListed = await Promise.all(own.map((joiner) => this.#isListed(joiner)));
     if (failures.length > 0 && stillListed.some((isListed) => isListed !== false))
-      return new PlanError("TOOL_FAILED", `${reason}; it still counts for the majority: ${failures.join("; ")}`);
+      return new PlanError(
+        "TOOL_FAILED",
+        `${reason}. The join could not be undone, so ${name} still counts toward the quorum: ${failures.join("; ")}`,
+      );
     this.#run.notes.push(...failures);
     return new WithdrawnError(
-      `${reason}; the join was taken back, so ${name} does not count for the majority of ${names}`,
-      `repair what ends the server on ${name}, and do not start it by hand`,
+      `${reason}. The join was undone, so ${name} does not count toward the quorum of ${names}`,
+      `do not start the server on ${name} manually. Fix what made it exit`,
       { member: name, databases: own.map(({ key }) => key) },
     );
   }
@@ -158,7 +161,7 @@ export class JoinWatch {
     const { member, key } = joiner;
     const log = await this.#log(joiner);
     const error = lastErrorOf(log) ?? crashLoopOf(log, Date.now())?.error;
-    return error === undefined ? [] : [`the log of ${DATABASE_NAMES[key]} on ${member.name} says "${error.text}"`];
+    return error === undefined ? [] : [`the ${DATABASE_NAMES[key]} log on ${member.name} says "${error.text}"`];
   }
 
   /** The file stays in its place: a start script that finds none could create a second cluster. */
@@ -167,13 +170,14 @@ export class JoinWatch {
     const databases: string[] = joiners.map(({ key }) => DATABASE_NAMES[key]);
     // A shared pod stays, if its other server may have a vote.
     const other = databases.flatMap((of) => alsoDown(site, "stop", name, of)).find((of) => !databases.includes(of));
-    if (other !== undefined) throw new PlanError("REFUSED", `a stop would also end ${other} on ${name}`);
-    const title = `Take the join back: stop ${databases.join(" and ")} on ${name}`;
+    if (other !== undefined)
+      throw new PlanError("REFUSED", `stopping the joining server would also stop ${other} on ${name}`);
+    const title = `Undo the join: stop ${databases.join(" and ")} on ${name}`;
     const removals = joiners.map(({ member, key, sid, address, voters }) =>
       removeIdStep(site, {
         ...REMOVAL,
         id: `remove.${key}.${sid.slice(0, 8)}`,
-        title: `Take the join back: remove the new id ${sid.slice(0, 4)} from ${DATABASE_NAMES[key]}`,
+        title: `Undo the join: remove the new server ID ${sid.slice(0, 4)} from ${DATABASE_NAMES[key]}`,
         database: DATABASE_NAMES[key],
         serverId: sid,
         address,

@@ -50,10 +50,10 @@ export async function forward(
   await run.checkLinks(step);
   if (step.before.some(isObserved) && (!isChosen || options.confirm !== undefined)) {
     const now = await ready(isChosen ? [first, ...others] : [step], run);
-    if (now !== step) throw refused(`${step.member} leads a database now, so that ${now.member} is next`);
+    if (now !== step) throw refused(`${step.member} has become a leader, so ${now.member} must go first`);
   }
   const byHand = step.do.find(({ kind }) => kind === "by hand");
-  if (byHand?.kind === "by hand") throw refused(`an operator has to do this: ${byHand.text}`);
+  if (byHand?.kind === "by hand") throw refused(`this step needs manual action: ${byHand.text}`);
   await checkLock(step, run);
   // A step that is refused was not begun, so an undo has nothing to take back.
   await record({ type: "begun", step: step.id, attempt });
@@ -85,7 +85,7 @@ async function startAgain(run: Run): Promise<void> {
 
 async function checkLock({ acts }: Step, { isLocked }: Run): Promise<void> {
   if (acts && !(await isLocked()))
-    throw refused("the operation lock was lost, so that another operation may be under way");
+    throw refused("the operation lock was lost, so another ovnha operation may be running");
 }
 
 function openCount({ plan, state }: Run): number {
@@ -150,7 +150,10 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
       const cause = isMet ? undefined : await firstMissing(step.during, run);
       if (cause !== undefined) throw new PlanError("TOOL_FAILED", `${(error as Error).message}; ${cause}`);
       if (!isMet) throw error;
-      return { facts: {}, notes: [`${(error as Error).message}; but the result is as it should be`] };
+      return {
+        facts: {},
+        notes: [`${(error as Error).message}. The step reached its expected result anyway, so no action is needed`],
+      };
     });
   };
   const actions = attempt > 1 ? await withoutMade(step.do, context) : step.do;
@@ -180,9 +183,13 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   // A service manager may take a restart for done although it has not ended the server.
   const same = (await run.startsOf?.(step))?.find((start) => before?.includes(start));
   if (same !== undefined)
-    throw new PlanError("TOOL_FAILED", withTitle(step, "the command has ended, and the same server still runs"), {
-      remedy: "correct the restart command in the site file; another unit may have started that server",
-    });
+    throw new PlanError(
+      "TOOL_FAILED",
+      withTitle(step, "the restart command finished, but the old server process is still running"),
+      {
+        remedy: "correct the restart command in the site file (another unit may have started this server)",
+      },
+    );
   for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);
   run.confirmed.push(...step.after.filter(isHostCheck));
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
@@ -223,7 +230,7 @@ export async function back(step: Step, attempt: number, run: Run): Promise<void>
     notes = [...moveLines(outcome), ...news];
     run.notes.push(...news);
     for (const action of step.undo.actions)
-      if (action.kind === "by hand") run.notes.push(`to do by hand: ${action.text}`);
+      if (action.kind === "by hand") run.notes.push(`needs manual action: ${action.text}`);
   }
   await record({ type: "undone", step: step.id, ...(notes.length === 0 ? {} : { notes }) });
   onProgress?.({ type: "undone", step, notes });

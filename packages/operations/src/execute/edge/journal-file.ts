@@ -76,9 +76,9 @@ class JournalFile implements Journal {
   async write(text: string): Promise<void> {
     this.#bytes += Buffer.byteLength(text);
     if (this.#bytes > WORK_BYTES_MAX)
-      throw new PlanError("LIMIT", `${this.#path} would grow beyond ${WORK_BYTES_MAX} bytes`, {
+      throw new PlanError("LIMIT", `the journal ${this.#path} would exceed its limit of ${WORK_BYTES_MAX} bytes`, {
         path: this.#path,
-        remedy: "find out why the plan is begun again and again",
+        remedy: "find out why this operation keeps being restarted",
       });
     try {
       await this.#file.writeFile(text);

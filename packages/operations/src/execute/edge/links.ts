@@ -3,7 +3,7 @@
  * the codes of failed commands which of them are lost, and waits for their return.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { HERE, type Observation } from "@ovnha/cluster/core";
+import { formatDuration, HERE, type Observation } from "@ovnha/cluster/core";
 import { Host } from "@ovnha/backup";
 import { type Runner, RunnerError } from "@ovnha/runner";
 import { memberOf } from "../../plan/site.ts";
@@ -172,8 +172,10 @@ export class Links {
       if (!away.has(API)) await Promise.all([...away].map(ask));
       if (away.size === 0) return isTold || wasCutOff || this.#blips++ < BLIPS_MAX;
       const names = away.has(API) ? API : [...away].join(", ");
-      const limit = Math.round((endMs - startMs) / 1_000);
-      if (!isTold) onNote(`${names} cannot be reached; waiting up to ${limit} s to go on (Ctrl-C stops the plan)`);
+      if (!isTold)
+        onNote(
+          `cannot reach ${names}. Retrying for up to ${formatDuration(endMs - startMs)} (Ctrl-C interrupts the operation)`,
+        );
       isTold = true;
       await this.pause();
     }

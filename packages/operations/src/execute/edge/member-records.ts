@@ -38,8 +38,8 @@ export class MemberRecords {
     if (later !== undefined)
       throw new PlanError(
         "REFUSED",
-        `the ${later.kind} ${later.plan} of ${new Date(later.atMs).toISOString()} has gone on from this plan, so it can be neither resumed nor undone`,
-        { remedy: "to repair what is left, run: ovnha recover" },
+        `this operation cannot be resumed or undone, because a later one has superseded it (${later.kind} ${later.plan}, ${new Date(later.atMs).toISOString()})`,
+        { remedy: "to repair any remaining problems, run: ovnha recover" },
       );
   }
 

@@ -20,13 +20,13 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
   const { at, verb } = action;
   if (verb === "resume" && !(await hasReadNorthbound(action, context)))
     return [
-      `ovn-northd on ${at} stays paused, because it has not connected to Northbound; run \`ovnha recover\` to resume it`,
+      `ovn-northd on ${at} is still paused, because it has not connected to Northbound. Run \`ovnha recover\` to resume it`,
     ];
   const answer = await send(action, verb, context);
   if (answer === "stopped" || (typeof answer !== "string" && answer[0] !== undefined)) return [];
-  const text = `ovn-northd on ${at} has not answered the command ${verb}`;
+  const text = `ovn-northd on ${at} did not respond to the ${verb} command`;
   if (verb === "resume") return [text];
-  const remedy = `stop ovn-northd on ${at}, but only if the other members keep a quorum: its service can stop both databases of ${at} too, which \`ovnha recover\` then starts again`;
+  const remedy = `stop ovn-northd on ${at}, but only if the other members keep a quorum, because its service can also stop both databases on ${at}. If that happens, \`ovnha recover\` starts them again`;
   throw new PlanError("REFUSED", `${text}, and could erase Southbound`, { remedy });
 }
 

@@ -22,10 +22,14 @@ export async function checkOldFiles({ kind, steps, storedSha256 }: Plan, places:
         await host.files(placeOfAction(move), [["writable", move.from]]);
         return await host.find(move.from);
       } catch (cause) {
-        throw new PlanError("REFUSED", `the old files of ${move.at} cannot be reached: ${(cause as Error).message}`, {
-          cause,
-          remedy: `nothing was stopped; bring ${move.at} back, and try again`,
-        });
+        throw new PlanError(
+          "REFUSED",
+          `cannot access the old database files on ${move.at}: ${(cause as Error).message}`,
+          {
+            cause,
+            remedy: `make ${move.at} reachable, then try again. No server was stopped`,
+          },
+        );
       }
     }),
   );

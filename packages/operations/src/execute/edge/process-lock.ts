@@ -52,10 +52,10 @@ export async function takeLock(path: string): Promise<void> {
       if (await isAlive(pid, theirs)) break;
       await clearStale(path, theirs);
     }
-    const holder = (await readOwn(path, MARK_BYTES_MAX))?.split(" ")[0] ?? "another process";
-    throw new PlanError("BUSY", `process ${holder} works on this plan (${path})`, {
+    const holder = (await readOwn(path, MARK_BYTES_MAX))?.split(" ")[0] ?? "(unknown)";
+    throw new PlanError("BUSY", `process ${holder} is already running this operation (lock file ${path})`, {
       path,
-      remedy: "wait for it, or end it; if it was in a container that is gone, remove that file",
+      remedy: "wait for that process, or stop it. If it ran in a container that no longer exists, delete the lock file",
     });
   } finally {
     await unlink(draft).catch(() => {});

@@ -36,7 +36,7 @@ export async function lastRecovery(stateFolder: string): Promise<LastRecovery | 
       // The process ended before it had stored its plan.
       if (error.code === "NOT_FOUND") continue;
       throw new PlanError(error.code, error.reason, {
-        remedy: `to make a new plan, move ${path} away`,
+        remedy: `to start a new recovery, first move ${path} to another directory`,
         cause: error,
       });
     }

@@ -32,7 +32,7 @@ export async function tidyCopies(plan: Plan, workFolder: string, places: Places)
   if (madeFiles(plan, workFolder, ["convert"]).length === 0) return [];
   // The work folder may also have files of the operator, so no pattern is printed.
   const copies = [...withRows.map((path) => `this machine: ${path}`), ...(await unplaced(plan, places))];
-  return [["Copies that you can delete once a new backup is verified:", ...copies].join("\n  ")];
+  return [["After you have verified a new backup, you can delete these database copies:", ...copies].join("\n  ")];
 }
 
 function madeFiles({ steps }: Plan, folder: string, kinds: readonly string[] = FOR_MEMBERS): string[] {

@@ -1,4 +1,5 @@
 /** Checks of a step: asked at hosts and servers, and judged by observations. */
+import { formatDuration } from "@ovnha/cluster/core";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Check, isObserved, type Step } from "../../plan/step.ts";
 import { firstFailure, type HostCheck } from "./checks.ts";
@@ -50,7 +51,7 @@ export async function waitUntil(
     const waitedMs = performance.now() - startMs;
     const pointless = waitedMs < PATIENCE_MS ? undefined : await firstMissing(step.during, run);
     if (pointless !== undefined) return `${reason}; ${pointless}`;
-    if (waitedMs > step.waitMs) return `${reason}, after ${Math.round(waitedMs / 1000)} s`;
+    if (waitedMs > step.waitMs) return `${reason} (timed out after ${formatDuration(waitedMs)})`;
     if (reason !== told || waitedMs - toldMs > REMIND_MS) {
       onWaiting(reason);
       [told, toldMs] = [reason, waitedMs];

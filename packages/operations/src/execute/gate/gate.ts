@@ -3,11 +3,12 @@
  * keeps a majority without the member. It compares two observations: the first shows where the log ended, the second that all
  * members have acknowledged the log up to there.
  */
-import { SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/core";
+import { formatDuration, SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/core";
 import type { Observation } from "@ovnha/cluster/core";
 import type { ClusterStatus } from "@ovnha/cluster/core";
 import { lineOf, nameOf } from "@ovnha/cluster/core";
 import { releaseOf, splitByPreVote } from "@ovnha/cluster/internal";
+import { plural } from "../../plan/plural.ts";
 import { checkAccepted, CRASHING, keepsQuorum, mayAccept, objectionsOf } from "../../survey/accepted-warnings.ts";
 import { whyNeeded, whyNoCluster } from "../../survey/unclustered.ts";
 import { whyCrashing, whyNotBack } from "./coming-back.ts";
@@ -122,7 +123,7 @@ export function gate(observation: Observation, options: GateOptions = {}): GateV
     checkProgress(judged, before?.get(database), observation, options, add);
     if (options.member !== undefined) checkMember(judged, options.member, observation, add);
   }
-  if (now.size === 0) reasons.push({ code: "NOT_ASKED", database: "", text: "no database was observed" });
+  if (now.size === 0) reasons.push({ code: "NOT_ASKED", database: "", text: "no database was checked" });
   return {
     isOpen: reasons.length === 0,
     member: options.member,
@@ -142,8 +143,13 @@ function checkAccess({ view }: Judged, add: Add): boolean {
   if (first === undefined) return true;
   const { status } = first.seen;
   const why =
-    status?.ok === false ? status.error.message : "use a site file that says how to reach the hosts: ovnha init";
-  add("NO_STATUS", `the gate needs the control socket of ${hidden.map(({ member }) => member).join(", ")}; ${why}`);
+    status?.ok === false
+      ? status.error.message
+      : "Create a site file that describes how to reach the hosts: ovnha init";
+  add(
+    "NO_STATUS",
+    `this check needs the control socket on ${hidden.map(({ member }) => member).join(", ")}${status?.ok === false ? ":" : "."} ${why}`,
+  );
   return false;
 }
 
@@ -160,25 +166,34 @@ function checkReleases({ view: { leader, voices }, verdict }: Judged, { member }
   const others = voices.filter((voice) => voice !== leader);
   if (splitByPreVote(others, verdict.quorum.needed) === undefined) return;
   const releases = others.map(({ seen }) => `${seen.member} (${releaseOf(seen)})`).join(", ");
-  const remedy = `upgrade its followers first, or move this leader alone: ovnha drill --db ${verdict.database}`;
-  add("MIXED_RELEASES", `${leader.member} leads, and without it ${releases} may elect no leader; ${remedy}`);
+  const remedy = `Upgrade the followers first, or transfer leadership of only this database: ovnha drill --db ${verdict.database}`;
+  add(
+    "MIXED_RELEASES",
+    `${leader.member} is the leader, and its followers may fail to elect a new one because their versions differ: ${releases}. ${remedy}`,
+  );
 }
 
 function checkHealth({ view, verdict }: Judged, options: GateOptions, add: Add): void {
   const { quorum, database } = verdict;
   for (const { member, status, failure, hasAnswered } of view.members) {
-    if (!hasAnswered) add("MEMBER_SILENT", `${member} does not answer${failure === undefined ? "" : `: ${failure}`}`);
-    else if (status === undefined) add("MEMBER_SILENT", `${member} gave no status`);
+    if (!hasAnswered) add("MEMBER_SILENT", `${member} is not responding${failure === undefined ? "" : `: ${failure}`}`);
+    else if (status === undefined) add("MEMBER_SILENT", `${member} returned no cluster/status output`);
     else if (status.state !== "cluster member")
-      add("MEMBER_SILENT", `${member} is "${status.state ?? "in a state that was not printed"}"`);
+      add("MEMBER_SILENT", `${member} has the status "${status.state ?? "unknown"}", expected "cluster member"`);
   }
   const leader = holds({ type: "one-leader", database }, { view, verdict });
   if (!leader.isHeld) add("NO_LEADER", leader.why);
-  if (view.foreign.length > 0) add("TWO_CLUSTERS", view.foreign.map(({ member }) => member).join(", "));
-  if (quorum.state !== "yes" && quorum.state !== "presumed") add("NO_QUORUM", `quorum: ${quorum.state}`);
+  if (view.foreign.length > 0)
+    add("TWO_CLUSTERS", `a different cluster is running on ${view.foreign.map(({ member }) => member).join(", ")}`);
+  if (quorum.state !== "yes" && quorum.state !== "presumed")
+    add(
+      "NO_QUORUM",
+      quorum.state === "no" ? "the cluster has no quorum" : `the quorum cannot be confirmed (state: ${quorum.state})`,
+    );
   const wanted = options.expected?.members;
   const size = typeof wanted === "number" ? wanted : (wanted?.[database] ?? view.members.length);
-  if (quorum.configured !== size) add("UNEXPECTED_SIZE", `${quorum.configured} configured, ${size} expected`);
+  if (quorum.configured !== size)
+    add("UNEXPECTED_SIZE", `the Raft configuration has ${plural(quorum.configured, "server")}, expected ${size}`);
   const change = changeUnderWay(view);
   if (change !== undefined) add("CHANGE_UNDER_WAY", change);
   for (const { member, seen } of view.members) {
@@ -209,7 +224,7 @@ export function isAccepted({ accept }: GateReason, names: readonly string[] = []
 
 /** Returns the text of a reason, with the option that sets it aside. */
 export function withOption({ text, accept }: GateReason): string {
-  return accept === undefined ? text : `${text}, which --accept ${accept} allows`;
+  return accept === undefined ? text : `${text} (to proceed anyway, add --accept ${accept})`;
 }
 
 function checkProgress(
@@ -225,38 +240,44 @@ function checkProgress(
   const settleMs = options.settleMs ?? SETTLE_TIMERS * view.timerMs;
   const past = before?.view.leader?.status;
   if (before === undefined || options.previous === undefined || past?.log === undefined) {
-    add("NOT_SETTLED", "a second observation must show that all members have acknowledged the log");
+    add("NOT_SETTLED", "a second status sample is needed to confirm that all members have caught up");
     return;
   }
   const apartMs = soundElapsedBetween(options.previous, observation) ?? elapsedAtLeader(past, leader.status);
   if (apartMs === undefined && settleMs > 0) add("NOT_SETTLED", UNSOUND);
   else if (apartMs !== undefined && apartMs < settleMs)
-    add("NOT_SETTLED", `the observations are ${apartMs} ms apart, ${settleMs} ms are needed`);
+    add(
+      "NOT_SETTLED",
+      `the cluster must stay healthy for ${formatDuration(settleMs)} (${formatDuration(apartMs)} so far)`,
+    );
   if (before.view.leader?.member !== leader.member || past.term !== leader.status.term)
-    add("NOT_SETTLED", `${leader.member} became the leader after the previous observation`);
+    add("NOT_SETTLED", `${leader.member} has only just become the leader`);
   // Under load some entries are always under way. All members must have those that were in the log one settle time ago.
   const mark = past.log.end - 1;
   const committed = leader.status.log.end - 1 - (leader.status.uncommitted ?? 0);
-  if (committed < mark)
-    add("NOT_COMMITTED", `entry ${committed} is committed, but the log ended at ${mark} in the previous observation`);
+  if (committed < mark) add("NOT_COMMITTED", `the Raft log is committed only up to entry ${committed} of ${mark}`);
   for (const server of view.configured) {
     const line = lineOf(leader, server);
     if (line === undefined || line.isSelf) continue;
     if ((line.matchIndex ?? 0) < mark)
-      add("NOT_CAUGHT_UP", `${nameOf(server)} has acknowledged ${line.matchIndex ?? 0} of ${mark}`);
+      add(
+        "NOT_CAUGHT_UP",
+        `${nameOf(server)} has acknowledged the Raft log only up to entry ${line.matchIndex ?? 0} of ${mark}`,
+      );
     if (line.lastMessageMs !== undefined && line.lastMessageMs > view.timerMs)
-      add("TOO_OLD", `${nameOf(server)} was heard ${line.lastMessageMs} ms ago`);
+      add("TOO_OLD", `the leader has had no message from ${nameOf(server)} for ${formatDuration(line.lastMessageMs)}`);
   }
   for (const { member, status } of view.voices) {
     if (status?.log === undefined) continue;
     const applied = status.log.end - 1 - (status.unapplied ?? 0);
-    if (applied < mark) add("NOT_CAUGHT_UP", `${member} has applied ${applied} of ${mark}`);
+    if (applied < mark)
+      add("NOT_CAUGHT_UP", `${member} has applied the Raft log only up to entry ${applied} of ${mark}`);
   }
 }
 
 /** The wall clock can be changed between two observations, so it does not count. */
 const UNSOUND =
-  "the time between the observations is not known, because they come from different machines; observe twice from the same machine";
+  "the two status samples come from different machines, so the time between them is unknown. Take both on the same machine";
 
 /** The time between two statuses of a leader by its own clock: each says how long ago it won its election. */
 function elapsedAtLeader(before: ClusterStatus, now: ClusterStatus): number | undefined {
@@ -272,12 +293,13 @@ function checkMember({ view, verdict }: Judged, member: string, { databases }: O
     // A member may serve only the other database. That is certain if every voter of this one is another member.
     const isElsewhere = databases.some(({ members }) => members.some((one) => one.member === member));
     const areAllKnown = verdict.quorum.voters.every((voter) => voter.member !== undefined);
-    if (!isElsewhere || !areAllKnown) add("NOT_ASKED", `${member} was not observed`);
+    if (!isElsewhere || !areAllKnown) add("NOT_ASKED", `${member} is not among the members that were checked`);
     return;
   }
   // A member without a vote in this database is not needed.
   if (own === undefined) return;
   const { live, needed } = verdict.quorum;
   const left = own.liveness === "live" ? live - 1 : live;
-  if (left < needed) add("QUORUM_AFTER", `without ${member}, ${left} members are live and ${needed} are needed`);
+  if (left < needed)
+    add("QUORUM_AFTER", `stopping ${member} would leave ${plural(left, "live member")}, but the quorum is ${needed}`);
 }

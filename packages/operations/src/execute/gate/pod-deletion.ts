@@ -45,11 +45,11 @@ export function whyNotDeleted(members: readonly SiteMember[], listed: readonly u
 }
 
 const DANGERS = {
-  missing: "no pod of that name has the chart's labels; check the site file",
+  missing: "no pod with this name has the Helm chart's labels. Check the pod name in the site file",
   volume:
-    "the database file is on no volume claim, so a new pod would start without it; take a backup, and then give the chart a volume for its folder",
-  hook: "the pod has an unknown preStop hook, which may leave the cluster or remove the file; read the hook, and restart by hand",
-  node: "these pods share a node, and so one control socket, through which a pod that ends can stop the other's server; require the chart's anti-affinity",
+    "the database file is not on a PersistentVolumeClaim, so a new pod would start without it. Take a backup, then configure a volume for the data directory in the Helm chart",
+  hook: "the pod has an unknown preStop hook, which may leave the cluster or delete the database file. Review the hook, then restart the pod manually",
+  node: "these pods share a node and its control socket, so a terminating pod can stop the other pod's server. Set the Helm chart's pod anti-affinity to required",
 } as const;
 type Danger = keyof typeof DANGERS;
 

@@ -68,7 +68,8 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
     return { outcome: "not begun", reason: (error as Error).message } as const;
   });
   if (result.outcome === "not begun") return { outcome: "refused", text: `${text}: ${result.reason}` };
-  if (result.outcome === "declined") return { outcome: "refused", text: `${text}: another keeper may have acted` };
+  if (result.outcome === "declined")
+    return { outcome: "refused", text: `${text}: skipped, because another keeper may have already acted` };
 
   const outcome = outcomeOf(decision, result);
   if (key === KEYS.rebuild && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");

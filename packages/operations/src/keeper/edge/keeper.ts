@@ -198,12 +198,12 @@ export class Keeper {
   async #confirm(site: Site, survey: Facts & Survey): Promise<KeeperDecision> {
     const decision = this.#decide(site, survey);
     // Only a full examination can show that the site is healthy.
-    if (decision.state === "idle") return { state: "waiting", text: "the repair is no longer needed" };
+    if (decision.state === "idle") return { state: "waiting", text: "the planned repair is no longer needed" };
     if (decision.state !== "acting") return decision;
     const options = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
     const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, options)).blockers;
     if (blocker === undefined) return decision;
-    const text = `the plan "${decision.text}" is not safe: ${[blocker.text, blocker.remedy ?? []].flat().join("; ")}`;
+    const text = `the keeper will not run the repair "${decision.text}", because it is unsafe: ${[blocker.text, blocker.remedy ?? []].flat().join("; ")}`;
     const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "recover" } as const;
     // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
     if (ACTIONS[decision.action].needsEvidence) this.#unsafe = { key: simulationKey(decision), alert };

@@ -59,6 +59,6 @@ export async function writeLedger(site: Site, entry: Omit<Entry, "ageMs">, known
   if (answers.filter(([answer]) => answer === "done").length < majorityOf(quorumMembers(site).length))
     throw new ClusterError(
       "UNREACHABLE",
-      `too few members can store ${PREFIX}${id} beside their databases; check their disks`,
+      `too few members could store the keeper's action record ${PREFIX}${id} in their data directories. Check their disks`,
     );
 }

@@ -103,7 +103,9 @@ export class Rescuer {
       if (await hasRoom(fallback, neededBytes)) return fallback;
     }
     const tried = [backups, fallback].filter((folder) => folder !== undefined).join(" or ");
-    throw new Error(`it needs write access and ${Math.ceil(neededBytes / 2 ** 20)} MiB of free space in ${tried}`);
+    throw new Error(
+      `the keeper needs write access and ${Math.ceil(neededBytes / 2 ** 20)} MiB of free space in ${tried}`,
+    );
   }
 
   /**
@@ -116,7 +118,7 @@ export class Rescuer {
     for (const { path } of backups) reports.push(await verifyBackup(path, { record: true, signal }));
     const failed = reports.filter(({ ok }) => !ok);
     if (failed.length > 0)
-      return failed.map(({ path }) => `${path} did not pass verification; check it with ovnha backup verify`);
+      return failed.map(({ path }) => `${path} failed verification. Check it with ovnha backup verify`);
 
     for (const { path, manifest } of backups) {
       const { cid: clusterId = "", index = 0 } = manifest.cluster ?? {};
@@ -157,6 +159,9 @@ async function copyFiles(
   const taken = await withMemberFile(places.host(member), file.path, file.sizeBytes ?? 0, (copy) =>
     copyFiles(places, sources, into, [...fetched, copy]),
   );
-  if (taken === undefined) throw new Error(`the temporary directory has no room for the file of ${member}; set TMPDIR`);
+  if (taken === undefined)
+    throw new Error(
+      `the temporary directory has no room for the database file from ${member}. Set TMPDIR to a directory with more space`,
+    );
   return taken;
 }

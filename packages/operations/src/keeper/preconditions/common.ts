@@ -18,24 +18,27 @@ export const membersVisible: Precondition<unknown> = {
   violations: ({ repairs }) =>
     aboutMembers(
       repairs.flatMap(({ servers }) => servers).filter(({ state, disk }) => state === "unknown" || disk === undefined),
-      (names) => `the keeper cannot read the server state or the disk of ${names}`,
+      (names) => `the keeper cannot repair safely, because it cannot read the server state or the disk on ${names}`,
     ),
 };
 
 export const knownClusterKept: Precondition<unknown> = {
   code: "known-cluster-kept",
-  rule: "The recovery does not discard the cluster that the keeper has saved as the site's own. Only an operator may overrule the saved state.",
+  rule: "The recovery does not discard the cluster that the keeper's saved state records as the original one. Only an operator may override the saved state.",
   violations: ({ recovery, facts }) =>
     recovery.flatMap(({ database, accidental = [] }) =>
       accidental
         .filter((id) => id === facts.history?.databases[database]?.clusterId)
-        .map((id) => `a recovery would discard cluster ${id.slice(0, 8)}, which this keeper knows as the site's own`),
+        .map(
+          (id) =>
+            `a recovery would discard cluster ${id.slice(0, 8)}, which the keeper has recorded as the original cluster`,
+        ),
     ),
 };
 
 export const planIsAutomatic: Precondition = {
   code: "plan-is-automatic",
-  rule: "The planner has no objection, the plan needs no flag such as `--accept`, and the site file has a command for every step.",
+  rule: "Nothing blocks the plan, it needs no flag such as `--accept`, and the site file has a command for every step.",
   violations: (_context, { plan }) => [
     ...plan.blockers.map(({ text }) => text),
     ...plan.steps.filter(isByHand).map(({ title }) => `the site file has no command for the step "${title}"`),
@@ -46,10 +49,11 @@ export const noMaintenance: Precondition = {
   code: "no-maintenance",
   rule: "On Kubernetes, the database Deployment is not scaled to 0, and no affected node has lost its label. An operator may have removed the pods on purpose.",
   violations({ site: { platform } }, { key, plan }) {
-    if ((platform?.scaleUp.length ?? 0) > 0) return ["the database Deployment is scaled to 0"];
+    if ((platform?.scaleUp.length ?? 0) > 0)
+      return ["the keeper does not make repairs while the database Deployment is scaled to 0"];
     return (platform?.unlabelled ?? [])
       .filter((name) => key === KEYS.rebuild || serverEffects(plan).some(({ member }) => member === name))
-      .map((name) => `${name} has no database pod, and its node may lack the label for one`);
+      .map((name) => `${name} has no database pod. Check whether its node has the label that the pod requires`);
   },
 };
 

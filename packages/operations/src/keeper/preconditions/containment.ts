@@ -9,25 +9,26 @@ import { aboutMembers, type Precondition } from "./precondition.ts";
 export const noInterruptedRebuild: Precondition<unknown> = {
   code: "no-interrupted-rebuild",
   rule: "No rebuild is unfinished. A rebuild stops the other cluster and resumes ovn-northd by itself.",
-  violations: ({ interruptedRebuilds }) => interruptedRebuilds.map((id) => `the rebuild ${id} must be finished first`),
+  violations: ({ interruptedRebuilds }) =>
+    interruptedRebuilds.map((id) => `the interrupted rebuild ${id} must be finished first`),
 };
 
 export const stopsOtherNorthbound: Precondition = {
   code: "stops-other-northbound",
-  rule: "The plan stops every server of the other Northbound cluster. Otherwise ovn-northd could copy that cluster's content to the real Southbound database.",
+  rule: "The plan stops every server of the newly bootstrapped Northbound cluster. Otherwise ovn-northd could copy that cluster's content to the original Southbound database.",
   violations({ recovery }, { plan }) {
     const stopped = serverEffects(plan).filter(({ database }) => database === DATABASE_NAMES.nb);
     const running = recovery.filter(({ key }) => key === "nb").flatMap(runningDiscarded);
     return aboutMembers(
       running.filter(({ name }) => !stopped.some(({ member }) => member === name)),
-      (names) => `the other Northbound cluster on ${names} cannot be stopped automatically`,
+      (names) => `the keeper cannot stop the second Northbound cluster on ${names} (split brain)`,
     );
   },
 };
 
 export const northdNotPaused: Precondition<unknown> = {
   code: "northd-not-paused",
-  rule: "Every running ovn-northd responds and is not paused. An open record is what shows that a pause must still be ended.",
+  rule: "Every running ovn-northd responds and is not paused. Until then, the unfinished operation is the only record that ovn-northd must be resumed.",
   violations: (context) =>
     aboutMembers(
       [

@@ -12,22 +12,24 @@ import { REPAIRABLE } from "./repair.ts";
 
 export const noOperatorPlan: Precondition = {
   code: "no-operator-plan",
-  rule: "No plan of an operator is unfinished.",
+  rule: "No operation that an operator started is unfinished.",
   violations: ({ attempts }, { plan: { supersedes = [] } }) =>
     supersedes
       .filter((plan) => !attempts.some(({ id }) => id === plan))
-      .map((plan) => `the plan ${plan} of an operator is not finished`),
+      .map((plan) => `an operator started operation ${plan} and has not finished it`),
 };
 
 export const noLeader: Precondition = {
   code: "no-leader",
   rule: "The database has no leader.",
-  violations: eachRebuilt(({ database, works }) => (works ? [`${database} still has a leader`] : [])),
+  violations: eachRebuilt(({ database, works }) =>
+    works ? [`the keeper will not rebuild ${database} while it still has a leader`] : [],
+  ),
 };
 
 export const sourceIsMemberFile: Precondition = {
   code: "source-is-member-file",
-  rule: "The newest data is in a member's current file, or in a file that the keeper's own interrupted rebuild has moved. A more recent ordinary backup prevents a rebuild. A more recent continuous backup does not, and the result then names it.",
+  rule: "The newest data is in a member's current file, or in a file that the keeper's own interrupted rebuild has moved. A more recent ordinary backup prevents a rebuild. A more recent continuous backup does not, but the keeper reports its path afterwards.",
   violations: eachRebuilt(notMemberFile),
 };
 
@@ -38,27 +40,30 @@ export function notMemberFile(
 ): string[] {
   if (!("takenMs" in source)) return [];
   if (source.isContinuous === true)
-    return [
-      `the newest rows of ${database} are only in the continuous backup, and keeper.may does not allow a restore`,
-    ];
-  if (source.kind === "backup") return [`the newest rows of ${database} are only in a backup`];
-  return interruptedRebuilds.length > 0 ? [] : [`the newest file of ${database} was set aside by an earlier plan`];
+    return [`the newest ${database} data is only in the continuous backup, and keeper.may does not allow a restore`];
+  if (source.kind === "backup")
+    return [`the newest ${database} data is only in a backup, which the keeper will not restore automatically`];
+  return interruptedRebuilds.length > 0
+    ? []
+    : [
+        `the newest ${database} data is in a file that an earlier operation moved, which the keeper will not use automatically`,
+      ];
 }
 
 export const filesIntact: Precondition = {
   code: "files-intact",
-  rule: "No member's file is damaged, except for an incomplete last record. Newer rows may follow the damage.",
+  rule: "No member's database file is corrupt, except for a truncated last record. Newer rows may follow the corrupt part.",
   violations: eachRebuilt(({ servers }) =>
     aboutMembers(
       servers.filter(({ file }) => file?.damage !== undefined && file.isTorn !== true),
-      (names) => `the file of ${names} is damaged, and may contain newer rows after the damage`,
+      (names) => `the database file on ${names} is corrupt, and a rebuild could lose newer rows after the corrupt part`,
     ),
   ),
 };
 
 export const sourceHasLastCommit: Precondition = {
   code: "source-has-last-commit",
-  rule: "This keeper has observed the cluster while it worked, and a member file that is used as the source contains the last commit that it observed.",
+  rule: "This keeper has seen the cluster working. A member file that the rebuild uses must contain the last commit that the keeper observed.",
   violations: eachRebuilt((decision, context) => {
     if (asBackup(decision.rebuild.source) !== undefined || wasCheckedBefore(decision, context)) return [];
     const { database, clusterId } = decision;
@@ -66,20 +71,22 @@ export const sourceHasLastCommit: Precondition = {
     const { clusterId: knownId, committed } = knownOf(decision, context);
     if (committed === undefined || knownId !== clusterId)
       return [
-        `this keeper has never observed a working ${database} cluster, so it cannot tell whether the file of ${member} is current`,
+        `this keeper has never seen the ${database} cluster working, so it cannot tell whether the database file on ${member} is up to date`,
       ];
     if (committed.cutTo !== undefined)
-      return [`${database} has lost committed entries before, so its last commit is not known`];
+      return [
+        `${database} has lost committed Raft log entries before, so the keeper cannot tell whether the surviving data is up to date`,
+      ];
     if (index >= committed.index && term >= committed.term) return [];
     return [
-      `the ${database} file of ${member} ends at entry ${index} in term ${term}, but the keeper has seen entry ${committed.index} committed in term ${committed.term} or later`,
+      `a rebuild could lose writes: the ${database} file on ${member} ends at Raft log entry ${index} (term ${term}), but the keeper saw entry ${committed.index} committed (term ${committed.term} or later)`,
     ];
   }),
 };
 
 export const noOldDisk: Precondition = {
   code: "no-old-disk",
-  rule: "No surviving file ends before an entry that the keeper saw its server apply. If one disk was restored from a snapshot, the source may have been too, and may not list every member.",
+  rule: "Every surviving file contains all entries that the keeper saw its server apply. If one disk was restored from a snapshot, the file that the rebuild uses may have been too, and may not list every member.",
   violations: eachRebuilt(({ clusterId = "", servers }, { facts }) => {
     const applied = facts.observed?.[clusterId]?.applied ?? {};
     return aboutMembers(
@@ -88,7 +95,7 @@ export const noOldDisk: Precondition = {
           file?.format === "clustered" && !isJoining && log.index < (applied[id] ?? 0),
       ),
       (names) =>
-        `the file of ${names} is older than it was before the outage, as if its disk was restored from a snapshot`,
+        `the database file on ${names} has older data than before the outage. The disk may have been restored from a snapshot`,
     );
   }),
 };
@@ -103,17 +110,20 @@ export const noNewerCluster: Precondition = {
     const committedMs = knownOf(decision, context).committed?.atMs ?? 0;
     return (context.facts.backups ?? [])
       .filter(({ database, cid, takenMs }) => database === key && !knownIds.includes(cid) && takenMs > committedMs)
-      .map(({ path }) => `the backup ${path} is newer, and has another cluster ID`);
+      .map(
+        ({ path }) =>
+          `the backup ${path} is newer and has a different cluster ID, so the cluster may already have been rebuilt`,
+      );
   }),
 };
 
 export const noUnknownServer: Precondition = {
   code: "no-unknown-server",
-  rule: "Since the cluster last had a leader, no unlisted server outside the site file has opened a Raft connection to a member. It may have joined after the source file's last entry, and have newer data.",
+  rule: "Since the cluster last had a leader, no unknown server has opened a Raft connection to a member. A server that is in neither the Raft configuration nor the site file may have joined later, and have newer data.",
   violations: eachRebuilt(({ database, clusterId = "" }, { facts }) =>
     (facts.observed?.[clusterId]?.unknownServers ?? []).map(
       (id) =>
-        `server ${id} has connected to the ${database} cluster and may have newer data, but it is not in the site file; add its host there first`,
+        `server ${id} has connected to the ${database} cluster and may have newer data, but it is not in the site file. Add its host to the site file first`,
     ),
   ),
 };
@@ -144,7 +154,7 @@ export const otherRepairsAllowed: Precondition = {
     if (refusal !== undefined) return [refusal.text];
     return repairParts(repairs)
       .filter(({ action }) => !mayDo(context.site, action))
-      .map(({ key }) => `the rebuild would also ${key}, which keeper.may does not allow`);
+      .map(({ key }) => `the rebuild also needs the action "${key}", which keeper.may does not allow`);
   },
 };
 

@@ -14,26 +14,27 @@ import { aboutMembers, type Precondition } from "./precondition.ts";
 
 const majorityHasFiles: Precondition<unknown> = {
   code: "majority-has-files",
-  rule: "A majority of the members still has its database file. Otherwise the cluster needs a rebuild.",
+  rule: "A majority of the members still have their database files. Otherwise the cluster needs a rebuild.",
   violations: ({ repairs }) =>
     repairs.some(({ rebuild }) => rebuild !== undefined) ? ["only a rebuild can restore the quorum"] : [],
 };
 
 const noOpenQuestion: Precondition<unknown> = {
   code: "no-open-question",
-  rule: "`ovnha recover` would leave nothing to the operator, such as a full disk or a choice between two clusters.",
+  rule: "Nothing needs manual action, such as a full disk or a choice between two clusters.",
   violations: ({ repairs }) => repairs.flatMap(({ questions }) => questions.map(({ text }) => text)),
 };
 
 const noSplitBrain: Precondition<unknown> = {
   code: "no-split-brain",
-  rule: "A cluster without a quorum is not started while another cluster serves its clients. They would have two databases to write to.",
+  rule: "A cluster without a quorum is not started while another cluster is serving its clients. The clients would have two databases to write to.",
   violations: ({ repairs }) =>
     aboutMembers(
       repairs
         .filter(({ repair, works }) => repair !== undefined && !works)
         .flatMap((decision) => decision.servers.filter((server) => servesOtherCluster(decision, server))),
-      (names) => `the second cluster on ${names} must be stopped first`,
+      (names) =>
+        `a second cluster is running on ${names} (split brain), and must be stopped before the original cluster starts`,
     ),
 };
 
@@ -45,7 +46,7 @@ const noRestart: Precondition<unknown> = {
       repairs
         .flatMap(({ repair }) => (repair === undefined ? [] : [...repair.first, ...repair.later]))
         .filter(({ state }) => state !== "stopped"),
-      (names) => `${names} would have to be restarted`,
+      (names) => `${names} would need a restart, and the keeper does not restart running servers`,
     ),
 };
 
@@ -55,7 +56,8 @@ const noDataReplaced: Precondition<unknown> = {
   violations: ({ repairs }) =>
     aboutMembers(
       repairs.flatMap((decision) => replacedWithData(decision).filter((server) => !isAccidental(decision, server))),
-      (names) => `the file of ${names} would have to be replaced`,
+      (names) =>
+        `the repair would replace the database file on ${names}, which may contain data that exists nowhere else`,
     ),
 };
 
@@ -78,7 +80,7 @@ const quorumNotRaised: Precondition<unknown> = {
         .flatMap(({ repair }) => repair?.renewals.filter((renewal) => raisesQuorum(repair, renewal)) ?? [])
         .map(({ server }) => server)
         .filter(({ name }) => !isInterrupted(`rejoin ${name}`, attempts)),
-      (names) => `adding ${names} would make the quorum larger`,
+      (names) => `the keeper will not add ${names} to the cluster, because that would increase the quorum size`,
     ),
 };
 
@@ -93,7 +95,7 @@ const retiredHostsGone: Precondition<unknown> = {
         )
         .map(
           ({ address }) =>
-            `${address} is retired in the site file but may still be running; remove it from the cluster, or correct keeper.retired`,
+            `${address} is listed in keeper.retired, but may still be running. If the host is retired, remove it from the cluster. Otherwise correct keeper.retired in the site file`,
         ),
     ),
 };
@@ -112,7 +114,7 @@ export const REPAIRABLE: readonly Precondition<unknown>[] = [
 
 export const noSideEffect: Precondition = {
   code: "no-side-effect",
-  rule: "Where one command controls both databases of a member, it stops no server that has data, and starts one only if `start` is allowed.",
+  rule: "If one command controls both databases on a member, the repair must not stop the other server while it has data, and may start it only if `start` is allowed.",
   violations: ({ site, repairs }, { action, plan, decisions }) =>
     serverEffects(plan).flatMap(({ type, database, member }) => {
       const repairIn = (all: readonly Decision[]): Decision["repair"] =>

@@ -18,7 +18,8 @@ export const noMemberHasData: Precondition = {
     if (mayDo(site, "rebuild") || interruptedRebuilds.length > 0) return [];
     return aboutMembers(
       clustersOf(servers).get(clusterId) ?? [],
-      (names) => `a file of ${database} has survived on ${names}, and keeper.may does not allow a rebuild`,
+      (names) =>
+        `the ${database} database file has survived on ${names}, but keeper.may does not allow a rebuild from it`,
     );
   }),
 };
@@ -45,10 +46,12 @@ export const backupHasLastCommit: Precondition = {
         `this keeper has never observed the lost ${database} cluster working, so it cannot tell whether the continuous backup is current`,
       ];
     if (committed.cutTo !== undefined)
-      return [`${database} has lost committed entries before, so its last commit is not known`];
+      return [
+        `${database} has lost committed Raft log entries before, so the keeper cannot tell whether the surviving data is up to date`,
+      ];
     if ((file.index ?? 0) >= committed.index) return [];
     return [
-      `the continuous backup of ${database} ends at entry ${file.index}, but the keeper has seen entry ${committed.index} committed`,
+      `a restore could lose writes: the continuous backup of ${database} ends at Raft log entry ${file.index}, but the keeper saw entry ${committed.index} committed`,
     ];
   }),
 };
@@ -61,7 +64,7 @@ export const backupIsRecent: Precondition = {
     const ageMs = Math.abs(context.facts.observation.endedMs - file.takenMs);
     if (ageMs <= 1_000 * (restoreMaxAgeSeconds + evidenceSeconds) || wasAuthorized(file, context)) return [];
     return [
-      `the continuous backup of ${database} ends at ${timeText(file.takenMs)}, which is outside keeper.restoreMaxAgeSeconds (${restoreMaxAgeSeconds})`,
+      `the continuous backup of ${database} ends at ${timeText(file.takenMs)}, which is outside the age limit for an automatic restore (keeper.restoreMaxAgeSeconds is ${restoreMaxAgeSeconds})`,
     ];
   }),
 };
@@ -74,14 +77,16 @@ export const allMembersInSite: Precondition = {
     if (addresses === undefined)
       return wasAuthorized(file, context)
         ? []
-        : [`this keeper has never seen which servers the ${database} cluster had`];
+        : [
+            `this keeper has never seen the ${database} member list, so it cannot tell whether another server still has the data`,
+          ];
     const retired = context.site.keeper?.retired?.map((host) => host.toLowerCase()) ?? [];
     return addresses
       .filter((address) => !servers.some((server) => isSameAddress(server.address, address)))
       .filter((address) => !retired.includes(hostOf(address) ?? address))
       .map(
         (address) =>
-          `the ${database} server at ${address} may still have the data, but it is not in the site file; add its host there first`,
+          `the ${database} server at ${address} may still have the data, but it is not in the site file. Add its host to the site file first`,
       );
   }),
 };

@@ -41,7 +41,9 @@ export async function withChartBackups(site: Site, options: ChartBackupOptions =
     onNote?.(`cannot read the Helm chart's backups: ${(error as Error).message}`);
     const copies = (await readdir(parent).catch(() => [])).filter((name) => name.startsWith(CHART_BACKUPS_PREFIX));
     for (const name of copies)
-      onNote?.(`this machine has an earlier copy, which ovnha restore can read: ${join(parent, name)}`);
+      onNote?.(
+        `this machine has an earlier copy of the backups, which you can pass to ovnha restore: ${join(parent, name)}`,
+      );
     return site;
   }
 }

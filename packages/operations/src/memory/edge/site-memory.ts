@@ -115,7 +115,9 @@ export class SiteMemory {
       const { database } = seen;
       const { clusterId, content, committed } = history.databases[database] ?? {};
       if (clusterId === undefined) {
-        failures.push(`${database}: not all members answer from one cluster; start or remove the others first`);
+        failures.push(
+          `${database}: some members are not responding, or belong to a different cluster. Start or remove those members first`,
+        );
         continue;
       }
       const running = { clusterId, content, committed };
@@ -124,11 +126,11 @@ export class SiteMemory {
       const reason = isLocal ? undefined : await publishAcceptance(this.#site, seen, acceptance, signal);
       if (reason !== undefined)
         unshared.push(
-          `${database}, for the keeper and other machines: no member could store the record (${reason}); repeat the command with write access to the members, or on the keeper's machine`,
+          `${database}, for the keeper and other machines: no member could store the accepted cluster ID (${reason}). Repeat the command with write access to the members, or on the machine that runs ovnha keep`,
         );
       const ancestors = saved?.clusterId === clusterId ? saved.ancestors : undefined;
       if (!(await this.#write(database, { ...running, ancestors, acceptedMs: acceptance.acceptedMs })))
-        failures.push(`${database}: ${this.folder} cannot be written; set XDG_STATE_HOME`);
+        failures.push(`${database}: cannot write to ${this.folder}. Set XDG_STATE_HOME to a writable directory`);
     }
     const ids = Object.values(history.databases).flatMap(({ clusterId }) => clusterId ?? []);
     const accepted = [...new Set([...ids, ...(await this.#accepted())])].slice(0, ACCEPTED_MAX);

@@ -34,7 +34,7 @@ export function stateFolder(
 async function fileIn(folder: string, name: string): Promise<string> {
   const found = await lstat(folder);
   if (!found.isDirectory() || found.uid !== process.getuid?.() || (found.mode & 0o022) !== 0)
-    throw new Error(`${folder} is not a private folder of this user`);
+    throw new Error(`${folder} must be a directory that this user owns and that no other user can write to`);
   return join(folder, `${encodeURIComponent(name)}.json`);
 }
 

@@ -31,10 +31,10 @@ export async function readHosts(
     try {
       const { stdout, stderr, exitCode } = await hostAt(site, name, signal).exec(command, { timeoutMs });
       if (exitCode === 0) return [{ ...readHostState(stdout), name, member, isHere: member === undefined }];
-      failures.push(`${name} cannot be read: ${stderr.trim() || `sh ended with ${exitCode}`}.`);
+      failures.push(`Cannot inspect ${name}: ${stderr.trim() || `sh exited with code ${exitCode}`}.`);
     } catch (error) {
       if (!(error instanceof RunnerError) || error.code === "CANCELED") throw error;
-      failures.push(`${name} cannot be read: ${error.message}.`);
+      failures.push(`Cannot inspect ${name}: ${error.message}.`);
     }
     return [];
   });

@@ -39,7 +39,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   const { install, continuous, memory, signal } = options;
   const refusal = refusalOf(given);
   if (refusal !== undefined || given.path === undefined)
-    return joinPlans([{ blockers: [refusal ?? "The units need a site file. Write one with `ovnha init`."] }]);
+    return joinPlans([{ blockers: [refusal ?? "The systemd units need a site file. Create one with `ovnha init`."] }]);
   const site = { ...given, path: given.path };
   const own = await ownObstacle(site.path, options);
   if (own !== undefined) return joinPlans([{ blockers: [own] }]);
@@ -48,13 +48,15 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   if (failures.length > 0 && install !== "undo")
     blockers.push(
       ...failures,
-      "Root must reach every member without a question and without an ssh agent, as the units will.",
+      "Make sure that root can reach every member without a prompt or an ssh agent, because the systemd units have neither.",
     );
   if (blockers.length > 0) return joinPlans([{ blockers }]);
 
   const facts = { site, hosts, decisionFile: join(stateFolder(site, { HOME: userInfo().homedir }), "keeper.json") };
   if (install === "undo") {
-    const warnings = failures.map((text) => `${text} Its guard stays; run the undo again when it answers.`);
+    const warnings = failures.map(
+      (text) => `${text} The disk guard was not removed there. Run this command again when the host is reachable.`,
+    );
     return { ...joinPlans([{ warnings }, planUndo(facts)]), isPartial: failures.length > 0 };
   }
   const shipped = { ...install, sha256: (await digestFile(install.program, signal)).sha256 };
@@ -73,9 +75,9 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
 
 function refusalOf(site: Site): string | undefined {
   if (site.members.some(({ tools }) => tools.kind === "pod"))
-    return `The servers run in Kubernetes, and protect is for hosts with systemd. For Kube-OVN, use the chart: ${INSTALL_CHART} --namespace kube-system`;
+    return `This command is for systemd hosts, but the database servers run in Kubernetes. For Kube-OVN, install the Helm chart: ${INSTALL_CHART} --namespace kube-system`;
   if (isForPractice(site))
-    return "All members run on this machine, as in a sandbox. To try the keeper, run `ovnha keep`.";
+    return "This looks like a sandbox, because all members run on this machine. To try automatic recovery, run `ovnha keep`.";
   return databasesOf(site).length === 0 ? "No member serves Northbound or Southbound. Check the site file." : undefined;
 }
 
@@ -92,20 +94,22 @@ function withoutAgent(site: Site): Site {
 async function ownObstacle(path: string, { install, continuous }: PlanProtectionOptions): Promise<string | undefined> {
   const flags = install === "undo" ? ["--undo"] : continuous === true ? ["--continuous"] : [];
   const command = ["sudo", "ovnha", "protect", ...flags, "--site", path];
-  if (process.getuid?.() !== 0) return `Only root can change units. Use: ${commandText(command)}`;
+  if (process.getuid?.() !== 0) return `Only root can change systemd units. Run: ${commandText(command)}`;
   if (install === "undo" || (await stat(path)).uid === 0) return undefined;
   const chown = commandText(["sudo", "chown", "root:", path]);
-  return `The units run as root, and refuse a site file of another user. Copy it to /etc/ovnha, or use: ${chown}`;
+  return `The site file must be owned by root, because the systemd units run as root. Copy it to /etc/ovnha, or run: ${chown}`;
 }
 
 function obstaclesOf({ name, machine, isRoot, isHere }: ProtectedHost): string[] {
   if (machine === undefined && isHere)
-    return ["This machine has no systemd. Run protect on a host that has, such as a member."];
+    return ["This machine does not use systemd. Run this command on a host that does, such as a member."];
   if (machine === undefined)
-    return [`${name} has no systemd. Let your own service manager run \`ovnha backup check-dirs\` and \`ovnha keep\`.`];
+    return [
+      `${name} does not use systemd. Configure your service manager to run \`ovnha backup check-dirs\` and \`ovnha keep\`.`,
+    ];
   return isRoot || isHere
     ? []
-    : [`${name}: commands do not run as root. Add "sudo: true" to the site file, or log in as root.`];
+    : [`${name}: ovnha needs root access. Add "sudo: true" to the site file, or log in as root.`];
 }
 
 /** Makes the guard's check from here, so that one that would keep a sound server off is known before the first change. */
@@ -114,12 +118,12 @@ async function askGuard(site: Site, host: ProtectedHost, signal: AbortSignal | u
   const identity = site.identity ?? IDENTITY_PATH;
   const { findings } = await checkDirectories({ site: { ...site, identity }, member: host.name, signal });
   // The member may not have ovnha yet, which the usual remedy needs.
-  const forget = `if the running server is the right one, delete ${identity} there`;
+  const forget = `if the running server is the correct one, delete ${identity} on ${host.name}`;
   return findings
     .filter(({ severity, path }) => severity === "refuse" || path === identity)
     .map(
       ({ code, message, remedy }) =>
-        `${host.name}: the disk guard objects: ${message}; ${code === "IDENTITY_CHANGED" ? forget : remedy}.`,
+        `${host.name}: the data directory check failed: ${message}; ${code === "IDENTITY_CHANGED" ? forget : remedy}.`,
     );
 }
 
@@ -146,32 +150,44 @@ export async function protect(
   const [blocker] = [
     ...plan.blockers,
     ...busy,
-    ...gone.map((id) => `server ${id} no longer answers; run the command again`),
+    ...gone.map((id) => `server ${id} has stopped responding. Run the command again`),
   ];
   if (blocker !== undefined) throw new PlanError("REFUSED", `nothing was changed: ${blocker}`);
   for (const [index, step] of plan.steps.entries()) {
-    if (signal?.aborted === true) throw new PlanError("ABORTED", "interrupted; run the command again to do the rest");
+    if (signal?.aborted === true)
+      throw new PlanError("ABORTED", "interrupted. Run the command again to finish the remaining steps");
     onStep?.(step, index + 1);
     await carryOut(site, step);
   }
 }
 
 async function carryOut(site: Site, step: ProtectionStep): Promise<void> {
-  const { at, title, commands, input, onFailure = [], failureNote = "The units of this step were removed." } = step;
+  const {
+    at,
+    title,
+    commands,
+    input,
+    onFailure = [],
+    failureNote = "The systemd units that this step installed were removed.",
+  } = step;
   const host = hostAt(site, at);
   const run = async (command: readonly string[]): Promise<void> => {
     const options = { timeoutMs: COMMAND_MS, ownGroup: true, input: input && createReadStream(input) };
     const { exitCode, stderr } = await host.exec(command, options);
-    if (exitCode !== 0) throw new Error(stderr.trim() || `${command[0]} ended with ${exitCode ?? "a signal"}`);
+    if (exitCode !== 0)
+      throw new Error(
+        stderr.trim() ||
+          `${command[0]} ${exitCode === undefined ? "was killed by a signal" : `exited with code ${exitCode}`}`,
+      );
   };
   try {
     for (const command of commands) await run(command);
   } catch (cause) {
     const lines = [`${at}: "${title}" failed: ${(cause as Error).message}`];
     for (const command of onFailure)
-      await run(command).catch((error: Error) => lines.push(`Taking the step back failed too: ${error.message}`));
+      await run(command).catch((error: Error) => lines.push(`Rolling back the step also failed: ${error.message}`));
     if (onFailure.length > 0 && lines.length === 1) lines.push(failureNote);
-    lines.push("Fix the cause and run the command again; it does only what is still missing.");
+    lines.push("Fix the cause and run the command again. Completed steps are skipped.");
     throw new PlanError("TOOL_FAILED", lines.join("\n"), { cause });
   }
 }

@@ -56,7 +56,8 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
     if (deployments === undefined) return [];
     if (deployments.length > 0)
       return parseChartDeployment(deployments[0])?.hasContinuousBackup === false ? [noStream] : [];
-    const text = "There is no Deployment ovnha. The chart in the package adds the keeper, backups and the exporter.";
+    const text =
+      "The ovnha Deployment was not found. Install the bundled Helm chart for automatic recovery, backups and metrics.";
     return [{ code: "no-chart", text, command: `${INSTALL_CHART} ${namespace}` }];
   }
   if (site.path === undefined || isForPractice(site) || databasesOf(site).length === 0) return [];
@@ -72,7 +73,7 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
     found.push({ code, text, command: canProtect ? PROTECT : without });
   if (unarmed.length > 0) add("no-guard", unarmedText(unarmed), "");
   if (site.backups === undefined && !backsUpElsewhere)
-    add("no-backups", 'The site file has no key "backups", which names the folder for them.', "");
+    add("no-backups", 'No backup directory is configured (the "backups" key in the site file).', "");
   else found.push(...findStopped(hosts, BACKUP, "no-backups"));
   const stoppedStream = findStopped(hosts, CONTINUOUS_BACKUP, NO_CONTINUOUS_BACKUP.code);
   const hasStreamUnit = stoppedStream.length > 0 || hosts.some((host) => runs(host, CONTINUOUS_BACKUP));
@@ -83,7 +84,11 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   }
   found.push(...stoppedStream, ...stoppedKeeper);
   if (!hasDecided && keepers.length + stoppedKeeper.length === 0)
-    add("no-keeper", "No keeper was found on this machine or on a member.", "ovnha keep");
+    add(
+      "no-keeper",
+      "No keeper (the automatic recovery service) was found on this machine or on any member.",
+      "ovnha keep",
+    );
   // This file says nothing about the rights of a keeper that reads another one.
   const path = resolve(site.path);
   if (keepers.length > 0 && !keepers.some((host) => keeperReads(host, path))) return found;
@@ -92,12 +97,12 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
     (right) => right !== "restore" || hasStreamUnit || site.keeper?.may?.includes(right),
   );
   const line = `keeper: { may: [${rights.join(", ")}] }`;
-  return [...found, ...missingRights(site, ` To give it all rights, set this key in ${site.path}:\n${line}`, "")];
+  return [...found, ...missingRights(site, ` To allow all actions, set this key in ${site.path}:\n${line}`, "")];
 }
 
 function unarmedText(hosts: readonly ProtectedHost[]): string {
   const namesOf = (some: readonly ProtectedHost[]): string => some.map(({ name }) => name).join(", ");
-  const text = `No disk guard is armed on ${namesOf(hosts)}. An empty disk can start a second cluster.`;
+  const text = `The disk guard is not active on ${namesOf(hosts)}. A server that starts on an empty disk can bootstrap a second cluster (split brain).`;
   const withoutNode = hosts.filter((host) => host.isRoot && !hasNode(host));
   return withoutNode.length === 0 ? text : `${text} First install Node.js 20.19 or newer on ${namesOf(withoutNode)}.`;
 }
@@ -112,7 +117,7 @@ function findStopped(hosts: readonly ProtectedHost[], set: UnitSet, code: Unprot
   if (host === undefined || hosts.some((each) => runs(each, set))) return [];
   const units = set.units.join(" ");
   const place = host.name === HERE ? "this machine" : host.name;
-  const text = `${units} does not run on ${place}. To start it, run as root on that host:\nsystemctl enable --now ${units}`;
+  const text = `${units} is not running on ${place}. To start it, run as root on that host:\nsystemctl enable --now ${units}`;
   return [{ code, text, command: "" }];
 }
 
@@ -135,6 +140,6 @@ function isUnarmed(site: Site, host: ProtectedHost): boolean {
 
 function missingRights(site: Site, remedy: string, command: string): Unprotected[] {
   if (mayDo(site, "contain") && mayDo(site, "rebuild")) return [];
-  const text = `Without the rights contain and rebuild, the keeper heals no lost quorum.${remedy}`;
+  const text = `Automatic recovery cannot restore a lost quorum unless keeper.may allows both contain and rebuild.${remedy}`;
   return [{ code: "keeper-rights", text, command }];
 }

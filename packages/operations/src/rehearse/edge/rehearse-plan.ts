@@ -49,12 +49,12 @@ export async function rehearsePlan<P extends Plan>(
   }
   const { variations = 0, reason } = result.rehearsal ?? {};
   if (variations >= VARIATIONS_MIN || reason !== undefined || result.blockers.length > 0) return result;
-  const limit = count >= variationsMax ? "the limit of variations" : "the time limit";
+  const limit = count >= variationsMax ? "the run limit" : "the time limit";
   return {
     ...result,
     rehearsal: {
       variations,
-      reason: `${limit} ended it after ${variations} of the ${VARIATIONS_MIN} variations that it needs`,
+      reason: `${limit} was reached after ${variations} of ${VARIATIONS_MIN} simulated runs`,
     },
   };
 }

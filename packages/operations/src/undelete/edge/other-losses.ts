@@ -61,12 +61,14 @@ export async function otherLosses(
   );
   if (missing.length > 0) {
     const commands = missing.slice(0, NAMED_MAX).map(undeleteCommand).join(" and ");
-    warnings.push(`the same transaction deleted ${listed(missing.map(({ row }) => row._uuid))}; run ${commands}`);
+    warnings.push(
+      `the same transaction also deleted ${listed(missing.map(({ row }) => row._uuid))}. To restore ${missing.length === 1 ? "that row" : "those rows"}, run ${commands}`,
+    );
   }
   if (removedMs.size === 0) return warnings;
   const before = new Date([...removedMs.values()].reduce((a, b) => Math.min(a, b)) - 1).toISOString();
-  const lost = `in the minute before, it was parted from ${listed([...removedMs.keys()])}`;
-  return [...warnings, `${lost}; to bring that back too, add --at ${before}`];
+  const lost = `in the minute before it was deleted, the row lost its link to ${listed([...removedMs.keys()])}`;
+  return [...warnings, `${lost}. To restore the state before that change, add --at ${before}`];
 }
 
 /** Leaves out the rows that come back with one of the others. */

@@ -87,7 +87,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const survey = await surveySite(site, { databases: ["nb"], history, accepted, records, signal });
   const situation = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
   if (situation === undefined || ownServers(situation).length === 0)
-    throw new PlanError("NO_SOURCE", `no server is known to have the site's own ${DATABASE}`, {
+    throw new PlanError("NO_SOURCE", `cannot find a server that belongs to the original ${DATABASE} cluster`, {
       remedy: "run ovnha doctor",
     });
   const clusterId = isUuid(situation.clusterId) ? situation.clusterId : undefined;
@@ -96,7 +96,8 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const { tables } = database.schema;
   if (!tables.has(table)) {
     const meant = nearestWord(table, [...tables.keys()]);
-    const remedy = meant === undefined ? `it has ${[...tables.keys()].join(", ")}` : `did you mean ${meant}?`;
+    const remedy =
+      meant === undefined ? `use one of these tables: ${[...tables.keys()].join(", ")}` : `did you mean ${meant}?`;
     throw new PlanError("ARGUMENT", `${DATABASE} has no table ${JSON.stringify(table)}`, { remedy });
   }
   const columns = tables.get(table)?.columns.has("name") === true ? ["name"] : [];
@@ -127,7 +128,9 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const plan: Planned = planned ?? refusal(exists ?? untimely ?? notFound(table, row, search.searched));
   const origin = from && plan.found && (await readSource(plan.found.place, { verify: false, signal })).cid;
   const isForeign = origin !== undefined && !situation.lineage.generations(situation.clusterId ?? "").includes(origin);
-  const foreign = isForeign ? [`that file is of cluster ${origin}, which may be another site's`] : [];
+  const foreign = isForeign
+    ? [`the --from file belongs to cluster ${origin}, which may be a different OVN installation`]
+    : [];
   return { ...plan, clusterId, warnings: [...search.unread, ...foreign, ...plan.warnings] };
 }
 
@@ -157,9 +160,9 @@ async function planFrom(
     readLive(database, new Map(tables.filter((one) => database.schema.tables.has(one)).map((one) => [one, []])));
   const warnings = [
     ...(stream === undefined ? [] : gapWarnings(stream, deleted?.dateMs, atMs)),
-    ...(isBehind ? [`${place} lacks the newest writes, so the row may have had a later state`] : []),
+    ...(isBehind ? [`${place} lacks the newest writes, so the restored row may be out of date`] : []),
     ...(deleted === undefined
-      ? ["what was changed in these rows after this copy does not come back"]
+      ? ["changes made to these rows after this copy was taken will not be restored"]
       : await otherLosses(file, lost, state, deleted, readUuids, signal)),
     ...changes.warnings,
   ];
@@ -177,7 +180,7 @@ function gapWarnings({ gaps }: StreamState, deletedMs = Number.POSITIVE_INFINITY
   const gap = gaps.find(({ fromMs, toMs }) => fromMs < wantedMs && wantedMs <= toMs);
   if (gap === undefined) return [];
   const period = `from ${timeText(gap.fromMs)} to ${timeText(gap.toMs)}`;
-  return [`the continuous backup has a gap ${period}, so the rows come back as they were before that gap`];
+  return [`the continuous backup has a gap ${period}, so the rows will be restored as they were before the gap`];
 }
 
 /**
@@ -200,10 +203,11 @@ export async function undelete(
   const reply = await send([...plan.operations, comment]).catch((error: unknown) => {
     if (!(error instanceof OutcomeUnknownError)) throw error;
   });
-  const remedy = "run the command again, which makes a new plan";
+  const remedy = "run the command again";
   const reason = reply === undefined ? undefined : refusalIn(reply);
   if (reason !== undefined) {
-    const cause = errorTagIn(reply ?? []) === "timed out" ? "a row has changed since the plan was made" : reason;
+    const cause =
+      errorTagIn(reply ?? []) === "timed out" ? "another client changed an affected row in the meantime" : reason;
     throw new PlanError("REFUSED", `nothing was written: ${cause}`, { remedy });
   }
   const read = await send(
@@ -212,7 +216,9 @@ export async function undelete(
   if (plan.rows.every((_row, index) => (read[index] as { rows?: readonly unknown[] } | null)?.rows?.length === 1))
     return;
   const text =
-    reply === undefined ? "the reply was lost, and the rows are not back so far" : "a client has deleted rows again";
+    reply === undefined
+      ? "the server's reply was lost, and the rows have not reappeared yet"
+      : "the rows were restored, but another client has deleted some of them again";
   throw new PlanError("INCONSISTENT", text, { remedy });
 }
 

@@ -1,4 +1,5 @@
 /** The clients of one database during one step of a drill: a writer that follows the leader, and a reader on any member. */
+import { formatDuration } from "@ovnha/cluster/core";
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/ovsdb";
@@ -82,7 +83,10 @@ export class Clients implements AsyncDisposable {
       if (unread !== undefined) {
         const { database, pauseMsMax } = this.#options;
         const what = unwritten === undefined ? "did not reach the reader" : "was not committed";
-        return { ...longest, trouble: `a write to ${database} ${what} within ${pauseMsMax} ms: ${unread}` };
+        return {
+          ...longest,
+          trouble: `a test write to ${database} ${what} within ${formatDuration(pauseMsMax)}: ${unread}`,
+        };
       }
       if (isLast) return { ...longest, trouble: undefined };
       const nextMs = performance.now() + Math.max(REST_MS, (startedMs - firstMs) / 4);
@@ -112,7 +116,7 @@ export class Clients implements AsyncDisposable {
       client.call(method, params, { changes: false, timeoutMs: Math.max(1, leftMs()) });
     for (;;) {
       const failure = await attempt(call).catch((error: Error) => error.message);
-      if (failure === undefined) return leftMs() > 0 ? undefined : "the answer came too late";
+      if (failure === undefined) return leftMs() > 0 ? undefined : "the response arrived too late";
       if (leftMs() <= restMs || client.status.state === "closed") return failure;
       await pause(restMs);
     }
@@ -132,6 +136,8 @@ export class Clients implements AsyncDisposable {
   /** Another test write may replace the value, so the index of the reader's server shows that it has arrived. */
   async #read(call: Call): Promise<string | undefined> {
     const index = await readIndex(call, this.#options.database);
-    return index >= this.#index ? undefined : `${this.#reader.status.endpoint} has entry ${index} of ${this.#index}`;
+    return index >= this.#index
+      ? undefined
+      : `${this.#reader.status.endpoint} is at log index ${index}, expected ${this.#index}`;
   }
 }

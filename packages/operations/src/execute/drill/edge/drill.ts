@@ -51,7 +51,8 @@ export async function drill(plan: DrillPlan, options: DrillOptions): Promise<Dri
   await meter.finish();
   const { pauses, troubles } = meter;
   const reason = [...troubles, ...(result.outcome === "stopped" ? [result.reason] : [])].join("; ");
-  if (pauses.length === 0) return refused(reason || "the leaders have changed since the plan was made; drill again");
+  if (pauses.length === 0)
+    return refused(reason || "the leaders changed before the failover test started. Run the command again");
   if (reason !== "") return { atMs, outcome: "failed", reason, pauses };
   const slower = whySlower(pauses, earlier);
   return slower === undefined

@@ -18,10 +18,11 @@ export async function findWaysIn(
   const remotes = new Map<string, string>();
   let target: ProbeTarget | undefined;
   for (const server of targetsOf(accessesOf(site), [database]).get(database) ?? []) {
-    let why = 'it has no "remote" that this machine can use';
+    let why = 'the site file has no "remote" for this member that this machine can use';
     for (const remote of remotesForClients(site, server)) {
       const probe = await probeWrite(remote, { database, target, tls: tlsOf(site), transport: dialerOf(site), signal });
-      if (probe.type === "impossible") return `${probe.why}, so a drill has nothing to write; leave it out with --db`;
+      if (probe.type === "impossible")
+        return `${probe.why}, so no test write is possible. Select the other database with --db`;
       if (probe.type === "failed") why = probe.why;
       else {
         target = probe.target;
@@ -30,7 +31,7 @@ export async function findWaysIn(
       }
     }
     if (!remotes.has(server.member))
-      return `no write to ${database} is possible through ${server.member}: ${why}; run the drill where clients can write to every member`;
+      return `cannot write to ${database} through ${server.member}: ${why}. Run the command on a host that can write to every member`;
   }
   return target === undefined ? `no member serves ${database}` : { remotes, target };
 }

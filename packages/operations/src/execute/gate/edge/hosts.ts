@@ -56,7 +56,7 @@ export async function podDangers(site: Site): Promise<{ code: "CANNOT_COME_BACK"
   const { members, profile } = site;
   const rejection = await centralPodRejection(site);
   if (rejection !== undefined) {
-    const text = `a deleted ovn-central pod would not be replaced, because the API server rejects it: ${rejection}; ${REJECTION_REMEDY}`;
+    const text = `a deleted ovn-central pod would not be recreated, because the API server rejects new ones: ${rejection}; ${REJECTION_REMEDY}`;
     return [{ code: "CANNOT_COME_BACK", text }];
   }
   if (profile.pods?.onlyRestarts !== true) return [];
@@ -122,6 +122,6 @@ async function unlisted({ name, serves, databases }: SiteMember, { tools }: Plac
     .run([...toolPrefix, "test", "-S", socket])
     .catch(() => undefined);
   if (result?.exitCode !== 0) return [];
-  const text = `${name} also has a server of this database (${socket}); add it to the site file`;
+  const text = `${name} also runs a server for this database (${socket}), which was not checked. Add that server to the site file`;
   return [{ code: "NOT_ASKED", database: DATABASE_NAMES[other], text }];
 }

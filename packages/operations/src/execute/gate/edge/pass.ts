@@ -66,7 +66,7 @@ const POLL_MS = 1_000;
 export async function passGate(site: Site, options: PassOptions = {}): Promise<Passage> {
   const { holdMs, waitMs = 0, signal } = options;
   if (holdMs !== undefined && !(holdMs >= 1_000 && holdMs <= HOLD_MS_MAX))
-    throw new ClusterError("INVALID_CONFIG", `the gate cannot be held for ${holdMs} ms; choose between 1 s and 24 h`);
+    throw new ClusterError("INVALID_CONFIG", `the hold time must be between 1 s and 24 h, but is ${holdMs / 1_000} s`);
   checkAccepted(options.accept);
   refuseNarrowing(site, options);
   const look = looker(site, options);
@@ -91,8 +91,8 @@ function refuseNarrowing(site: Site, { databases, member, keepsMemory }: PassOpt
   const isShared = going.some(({ name }) => alsoDown(site, "restart", name, other).length > 0);
   if (keepsMemory === true && !isShared) return;
   const reason = isShared
-    ? `one command restarts both servers, so ${other} goes down too; leave out --db`
-    : `a reboot takes ${other} down too; leave out --db, or add --no-reboot if only this server restarts`;
+    ? `one command restarts both servers, so ${other} would go down too. Omit --db to check both databases`
+    : `a reboot would take ${other} down too. If you are restarting only this server, add --no-reboot. Otherwise omit --db`;
   throw new ClusterError("INVALID_CONFIG", reason);
 }
 

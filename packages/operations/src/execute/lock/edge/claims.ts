@@ -58,7 +58,10 @@ export class Claims {
       await pause(Math.random() * Math.min(RENEW_MS, tries * (performance.now() - startedMs)));
       await this.#each((folder) => folder.list());
     }
-    throw new ClusterError("LOCKED", "other operations begin again and again on this cluster; try again later");
+    throw new ClusterError(
+      "LOCKED",
+      "cannot take the operation lock, because other ovnha operations keep competing for it. Try again later",
+    );
   }
 
   /** Whether no other operation can be running. Asks the hosts only if the last renewal leaves that open. */

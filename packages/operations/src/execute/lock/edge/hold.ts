@@ -43,7 +43,7 @@ export async function holdOf(
     await release();
     throw new ClusterError(
       "UNREACHABLE",
-      "too few hosts have stored the hold; check the free space of their database folders, and try again",
+      "too few members could store the maintenance reservation. Check the free space in their data directories, and try again",
     );
   }
   const finish = async (): Promise<number> => {

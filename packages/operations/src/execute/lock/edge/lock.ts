@@ -138,14 +138,15 @@ class MajorityLock implements OperationLock {
       const where = others.map(({ remote }) => remote).join(", ");
       throw new ClusterError(
         "LOCKED",
-        `another operation is under way on ${database} (${where}); wait until it ends, or end it`,
+        `another operation is in progress on ${database} (${where}). Wait for it to finish, or stop it`,
       );
     }
     const twice = this.#grants.filter((grant) => this.#isOurs(grant)).map(({ remote }) => remote);
-    const why = twice.length === 0 ? "" : `; ${twice.join(", ")} leads to a server that another remote names`;
+    const why =
+      twice.length === 0 ? "" : `. Correct the addresses that point to an already listed server: ${twice.join(", ")}`;
     throw new ClusterError(
       "UNREACHABLE",
-      `too few members of ${database} answer the request for the operation lock; a majority is needed${why}`,
+      `cannot take the operation lock, because fewer than a majority of the ${database} members responded${why}`,
     );
   }
 
@@ -172,7 +173,7 @@ class MajorityLock implements OperationLock {
       if (named < needed)
         throw new ClusterError(
           "INVALID_CONFIG",
-          `${database} has ${this.#options.voters?.[database]} voters, but the site has the client addresses of only ${named}; the operation lock needs ${needed}: add the others`,
+          `the operation lock needs ${needed} of the ${this.#options.voters?.[database]} ${database} servers, but the site file has client addresses for only ${named}. Add the other members`,
         );
     }
   }
@@ -256,7 +257,9 @@ class MajorityLock implements OperationLock {
 
   #checkLost(): void {
     if (!this.#isReleased && this.#shortOf() !== undefined)
-      this.#lost.abort(new ClusterError("LOCKED", "the operation lock was lost: too few members grant it"));
+      this.#lost.abort(
+        new ClusterError("LOCKED", "the operation lock was lost, because too few members still grant it"),
+      );
   }
 
   /** Asks members again that do not grant the lock, with growing intervals: a member that restarts loses its locks. */

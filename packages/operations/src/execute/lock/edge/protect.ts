@@ -7,6 +7,7 @@
  */
 import { tlsOf } from "@ovnha/cluster";
 import { ClusterError, DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/core";
+import { plural } from "../../../plan/plural.ts";
 import type { Claim } from "../claim.ts";
 import { Claims } from "./claims.ts";
 import { countMembers, listFolders, type ListOptions } from "./folder.ts";
@@ -15,7 +16,7 @@ import { whoAmI } from "./token.ts";
 import { failuresOf, rivalsIn } from "./under-way.ts";
 import { quorumMembers } from "../../../survey/relays.ts";
 
-const SEE = "make sure that no other operation is under way";
+const SEE = "Make sure that no other ovnha operation is running";
 /** How long a rescue waits for a server that may be frozen, in ms. */
 const RESCUE_MS = 1_000;
 
@@ -47,18 +48,18 @@ export async function protect(site: Site, purpose: Omit<Claim, "by">, options: P
   const needed = isRescue || isAdvisory ? 0 : majority;
   const claims = new Claims(folders, { ...purpose, by: whoAmI() }, needed, () => rivalsIn(folders, site, runners));
   await claims.take();
-  const short = `only ${claims.members} of ${size} members have the claim of this operation`;
+  const short = `the operation lock was stored on only ${claims.members} of ${plural(size, "member")}`;
   let advisory: OperationLock | undefined;
   try {
     if (claims.members < needed)
       throw new ClusterError(
         "UNREACHABLE",
-        `${short}, and ${needed} are needed: ${failuresOf(folders).join("; ")}; check "file" and "ssh" in the site file, and the rights of this user`,
+        `${short} (${needed} needed): ${failuresOf(folders).join("; ")}. Check "file" and "ssh" in the site file, and this user's permissions`,
       );
     if (isAdvisory) advisory = await advisoryLock(site, options);
     if (advisory !== undefined)
-      onNote(`the operation lock is only advisory, because commands reach too few hosts: ${SEE}`);
-    else if (claims.members < majority) onNote(`${short}: ${SEE}`);
+      onNote(`the operation lock is only advisory, because ovnha can run commands on too few hosts. ${SEE}`);
+    else if (claims.members < majority) onNote(`${short}. ${SEE}`);
   } catch (error) {
     await claims.end();
     throw error;
@@ -85,6 +86,6 @@ async function advisoryLock(site: Site, { isRescue, voters }: ProtectOptions): P
   if (isRescue) return undefined;
   throw new ClusterError(
     "INVALID_CONFIG",
-    'the operation lock needs commands on most hosts, or their Northbound addresses; list all members in the site file, with "ssh" or "pod"',
+    'the operation lock needs shell access to a majority of the members, or their Northbound addresses. List all members in the site file, with "ssh" or "pod"',
   );
 }

@@ -1,6 +1,6 @@
 /** Which claims count, and what an operator can do about them. */
 import { observe } from "@ovnha/cluster";
-import { ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
+import { formatDuration, ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
 import { placesOf, type Runners } from "../../../survey/edge/places.ts";
 import { type Operation, readOperation } from "../../../plan/edge/work-folder.ts";
 import { visible } from "../../../plan/text.ts";
@@ -45,7 +45,7 @@ export async function releaseClaims(
 ): Promise<string[]> {
   const folders = await listFolders(site, {});
   if (folders.every(({ failure }) => failure !== undefined))
-    throw new ClusterError("UNREACHABLE", `the claims cannot be read: ${failuresOf(folders).join("; ")}`);
+    throw new ClusterError("UNREACHABLE", `cannot read the operation locks: ${failuresOf(folders).join("; ")}`);
   const rivals = await rivalsIn(folders, site, undefined);
   refuseRivals(rivals.filter(({ state }) => state === "running"));
   if (!(await agree(rivals.map(shown)))) return [];
@@ -123,26 +123,26 @@ function describe(
   members: readonly string[],
 ): Omit<UnderWay, "state" | "ageMs"> {
   const quote = (text = "unknown"): string => JSON.stringify(visible(text));
-  const what = `${claim?.kind ?? "operation"} by ${quote(claim?.by)}`;
+  const what = `${claim?.kind ?? "unknown"}, started by ${quote(claim?.by)}`;
   if (state === "running")
     return {
-      text: `another operation is under way: ${what}`,
-      remedy: `wait until it ends; if its process is killed, its claim expires within ${LIFE_MS / 1_000} s. If it stays, stop what writes ovnha-claim.${token} beside the database on ${members.join(", ")}`,
+      text: `another operation is in progress (${what})`,
+      remedy: `wait for it to finish. If its process was killed, the lock expires within ${formatDuration(LIFE_MS)}. If the lock never expires, stop the process that writes ovnha-claim.${token} in the data directory on ${members.join(", ")}`,
     };
   if (state === "holding") {
     const { member, forMs = 0 } = claim?.hold ?? {};
     return {
-      text: `the gate is held for ${member === undefined ? "one member" : quote(member)} by ${quote(claim?.by)}`,
-      remedy: `wait until that member is back, at most ${Math.ceil((forMs - ageMs) / 1_000)} s; or end the hold: ovnha gate --release`,
+      text: `${member === undefined ? "one member" : quote(member)} is reserved for maintenance by ${quote(claim?.by)}`,
+      remedy: `wait until that member is back (at most ${formatDuration(forMs - ageMs)}), or cancel the reservation with: ovnha gate --release`,
     };
   }
   const folder = own?.plan.workFolder;
   const ways =
     own === undefined || folder === undefined
-      ? "finish it: ovnha recover; or undo it: ovnha recover --undo"
-      : `finish it: ${resumeCommand(own.plan.kind, folder, "--resume")}; or undo it: ${resumeCommand(own.plan.kind, folder, "--undo")}`;
+      ? "finish it with `ovnha recover`, or undo it with `ovnha recover --undo`"
+      : `finish it with: ${resumeCommand(own.plan.kind, folder, "--resume")}; or undo it with: ${resumeCommand(own.plan.kind, folder, "--undo")}`;
   return {
-    text: `a ${what} has moved database files and is not finished`,
-    remedy: `${ways}; if neither is possible: ovnha gate --release`,
+    text: `an unfinished operation (${what}) has moved database files`,
+    remedy: `${ways}; if neither is possible, remove its lock with: ovnha gate --release`,
   };
 }

@@ -1,4 +1,5 @@
 /** Compares the content of members by hashes that were taken at the same transaction. */
+import { formatDuration } from "@ovnha/cluster/core";
 import { createHash } from "node:crypto";
 import { BatchedSnapshot, type OnRow, RowSession, UuidList } from "@ovnha/backup/internal";
 import type { TlsSource } from "@ovnha/ovsdb";
@@ -153,7 +154,7 @@ class MemberReader {
     if (this.#failure !== undefined) return undefined;
     const limitMs = this.#options.timeoutMs ?? READ_MS;
     const startMs = performance.now();
-    const expire = (): void => this.#fail(`${this.#remote} was not read within ${limitMs} ms`);
+    const expire = (): void => this.#fail(`reading from ${this.#remote} timed out after ${formatDuration(limitMs)}`);
     const timer = setTimeout(expire, Math.max(0, limitMs - this.#spentMs));
     try {
       return await step();

@@ -80,14 +80,14 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
       return { type: "committed", remote, latencyMs, indexBefore, indexAfter: await readIndex(call, database), target };
     }
   } catch (error) {
-    if (signal?.aborted) throw new ClusterError("ABORTED", "the probe was aborted", { cause: error });
+    if (signal?.aborted) throw new ClusterError("ABORTED", "the test write was aborted", { cause: error });
     return { type: "failed", remote, afterMs: ownClock.nowMs() - startedMs, why: (error as Error).message, isSent };
   }
 }
 
 const TRIES_MAX = 3;
 /** The refusal of a write whose row a client has deleted. */
-export const GONE = "the row is gone";
+export const GONE = "the row has been deleted";
 
 export type Call = (method: "transact" | "get_schema", params: readonly Json[]) => Promise<Json>;
 

@@ -40,7 +40,7 @@ export async function resetClient({ who, places, commands }: Of<"reset">, contex
   const lines = commands.map((command) => `\n  ${commandText(command)}`).join("");
   return groups.map(({ where, result, isFailure }) =>
     isFailure
-      ? `${who}: not reset ${where} (${result}). Where it runs:${lines}`
+      ? `${who}: reset failed ${where} (${result}). Run this wherever it is running:${lines}`
       : `${who}: reset${where === "here" ? "" : ` ${where}`}`,
   );
 }
@@ -56,16 +56,16 @@ export async function refill({ members, template, file }: Of<"refill">, context:
   const folder = folderOf(file);
   const groups = await byResult(members, context, async (at) => {
     const host = context.host(at);
-    if (outputOf(await host.run(["sh", "-c", LIST, "ovnha", folder])) !== "") return "not empty";
+    if (outputOf(await host.run(["sh", "-c", LIST, "ovnha", folder])) !== "") return "left unchanged (not empty)";
     const input = outputOf(await context.tools(at).run(["cat", "--", template]));
     if (input.trim() === "") throw new Error(`${template} is empty`);
     const write = ["sh", "-c", WRITE, "ovnha", folder, file, String(Buffer.byteLength(input))];
     outputOf(await host.exec(write, { input, timeoutMs: COMMAND_MS }));
-    return "refilled";
+    return "restored";
   });
   const parts = groups.map(({ where, result, isFailure }) =>
     isFailure
-      ? `not refilled ${where} (${result}): if it is empty, copy ${template} from the pod`
+      ? `could not be restored ${where} (${result}). If the directory is empty, copy ${template} into it from the pod`
       : `${result} ${where}`,
   );
   return [`${folder}: ${parts.join("; ")}`];

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Json } from "@ovnha/ovsdb";
 import { z } from "zod";
+import { plural } from "../../../plan/plural.ts";
 import { NETWORK_TABLES } from "../../../survey/client-rows.ts";
 import { globalRowIn } from "../../../survey/edge/northd.ts";
 import { lookTogether } from "../../edge/checks.ts";
@@ -24,8 +25,8 @@ async function transact(server: ServerRef, context: Context, ...operations: read
   const refusal = refusalIn(reply);
   if (refusal === undefined) return reply;
   if (["permission error", "not allowed"].includes(errorTagIn(reply) ?? ""))
-    throw new NotAllowedError(`${serverText(server)} does not let this client write`);
-  throw new Error(`${serverText(server)} refuses the transaction: ${refusal}`);
+    throw new NotAllowedError(`${serverText(server)} does not allow this client to write`);
+  throw new Error(`${serverText(server)} rejected the transaction: ${refusal}`);
 }
 
 /** Shows that the servers are one cluster with one leader, and that it commits. */
@@ -34,14 +35,14 @@ export async function proveWrite(servers: readonly ServerRef[], context: Context
   // The leader may be a member that the plan could not count on. The write shows that there is one.
   const apart = await lookTogether(servers, undefined, context, false);
   if (apart !== undefined || server === undefined) throw new Error(apart);
-  const members = `${server.databaseName}: one leader, ${servers.length} ${servers.length === 1 ? "member" : "members"} in`;
+  const members = `${server.databaseName}: one leader, ${plural(servers.length, "member")} connected`;
   try {
     const target = await findTarget(callOf(server, context), server.databaseName);
     if (typeof target === "string") await writeAndDelete(server, context);
     else await transact(server, context, ...probeOperations(target, randomUUID()));
-    return `${members}, a write was committed`;
+    return `${members}, test write committed`;
   } catch (error) {
-    if (error instanceof NotAllowedError) return `${members}; a write is not proved: ${error.message}`;
+    if (error instanceof NotAllowedError) return `${members}, test write skipped because ${error.message}`;
     throw error;
   }
 }
@@ -67,15 +68,16 @@ export async function proveRows(server: ServerRef, counted: string, context: Con
   const source = JSON.parse(counted) as Readonly<Record<string, number>>;
   const total = Object.values(source).reduce((sum, count) => sum + count, 0);
   const tables = NETWORK_TABLES.filter((table) => (source[table] ?? 0) > 0);
-  const note = `${server.databaseName}: made from all ${total} rows of its source`;
+  const note = `${server.databaseName}: created from the complete source file (${plural(total, "row")})`;
   if (tables.length === 0) return note;
   const selects = tables.map((table) => ({ op: "select", table, where: [], columns: ["_uuid"] }));
   const reply = await transact(server, context, ...selects);
   const has = selected.parse(reply).reduce((sum, { rows }) => sum + rows.length, 0);
   const had = tables.reduce((sum, table) => sum + (source[table] ?? 0), 0);
   const what = tables.includes("Datapath_Binding") ? "datapaths" : "switches and routers";
-  if (has * 2 < had) throw new Error(`${serverText(server)} has ${has} ${what}, and its source had ${had}`);
-  return `${note}; ${has} ${what}${has === had ? "" : `, ${had} before`}`;
+  if (has * 2 < had)
+    throw new Error(`${serverText(server)} has too few ${what}: ${has}, but the source file had ${had}`);
+  return `${note}; ${what}: ${has}${has === had ? "" : ` (previously ${had})`}`;
 }
 
 /**
@@ -88,19 +90,21 @@ export function northdProof(nb: ServerRef, sb: ServerRef, context: Context): () 
   let wanted: number | undefined;
   return async () => {
     const north = await read(nb, "NB_Global");
-    if (north?.hadNorthd !== true) return "ovn-northd: not proved, because it has never written to these databases";
+    if (north?.hadNorthd !== true) return "ovn-northd: not tested, because it has never written to these databases";
     const raise = { op: "mutate", table: "NB_Global", where: [], mutations: [["nb_cfg", "+=", 1]] };
     try {
       wanted ??= (await read(nb, "NB_Global", raise))?.nbCfg;
     } catch (error) {
-      if (error instanceof NotAllowedError) return `ovn-northd: not proved, because ${error.message}`;
+      if (error instanceof NotAllowedError) return `ovn-northd: not tested, because ${error.message}`;
       throw error;
     }
     // Each number alone can be left over from a database that was restored to another time.
     const inSouth = (await read(sb, "SB_Global"))?.nbCfg ?? 0;
     const arrived = Math.min(north.nbCfg, north.sbCfg, inSouth);
-    if (wanted !== undefined && arrived >= wanted) return `ovn-northd: translates (nb_cfg ${wanted} arrived)`;
-    const seen = `it has ${inSouth}; ${nb.databaseName} has nb_cfg ${north.nbCfg} and sb_cfg ${north.sbCfg}`;
-    throw new Error(`ovn-northd does not translate: nb_cfg ${wanted} has not arrived in ${sb.databaseName} (${seen})`);
+    if (wanted !== undefined && arrived >= wanted) return `ovn-northd: working (nb_cfg ${wanted} reached Southbound)`;
+    const seen = `Southbound has nb_cfg ${inSouth}; Northbound has nb_cfg ${north.nbCfg} and sb_cfg ${north.sbCfg}`;
+    throw new Error(
+      `ovn-northd is not processing changes: the test value nb_cfg ${wanted} has not reached ${sb.databaseName} (${seen})`,
+    );
   };
 }

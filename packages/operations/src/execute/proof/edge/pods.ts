@@ -15,6 +15,6 @@ export async function provePods(
   const pods = listed.filter(({ node }) => (node === undefined ? absent.length === 0 : !absent.includes(node)));
   if (pods.length === 0) throw new Error(`no pod has the labels ${selector}`);
   const late = pods.filter(({ isReady }) => !isReady).map(({ name }) => name);
-  if (late.length > 0) throw new Error(`pods are not ready: ${late.join(", ")}`);
+  if (late.length > 0) throw new Error(`${late.length === 1 ? "a pod is" : "pods are"} not ready: ${late.join(", ")}`);
   return `pods ${selector}: ${pods.length} ready`;
 }

@@ -1,7 +1,7 @@
 /** Tries a proof until it succeeds or its time is over. */
 import { setTimeout as pause } from "node:timers/promises";
 import { PlanError } from "../../../plan/error.ts";
-import { HERE } from "@ovnha/cluster/core";
+import { formatDuration, HERE } from "@ovnha/cluster/core";
 import type { Context } from "../../edge/context.ts";
 import { pauseAfter } from "../../edge/wait.ts";
 import type { Facts } from "../../../plan/journal.ts";
@@ -29,7 +29,7 @@ export async function prove(
     } catch (cause) {
       signal?.throwIfAborted();
       const waitedMs = performance.now() - startMs;
-      const reason = `${(cause as Error).message}, after ${Math.round(waitedMs / 1000)} s`;
+      const reason = `${(cause as Error).message} (waited ${formatDuration(waitedMs)})`;
       if (waitedMs > waitMs) throw new PlanError("TOOL_FAILED", reason, { remedy, cause });
       await pause(pauseAfter(waitedMs), undefined, { signal });
     }
@@ -61,7 +61,7 @@ function attemptOf(proof: Proof, context: Context): () => Promise<string> {
       return async () => {
         try {
           outputOf(await context.host(HERE).exec(proof.command, { timeoutMs: PING_MS }));
-          return "network: a pod reaches its gateway";
+          return "network: a pod can reach its gateway";
         } catch (cause) {
           throw new Error(`${commandText(proof.command)} failed: ${(cause as Error).message}`, { cause });
         }
