@@ -95,6 +95,7 @@ function printOdds(terminal: Terminal, rows: readonly Odds[], options: Options):
     each.failovers.meanMs === 0 ? "-" : `${each.failovers.perYear.toFixed(1)} × ${duration(each.failovers.meanMs)}`,
   ]);
   terminal.out(`${table(terminal, HEAD, cells, { dispensable: ["sampled", "losses"] })}\n`);
+  print(terminal, `${dim("sampled: minutes without quorum in a random simulation, as a cross-check")}\n`);
   print(terminal, `${dim("losses: how often machine or zone failures cause a quorum loss")}\n`);
   print(terminal, `${dim("failovers: how often only the leader fails × the time to elect a new leader")}\n`);
   for (const line of zoneNotes(first)) print(terminal, `note  ${line}\n`);
@@ -117,7 +118,7 @@ function zoneNotes({ zones, members, ghosts, decisiveZones, zoneAvailability }: 
       ? ["zones never fail in this calculation; add --zone-availability 99.9% to include zone outages"]
       : [];
   if (decisiveZones.length === 0) return [...notes, "the quorum survives the outage of any one zone"];
-  const names = decisiveZones.map((zone) => `zone ${zone} (${zones[zone - 1]} of ${members})`).join(" or ");
+  const names = decisiveZones.map((zone) => `zone ${zone} (${zones[zone - 1]} of ${members} members)`).join(" or ");
   const remedy =
     ghosts > 0
       ? "remove the stale server IDs, and spread the members over three zones"

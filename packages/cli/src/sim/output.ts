@@ -41,7 +41,9 @@ export function printRun(
   const { word, text, isJudged } = run.verdict;
   say(`${isJudged === false ? bold("not evaluated") : verdictInColour(terminal, word)}  ${text}`);
   say(
-    dim(`${run.scenario}, OVS ${run.profile}, seed ${run.seed}: ${duration(run.endUs / 1000)}, ${run.events} events`),
+    dim(
+      `${run.scenario}, OVS ${run.profile}, seed ${run.seed}: ${duration(run.endUs / 1000)}, ${count(run.events, "event")}`,
+    ),
   );
   say("");
   for (const line of timeline(run, Math.max(40, Math.min(terminal.columns - 8, 110)))) terminal.out(`${line}\n`);

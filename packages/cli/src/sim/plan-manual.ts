@@ -21,7 +21,12 @@ export function printManual(terminal: Terminal, steps: readonly Step[], wait: Wa
   say(`Follow these steps ${places.join(", then ")}:`);
   const common = {
     ...last,
-    gate: wait === "joined" && restarts.length > 1 ? ["the previous member is connected again"] : last.gate,
+    gate:
+      wait === "healthy" || restarts.length === 1
+        ? last.gate
+        : [...(wait === "joined" ? [] : last.gate), "the previous member is connected again"],
+    // A fixed wait can be longer than the time that a member gets to come back.
+    gateWithinMs: Math.max(last.gateWithinMs, typeof wait === "number" ? wait : 0),
     backOut: "do not restart another member. Bring the missing member back, and check its log",
   };
   printStep(

@@ -21,7 +21,7 @@ import { breathe, withProgress } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print, table } from "../terminal/text.ts";
 import type { PlanOptions, Question } from "./plan-options.ts";
-import { nameIn } from "./plan-text.ts";
+import { KICK_ONLY_IF_GONE, nameIn } from "./plan-text.ts";
 import { printNext } from "./next-command.ts";
 
 export async function printMap(
@@ -39,10 +39,12 @@ export async function printMap(
   const found = await smallestWaits({ ...question, signal, breathe }, map.downsMs).finally(terminal.progress.clear);
   // A table of a cluster with an inactive member describes it as it would be after the repair.
   const repair = (live?.inactive ?? []).map(({ member }) => nameIn(live, member)).join(", ");
-  const answer =
+  const advice =
     repair === ""
       ? found.answer
       : `Do not restart any member until you have reconnected ${repair} to the cluster. ${found.answer}`;
+  // The advice treats unresponsive servers as stale, but they may be only down.
+  const answer = (live?.ghosts ?? 0) > 0 ? `${advice} ${KICK_ONLY_IF_GONE}` : advice;
   if (options.json === true) printJson(terminal, { ...map, ...found, answer });
   else {
     print(terminal, `${colours(terminal).bold(answer)}\n\n`);

@@ -90,7 +90,8 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   }
   if (!found.meetsTarget)
     say(`\n${bold("Do this instead")}: ${describe(instead, live)}. ${dim(`Writes ${outage(instead)}.`)}`);
-  const kicks = instead.kickGhosts || found.steps[0]?.ovnha?.[0]?.startsWith("ovnha kick ") === true;
+  const kicks =
+    instead.kickGhosts || (live?.ghosts ?? 0) > 0 || found.steps[0]?.ovnha?.[0]?.startsWith("ovnha kick ") === true;
   if (!hasCommands)
     say(
       "\n`ovnha restart` and `ovnha replace` refuse this plan, because the cluster would lose its quorum. Add members first.",
@@ -118,7 +119,7 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   printCommands(terminal, found.steps);
 }
 
-const KICK_ONLY_IF_GONE =
+export const KICK_ONLY_IF_GONE =
   "If an unresponsive server is only down or unreachable, bring it back and run `ovnha sim plan` again. Remove its server ID only if the server is permanently gone, because a removed server cannot rejoin with its database file.";
 
 function printCommands(terminal: Terminal, steps: RestartAdvice["steps"]): void {

@@ -1,4 +1,5 @@
 /** `ovnha sim replay`: runs a saved failure again, or makes a failing schedule as small as possible. */
+import { quote } from "@ovnha/runner";
 import { OUTCOMES, replayFinding, type Scenario, shrink, simulate } from "@ovnha/simulator/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -46,10 +47,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (towards !== undefined && !OUTCOMES.includes(towards))
         throw new UsageError(`--towards ${towards}: unknown outcome; use ${OUTCOMES.join(", ")}`);
       const scenario = await readScenario(name);
-      if (options.shrink === true) return end(await makeSmall(terminal, scenario, options));
+      if (options.shrink === true) return end(await makeSmall(terminal, name, scenario, options));
       if (scenario.found === undefined)
         throw new UsageError(
-          `${name} contains no saved failure. Save one with \`ovnha sim replay ${name} --shrink --save FILE\`, or run the scenario with \`ovnha sim run ${name}\`.`,
+          `${name} contains no saved failure. Save one with \`ovnha sim replay ${quote(name)} --shrink --save FILE\`, or run the scenario with \`ovnha sim run ${quote(name)}\`.`,
         );
       end(await runAgain(terminal, name, scenario, options));
     });
@@ -77,14 +78,14 @@ async function runAgain(
   return found.outcome === "gone" ? EXIT.warning : exitOfVerdict(run.verdict.word, found.failures.length === 0);
 }
 
-async function makeSmall(terminal: Terminal, scenario: Scenario, options: Options): Promise<number> {
+async function makeSmall(terminal: Terminal, name: string, scenario: Scenario, options: Options): Promise<number> {
   const seed = options.seed ?? scenario.found?.seed ?? 1;
   const { towards, tries, save, json } = options;
   const { signal } = terminal;
   const small = await shrink(scenario, seed, { attempts: tries, towards, signal, breathe });
   terminal.onOutcome?.(small?.run.verdict.word ?? "gone");
   if (small === undefined) {
-    print({ ...terminal, out: terminal.err }, whyNothing(scenario, seed, towards));
+    print({ ...terminal, out: terminal.err }, whyNothing(name, scenario, seed, towards));
     return signal.aborted ? EXIT.interrupted : EXIT.warning;
   }
   saveScenario(small.scenario, save);
@@ -94,12 +95,12 @@ async function makeSmall(terminal: Terminal, scenario: Scenario, options: Option
 }
 
 /** Why there is nothing to make smaller, and what to do instead. */
-function whyNothing(scenario: Scenario, seed: number, towards: string | undefined): string {
+function whyNothing(name: string, scenario: Scenario, seed: number, towards: string | undefined): string {
   const { verdict } = simulate(scenario, { seed, trace: "none" });
-  const result = `Nothing to shrink. Seed ${seed} of ${scenario.name} ends as "${verdict.word}" (${verdict.text})`;
-  if (towards !== undefined) return `${result}, not as ${towards}; try another --seed.\n`;
+  const result = `Nothing to shrink. Seed ${seed} of ${name} ends as "${verdict.word}" (${verdict.text})`;
+  if (towards !== undefined) return `${result}, not as "${towards}". Try another --seed.\n`;
   const isExpected = scenario.expect.verdict?.includes(verdict.word) === true;
   const why = isExpected ? "as the scenario expects" : "which is not a failure";
-  if (verdict.word === "safe") return `${result}, ${why}; try another --seed.\n`;
-  return `${result}, ${why}. To find the steps that lead to this outcome:\n  ovnha sim replay ${scenario.name} --shrink --towards ${verdict.word}\n`;
+  if (verdict.word === "safe") return `${result}, ${why}. Try another --seed.\n`;
+  return `${result}, ${why}. To find the steps that lead to this outcome:\n  ovnha sim replay ${quote(name)} --shrink --seed ${seed} --towards ${verdict.word}\n`;
 }

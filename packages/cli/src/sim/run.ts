@@ -63,9 +63,10 @@ async function runOne(name: string, given: Scenario, options: Options, terminal:
   const isChecked = until === undefined && expectsSomething(scenario);
   if (options.json === true) printJson(terminal, { ...run, trace: undefined, failures, causes: outageCauses(run) });
   else printRun(terminal, run, { story: options.story === true, failures, isChecked });
+  const warn = (text: string): void => print({ ...terminal, out: terminal.err }, text);
   const firstMs = Math.min(...scenario.steps.map((step) => ("at" in step ? step.at.ms : 0)));
   if (until !== undefined && Number.isFinite(firstMs) && firstMs >= until)
-    terminal.err(
+    warn(
       `The run ended after ${duration(until)}, before the first step of ${scenario.name} at ${duration(firstMs)}. Increase --until to include that step.\n`,
     );
   for (const file of write) {
@@ -74,8 +75,7 @@ async function runOne(name: string, given: Scenario, options: Options, terminal:
       writeOutput(file, run.trace.map((event) => `${JSON.stringify(event)}\n`).join(""));
     else writeOutput(file, simulatorPage({ scenario, seed }));
   }
-  if (run.isTraceCut)
-    terminal.err("The run has too many events, so its trace is truncated. Shorten the run with --until.\n");
+  if (run.isTraceCut) warn("The run has too many events, so its trace is truncated. Shorten the run with --until.\n");
   if (options.json !== true && write.length === 0) {
     const again = ["run", name, "--seed", seed, ...(until === undefined ? [] : ["--until", `${until}ms`])];
     if (options.story === true)

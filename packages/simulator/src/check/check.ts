@@ -262,7 +262,7 @@ export class Check {
       this.violated(
         "speech",
         name,
-        `${name} sends its vote of term ${term} for ${vote.slice(0, 4)} before it is on disk`,
+        `${name} sends its vote for ${vote.slice(0, 4)} in term ${term} before the vote is on disk`,
       );
   }
 

@@ -38,7 +38,10 @@ export function findScenario(what: string): Scenario {
 
 function readScenario(file: string): Scenario {
   const { size } = statSync(file);
-  if (size > FILE_MAX) throw new ScenarioError(`${file} has ${size} bytes; at most ${FILE_MAX} are allowed`);
+  if (size > FILE_MAX)
+    throw new ScenarioError(
+      `${file} is larger than ${FILE_MAX >> 20} MiB, the limit for a scenario file; check the path, or shorten the file`,
+    );
   const text = textOfBytes(readFileSync(file), (why) => {
     throw new ScenarioError(`${file} ${why}`);
   });

@@ -78,7 +78,8 @@ export class EventQueue {
 
   #pushLater(event: Pending): void {
     const heap = this.#later;
-    if (heap.length >= PENDING_MAX) throw new RangeError(`more than ${PENDING_MAX} pending events`);
+    if (heap.length >= PENDING_MAX)
+      throw new RangeError(`the simulation has more than ${PENDING_MAX} pending events; use fewer writes or members`);
     let at = heap.length;
     heap.push(event);
     while (at > 0) {

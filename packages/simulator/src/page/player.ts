@@ -3,6 +3,7 @@ import { ABOUT_JOINS, capitalized } from "../plan/rule.ts";
 import { type Cause, causesOf, outageCauses } from "../run/cause.ts";
 import { prepareWorld } from "../run/run.ts";
 import { simulate } from "../run/simulate.ts";
+import { counted } from "../plural.ts";
 import { NO_RECOVERY, type Outage, type Run } from "../run/trace.ts";
 import { formatScenario } from "../scenario/format.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -85,6 +86,7 @@ function answerOf(run: Run, why: string | undefined, story: Story): Answer {
   const but = flaw === undefined ? "" : `, but ${flaw}`;
   const lines = [
     aboutSilent(story),
+    aboutStale(story),
     `${capitalized(text)}.`,
     why !== undefined && `Why: ${why}.`,
     quorum.ghosts > 0 && "A wiped master leaves a stale server ID, which counts toward the quorum but never votes.",
@@ -106,6 +108,13 @@ function aboutSilent({ choices: { silentIds = [], ghosts = 0, members, kick }, s
   const names = silentIds.slice(0, ghosts).map((id, i) => `${id} (here m${members + i + 1})`);
   const assumed = `This run treats ${names.join(", ")} as ${kick ? "permanently gone" : "down"}. ${IF_ONLY_DOWN}`;
   return scenario === undefined && names.length > 0 && assumed;
+}
+
+/** The recovery advice can name a stale ID, which must not be mistaken for one of the reader's cluster. */
+function aboutStale({ choices: { silentIds = [], ghosts = 0 }, scenario }: Story): string | false {
+  const stale = ghosts - silentIds.length;
+  const text = `This run starts with ${counted(stale, "stale server ID")}. Simulated IDs differ from those of your cluster.`;
+  return scenario === undefined && stale > 0 && text;
 }
 
 export class Player {

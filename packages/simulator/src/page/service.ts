@@ -4,7 +4,7 @@ import { runSeed, type SeedResult } from "../search/sweep.ts";
 import type { Moment } from "./moment.ts";
 import { type Explanation, explain } from "./paste.ts";
 import { type Overview, Player } from "./player.ts";
-import { type Choices, planOf, scenarioOf, type Story } from "./story.ts";
+import { type Choices, IF_ONLY_DOWN, planOf, scenarioOf, type Story } from "./story.ts";
 
 export type Tried = Pick<SeedResult, "seed" | "word" | "longestOutageMs">;
 
@@ -28,7 +28,8 @@ export class Service {
   /** Returns the wait that `ovnha sim plan` gives for these choices. It does not depend on their wait. */
   async advise(choices: Choices): Promise<Advice> {
     const { answer, smallestWaitsMs } = await smallestWaits(planOf(choices), [choices.downMs]);
-    return { text: answer, waitMs: smallestWaitsMs[0] };
+    const mayBeDown = choices.silentIds !== undefined && (choices.ghosts ?? 0) > 0;
+    return { text: mayBeDown ? `${answer} ${IF_ONLY_DOWN}` : answer, waitMs: smallestWaitsMs[0] };
   }
 
   trySeed(story: Story, seed: number): Tried {

@@ -20,7 +20,7 @@ export type Choices = {
   readonly kick: boolean;
   /** Configured ids that no server has when the plan begins. Default: 0. */
   readonly ghosts?: number | undefined;
-  /** The real ids that the ghosts stand for. A status does not tell whether their servers are gone or only down. */
+  /** The real IDs of the first ghosts, whose servers may be only down. Any further ghosts are stale. */
   readonly silentIds?: readonly string[] | undefined;
 };
 
@@ -100,7 +100,11 @@ export function ownCut(clicks: readonly Click[], link: Omit<Click, "act">): numb
 function plannedBy(choices: Choices): Scenario {
   const planned = whatIf(planOf(choices));
   if (choices.silentIds === undefined || choices.kick) return planned;
-  return { ...planned, steps: planned.steps.filter(({ action }) => action.do !== "wipe") };
+  const onlyDown = choices.silentIds.map((_, i) => `m${choices.members + i + 1}`);
+  return {
+    ...planned,
+    steps: planned.steps.filter(({ action }) => action.do !== "wipe" || !onlyDown.includes(action.target)),
+  };
 }
 
 /** Returns the scenario that is simulated and exported. Throws `ScenarioError` if there can be none. */
@@ -136,7 +140,7 @@ export function withClick(story: Story, click: Click): Story {
 /** Returns the story of the same cluster, to which nothing happens. */
 export function calmStory({ choices, scenario, seed }: Story): Story {
   const planned = scenarioOf({ choices: { ...choices, ghosts: 0 }, scenario, clicks: [], seed });
-  const about = { name: "calm", title: "A cluster of your own to break", reason: "", found: undefined };
+  const about = { name: "calm", title: "A healthy cluster to experiment with", reason: "", found: undefined };
   const calm: Scenario = { ...planned, ...about, steps: [], expect: {}, forMs: 120_000 };
   return { choices, scenario: writeScenario(calm), clicks: [], seed };
 }

@@ -144,7 +144,7 @@ function legend(map: HeatMap, y: number): string {
   });
   const line = `<line x1="12" x2="28" y1="${y + 34}" y2="${y + 34}" class="border"/><text x="34" y="${y + 38}" class="key">above this line, the next member stops before the previous one is back</text>`;
   if (needsCondition(map))
-    parts.push(`<text x="12" y="${y + 58}" class="key">no fixed wait is safe: a real join takes longer</text>`);
+    parts.push(`<text x="12" y="${y + 58}" class="key">no fixed wait is safe: real joins are not instant</text>`);
   return parts.join("") + (map.waits.some((wait) => typeof wait === "number") ? line : "");
 }
 

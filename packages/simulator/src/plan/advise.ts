@@ -54,7 +54,9 @@ export function advise(question: TimerQuestion): TimerAdvice {
   const { members = 3, rttMs = 1, fsyncMs = 2, longestJobMs = 0, falsePerDay = 0.01, currentMs = 1000 } = question;
   const { stalls } = question;
   if (!(stalls.p50Ms > 0) || stalls.p99Ms < stalls.p50Ms || stalls.perDay < 0 || !(falsePerDay > 0))
-    throw new ScenarioError("stalls: p50 must be above 0 and at most p99, perDay 0 or more, and falsePerDay above 0");
+    throw new ScenarioError(
+      "invalid stall settings: the median must be above 0 and at most the 99th percentile, perDay must be 0 or more, and falsePerDay must be above 0",
+    );
   if (!Number.isInteger(members) || members < 1 || members > 99)
     throw new ScenarioError(`members must be an integer from 1 to 99, not ${members}`);
   if (currentMs < LEAST_MS || currentMs > MOST_MS)

@@ -199,13 +199,13 @@ function whyInactive(
       return `it still acts as the leader of term ${own.term}, but ${leader ?? "another server"} is the leader of term ${term}`;
     if (role === "candidate") return "it is a candidate and has no leader";
     if (own.status.leader === "unknown") return "it has no leader";
-    if (own.term < term) return `it is in term ${own.term}, and other members are in term ${term}`;
+    if (own.term < term) return `it is in term ${own.term}, but other members are in term ${term}`;
   }
   if (answers.get(id) === false) return "it reports to clients that it is not connected to the cluster";
   const lead = reports.find((report) => report.id === leader && report.status.role === "leader");
   const ms = lead?.status.servers?.find(({ short }) => short === id)?.lastMessageMs;
   if (lead === undefined || ms === undefined || ms <= silenceMaxMs(lead)) return undefined;
-  return `the leader received its last message ${formatDuration(ms)} ago`;
+  return `the leader last received a message from it ${formatDuration(ms)} ago`;
 }
 
 /** Looks for signs of life of a member that gave no status. */

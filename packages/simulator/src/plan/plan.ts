@@ -273,7 +273,7 @@ function whyOf(
     return `a wiped member rejoins under a new server ID, and its old ID still counts toward the quorum. After restart ${fatalStep ?? "?"}, too few servers can vote`;
   if (asked.word === "fatal")
     return ghosts > 0
-      ? `stale server IDs leave only ${members} of ${configured} configured servers able to vote, and this plan leaves fewer than the quorum of ${Math.floor(configured / 2) + 1}`
+      ? `only ${members} of ${configured} configured servers can vote, and this plan leaves fewer than the quorum of ${Math.floor(configured / 2) + 1}`
       : "the quorum or acknowledged writes are lost in at least one simulated run";
   if (asked.word === "blocked" && asked.wipe && !asked.kick)
     return "the plan waits for all configured servers, but a wiped member's old server ID never reconnects. Remove the old ID";

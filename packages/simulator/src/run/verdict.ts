@@ -58,7 +58,7 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
     return {
       word: "violation",
       text: `${counted(ackedLost, "acknowledged write is", "acknowledged writes are")} lost`,
-      recovery: `rebuild the cluster from the database file of ${bestFile(world)}`,
+      recovery: rebuildAdvice(world),
     };
   if (violations.length > 0)
     return { word: "violation", text: violations[0]?.text ?? "", recovery: recoveryOf(world, lead) };
@@ -66,13 +66,13 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
     return {
       word: "permanent",
       text: "the quorum is permanently lost: no member has a database file",
-      recovery: "restore the database from a backup",
+      recovery: rebuildAdvice(world),
     };
   if (lead === undefined && returning < needed)
     return {
       word: "permanent",
       text: `the quorum is permanently lost: it needs ${needed} of ${counted(configured, "configured server")}, but ${returning === 0 ? "none has" : `only ${counted(returning, "still has", "still have")}`} the original database file`,
-      recovery: `rebuild the cluster from the database file of ${bestFile(world)} (ovsdb-tool cluster-to-standalone)`,
+      recovery: rebuildAdvice(world),
     };
   if (lead === undefined)
     return {
@@ -100,7 +100,7 @@ function recoveryOf(world: World, lead: Lead): string {
   const down = world.hosts.filter(({ server, isMember }) => server === undefined && isMember);
   const refused = down.filter(({ refusal }) => refusal !== undefined);
   if (refused.length > 0)
-    return `${refused.map(({ name, refusal }) => `${name} fails to start (${refusal})`).join("; ")}. Remove ${refused.length === 1 ? "its server ID, and let it" : "their server IDs, and let them"} rejoin`;
+    return `${refused.map(({ name, refusal }) => `${name} fails to start (${refusal})`).join("; ")}. Remove ${refused.length === 1 ? "its server ID, then add it as a new member" : "their server IDs, then add them as new members"}`;
   if (lead === undefined) {
     if (down.length > 0) return `start ${down.map(({ name }) => name).join(", ")}`;
     if (isDeadlocked(world)) return "upgrade the members that run an OVS version before 3.3";
@@ -181,8 +181,15 @@ function newestConfiguration(world: World): Servers {
   return best?.servers ?? {};
 }
 
+function rebuildAdvice(world: World): string {
+  const member = bestFile(world);
+  return member === undefined
+    ? "restore the database from a backup"
+    : `rebuild the cluster from the database file of ${member} (ovsdb-tool cluster-to-standalone)`;
+}
+
 /** The disk with the newest log: the highest last term, then the highest last index. */
-function bestFile(world: World): string {
+function bestFile(world: World): string | undefined {
   let best: { readonly name: string; readonly term: number; readonly index: number } | undefined;
   for (const { disk, name, server, lastChain } of world.hosts) {
     if (disk.header === undefined || disk.header.remote_addresses !== undefined) continue;
@@ -191,7 +198,7 @@ function bestFile(world: World): string {
     if (best === undefined || term > best.term || (term === best.term && disk.index > best.index))
       best = { name, term, index: disk.index };
   }
-  return best?.name ?? "no member: every file is gone";
+  return best?.name;
 }
 
 /** Number of acknowledged writes that are missing from the log of the leader. */

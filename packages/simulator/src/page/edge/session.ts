@@ -208,7 +208,7 @@ export class Session {
     if (this.#writeAddress())
       try {
         await navigator.clipboard.writeText(location.href);
-        this.notice = "The link is copied.";
+        this.notice = "Link copied.";
       } catch {
         this.notice = "Copy the link from the address bar.";
       }

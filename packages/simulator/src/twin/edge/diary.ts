@@ -62,7 +62,7 @@ export class Diary {
 /** Returns in a sentence how far an interrupted run came. */
 export function tellInterruption({ during, atMs, stepsDone, steps, last }: Interruption): string {
   if (during === "forming") return "interrupted while the cluster was being created; there is nothing to compare";
-  const where = `interrupted ${formatDuration(atMs)} into the schedule, at step ${stepsDone} of ${steps}`;
+  const where = `interrupted ${formatDuration(atMs)} into the schedule, ${stepsDone === 0 ? "before the first step" : `at step ${stepsDone} of ${steps}`}`;
   if (during === "settling") return `${where}, while waiting for writes to succeed`;
   return last === undefined ? where : `${where} ("${last}")`;
 }
