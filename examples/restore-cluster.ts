@@ -30,6 +30,6 @@ void inLab({ about, onSite: "takes a temporary backup, and only prints the plan"
   });
   if (result.outcome === "stopped") throw new Error(`${result.reason}; ${result.remedy}`);
   const { size } = await lab.switches();
-  console.log(`${size} of ${SWITCHES} switches were recovered`);
+  console.log(`${size} of ${SWITCHES} switches were restored`);
   if (size !== SWITCHES) process.exitCode = 1;
 });

@@ -61,8 +61,9 @@ async function untilLeaderless({ site }: Lab): Promise<void> {
     const [{ leader, quorum }] = assess(observation).databases as [DatabaseVerdict];
     if (leader !== undefined) continue;
     console.log(
-      `\n   The quorum (${quorum.needed} of ${quorum.configured} votes) is lost. With no leader, the client cannot write.`,
+      `\n   The cluster has lost its quorum: it needs votes from ${quorum.needed} of ${quorum.configured} server IDs.`,
     );
+    console.log("   With no leader, the client cannot write.");
     return;
   }
   throw new Error(`the demo expected a quorum loss, but the cluster still has a leader after ${seconds(WAIT_MS)}`);

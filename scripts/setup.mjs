@@ -107,7 +107,7 @@ export function setup() {
   if (done.status !== 0) {
     process.stderr.write(`${done.stdout ?? ""}${done.stderr ?? ""}${done.error?.message ?? ""}\n`);
     console.error(
-      "The install failed. It needs the npm registry within reach, and a lock file that fits the manifests.",
+      "The install failed. Check that the npm registry is reachable, and that\npnpm-lock.yaml is up to date with the package.json files.",
     );
     process.exit(done.status || 1);
   }

@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import { hostRunners, observe, readSite, serverRowOf, type Site, tlsOf, unixctl } from "@ovnha/cluster";
 import { openNorthbound } from "@ovnha/ovn";
 import { type OpenOptions, OutcomeUnknownError, TransportError } from "@ovnha/ovsdb";
-import { endCommands, IS_SOURCE, ovnha } from "./ovnha.ts";
+import { endCommands, IS_SOURCE, OVNHA_COMMAND, ovnha } from "./ovnha.ts";
 
 export interface Example {
   /** What follows `npm` in a clone. Default: `run example:NAME`. */
@@ -139,7 +139,7 @@ export async function inSandbox(folder: string, run: (lab: Lab) => Promise<void>
     const { site, control } = JSON.parse(line) as { readonly site?: string; readonly control?: string };
     if (site !== undefined) return await run(new Lab(await readSite(site), folder, control));
   }
-  throw new Error("the sandbox did not start");
+  throw new Error(`the sandbox did not start; to see why, run: ${OVNHA_COMMAND} sandbox`);
 }
 
 /** Runs an example on a sandbox, or on the cluster of `--site`. */

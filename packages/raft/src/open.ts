@@ -137,7 +137,7 @@ function applyRecord(node: RaftNode, number: number, record: LogRecord): void {
       if (record.note !== "left") return;
       throw new RaftError(
         "NOT_A_MEMBER",
-        `record ${number} shows that this server has left the cluster; it cannot return with this file, so create a new one with "ovsdb-tool join-cluster"`,
+        `record ${number} shows that this server has left the cluster; it cannot rejoin with this file, so create a new one with "ovsdb-tool join-cluster"`,
       );
     case "commit_index":
       if (record.commit_index < node.commitIndex)

@@ -214,7 +214,11 @@ export class Matching {
       if (stored === undefined && isRemoved(wanted)) continue;
       const holder = given[DERIVED] && stored?.referrers.find((link) => link.column === column)?.from;
       if (holder !== undefined && holder !== parent?.stored)
-        this.refuse(wanted, undefined, `${quoted(holder.key)} has a port of this name; use port() with other names`);
+        this.refuse(
+          wanted,
+          undefined,
+          `${quoted(holder.key)} already has a port with this generated name; create the ports with port(), and choose different names`,
+        );
       wanted.stored = stored;
       if (stored?.key !== key) fresh.set(key, wanted);
       if (stored !== undefined) this.byStored.set(stored, wanted);

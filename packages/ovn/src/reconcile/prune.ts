@@ -76,7 +76,7 @@ function whyKept({ matching, drafts }: Planning, doomed: ReadonlySet<Stored>, st
       if (isNeeded) return `${name} refers to it`;
       continue;
     }
-    if (matching.staysBorrowed(stored, link)) return `${name} contains it`;
+    if (matching.staysBorrowed(stored, link)) return `${name} still contains it`;
     if (!isPort && drafts.all.get(from)?.action === "keep") return `its parent ${name} is kept`;
     if (column.type.min === 0 || (drafts.all.get(from)?.edits.get(column)?.added.size ?? 0) > 0) continue;
     const siblings = [...elementsOf(from.row[column.name])].map((uuid) => inventory.get(uuid) as Stored);

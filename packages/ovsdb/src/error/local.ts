@@ -46,9 +46,10 @@ export class ExpectationError extends OvsdbError {
   readonly actual: number;
   constructor(expected: number, actual: number, fields: OvsdbErrorFields = {}) {
     const what = fields.operation?.table === undefined ? "" : ` in ${fields.operation.table}`;
+    const outcome = fields.details === undefined ? "" : `; ${fields.details}`;
     super(
       "EXPECTATION",
-      `expected ${expected} ${expected === 1 ? "row" : "rows"}${what}, but ${actual} matched`,
+      `expected ${expected} ${expected === 1 ? "row" : "rows"}${what}, but ${actual} matched${outcome}`,
       fields,
     );
     this.expected = expected;

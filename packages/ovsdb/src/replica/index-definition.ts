@@ -70,7 +70,7 @@ export function compileIndex(
     if (need === "map" && type.value === undefined)
       throw new ValueError(table.name, column, "an index by map key needs a map column");
     if (need === "many" && type.value === undefined && type.max <= 1) {
-      throw new ValueError(table.name, column, "an index with the option each needs a set or map column");
+      throw new ValueError(table.name, column, "an index with the option `each` needs a set or map column");
     }
     read.push(column);
     return column;
@@ -132,7 +132,8 @@ function byEach(column: string): Reading {
 function byReferences(table: TableSchema, column: string): Reading {
   const type = findColumn(table, column)?.type;
   const [inKeys, inValues] = [type?.key.refTable !== undefined, type?.value?.refTable !== undefined];
-  if (!inKeys && !inValues) throw new ValueError(table.name, column, "is not a reference; name a column that is one");
+  if (!inKeys && !inValues)
+    throw new ValueError(table.name, column, "is not a reference; choose a column that refers to other rows");
   const keysOf = (row: Row): Key[] => {
     const value = row[column];
     if (value instanceof Set) return Array.from(value, keyPart);

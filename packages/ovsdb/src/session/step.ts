@@ -326,7 +326,7 @@ function onError(state: SessionState, link: LinkState, pending: Pending, error: 
     case "legacy-schema":
     case "schema":
     case "conditions":
-      throw new ProtocolError(`${link.at.name} refused a request that every server accepts: ${error.message}`, {
+      throw new ProtocolError(`${link.at.name} refused a standard OVSDB request: ${error.message}`, {
         cause: error,
       });
     case "schema-check":

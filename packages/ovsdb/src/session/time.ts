@@ -157,7 +157,13 @@ export function expireLinks(state: SessionState, nowMs: number): void {
       link.isQuestioned = true;
     } else if (isActive && answerMs(state, link) <= nowMs) {
       if (link.owed.size === 0) request(state, link, "echo", [], { kind: "probe" });
-      else giveUp(state, link, nowMs, `no reply within ${ANSWER_MS} ms, although the server is sending other messages`);
+      else
+        giveUp(
+          state,
+          link,
+          nowMs,
+          `no reply within ${ANSWER_MS / 1000} s, although the server is sending other messages`,
+        );
     } else if (isActive) expireMonitors(state, link, nowMs);
   }
 }

@@ -233,7 +233,7 @@ export class TransactionBuilder {
       throw new ValueError(
         table,
         undefined,
-        "the transaction was sent already; operations belong inside the function given to transact",
+        "the transaction was already sent; add operations only inside the function given to transact",
       );
     if (this.operations.length >= OPERATIONS_MAX)
       throw new ValueError(table, undefined, `a transaction can have at most ${OPERATIONS_MAX} operations; split it`);

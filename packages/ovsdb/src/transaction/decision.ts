@@ -90,7 +90,7 @@ export function decideByRows(
   if (committed === true) return committedBefore(operations);
   if (committed === false && guard !== undefined) return beaten(guard, error);
   const why =
-    "transact: the check against duplicate commits failed, so the server may already have committed this transaction in an earlier attempt";
+    "transact: the transaction was rejected as a possible duplicate; the server may already have committed it in an earlier attempt";
   return { type: "unknown", why, cause: error };
 }
 
@@ -137,6 +137,6 @@ function beaten(guard: Guard, cause: OvsdbError): Decision {
   if (guard.kind === "wait") return { type: "beaten", error: cause };
   // The caller chose the uuid, so the same transaction would fail again.
   const [row] = guard.rows;
-  const message = `a ${row?.table} row with the chosen uuid ${row?.uuid} exists already; nothing was committed`;
+  const message = `a ${row?.table} row with the chosen uuid ${row?.uuid} already exists; nothing was committed`;
   return { type: "failed", error: new DuplicateUuidError(message, { cause, table: row?.table }) };
 }

@@ -259,7 +259,7 @@ export function judgeGuard(guard: Guard, reply: readonly Json[], alone: boolean)
   if (!guard.relative || alone) return { committed: true };
   return {
     committed: "unknown",
-    why: "the rows have the expected values, but another writer may have made the same relative change (an edit or add()). If your edit only sets a desired state, it is safe to retry. To avoid this ambiguity, keep holding a { lock }, or insert a row in the same transaction",
+    why: "the rows have the expected values, but another writer may have made the same relative change (an edit or add()). If your edit only sets a desired state, it is safe to retry. Otherwise a retry may apply the change twice. To avoid this ambiguity, keep holding a { lock }, or insert a row in the same transaction",
   };
 }
 

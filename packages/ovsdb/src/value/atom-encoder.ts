@@ -46,7 +46,7 @@ export function atomEncoder(place: Place, base: BaseType): AtomEncoder {
             place,
             value,
             "is not finite",
-            "OVSDB has no NaN and no Infinity; leave the column out or store a limit",
+            "OVSDB has no NaN and no Infinity; leave the column out, or use a finite number",
           );
         const size = Math.abs(value);
         if (size !== 0 && (size < REAL_SIZE_MIN || size > REAL_SIZE_MAX)) {
@@ -119,7 +119,12 @@ function checkString(place: Place, value: unknown): void {
   if (NUL.test(value as string))
     refuse(place, value, "holds a NUL character", "ovsdb-server cannot store one; remove it");
   if (LONE_SURROGATE.test(value as string))
-    refuse(place, value, "holds half of a surrogate pair", "it is not valid Unicode; check whether the string was cut");
+    refuse(
+      place,
+      value,
+      "holds half of a surrogate pair",
+      "it is not valid Unicode; check whether the string was truncated",
+    );
 }
 
 type Check = (atom: Atom) => void;
@@ -141,8 +146,10 @@ function rangeCheck(place: Place, base: BaseType): Check | undefined {
     if (minLength === 0 && maxLength === Number.POSITIVE_INFINITY) return undefined;
     return (atom) => {
       const length = codePoints(atom as string);
-      if (length < minLength) refuse(place, atom, `is too short (length ${length})`, `use at least ${minLength}`);
-      if (length > maxLength) refuse(place, atom, `is too long (length ${length})`, `use at most ${maxLength}`);
+      if (length < minLength)
+        refuse(place, atom, `is too short (length ${length})`, `the minimum length is ${minLength}`);
+      if (length > maxLength)
+        refuse(place, atom, `is too long (length ${length})`, `the maximum length is ${maxLength}`);
     };
   }
   if (min === undefined && max === undefined) return undefined;

@@ -120,7 +120,7 @@ class ShapeReader {
       refuse(`is not a reference but has the type ${describeColumnType(type)}`, "write true instead of a shape");
     const ours = this.#schemas.program.tables.get(table.name)?.columns.get(column)?.type;
     if (ours !== undefined && !refersAlike(ours, type))
-      refuse("has another type on the server than in the program's schema", "generate the types from the server");
+      refuse("has a different type on the server than in the program's schema", "generate the types from the server");
     const isRequired = columnKind(type) === "scalar";
     if (isRequired && this.#schemas.server.tables.get(table.name)?.columns.has(column) === false)
       refuse("must refer to a row, but the server does not have the column", "leave it out, or upgrade the server");

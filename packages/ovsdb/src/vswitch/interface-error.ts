@@ -10,7 +10,7 @@ export class InterfaceError extends OvsdbError {
 
   constructor(failures: ReadonlyMap<string, string>) {
     const list = [...failures].map(([name, reason]) => `${JSON.stringify(name)}: ${reason}`).join("; ");
-    const remedy = "See the log of ovs-vswitchd, and correct or remove the port";
+    const remedy = "Check the ovs-vswitchd log, and correct or remove the port";
     super("INTERFACE", `ovs-vswitchd could not set up ${list}. ${remedy}`, { origin: "remote", table: "Interface" });
     this.failures = failures;
   }

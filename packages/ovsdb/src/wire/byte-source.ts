@@ -104,7 +104,7 @@ export class ByteSource {
         }
         this.#consume(1);
         if (++this.#spaceBytes > SPACE_BYTES_MAX)
-          throw new ProtocolError(`the server sent ${SPACE_BYTES_MAX} bytes of white space and nothing else`);
+          throw new ProtocolError(`the server sent ${SPACE_BYTES_MAX / 1024} KiB of white space and nothing else`);
       }
       if (!this.#nextChunk()) return -1;
     }
@@ -322,7 +322,7 @@ export class ByteSource {
 
   #checkMemory(bytes: number): void {
     if (bytes > this.#limits.memoryMax)
-      throw beyondLimit("memoryMax", this.#limits, "whose estimated memory use in bytes exceeds");
+      throw beyondLimit("memoryMax", this.#limits, "whose estimated memory use exceeds");
   }
 
   #nextChunk(): boolean {

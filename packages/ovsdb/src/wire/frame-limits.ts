@@ -1,5 +1,6 @@
 /** Limits of the frame reader. They bound the memory and time that a hostile or broken server can cost. */
 import { LimitError } from "../error/index.ts";
+import { formatBytes } from "../error/format-bytes.ts";
 
 /** Limits of one incoming message. Exceeding one ends the connection with a `LimitError` that names the option. */
 export type ReaderLimits = {
@@ -48,9 +49,10 @@ export function resolveLimits(limits: ReaderLimits = {}): ResolvedLimits {
 
 /** The error for a message that exceeds a limit. */
 export function beyondLimit(name: keyof ReaderLimits, limits: ResolvedLimits, what: string): LimitError {
+  const limit = name === "depthMax" ? limits[name] : formatBytes(limits[name]);
   return new LimitError(
     name,
-    `the server sent a message ${what} ${limits[name]}; raise the limit ${name} if such messages are expected`,
+    `the server sent a message ${what} ${limit}; raise the limit ${name} if such messages are expected`,
     { origin: "remote" },
   );
 }

@@ -75,7 +75,7 @@ export function encodeMessage(message: JsonRpcMessage): string {
   const id = message instanceof RequestObject ? (message.id ?? null) : null;
   const params = message.params ?? [];
   if (!Array.isArray(params)) {
-    throw new ProtocolError(`params of ${message.method} must be an array: ovsdb-server hangs up on anything else`, {
+    throw new ProtocolError(`params of ${message.method} must be an array, or ovsdb-server closes the connection`, {
       origin: "local",
     });
   }

@@ -102,12 +102,12 @@ function readRecord(from: Members): LogRecord {
   const term = from.number("term");
   const leader = from.optionalUuid("leader");
   if (leader !== undefined) {
-    if (known(leader) === undefined) throw from.error("the leader is the all-zero server id");
+    if (known(leader) === undefined) throw from.error("the leader is the all-zero server ID");
     return { type: "leader", term, leader, comment };
   }
   const vote = from.optionalUuid("vote");
   if (vote !== undefined) {
-    if (known(vote) === undefined) throw from.error("the vote is for the all-zero server id");
+    if (known(vote) === undefined) throw from.error("the vote is for the all-zero server ID");
     return { type: "vote", term, vote, comment };
   }
   const index = from.optionalNumber("index") ?? 0;

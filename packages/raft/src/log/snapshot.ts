@@ -46,7 +46,8 @@ export function storeSnapshot(node: RaftNode, fx: Effects, data: Json): void {
     election_timer: node.electionTimerMs,
   };
   const kept = node.log.slice(newStart - node.logStart);
-  if (!replaceFile(node, fx, newStart, snapshot, kept)) throw new RaftError("REFUSED", "the disk refuses the snapshot");
+  if (!replaceFile(node, fx, newStart, snapshot, kept))
+    throw new RaftError("REFUSED", "could not write the snapshot to disk");
   node.logSynced = logEnd(node) - 1;
   node.snapshot = snapshot;
   node.log = kept;

@@ -113,12 +113,12 @@ export function profileOf(version: string = DEFAULT_VERSION, overrides: Partial<
   if (parts === undefined)
     throw new RaftError("BAD_PROFILE", `"${version}" is not a version; write it like 3.1.0, 3.7, main or kube-ovn`);
   if (compare(parts, parseVersion(OLDEST_VERSION) ?? parts) < 0)
-    throw new RaftError("BAD_PROFILE", `version ${version} is too old: profiles begin with ${OLDEST_VERSION}`);
+    throw new RaftError("BAD_PROFILE", `version ${version} is too old; use ${OLDEST_VERSION} or newer`);
   if (ALIASES[version] === undefined && !isKnownBranch(parts)) {
     const known = BRANCHES.map(([major, first, last]) =>
       first === last ? `${major}.${first}` : `${major}.${first} to ${major}.${last}`,
     ).join(", ");
-    throw new RaftError("BAD_PROFILE", `no release ${version} is known: profiles are ${known}, main, kube-ovn`);
+    throw new RaftError("BAD_PROFILE", `unknown Open vSwitch version ${version}; use one of ${known}, main, kube-ovn`);
   }
   const behaviour = {} as Record<BehaviourName, boolean>;
   for (const name of BEHAVIOUR_NAMES) behaviour[name] = overrides[name] ?? hasSince(parts, SINCE[name]);

@@ -38,7 +38,7 @@ export function flawOf(node: RaftNode, message: Message): string | undefined {
       if (message.last_index < 1 || message.last_index > INDEX_MAX) return "its index is out of range";
       if (message.term === 0 || message.last_term > message.term) return "its term is older than its snapshot";
       if (message.last_eid === ZERO_UUID) return "its data has no id";
-      if (node.role === "leader" && message.term === node.term) return "this server leads in its term";
+      if (node.role === "leader" && message.term === node.term) return "this server is the leader for that term";
       return flawOfEntry({ servers: message.last_servers, election_timer: message.election_timer });
     case "execute_command_request":
       return message.result === ZERO_UUID ? "its data has no id" : undefined;

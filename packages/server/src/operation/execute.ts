@@ -185,7 +185,9 @@ function select(execution: Execution, members: Members): JsonObject {
     if (seen !== undefined && !isAdded(seen, indexKey({ columns }, row))) continue;
     execution.selectedBytes += sizeOf(row, columns);
     if (execution.selectedBytes > SELECTED_BYTES_MAX)
-      throw exhausted(`the transaction selects more than ${SELECTED_BYTES_MAX} bytes; select less, or use a monitor`);
+      throw exhausted(
+        `the transaction selects more than ${SELECTED_BYTES_MAX / 2 ** 20} MiB; select less, or use a monitor`,
+      );
     rows.push(row);
   }
   if (order.length > 0) rows.sort((a, b) => compareRows(a, b, order));

@@ -191,7 +191,8 @@ export class DatabaseServer implements TransactionHost {
     const [, id = null, requests = null, since] = params;
     const key = sortedJson(id);
     if (session.monitors.has(key)) throw syntaxError(id, "duplicate monitor ID");
-    if (session.monitors.size >= MONITORS_MAX) throw exhausted(`this session has ${MONITORS_MAX} monitors; cancel one`);
+    if (session.monitors.size >= MONITORS_MAX)
+      throw exhausted(`this session has reached the limit of ${MONITORS_MAX} monitors; cancel one`);
     checkMonitorBytes(session, undefined);
     const tables = parseMonitor(requests, served.database, version);
     const known = version === 3 ? changesSince(served.history, since as Json) : undefined;
@@ -224,7 +225,8 @@ export class DatabaseServer implements TransactionHost {
   #lock(session: Session, method: "lock" | "steal", params: readonly Json[]): Json {
     const name = lockName(session, method, params);
     if (session.locks.has(name)) throw syntaxError(params as Json, `must issue "unlock" before new "${method}"`);
-    if (session.locks.size >= LOCKS_MAX) throw exhausted(`this session has asked for ${LOCKS_MAX} locks; unlock one`);
+    if (session.locks.size >= LOCKS_MAX)
+      throw exhausted(`this session has reached the limit of ${LOCKS_MAX} locks; unlock one`);
     if (name.length > LOCK_NAME_MAX)
       throw exhausted(`the name of a lock has more than ${LOCK_NAME_MAX} characters; choose a shorter one`);
     session.lockBytes += name.length;
@@ -259,7 +261,10 @@ function lockName(session: Session, method: string, params: readonly Json[]): st
 function checkMonitorBytes(session: Session, changing: Monitor | undefined): void {
   let bytes = 0;
   for (const [key, monitor] of session.monitors) if (monitor !== changing) bytes += key.length + monitor.size;
-  if (bytes >= KEPT_BYTES_MAX) throw exhausted(`the monitors of this session have ${bytes} bytes; cancel one`);
+  if (bytes >= KEPT_BYTES_MAX)
+    throw exhausted(
+      `this session's monitor requests have reached the limit of ${KEPT_BYTES_MAX / 2 ** 20} MiB; cancel a monitor`,
+    );
 }
 
 function textReply(head: string, body: Iterable<string>, tail: string): Reply {

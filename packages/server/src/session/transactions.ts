@@ -59,7 +59,7 @@ export class Transactions {
     if (session.pending.has(key)) throw syntaxError(params as Json, `${method}: duplicate request ID`);
     if (session.pending.size >= PENDING_MAX || session.pendingBytes >= KEPT_BYTES_MAX)
       throw exhausted(
-        `${session.pending.size} requests with ${session.pendingBytes} bytes wait for an answer; wait for them, or cancel them`,
+        `this session's pending requests have reached the limit (${PENDING_MAX} requests or ${KEPT_BYTES_MAX / 2 ** 20} MiB); wait for them to finish, or cancel them`,
       );
     const request: PendingRequest = {
       session,

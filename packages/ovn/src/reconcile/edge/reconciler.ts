@@ -226,7 +226,7 @@ export class Reconciler {
         if (!mayRepeat || attempt >= ATTEMPTS || left().timeoutMs === 1) {
           // After a lost reply, no other error may say that nothing was committed.
           if (lost !== undefined || !isBeaten) throw lost?.error ?? error;
-          const reason = `another writer changed the same rows on every attempt (attempts: ${attempt}); nothing was committed`;
+          const reason = `another writer changed the same rows on every attempt (attempts: ${attempt}); nothing was committed, so you can retry`;
           throw new ConflictError(attempt, reason, { cause: error });
         }
         if (attempt > 1) await this.pause(Math.min(PAUSE_MS_MAX, 2 ** attempt), options.signal);

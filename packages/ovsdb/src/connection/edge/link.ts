@@ -2,6 +2,7 @@
 import type { Socket } from "node:net";
 import { getHeapStatistics } from "node:v8";
 import { LimitError, OvsdbError, ProtocolError, TransportError } from "../../error/index.ts";
+import { formatBytes } from "../../error/format-bytes.ts";
 import { FrameReader } from "../../wire/frame-reader.ts";
 import type { ReaderLimits } from "../../wire/frame-limits.ts";
 import type { RowSink } from "../../wire/message-spine.ts";
@@ -192,14 +193,12 @@ export class SocketLink implements AcceptedConnection {
     // Node.js would count a waiting text in characters, and the limit is in bytes.
     const bytes = Buffer.from(text);
     if (this.backlogBytes + bytes.length > this.#sendQueueBytesMax) {
-      const waiting = `the send queue for ${formatEndpoint(this.endpoint)} is full (${this.backlogBytes} bytes queued, ${bytes.length} more to send)`;
+      const waiting = `the send queue for ${formatEndpoint(this.endpoint)} would exceed its limit of ${formatBytes(this.#sendQueueBytesMax)}`;
       this.close(
         new LimitError(
           "sendQueueBytesMax",
           `${waiting}; check that the server is responding, or raise sendQueueBytesMax`,
-          {
-            origin: "transport",
-          },
+          { origin: "transport" },
         ),
       );
       return false;
@@ -308,7 +307,7 @@ export class SocketLink implements AcceptedConnection {
       const place = formatEndpoint(this.endpoint);
       const what = this.#reader.idle
         ? "the server closed the connection"
-        : "the connection ended in the middle of a message";
+        : "the connection was closed in the middle of a message";
       this.#error ??=
         socketError(this.endpoint, undefined, { isOpen: true, hasHeard: this.#hasHeard }) ??
         new TransportError(`${place}: ${what}`, { reason: "EOF" });

@@ -25,11 +25,11 @@ const SYSTEM: Readonly<Record<string, string>> = {
   ETIMEDOUT: "the connection timed out; check routes and firewalls",
   EHOSTUNREACH: "the host cannot be reached; check routes and the network",
   ENETUNREACH: "the network cannot be reached; check routes and the network",
-  ECONNRESET: "the server reset the connection",
-  EPIPE: "the server closed the connection while it was being written to",
-  ENOTSOCK: "the path is not a socket",
-  EADDRINUSE: "another process already uses this address; stop it, or choose another",
-  EADDRNOTAVAIL: "the address is not assigned to this machine",
+  ECONNRESET: "the server reset the connection; check the server's log",
+  EPIPE: "the server closed the connection during a write; check the server's log",
+  ENOTSOCK: "the path is not a socket; check the path",
+  EADDRINUSE: "another process already uses this address; choose another address, or stop that process",
+  EADDRNOTAVAIL: "the address is not assigned to this machine; check the address and the network interfaces",
 };
 
 /** OpenSSL's names for the refusals of a certificate, sorted by what an operator does about them. */
@@ -45,7 +45,7 @@ const CERTIFICATE: Readonly<Record<string, readonly [TlsReason, string]>> = {
   ],
   SELF_SIGNED_CERT_IN_CHAIN: [
     "self-signed",
-    "the peer's certificate chain ends in an untrusted CA; add the CA certificate to the TLS option ca",
+    "the peer's certificate chain ends in an untrusted CA; if you trust that CA, add its certificate to the TLS option ca",
   ],
   DEPTH_ZERO_SELF_SIGNED_CERT: [
     "self-signed",
@@ -53,27 +53,30 @@ const CERTIFICATE: Readonly<Record<string, readonly [TlsReason, string]>> = {
   ],
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: [
     "unknown-ca",
-    "the peer's certificate is signed by an untrusted CA; add the CA certificate to the TLS option ca",
+    "the peer's certificate is signed by an untrusted CA; if you trust that CA, add its certificate to the TLS option ca",
   ],
   UNABLE_TO_GET_ISSUER_CERT: [
     "unknown-ca",
-    "the peer's certificate has an untrusted issuer; add the issuer's certificate to the TLS option ca",
+    "the peer's certificate has an untrusted issuer; if you trust that issuer, add its certificate to the TLS option ca",
   ],
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: [
     "unknown-ca",
-    "the peer's certificate has an untrusted issuer; add the issuer's certificate to the TLS option ca",
+    "the peer's certificate has an untrusted issuer; if you trust that issuer, add its certificate to the TLS option ca",
   ],
   CERT_SIGNATURE_FAILURE: [
     "unknown-ca",
     "the peer's certificate was signed by a different CA with the same name as a trusted CA; set the TLS option ca to the current CA certificate",
   ],
-  CERT_UNTRUSTED: ["unknown-ca", "the peer's certificate is not trusted for this use"],
-  CERT_REVOKED: ["revoked", "the peer's certificate was revoked"],
+  CERT_UNTRUSTED: ["unknown-ca", "the peer's certificate is not trusted for this use; check the TLS option ca"],
+  CERT_REVOKED: ["revoked", "the peer's certificate was revoked; issue a new certificate for the peer"],
   INVALID_PURPOSE: [
     "bad-purpose",
-    "the peer's certificate is not meant for this side of a connection (extended key usage)",
+    "the peer's certificate is not meant for this side of a connection (extended key usage); reissue it with serverAuth for a server, or clientAuth for a client",
   ],
-  INVALID_CA: ["unknown-ca", "a certificate that signs the peer's chain is not a CA certificate"],
+  INVALID_CA: [
+    "unknown-ca",
+    "an issuer in the peer's certificate chain is not a valid CA; check the peer's certificate chain",
+  ],
 };
 
 /** TLS alerts, with which the server refuses the client (RFC 8446 §6.2). OpenSSL's code contains one of these. */
@@ -83,15 +86,43 @@ const ALERTS: readonly (readonly [string, TlsReason, string])[] = [
     "no-client-certificate",
     "the peer requires a client certificate; set the TLS options cert and key",
   ],
-  ["ALERT_UNKNOWN_CA", "client-certificate-refused", "the peer does not trust the CA that signed our certificate"],
-  ["ALERT_CERTIFICATE_EXPIRED", "client-certificate-refused", "the peer reports that our certificate has expired"],
-  ["ALERT_CERTIFICATE_REVOKED", "client-certificate-refused", "the peer reports that our certificate was revoked"],
-  ["ALERT_BAD_CERTIFICATE", "client-certificate-refused", "the peer refused our certificate"],
-  ["ALERT_CERTIFICATE_UNKNOWN", "client-certificate-refused", "the peer refused our certificate"],
-  ["ALERT_UNSUPPORTED_CERTIFICATE", "client-certificate-refused", "the peer refused our certificate type"],
-  ["ALERT_ACCESS_DENIED", "client-certificate-refused", "the peer recognized our certificate, but denied access"],
-  ["ALERT_DECRYPT_ERROR", "client-certificate-refused", "the peer could not verify our signature or certificate"],
-  ["PEER_DID_NOT_RETURN_A_CERTIFICATE", "no-client-certificate", "the peer did not send a client certificate"],
+  [
+    "ALERT_UNKNOWN_CA",
+    "client-certificate-refused",
+    "the peer does not trust the CA that signed our certificate; use a certificate from a CA that the peer trusts",
+  ],
+  [
+    "ALERT_CERTIFICATE_EXPIRED",
+    "client-certificate-refused",
+    "the peer reports that our certificate has expired; renew it, and check the peer's clock",
+  ],
+  [
+    "ALERT_CERTIFICATE_REVOKED",
+    "client-certificate-refused",
+    "the peer reports that our certificate was revoked; issue a new certificate",
+  ],
+  ["ALERT_BAD_CERTIFICATE", "client-certificate-refused", "the peer refused our certificate; check the peer's log"],
+  ["ALERT_CERTIFICATE_UNKNOWN", "client-certificate-refused", "the peer refused our certificate; check the peer's log"],
+  [
+    "ALERT_UNSUPPORTED_CERTIFICATE",
+    "client-certificate-refused",
+    "the peer refused our certificate type; check the peer's log",
+  ],
+  [
+    "ALERT_ACCESS_DENIED",
+    "client-certificate-refused",
+    "the peer recognized our certificate, but denied access; check the peer's log",
+  ],
+  [
+    "ALERT_DECRYPT_ERROR",
+    "client-certificate-refused",
+    "the peer could not verify our signature or certificate; check that both sides use the same CA",
+  ],
+  [
+    "PEER_DID_NOT_RETURN_A_CERTIFICATE",
+    "no-client-certificate",
+    "the peer did not send a client certificate; configure a certificate and key on the peer",
+  ],
   [
     "ALERT_PROTOCOL_VERSION",
     "protocol",

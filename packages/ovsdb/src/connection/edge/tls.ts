@@ -163,7 +163,7 @@ function checkCertificates(pem: string | undefined, path: string | undefined): v
   if (begun > 0 && begun === ended) return;
   throw new TlsError(
     "bad-certificate",
-    `${path} ${begun === 0 ? "holds no certificate" : "ends in the middle of a certificate"} (PEM)`,
+    `${path} ${begun === 0 ? "contains no PEM certificate" : "contains a truncated PEM certificate"}; check the path, or copy the file again`,
     { origin: "local" },
   );
 }
@@ -177,7 +177,7 @@ export function checkTrust(options: TlsOptions, ca: string | undefined): void {
   if (options.verifyHost !== false || ca !== undefined || options.bootstrapCa !== undefined) return;
   throw new TlsError(
     "no-authority",
-    "verifyHost is false and no ca is given, so any certificate of any public authority would be accepted; pass ca or bootstrapCa, or leave verifyHost on",
+    "verifyHost is false and no ca is given, so any certificate of any public CA would be accepted; pass ca or bootstrapCa, or leave verifyHost on",
     { origin: "local" },
   );
 }

@@ -137,9 +137,16 @@ export class Replicas {
     for (const needed of options.require ?? []) {
       if (!missing.includes(needed)) continue;
       const { name, version = "" } = this.#host.encoder().schema;
-      throw new ValueError(needed, undefined, `is required, and the server's ${name} ${version} does not have it`);
+      throw new ValueError(
+        needed,
+        undefined,
+        `is required, and the server's ${name} ${version} does not have it; upgrade the database schema`,
+      );
     }
-    if (missing.length > 0) publishWarning(`the server does not have ${missing.join(", ")}`);
+    if (missing.length > 0)
+      publishWarning(
+        `the server does not have ${missing.join(", ")} in its schema; replicating the rest of the selection`,
+      );
     const id = this.#nextId++;
     const replica = new Replica(specs, {
       breathe: () => new Promise((resolve) => setImmediate(resolve)),

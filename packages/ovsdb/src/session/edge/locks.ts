@@ -166,12 +166,16 @@ export class Locks {
     options.signal?.throwIfAborted();
     if (this.#closed !== undefined) throw this.#closed;
     if (typeof name !== "string" || !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
-      const reason = "is not a lock name; use letters, digits and _, and no digit first";
+      const reason = "is not a lock name; use a letter or _, then letters, digits and _";
       throw new ValueError(undefined, undefined, `${JSON.stringify(name) ?? String(name)} ${reason}`);
     }
     if (this.#requests.has(name)) {
-      const reason = "already; release it first, or share the Lock object";
-      throw new ValueError(undefined, undefined, `this client holds or awaits the lock "${name}" ${reason}`);
+      const reason = "release it first, or share the Lock object";
+      throw new ValueError(
+        undefined,
+        undefined,
+        `this client already holds or is waiting for the lock "${name}"; ${reason}`,
+      );
     }
     const onRelease = (): void => {
       this.#end(name, new NotOwnerError(`the lock "${name}" was released`));

@@ -65,7 +65,7 @@ export async function edit<T>(
         attempt--;
         continue;
       }
-      const details = `the edit conflicted with another writer on every attempt (attempts: ${attempts}); make the edit smaller, or raise attempts`;
+      const details = `the edit conflicted with another writer on every attempt (attempts: ${attempt}); make the edit smaller, or raise ${attempt >= attempts ? "attempts" : "timeoutMs"}`;
       if (attempt >= attempts || host.clock.nowMs() >= deadlineMs)
         throw new ConflictError(attempt, details, { cause: error });
       await moved(host, replica, builder, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** attempt), options.signal);

@@ -95,7 +95,7 @@ export function noteUnguarded(on: SentOn | undefined): void {
   if (on === undefined) return;
   on.refusesUuid = true;
   publishWarning(
-    `${on.endpoint} refuses inserts with a chosen uuid, as ovsdb-server before 2.13 does: it may apply a transaction twice when the cluster is slow, and after a lost reply the outcome stays unknown`,
+    `${on.endpoint} refuses inserts with a chosen uuid, as ovsdb-server before 2.13 does. This server may apply a transaction twice when the cluster is slow, and the outcome cannot be checked after a lost reply. Upgrade to Open vSwitch 2.13 or newer`,
   );
 }
 

@@ -76,9 +76,11 @@ export async function commit<T>(
     if (outcome.type === "unwitnessed") needsWitness = false;
     if (outcome.type !== "beaten") continue;
     if (attempt >= attempts || host.clock.nowMs() >= deadlineMs)
-      throw new ConflictError(attempt, "another writer changed the same rows on every attempt; nothing was committed", {
-        cause: outcome.error,
-      });
+      throw new ConflictError(
+        attempt,
+        "another writer changed the same rows on every attempt; nothing was committed, so you can retry",
+        { cause: outcome.error },
+      );
     const pauseMs = Math.min(BEATEN_MS_MAX, 2 ** attempt) * (host.clock.seed() / 2 ** 32);
     await new Promise<void>((resolve) => host.clock.after(pauseMs, resolve));
     options.signal?.throwIfAborted();

@@ -28,7 +28,7 @@ export async function openView<S extends AnySchema, T extends TableName<S>, Shap
     const next = planView({ server, program }, table, shape, where);
     plan ??= next;
     if (JSON.stringify(next.front) === JSON.stringify(plan.front)) return plan.wishes;
-    throw new ValueError(table, undefined, "the new schema changes a reference that the view follows; open it again");
+    throw new ValueError(table, undefined, "the new schema changes a reference that the view follows; reopen the view");
   }, options);
   const { synced, close } = members;
   return Object.defineProperties(viewOf(replica, plan as ViewPlan), {

@@ -54,9 +54,11 @@ export class AddedDatabases implements Disposable {
   }
 
   #refusalOf(name: string): string | undefined {
-    if (this.#life.isOver) return "the server has ended";
+    if (this.#life.isOver) return "the server has stopped";
     if (this.#server.databases.has(name) || this.#server.joining.has(name)) return "duplicate database name";
-    return this.#added.size < DATABASES_MAX ? undefined : `${DATABASES_MAX} databases were added; remove one first`;
+    return this.#added.size < DATABASES_MAX
+      ? undefined
+      : `the limit of ${DATABASES_MAX} added databases is reached; remove one first`;
   }
 
   /** Updates the row of an added database in `_Server`, and ignores any other. */

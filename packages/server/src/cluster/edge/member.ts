@@ -136,7 +136,7 @@ export class EmbeddedMember extends BaseMember implements ClusterMember {
 
   async appctl(command: string, ...args: readonly string[]): Promise<string> {
     const { ok, text } = await runCommand(this.#active(`run ${command}`), command, args);
-    if (!ok) throw new Error(`${this.name} refuses ${command}: ${text.trimEnd()}`);
+    if (!ok) throw new Error(`${this.name} refused ${command}: ${text.trimEnd()}`);
     return text;
   }
 

@@ -78,7 +78,7 @@ export class RunningCluster implements AsyncDisposable {
       const timer = setTimeout(() => {
         const states = this.members.map((member) => `${member.name} ${stateOf(member)}`).join(", ");
         const remedy = "check that more than half of the members are running and can reach each other";
-        end(() => reject(new Error(`waited ${WAIT_MS / 1000} s for ${what} (${states}); ${remedy}`)));
+        end(() => reject(new Error(`timed out after ${WAIT_MS / 1000} s waiting for ${what} (${states}); ${remedy}`)));
       }, WAIT_MS);
       const listening = this.#engine.onChange(sample);
       sample();
@@ -176,5 +176,5 @@ export class RunningCluster implements AsyncDisposable {
 function stateOf({ isRunning, isPaused, isLeader, isConnected, index }: ClusterMember): string {
   if (!isRunning) return "is stopped";
   if (isPaused) return "is paused";
-  return `${isLeader ? "leads" : isConnected ? "follows" : "is disconnected"} at index ${index}`;
+  return `${isLeader ? "is the leader" : isConnected ? "is a follower" : "is disconnected"} at index ${index}`;
 }

@@ -90,7 +90,7 @@ export async function readDatabase(
   if (damage?.isTorn === false)
     throw new DbFileError(
       "DAMAGED",
-      `${path} has lost records: ${damage.message}; use a backup or the file of another member`,
+      `${path} is corrupt: ${damage.message}; use a backup or another member's database file`,
       {
         path,
         offset: damage.offset,
@@ -111,7 +111,7 @@ export async function readDatabase(
     checkTransaction(transaction);
   } catch (cause) {
     if (!(cause instanceof OperationError)) throw cause;
-    throw new DbFileError("BAD_TRANSACTION", `the rows of ${path} do not fit its schema: ${cause.message}`, {
+    throw new DbFileError("BAD_TRANSACTION", `the rows of ${path} do not match its schema: ${cause.message}`, {
       path,
       cause,
     });
@@ -134,7 +134,7 @@ function insertRows(database: Database, rows: NonNullable<InitialContent["rows"]
     const failed =
       outcome.type === "failed" ? outcome.results.find((result) => (result as JsonObject)["error"]) : undefined;
     const { error = "failed", details = "" } = (failed ?? {}) as { readonly error?: string; readonly details?: string };
-    throw new OperationError(error, `the rows to begin with: ${details}`);
+    throw new OperationError(error, `cannot insert the initial rows: ${details}`);
   }
   checkTransaction(outcome.transaction);
   outcome.transaction.complete();

@@ -52,7 +52,7 @@ export async function lockFile(
     release();
     throw new DbFileError(
       "LOCKED",
-      `${path} may be in use: it has a lock file, and ${found.reason}; if no server or tool uses it, remove ${name}`,
+      `${path} may be in use: it has a lock file, and ${found.reason}; if no server or tool is using the database file, remove ${name}`,
       { path },
     );
   }

@@ -65,7 +65,7 @@ async function openLocked(path: string, lock: Disposable): ReturnType<typeof ope
   if (format !== "standalone")
     throw new DbFileError(
       "WRONG_FORMAT",
-      `${path} is the file of a cluster member; pass it as \`from\` to copy its rows`,
+      `${path} is a clustered database file; pass it as \`from\` to copy its rows`,
       { path },
     );
   const database = await readDatabase(stored);

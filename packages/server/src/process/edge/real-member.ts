@@ -196,9 +196,10 @@ export class RealMember extends BaseMember implements ClusterMember {
     if (pid === undefined) return;
     const args = [`--pid=${pid}`, `--fsize=${this.#isDiskFull ? 0 : "unlimited"}:`];
     await promisify(execFile)("prlimit", args, { timeout: PRLIMIT_MS }).catch((cause: Error) => {
-      throw new Error(`cannot set the file size limit for ${this.name}: ${cause.message.trim()}; install util-linux`, {
-        cause,
-      });
+      throw new Error(
+        `cannot set the file size limit for ${this.name}: ${cause.message.trim()}; check that prlimit (util-linux) is installed`,
+        { cause },
+      );
     });
   }
 }

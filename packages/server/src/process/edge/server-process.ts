@@ -103,7 +103,7 @@ export class ServerProcess {
         throw new LaunchError("EXITED", dir, "it is not installed", "run: apt-get install openvswitch-switch");
       const end = child.exitCode ?? child.signalCode;
       if (end !== null)
-        throw new LaunchError("EXITED", dir, output().trim().split("\n").at(-1) || `it ended with ${end}`, seeLog);
+        throw new LaunchError("EXITED", dir, output().trim().split("\n").at(-1) || `it exited with ${end}`, seeLog);
       if (await call(socketDialer(), { kind: "unix", path: this.socket }, "list_dbs", [], 1_000).catch(() => false))
         return;
     }

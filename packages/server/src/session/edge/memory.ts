@@ -37,7 +37,8 @@ class Side implements AcceptedConnection {
 
   send(message: JsonRpcMessage): void {
     this.write(encodeMessage(message), () => {});
-    if (this.backlogBytes > SEND_QUEUE_BYTES_MAX) this.close(closedError("the server does not read the requests"));
+    if (this.backlogBytes > SEND_QUEUE_BYTES_MAX)
+      this.close(closedError("the send queue is full, because the server is not reading requests"));
   }
 
   write(part: string | Uint8Array, done: () => void): void {
