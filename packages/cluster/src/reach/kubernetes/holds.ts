@@ -24,8 +24,10 @@ const ANNOTATIONS = {
 
 /** Returns the command with the plan and its operator in the holds that it creates. Other commands stay as they are. */
 export function signHolds([program, ...args]: Command, plan: string, by: string): Command {
-  const signed = JSON.stringify({ ...ANNOTATIONS, [PLAN_NOTE]: plan, [BY_NOTE]: by });
-  return [program, ...args.map((word) => word.replaceAll(JSON.stringify(ANNOTATIONS), () => signed))];
+  // Matches only these two annotations, because a plan that an earlier version stored has a different description.
+  const unsigned = JSON.stringify({ [PLAN_NOTE]: "", [BY_NOTE]: "" }).slice(1, -1);
+  const signed = JSON.stringify({ [PLAN_NOTE]: plan, [BY_NOTE]: by }).slice(1, -1);
+  return [program, ...args.map((word) => word.replaceAll(unsigned, () => signed))];
 }
 
 const ONE_NODE = "kubernetes.io/hostname";
