@@ -1,5 +1,5 @@
-# Install this chart in the namespace of ovn-central.
-# All steps: https://github.com/ovnha/ovnha/blob/main/docs/operate/install.md#kubernetes
+# Install this chart in the same namespace as ovn-central.
+# Installation guide: https://github.com/ovnha/ovnha/blob/main/docs/operate/install.md#kubernetes
 
 # The image that you have built from deploy/Dockerfile. Its registry should work while OVN is down.
 image: ""
@@ -8,14 +8,15 @@ imagePullSecrets: []
 # Use Never for an image that you have imported on the nodes. The installation then checks that the image is there.
 imagePullPolicy: IfNotPresent
 
-# Stores the backups and the keeper's state on one node's disk, so that no storage class is needed.
+# Stores the backups and the state of the keeper (the automatic recovery service) on one node's disk. Needs no storage class.
 hostPath:
   # The node's name. The keeper and the backup jobs run there. Prefer a node that does not run ovn-central.
   node: ""
-  # The chart creates ovn-backups and ovnha-state in this directory. No boot script may clear it. Default: /var/backups/ovnha
+  # The chart creates ovn-backups and ovnha-state in this directory. Make sure that no boot script clears it.
+  # Default: /var/backups/ovnha
   path: ""
 
-# These four apply to all of the chart's pods.
+# The next four settings apply to all of the chart's pods.
 nodeSelector: {}
 # Added to the chart's own tolerations.
 tolerations: []
@@ -27,7 +28,8 @@ extraEnv: []
 # Skips the checks of the cluster's nodes, storage and admission webhooks, for example if the volumes are created later.
 skipPreflight: false
 
-# The key "keeper" of the site file. Kubernetes gives the keeper only the rights that "may" needs. For example:
+# Automatic recovery settings, with the same keys as "keeper" in a site file. "may" lists the allowed actions. If it is empty,
+# the keeper only proposes repairs. The chart grants only the RBAC permissions that the allowed actions need. For example:
 #   may: [start, remove-ids, rejoin, hand-over, contain, rebuild, restore]
 #   evidenceSeconds: 60
 #   webhook: https://alerts.example/ovn
@@ -35,45 +37,51 @@ skipPreflight: false
 keeper:
   may: []
 
-# Without hostPath.node, both volumes are claims, which must work while the pod network is down. An empty storageClass means the default one.
+# Unless hostPath.node is set, "backups" and "state" each use a PersistentVolumeClaim. Choose storage that works while the
+# pod network is down. An empty storageClass selects the default storage class.
 backups:
   # Also backs up every change as it happens. The keeper's action "restore" needs this.
   continuous: false
   # The continuous backup's disk use per database, such as 500M or 4G. Default: 1G
   continuousKeepSize: ""
+  # The cron schedule for full backups.
   schedule: "17 2 * * *"
+  # The retention rules. See "ovnha backup rotate --help".
   keep: daily=7,weekly=4,monthly=12
   size: 20Gi
   storageClass: ""
-  # A claim that you have made, in place of the chart's own.
+  # The name of an existing PersistentVolumeClaim to use instead of creating one.
   existingClaim: ""
-  # helm install takes a backup, and fails if that fails.
+  # Takes a first backup during helm install. If the backup fails, the installation fails.
   atInstall: true
 
-# What the keeper remembers, and the files of a rebuild: six copies of each database.
+# The volume for the keeper's saved state and the working files of a rebuild. Allow room for six copies of each database.
 state:
-  # Without a claim, it is on the node's disk. It then survives a power cut, but not the pod.
+  # Set to false to use an emptyDir instead of a PersistentVolumeClaim. The state then survives a power failure, but is lost
+  # when the pod is deleted.
   claim: true
   size: 10Gi
   storageClass: ""
 
-# Drains of the masters wait until the databases can spare a member.
+# Makes "kubectl drain" of an ovn-central node wait until a database member can be stopped safely.
 gate:
   enabled: false
-  # The replicas of ovn-central.
+  # Must equal the ovn-central replica count.
   members: 3
 
 exporter:
-  # Needed if the first address of the nodes is one of IPv6. It then listens on both families.
+  # Set to true if the nodes' primary addresses are IPv6. The exporter then listens on both IPv4 and IPv6.
   ipv6: false
 
 # Objects for the Prometheus Operator.
 prometheus:
   serviceMonitor: false
-  # The text of a rule file: --set-file prometheus.rules=../cluster/alerts/ovn-cluster.rules.yaml
+  # The contents of an alerting rule file: --set-file prometheus.rules=../cluster/alerts/ovn-cluster.rules.yaml
   rules: ""
-  # The labels by which your Prometheus selects both.
+  # The labels that your Prometheus uses to select the ServiceMonitor and the PrometheusRule.
   labels: {}
 
-# A ConfigMap with a whole site.yaml. The site is then not searched, and of "keeper" above only the rights in Kubernetes count.
+# The name of a ConfigMap with your own complete site file (ovnha's description of the cluster) under the key site.yaml.
+# This turns off Kube-OVN discovery. The keeper then reads its settings from that file, and "keeper" above only determines
+# the RBAC permissions.
 siteConfigMap: ""

@@ -19,7 +19,7 @@ export function refusalOf(name: string, command: string, words: string): Cluster
   if (/^"[^"]*" is not a valid command/.test(text)) {
     return new ClusterError(
       "UNKNOWN_COMMAND",
-      `${where}: the server does not know this command${command.startsWith("cluster/") ? "; it has not opened a clustered database since it started" : ""}`,
+      `${where}: the server does not support this command${command.startsWith("cluster/") ? ", because it has not opened a clustered database since it started" : ""}`,
       { text },
     );
   }

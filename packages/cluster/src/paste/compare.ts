@@ -32,7 +32,7 @@ export function judgeLogs(
     const lastTerm = electionsIn(log).reduce((most, { term }) => Math.max(most, term), 0);
     const findings = [...judged.findings, ...(shared.get(log) ?? [])].map((finding): Finding => {
       if (finding.code === "no-leader" && now?.health === "ok" && (now.term ?? 0) >= lastTerm) {
-        const text = `No action is needed. The cluster/status output shows that ${now.database} elected a leader in term ${now.term}.`;
+        const text = `The cluster/status output shows that ${now.database} has since elected a leader (term ${now.term}). No action is needed.`;
         return { ...finding, severity: "info", remedy: inspect(text) };
       }
       const more = aboutRefused(finding.evidence[0]?.text ?? "", statuses);
@@ -104,7 +104,7 @@ function electionsOfAll(logs: readonly FoundLog[]): Finding[] {
     {
       code: "frequent-elections",
       severity,
-      title: "the members are starting elections frequently",
+      title: "leader elections are too frequent",
       database: "",
       members: [],
       servers: [],
@@ -114,7 +114,7 @@ function electionsOfAll(logs: readonly FoundLog[]): Finding[] {
       sightingsNeeded: 1,
       isConfirmed: true,
       evidence: [{ source: "log", text }],
-      remedy: inspect(`${remedy.text} Under load, a longer election timer helps.`),
+      remedy: inspect(`${remedy.text} If load is the cause, increase the election timer.`),
     },
   ];
 }

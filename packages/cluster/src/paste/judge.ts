@@ -69,7 +69,7 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
     whole.length === statuses.length ? "member in the pasted output" : "member with complete cluster/status output";
   const askOthers =
     quorum.configured > 3
-      ? `${ASK_OTHERS} If you have fewer than ${quorum.configured} servers, stale server IDs are counting toward the quorum, and cannot be removed without a leader. In that case, run \`ovnha recover\` to plan a rebuild.`
+      ? `${ASK_OTHERS} If you have fewer than ${quorum.configured} servers, stale server IDs are counting toward the quorum, and cannot be removed without a leader. If those IDs prevent a quorum, run \`ovnha recover\` to plan a rebuild.`
       : ASK_OTHERS;
   const findings = verdict.findings.flatMap((finding): Finding[] => {
     const { code } = finding;
@@ -77,7 +77,7 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
     // The lines that name the servers which are being added or removed may be missing.
     if (code === "foreign-inbound" && whole.some(({ status }) => status.state === undefined)) return [];
     if (code === "no-leader" && quorum.configured === 0) return [];
-    if (code === "no-leader") return [{ ...finding, title: `no ${who} knows a leader` }];
+    if (code === "no-leader") return [{ ...finding, title: `no ${who} reports a leader` }];
     if (code === "no-quorum" && mayWork)
       return [
         { ...finding, title: "the members in the pasted output cannot reach a quorum", remedy: inspect(askOthers) },
@@ -113,7 +113,7 @@ const ABOUT_STRANGER =
 const IF_JOIN_LASTS =
   "If cluster/status shows the same state a few minutes later, the join is stuck. In that case, paste the logs of the leader and the new server.";
 const ABOUT_STALE =
-  "The client has seen newer data than this server has, which is normal while a member catches up. If the client rejects all members, the cluster was rebuilt or restored. In that case, first verify that the database has the expected rows, because a client that accepts an empty database removes its flows. Only then reset the client with `ovn-appctl -t ovn-controller sb-cluster-state-reset`. ovn-northd also has nb-cluster-state-reset.";
+  "The client has seen newer data than this server has, which is normal while a member catches up. If the client rejects all members as stale, the cluster was rebuilt or restored. In that case, first verify that the database has the expected rows, because a client that accepts an empty database removes its flows. Only then reset the client with `ovn-appctl -t ovn-controller sb-cluster-state-reset`. For ovn-northd, use -t ovn-northd with sb-cluster-state-reset or nb-cluster-state-reset.";
 const ABOUT_DISCONNECTED =
   "The server has no contact with a leader. Run cluster/status on all members to see whether the server is partitioned, is still joining, or the cluster has no quorum. Configure the clients with the addresses of all members.";
 

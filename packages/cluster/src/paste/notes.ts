@@ -41,7 +41,7 @@ const MEANINGS: readonly Meaning[] = [
   {
     pattern: /Unreasonably long \d+ms poll interval/,
     meaning:
-      "The process was unresponsive for the time shown. If the leader stalls for longer than the election timer, an election starts. A stall longer than the inactivity probe interval drops connections.",
+      "The process was unresponsive for the time shown. If the leader stalls for longer than the election timer, an election starts. A stall longer than the inactivity probe interval drops connections. If this repeats, check the CPU and disk load on the host.",
   },
   {
     pattern: /no response to inactivity probe/,

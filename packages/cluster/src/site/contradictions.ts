@@ -91,7 +91,7 @@ function incompleteTls(file: Fields): Mistake[] {
   const { certificate, key } = fieldsOf(file["tls"]);
   if ((certificate === undefined) === (key === undefined)) return [];
   const [has, lacks] = key === undefined ? ["certificate", "key"] : ["key", "certificate"];
-  return [{ path: ["tls"], message: `has a ${has} and no ${lacks}; add ${lacks}` }];
+  return [{ path: ["tls"], message: `has a ${has} but no ${lacks}; add tls.${lacks}` }];
 }
 
 /** Returns why members do not fit the profile. Each member is tried alone, because resolving ends at the first mistake. */

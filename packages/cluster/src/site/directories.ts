@@ -53,6 +53,6 @@ export const cniDirectory = (...files: readonly string[]): DirectoryRule => ({
   freeBytesMin: 1 * MEBI,
   expected: {
     anyOf: files,
-    why: "the CNI agent writes this file once it is ready, so the agent is not ready yet; repair the databases first",
+    why: "if the OVN databases are down, repair them first. Then check this node's CNI agent pod, which writes the CNI configuration file once it is ready",
   },
 });

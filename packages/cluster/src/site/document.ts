@@ -27,7 +27,7 @@ const ADVICE: Readonly<Partial<Record<YAMLError["code"], string>>> = {
   MULTIPLE_DOCS: "describe only one site per file",
   TAG_RESOLVE_FAILED: "remove the tag, or put the value in quotes",
   BAD_DQ_ESCAPE: "write the value in single quotes",
-  MISSING_CHAR: "check the quotes, brackets and indent here",
+  MISSING_CHAR: "check the quotes, brackets and indentation here",
 };
 
 export function readDocument(source: string): SiteDocument {
@@ -90,6 +90,6 @@ function remarkOf({ code, message, pos: [offset] }: YAMLError, source: string): 
       ? hasBareAddress && "inside { } or [ ], put an address with brackets in quotes"
       : undefined;
   const cause = code === "MULTIPLE_DOCS" ? "a second YAML document begins here" : message;
-  const usual = "check the indent, and put a value with : # { or [ in quotes";
+  const usual = "check the indentation, and quote any value that contains : # { or [";
   return { offset, text: `${cause}; ${advice || ADVICE[code] || usual}` };
 }

@@ -65,7 +65,7 @@ function wordsFor(issue: z.core.$ZodIssue, path: KeyPath): string {
   const meaning = shapesAt(path)[0]?.description;
   const forms = issue.code === "invalid_value" ? issue.values.map(String) : formsAt(path);
   const wanted = forms.length > 3 ? `one of ${forms.join(", ")}` : forms.join(" or ") || typeOf(issue);
-  if (input === undefined) return `is missing; add it${meaning === undefined ? "" : `: ${meaning}`}`;
+  if (input === undefined) return `is missing; add it${meaning === undefined ? "" : ` (${meaning})`}`;
   if (input === null || input === "") return `has no value; write ${wanted}, or remove it`;
   if (issue.code === "too_small" || issue.code === "too_big") {
     const [limit, bound] =
@@ -89,7 +89,7 @@ function typeAdvice(input: unknown, path: KeyPath, meaning: string | undefined):
   if (types.includes("string") && input !== true) return "if it is meant as text, put it in quotes";
   if (types.includes("array")) return "put the entries in [ ], or begin each with a dash";
   if (typeof input === "string" && /^(\d+|true|false)$/.test(input)) return "write it without quotes";
-  return meaning === undefined ? "correct it" : `this setting is described as: ${meaning}`;
+  return meaning === undefined ? "correct it" : `correct it (${meaning})`;
 }
 
 function keyAdvice(key: string, path: KeyPath): string {

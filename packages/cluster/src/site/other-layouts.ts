@@ -31,7 +31,7 @@ export function withOtherLayouts(file: SiteFile, found: FoundSite, missing: stri
 function noteAbout(database: string, { source }: FoundServer): string {
   return source === undefined
     ? `Add any other servers of ${database}. The database is not clustered, so its standbys and relay sources cannot be discovered`
-    : `This server is a standby. Add "ssh" for the active ${database} server. If ${source} is a virtual IP, also add the active server's own address`;
+    : `The server that was queried is a standby. Add "ssh" for the active ${database} server. If ${source} is a virtual IP, also add the active server's own address`;
 }
 
 function remoteAt(host: string | undefined, { client }: FoundServer): string | undefined {

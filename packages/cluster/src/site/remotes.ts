@@ -42,7 +42,7 @@ export function membersOfRemotes(nb: string | undefined, sb: string | undefined)
   if (members.size === 0)
     throw new ClusterError(
       "INVALID_CONFIG",
-      "no client address is given; give one for each member, separated by commas",
+      "no client address was specified; list one for each member, separated by commas",
     );
   return [...members].map(([name, { nb: northbound, sb: southbound }]) => ({
     name,

@@ -212,7 +212,7 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
       northd: z
         .boolean()
         .optional()
-        .describe("set to false if ovn-northd runs on other hosts, so that ovnha does not report it as down"),
+        .describe("set to false if ovn-northd does not run on the members, so that ovnha does not report it as down"),
       proof: z
         .strictObject({
           cni: z
@@ -275,7 +275,9 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
         .describe("the maximum age of the last backup before ovnha warns. Default: 26"),
     })
     .optional()
-    .describe("differences from these values are reported; a key that is left out is not checked"),
+    .describe(
+      "the expected state of the cluster; ovnha reports any difference. An omitted key with no default is not checked",
+    ),
   backups: absolute.optional().describe("the backup directory"),
   identity: absolute.optional().describe("the file in which `ovnha backup check-dirs` records a member's identity"),
   keeper: z

@@ -71,7 +71,7 @@ export function parseClusterStatus(text: string): ClusterStatus {
 const UNKNOWN_CLUSTER =
   "the server has no clustered database with this name; check the name, and whether the server left the cluster or its storage failed";
 const UNKNOWN_COMMAND =
-  "the server does not know cluster/status, because it has not opened a clustered database since it started; check the control socket, and whether the database is standalone or a relay";
+  "the server does not support cluster/status, because it has not opened a clustered database since it started; check the control socket, and whether the database is standalone or a relay";
 
 function parseLines(text: string): ClusterStatus {
   const reader: Reader = {

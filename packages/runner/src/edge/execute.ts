@@ -46,7 +46,7 @@ export async function execute(
   if (slot === undefined)
     throw new RunnerError(
       "TIMED_OUT",
-      `${command} was not started within ${timeoutMs} ms, because ${PROGRAMS_MAX} other commands are still running; start fewer at a time`,
+      `${command} was not started within ${durationText(timeoutMs)}, because ${PROGRAMS_MAX} other commands are still running; start fewer at a time`,
     );
   const startMs = performance.now();
   const child = await start(command, args, {
@@ -182,15 +182,21 @@ function reported(stderr: string): Error | undefined {
 }
 
 export function timedOut(command: string, timeoutMs: number, cause?: Error): RunnerError {
-  const message = `${command} was killed after ${timeoutMs} ms; check for a hung process, an overloaded host or a slow network`;
+  const message = `${command} was killed after ${durationText(timeoutMs)}; check for a hung process, an overloaded host or a slow network`;
   return new RunnerError("TIMED_OUT", message, { cause });
 }
 
 export function tooMuchOutput(command: string, bytesMax: number, output: "stdout" | "stderr"): RunnerError {
   const what = output === "stdout" ? "output" : "error output";
-  return new RunnerError("TOO_MUCH_OUTPUT", `${command} wrote more than ${bytesMax} bytes of ${what}`);
+  const size = bytesMax > 0 && bytesMax % 2 ** 20 === 0 ? `${bytesMax / 2 ** 20} MiB` : `${bytesMax} bytes`;
+  return new RunnerError("TOO_MUCH_OUTPUT", `${command} wrote more than ${size} of ${what}`);
 }
 
 export function canceled(command: string, signal: AbortSignal | undefined): RunnerError {
   return new RunnerError("CANCELED", `${command} was canceled`, { cause: signal?.reason });
+}
+
+function durationText(ms: number): string {
+  if (ms < 1_000) return `${ms} ms`;
+  return ms < 120_000 ? `${Math.round(ms / 100) / 10} s` : `${Math.round(ms / 6_000) / 10} min`;
 }

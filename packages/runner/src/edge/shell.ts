@@ -99,7 +99,7 @@ class Shell {
   #expectFrame(): void {
     const before = this.#frames;
     const check = (): void => {
-      if (this.#frames === before) this.#end(this.#incomplete(`nothing arrived for ${SILENCE_MS} ms`));
+      if (this.#frames === before) this.#end(this.#incomplete(`no data was received for ${SILENCE_MS / 1_000} s`));
     };
     ownClock.after(SILENCE_MS, check, true);
   }

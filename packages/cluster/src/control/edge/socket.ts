@@ -18,6 +18,7 @@ import {
   withoutLineFeed,
 } from "../types.ts";
 import { ClusterError } from "../../error.ts";
+import { formatDuration } from "../../input/quantities.ts";
 
 /** `sun_path` of sockaddr_un has 108 bytes, the last of which is NUL (unix(7)). */
 const PATH_BYTES_MAX = 107;
@@ -40,7 +41,7 @@ export function unixctl(path: string, options: UnixctlOptions = {}): Control {
   if (path === "" || path.includes("\0"))
     throw new ClusterError(
       "INVALID_CONFIG",
-      "the path of the control socket is empty or contains a NUL; write it like /run/ovn/ovnnb_db.ctl",
+      "the control socket path is empty or contains a NUL; use a path such as /run/ovn/ovnnb_db.ctl",
     );
   const bytes = Buffer.byteLength(path);
   if (bytes > PATH_BYTES_MAX) {
@@ -136,7 +137,7 @@ class SocketCaller implements ControlCaller {
     const where = `${this.name}: ${command}`;
     if (ending === "ABORTED") return unanswered("ABORTED", command, isSent, `${where}: aborted`, error);
     if (ending === "TIMEOUT" || error instanceof TimeoutError) {
-      const what = `${where}: no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`;
+      const what = `${where}: no answer within ${formatDuration(timeoutMs)}; ${NOT_RESPONDING}`;
       return unanswered("TIMEOUT", command, isSent, what, error, "NOT_RESPONDING");
     }
     if (!(error instanceof OvsdbError)) return error;

@@ -13,6 +13,7 @@ import {
   withoutLineFeed,
 } from "../types.ts";
 import { ClusterError } from "../../error.ts";
+import { formatDuration } from "../../input/quantities.ts";
 
 export type ThroughRunnerOptions = {
   /** The program and its first arguments, such as `["sudo", "ovs-appctl"]`. Default: `["ovs-appctl"]`. */
@@ -33,7 +34,7 @@ export function unixctlThrough(runner: Runner, target: string, options: ThroughR
   if (target === "")
     throw new ClusterError(
       "INVALID_CONFIG",
-      "the path of the control socket is empty; write it like /run/ovn/ovnnb_db.ctl",
+      "the control socket path is empty; use a path such as /run/ovn/ovnnb_db.ctl",
     );
   return new Control(new RunnerCaller(runner, target, options));
 }
@@ -114,7 +115,7 @@ class RunnerCaller implements ControlCaller {
       return error("PROTOCOL", true, `the server closed the connection without an answer: ${lastWords(stderr)}`);
     const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs ?? CONTROL_TIMEOUT_MS;
     if (reason === "NOT_RESPONDING")
-      return error("TIMEOUT", true, `no answer within ${timeoutMs} ms; ${NOT_RESPONDING}`);
+      return error("TIMEOUT", true, `no answer within ${formatDuration(timeoutMs)}; ${NOT_RESPONDING}`);
     if (exitCode === 126 || exitCode === 127)
       return error("RUNNER", false, `cannot run ovs-appctl: ${lastWords(stderr)}`);
     return error("RUNNER", true, `${endingOf(result)}: ${lastWords(stderr)}`);

@@ -22,6 +22,7 @@ import type { Answer, AnswerError, MemberObservation, ServerRow } from "../types
 import { noAnswerReason } from "../../control/tool-failure.ts";
 import { socketReason, unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
+import { formatDuration } from "../../input/quantities.ts";
 
 export type AskOptions = {
   /** Milliseconds for one question. */
@@ -57,7 +58,7 @@ export async function timedTool<T>(via: string, limitMs: number, question: () =>
   const cancel = ownClock.after(limitMs / 2, () => (hasRun = true));
   const answer = await timed(via, question).finally(cancel);
   if (answer.ok || answer.error.reason !== "NOT_RESPONDING" || hasRun || answer.tookMs < limitMs) return answer;
-  const message = `${via}: no answer within ${limitMs} ms, but the machine running ovnha was overloaded, so the server may not be at fault`;
+  const message = `${via}: no answer within ${formatDuration(limitMs)}, but the machine running ovnha was overloaded, so the server may not be at fault; try again`;
   return { ...answer, error: { code: "TIMEOUT", message, reason: "TIMED_OUT_HERE" } };
 }
 

@@ -9,6 +9,7 @@ import {
   socketDialer,
   streamDialer,
 } from "@ovnha/ovsdb/transport";
+import { formatDuration } from "../../input/quantities.ts";
 import { clientRemote, portOf, socketOf } from "../../site/client-remote.ts";
 import type { DatabaseKey } from "../../site/profile.ts";
 import type { Site, SiteMember } from "../../site/site.ts";
@@ -108,7 +109,7 @@ function eitherWay(direct: Dialer, tunnel: Dialer, way: string): Dialer {
       };
       current = dial(endpoint, own, sink);
     };
-    const slow = new TransportError(`${formatEndpoint(endpoint)}: no connection within ${PORT_MS} ms`);
+    const slow = new TransportError(`${formatEndpoint(endpoint)}: no connection within ${formatDuration(PORT_MS)}`);
     const timer = setTimeout(() => current.close(slow), PORT_MS);
     attempt(direct, (first) =>
       attempt(tunnel, (second) => {

@@ -34,7 +34,7 @@ export async function siteHere(profiles: readonly LayoutProfile[] = PROFILES): P
   if (found === undefined)
     throw new ClusterError(
       "INVALID_CONFIG",
-      `no OVN database server is running on this machine (no control socket ${socketsOf(profiles)}). To reach a cluster elsewhere, create a site file with "ovnha init"`,
+      `no running OVN database server was found on this machine (no control socket ${socketsOf(profiles)}). To reach a cluster elsewhere, create a site file with "ovnha init"`,
     );
   const { profile, serves, others } = found;
   const isServed = (key: "nb" | "sb"): Record<string, never> | false => (serves.includes(key) ? {} : false);

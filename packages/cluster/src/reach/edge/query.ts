@@ -3,6 +3,7 @@ import type { Json } from "@ovnha/ovsdb";
 import type { Runner } from "@ovnha/runner";
 import { endingOf, lastWords, noAnswerReason } from "../../control/tool-failure.ts";
 import { ClusterError } from "../../error.ts";
+import { formatDuration } from "../../input/quantities.ts";
 
 export type QueryOptions = {
   /** For the server's answer, in ms. The way to its host may take 10 s more. */
@@ -39,7 +40,7 @@ export async function queryThere(
   const reason = noAnswerReason(result);
   const words = lastWords(result.stderr);
   if (reason === "NOT_RESPONDING")
-    throw new ClusterError("TIMEOUT", `${remote}: no answer within ${timeoutMs} ms`, { reason });
+    throw new ClusterError("TIMEOUT", `${remote}: no answer within ${formatDuration(timeoutMs)}`, { reason });
   if (/failed to connect|connection attempt/.test(result.stderr))
     throw new ClusterError("UNREACHABLE", words, { reason });
   throw new ClusterError("RUNNER", `ovsdb-client at ${runner.name} ${endingOf(result)}: ${words}`, { reason });

@@ -55,7 +55,7 @@ function unreachable(name: string, reason: string): Runner {
       Promise.reject(
         new RunnerError(
           "NOT_STARTED",
-          `${name}: cannot run ${command}, because ${reason}; add one to the site file, for example "ssh: root@10.0.0.1"`,
+          `${name}: cannot run ${command}, because ${reason}; add one of these settings to the site file, for example "ssh: root@10.0.0.1"`,
         ),
       ),
   };
@@ -67,7 +67,7 @@ export function hostRunners(site: Site): Readonly<Record<string, Runner>> {
     [HERE, runnerOf(site.here)],
     ...site.members.map((member): [string, Runner] => {
       const host = placeOf(member, "host");
-      const reason = 'the member is not this machine and has no "ssh" or "pod" setting';
+      const reason = 'the member has no local address and no "ssh" or "pod" setting';
       return [member.name, host.kind === "none" ? unreachable(`member ${member.name}`, reason) : runnerOf(host)];
     }),
   ]);

@@ -64,10 +64,16 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
     if (cause instanceof ClusterError) throw cause;
     const { code = "", message } = cause as NodeJS.ErrnoException;
     if (code === "ENOENT" && isOptional) return undefined;
-    throw invalid(`${CAUSES[code] ?? `cannot be read: ${message}`}; to create a site file, run: ovnha init`, cause);
+    const remedy =
+      code === "EACCES"
+        ? "run ovnha as root or as the file's owner"
+        : "check the path, or create a site file with: ovnha init";
+    throw invalid(`${CAUSES[code] ?? `cannot be read: ${message}`}; ${remedy}`, cause);
   }
   if (bytes > SITE_BYTES_MAX)
-    throw invalid(`is larger than the limit of ${SITE_BYTES_MAX} bytes; check that the path is correct`);
+    throw invalid(
+      `is larger than the ${SITE_BYTES_MAX / 2 ** 20} MiB limit for a site file; check that the path is correct`,
+    );
   return textOfBytes(Buffer.concat(chunks), (why) => {
     throw invalid(why);
   });
@@ -84,7 +90,7 @@ async function* trustedPieces(path: string, invalid: (what: string) => Error): A
     const writer = outer === undefined ? inner : `is in an archive that ${outer}`;
     if (writer === undefined) return yield* archive.pieces(entry);
     throw invalid(
-      `${writer}, which is unsafe because ovnha runs commands from it. Extract the site file, review it, and pass it with --site`,
+      `${writer}, which is unsafe because ovnha runs commands from the site file. Extract the file, review it, and pass it with --site`,
     );
   }
   // Without O_NONBLOCK, a named pipe with no writer would hold the process for ever.
@@ -94,7 +100,7 @@ async function* trustedPieces(path: string, invalid: (what: string) => Error): A
   const writer = stats.isFile() ? otherWriter(stats) : undefined;
   if (writer !== undefined)
     throw invalid(
-      `${writer}, which is unsafe because ovnha runs commands from it. Make sure that you or root own the file, and run: chmod go-w ${path}`,
+      `${writer}, which is unsafe because ovnha runs commands from the site file. Review the file, make sure that you or root own it, and run: chmod go-w ${path}`,
     );
   yield* file.createReadStream({ end: SITE_BYTES_MAX });
 }

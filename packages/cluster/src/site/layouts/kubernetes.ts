@@ -155,7 +155,7 @@ export const OVN_KUBERNETES: LayoutProfile = {
     {
       who: "ovn-controller",
       command: reset(inPodOf("daemonset/ovnkube-node", "ovn-controller"), "ovn-controller", "sb"),
-      note: `using the pod's name, ${ON_EVERY_CHASSIS}`,
+      note: `substitute each pod's name to run this ${ON_EVERY_CHASSIS}`,
     },
   ],
   directories: [

@@ -60,7 +60,7 @@ async function readWhole(source: Source): Promise<Reading> {
   if (stat.sizeBytes > FILE_BYTES_MAX)
     throw new ClusterError(
       "LIMIT",
-      `${path} is too large to read (${stat.sizeBytes} bytes); check that it is the database file`,
+      `${path} is too large to read (${(stat.sizeBytes / 2 ** 30).toFixed(1)} GiB, limit ${FILE_BYTES_MAX / 2 ** 30} GiB); check that it is the database file`,
     );
   using file: DbFile = await (runner.name === "local" ? openDbFile(path, { unpack: false }) : fetchFile(source));
   try {

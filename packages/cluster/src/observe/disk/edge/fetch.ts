@@ -95,7 +95,7 @@ export async function fetchFile(source: Source): Promise<DbFile> {
     if (opened !== undefined) closeSync(opened);
     const { syscall, message } = cause as NodeJS.ErrnoException;
     if (syscall === undefined) throw cause;
-    const remedy = `set TMPDIR to a directory with at least ${stat.sizeBytes} bytes free`;
+    const remedy = `set TMPDIR to a directory with at least ${Math.ceil(stat.sizeBytes / 2 ** 20)} MiB free`;
     throw new ClusterError("LIMIT", `cannot copy ${path} to ${tmpdir()}: ${message}; ${remedy}`, { cause });
   }
 }

@@ -55,7 +55,7 @@ async function askHost(place: Place, options: Options): Promise<[HostReport, New
     if (received > REPLY_BYTES_MAX)
       throw new ClusterError(
         "LIMIT",
-        `cannot examine ${path}: the output from ${runner.name} exceeds ${REPLY_BYTES_MAX} bytes`,
+        `cannot examine ${path}: the output from ${runner.name} exceeds the limit of ${REPLY_BYTES_MAX / 2 ** 20} MiB`,
       );
     chunks.push(chunk);
   };
@@ -70,7 +70,7 @@ async function askHost(place: Place, options: Options): Promise<[HostReport, New
     const reason = outcome.value.stderr.trim().slice(-500) || `exit code ${outcome.value.exitCode}`;
     throw new ClusterError(
       "RUNNER",
-      `cannot examine ${path}: ${reason}. Check the path. If permission was denied, ${USE_SUDO}`,
+      `cannot examine ${path}: ${reason}; check the path. If permission was denied, ${USE_SUDO}`,
     );
   }
   const end = isWhole ? all.indexOf(END) + END.length : all.length;

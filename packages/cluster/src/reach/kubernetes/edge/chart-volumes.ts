@@ -66,7 +66,7 @@ async function startReader(at: PodSpec, chart: ChartDeployment, signal: AbortSig
   if (workloads === undefined)
     throw new RunnerError(
       "UNREACHABLE",
-      "cannot read the backup volume: the keeper's pod is not responding, and ovn-central was not found",
+      "cannot read the backup volume: the ovnha pod is not responding, and a temporary pod cannot be created because ovn-central was not found",
     );
   const node = at.node ?? "the backup volume's node";
   const pod = backupReaderOf(chart, workloads.central, at.node);

@@ -80,7 +80,7 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
   if (workloads.hostFolder === undefined) return site;
   if (workloads.controller?.replicas === 0 && workloads.central.replicas > 0)
     onNote?.(
-      `${workloads.controller.name} is scaled to 0. ovnha will scale it up only if an ovnha operation recorded scaling it down`,
+      `${workloads.controller.name} is scaled to 0. ovnha will scale it back up only if it has a record of scaling it down`,
     );
   const live = liveSite(site, at, workloads, pods);
   let podRejection = await dryRun(live, hasFileJobs());
