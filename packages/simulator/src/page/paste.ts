@@ -1,6 +1,6 @@
 /** Pasted `cluster/status` text: what it shows, and a story that begins with such a cluster. */
-import { explainPaste, type Health, type Observation, statusOf } from "@ovnha/cluster/core";
-import { type LiveCluster, liveCluster, spareOf } from "../plan/live.ts";
+import { explainPaste, type Health } from "@ovnha/cluster/core";
+import { liveCluster, spareOf } from "../plan/live.ts";
 import { ScenarioError } from "../scenario/error.ts";
 import { FIRST_CHOICES, IF_ONLY_DOWN, type Story } from "./story.ts";
 
@@ -50,11 +50,11 @@ export function explain(text: string): Explanation {
       const live = liveCluster(observation, database);
       const { members, ghosts, electionTimerMs, withoutStatus } = live;
       const unresponsive = withoutStatus.filter(({ isAlive }) => !isAlive).map(({ id }) => id);
-      const staleIds = unresponsive.filter((id) => isAddressReused(id, live, observation));
+      const staleIds = unresponsive.filter((id) => quorum.voters.some(({ short, isGhost }) => isGhost && short === id));
       const silentIds = unresponsive.filter((id) => !staleIds.includes(id));
       lines.push(
         `${spareOf(live)}.`,
-        ...staleIds.map((id) => `Server ID ${id} is stale: a running member with a different ID now uses its address.`),
+        ...staleIds.map((id) => `Server ID ${id} is stale: a server with a different ID now uses its address.`),
         ...(silentIds.length > 0 ? [`Not responding: ${silentIds.join(", ")}. ${IF_ONLY_DOWN}`] : []),
       );
       const choices = {
@@ -81,16 +81,6 @@ export function explain(text: string): Explanation {
   ];
   const about = { headline: HEADLINES[health], isGood: health === "ok" };
   return { ...about, lines: limited(lines), gaps: limited(gaps), starts: starts.slice(0, LINES_MAX) };
-}
-
-/** Whether a running member has the address of this unresponsive server, which therefore cannot be started again. */
-function isAddressReused(id: string, live: LiveCluster, { databases }: Observation): boolean {
-  const servers = databases
-    .filter(({ database }) => database === live.database)
-    .flatMap(({ members }) => members.flatMap((member) => statusOf(member)?.servers ?? []));
-  const own = servers.find(({ short }) => short === id);
-  const running = Object.values(live.ids);
-  return servers.some(({ short, address }) => address === own?.address && running.includes(short));
 }
 
 function limited(lines: readonly string[]): string[] {
