@@ -74,11 +74,12 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   }).finally(() => progress.clear());
   if (isJson) printJson(terminal, { plan, drill: record });
   else print(terminal, `${lineOf(record)}\n`);
-  if (record.outcome === "refused" || record.outcome === "failed")
-    terminal.err(`To find the cause: ovnha doctor${siteArguments(flags)}\n`);
   // The signal also closes the clients, which is no failure of the cluster.
-  if (signal.aborted) return EXIT.interrupted;
-  return Math.max(EXIT_OF[record.outcome], await keep(site, terminal, record));
+  const code = signal.aborted
+    ? EXIT.interrupted
+    : Math.max(EXIT_OF[record.outcome], await keep(site, terminal, record));
+  if (record.outcome !== "passed") report(`To check the cluster, run: ovnha doctor${siteArguments(flags)}`);
+  return code;
 }
 
 function lineOf({ atMs, outcome, reason, pauses }: DrillRecord): string {
@@ -96,7 +97,8 @@ async function keep(site: Site, terminal: Terminal, record: DrillRecord): Promis
     await memoryOf(site, terminal).recordDrill(record);
     return EXIT.good;
   } catch (error) {
-    terminal.err(
+    print(
+      { ...terminal, out: terminal.err },
       `ovnha: cannot save the drill result: ${(error as Error).message}. Set XDG_STATE_HOME to a writable directory.\n`,
     );
     return EXIT.warning;

@@ -1,6 +1,12 @@
 /** `ovnha protect`: installs the keeper, the backups and the exporter on this machine, and the disk guard on every member. */
 import { readSite } from "@ovnha/cluster";
-import { findUnprotected, planProtection, protect, type ProtectionPlan } from "@ovnha/operations/watch";
+import {
+  findUnprotected,
+  planProtection,
+  protect,
+  type ProtectionPlan,
+  type Unprotected,
+} from "@ovnha/operations/watch";
 import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
@@ -30,7 +36,7 @@ Run the command again after you upgrade ovnha or add a member.`;
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"))
     .option("--continuous", "also install the continuous backup (kept by later runs)")
-    .option("--undo", "uninstall everything, but keep the backups")
+    .option("--undo", "remove what this command installed, but keep the backups")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: Flags) => end(await run(flags, terminal)));
@@ -65,13 +71,22 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const unprotected = typedUnprotected(left, flags);
   if (flags.json === true)
     printJson(terminal, { plan, result: { outcome: plan.isPartial ? "partial" : "done" }, unprotected });
-  else {
-    const undo = ` To uninstall, run: ovnha protect --undo${siteArguments(flags)}`;
-    if (plan.isPartial) terminal.out("Some hosts were skipped. See the warnings above.\n");
-    else if (hasSteps) terminal.out(`Done.${isUndo ? "" : undo}\n`);
-    printUnprotected(terminal, unprotected);
-  }
+  else printResult(terminal, flags, plan, unprotected);
   return plan.isPartial ? EXIT.unknown : EXIT.good;
+}
+
+/** Prints the outcome, what is still unprotected, and the next command. */
+function printResult(terminal: Terminal, flags: Flags, plan: ProtectionPlan, left: readonly Unprotected[]): void {
+  const site = siteArguments(flags);
+  const isUndo = flags.undo === true;
+  if (plan.isPartial) print(terminal, "Not finished: at least one host was skipped.\n");
+  else if (plan.steps.length > 0)
+    print(terminal, isUndo ? "Done.\n" : `Done. To uninstall, run: ovnha protect --undo${site}\n`);
+  printUnprotected(terminal, left);
+  if (left.some(({ command }) => command !== "")) return;
+  const option = isUndo ? " --undo" : flags.continuous === true ? " --continuous" : "";
+  if (plan.isPartial) print(terminal, `Fix the warnings above, then run: ovnha protect${option}${site}\n`);
+  else if (!isUndo) print(terminal, `To check the cluster and its protection, run: ovnha doctor${site}\n`);
 }
 
 function planText({ blockers, warnings, steps, isPartial }: ProtectionPlan): string {

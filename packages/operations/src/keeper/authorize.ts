@@ -32,7 +32,7 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
     return wait(`confirming that the fault persists before this repair: ${title}`);
 
   if (retry.isExhausted(key, attempts)) {
-    const text = `the keeper already tried this repair in the last 24 hours, and will not repeat it: ${title}`;
+    const text = `the keeper already tried this repair in the last 24 hours, and will not repeat it although it is needed again: ${title}`;
     return { state: "stopped", code: "already-tried", text, nextCommand: "doctor" };
   }
 

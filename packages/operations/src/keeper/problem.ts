@@ -23,15 +23,25 @@ function describeProblem(context: KeeperContext, refusal: Refusal | undefined): 
   const reason = refusal ?? firstViolation([...ALWAYS, ...REPAIRABLE], context, undefined);
   const symptoms = summarize(context.recovery).problems.join("; ");
   const advice = adviceFor(context);
-  if (reason !== undefined)
+  if (reason !== undefined && !repeatsSymptom(context, reason, symptoms))
     return {
       code: reason.code,
       text: symptoms === "" ? reason.text : `${reason.text}. Symptoms: ${symptoms}`,
       ...advice,
     };
   if (symptoms !== "")
-    return { code: "no-action", text: `the keeper cannot repair this automatically: ${symptoms}`, ...advice };
+    return {
+      code: reason?.code ?? "no-action",
+      text: `the keeper cannot repair this automatically: ${symptoms}`,
+      ...advice,
+    };
   return criticalFault(context.facts);
+}
+
+/** Returns whether a refusal says only what the symptoms already say, such as `m2: disk full`. */
+function repeatsSymptom({ recovery }: KeeperContext, { text }: Refusal, symptoms: string): boolean {
+  const subject = recovery.flatMap(({ questions }) => questions).find((one) => one.text === text)?.subject;
+  return subject !== undefined && symptoms.includes(`: ${subject.cause}`);
 }
 
 function adviceFor({ recovery, facts }: KeeperContext): Pick<Problem, "nextCommand" | "backups"> {

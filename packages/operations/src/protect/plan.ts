@@ -199,7 +199,7 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Plan
   return install(facts, host, {
     ...guard,
     isGuard: true,
-    title: "Enable the disk guard, which checks the disk now and at server start",
+    title: "Enable the disk guard, so that no server starts on an empty disk",
     isWorking: ids.every((id) => host.identity.includes(id)),
     proof: [
       script(RUN_UNITS, ...guard.units),

@@ -54,14 +54,18 @@ function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): P
     ];
     const commands = [...(isGuard ? forget : stop), removeUnits({ units, files })];
     const title = isGuard
-      ? "Remove the disk guard; the servers keep running"
+      ? "Remove the disk guard (the servers keep running)"
       : `Stop and remove ${files.join(" and ")}`;
     return { at, title, commands };
   });
   const keepsBackingUp = [BACKUP, CONTINUOUS_BACKUP].some((set) => foreignOf(set).length > 0);
   if (host.isHere && !keepsBackingUp && site.text?.split("\n").includes(BACKUPS_LINE)) {
     const commands = [["sed", "--in-place", "--follow-symlinks", `\\|^${BACKUPS_LINE}$|d`, site.path]];
-    steps.push({ at, title: `Remove "backups" from ${site.path}; the backups stay in ${site.backups}`, commands });
+    steps.push({
+      at,
+      title: `Remove "backups" from ${site.path} (existing backups are kept in ${site.backups})`,
+      commands,
+    });
   }
   if (host.program !== undefined && isNeededBy(host.usingProgram))
     warnings.push(`${at}: ${PROGRAM} will not be removed, because other systemd units use it.`);

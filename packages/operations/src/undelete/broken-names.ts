@@ -79,7 +79,7 @@ function remedyFor({ kind, name, targets }: NameReference, target: TableRow | un
   if (target !== undefined) {
     const now = live.tables.get(target.table)?.get(target.row._uuid);
     if (now === undefined) return `run ${undeleteCommand(target)}`;
-    return `restore the name ${name} in ${labelOf({ table: target.table, row: now })}, which has changed since`;
+    return `restore the name ${name} in ${labelOf({ table: target.table, row: now })}, which no longer has that name`;
   }
   if (targets.length === 0 || !PLAIN_NAME.test(name)) return `create or undelete the ${kind}`;
   return `run ${targets.map((one) => `\`ovnha undelete ${one.table} ${one.name}\``).join(" or ")}`;

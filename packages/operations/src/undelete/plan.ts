@@ -16,6 +16,7 @@ import {
   undeleteCommand,
 } from "./lost-rows.ts";
 import { addressRivals, isDynamic, type LiveRows, nameRivals, PORTS, rivalColumns } from "./rivals.ts";
+import { withRemedy } from "../execute/with-remedy.ts";
 
 export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN" | "CONFLICT";
 
@@ -107,7 +108,7 @@ export function planChanges(
   for (const conflict of findConflicts(lost, returning, restored, live)) draft.noteConflict(conflict);
   for (const { kind, text, remedy, disablesRule } of findBrokenNames(lost, returning, live)) {
     if (disablesRule) draft.risk("MISSING_TARGET", kind, text, `first ${remedy}`);
-    else draft.warnings.add(kind, { text: `${text}; ${remedy}` });
+    else draft.warnings.add(kind, { text: withRemedy({ text, remedy }) });
   }
   const named = (one: TableRow): NamedRow => ({
     table: one.table,
@@ -268,7 +269,7 @@ class Draft {
   noteConflict({ lost, present, subject, hasCoexisted }: Conflict): void {
     const kind = `${lost.table} ${subject}`;
     const text = `${labelOf(present)} has the same ${subject} as ${labelOf(lost)}`;
-    if (hasCoexisted) this.warnings.add(kind, { text: `${text}; both existed before the deletion too` });
+    if (hasCoexisted) this.warnings.add(kind, { text: `${text}, as it did before the deletion` });
     else this.risk("CONFLICT", kind, text, "to restore the old row, delete or change the newer row first");
   }
 

@@ -16,7 +16,7 @@ function page(): string {
   const purposes = actions.map(([name, rule]) => [code(name), rule.description, rule.allowedBy.map(code).join(" or ")]);
   const limits = actions.map(([name, { needsEvidence, obeysDailyLimit, retry }]) => [
     code(name),
-    needsEvidence ? "after `evidenceSeconds`" : "at once",
+    needsEvidence ? "after `evidenceSeconds`" : "immediately",
     retry.rule,
     obeysDailyLimit ? "yes" : "no",
   ]);
@@ -26,9 +26,11 @@ function page(): string {
   });
   return `# The keeper's rules
 
-This page lists every repair that [the keeper](../operate/keeper.md) can make, and what must be true first. It is generated from
-\`packages/operations/src/keeper/actions.ts\`, the table that the keeper applies. When the keeper does not act, its event names a code from
-this page, or the code of a critical [finding](findings.md) that it has no action for.
+This page lists every repair that [the keeper](../operate/keeper.md) can make, and the preconditions for each. When the keeper
+refuses a repair, its log line includes a code in parentheses. Look up that code here. If it is not listed, it is a critical
+[finding](findings.md) that the keeper cannot repair.
+
+The page is generated from \`packages/operations/src/keeper/actions.ts\`.
 
 ## Actions
 
@@ -38,10 +40,11 @@ ${rows(purposes)}
 
 ## Preconditions
 
-The keeper considers only actions that \`ovnha recover\` would plan without a flag. If there is none, it reports \`no-open-question\`
-with the question that \`ovnha recover\` would ask.
+The keeper considers only repairs that \`ovnha recover\` would plan without extra flags. If a problem needs manual action instead,
+the keeper reports it with the code \`no-open-question\`. Each code below names a precondition, and appears in the log when that
+precondition is **not** met.
 
-| code | what must be true | for the actions |
+| code | what must be true | applies to |
 |---|---|---|
 ${rows(rules)}
 
@@ -51,23 +54,24 @@ ${rows(rules)}
 |---|---|---|---|
 ${rows(limits)}
 
-Evidence means that every round has shown the same need, in at least ${SIGHTINGS_MIN} rounds and with no gap above ${GAP_MS_MAX / 1_000} s.
-After an unsuccessful attempt, the keeper pauses for ${BACKOFF.firstMs / 1_000} s, and doubles the pause each time up to ${BACKOFF.mostMs / 60_000} minutes.
+To avoid reacting to a brief fault, most actions wait for \`evidenceSeconds\`. Every check during that time must call for the same repair.
+There must be at least ${SIGHTINGS_MIN} checks, no more than ${GAP_MS_MAX / 1_000} s apart.
+After an unsuccessful attempt, the keeper waits ${BACKOFF.firstMs / 1_000} s before any retry, and doubles the delay each time, up to ${BACKOFF.mostMs / 60_000} minutes.
 
-\`actionsPerDay\` counts successful containments, and every attempt at a limited action that began to change a server or a file.
-An interrupted action is finished even if the limit is reached.
+\`actionsPerDay\` counts each successful \`contain\` action. For the actions marked "yes" above, it counts every attempt that started to
+change a server or a file. The keeper finishes an interrupted action even after reaching the limit.
 
 ## Other codes
 
 | code | meaning |
 |---|---|
-| \`other-operation\` | An operator or another keeper holds the operation lock or the gate. If the gate prevents a containment, the keeper alerts at once. |
-| \`unsafe-plan\` | The [plan simulation](rehearsal.md), which runs before every action, has refused the plan. |
-| \`already-tried\` | The action has used its attempts and is needed again. If it is a repair, no other repair runs either. |
-| \`daily-limit\` | \`actionsPerDay\` is reached. |
+| \`other-operation\` | An operator or another keeper holds the operation lock, or a member is reserved for maintenance with \`ovnha gate\`. If a reservation blocks \`contain\`, the keeper alerts immediately. |
+| \`unsafe-plan\` | The [plan simulation](rehearsal.md), which runs before every action, found the repair unsafe. |
+| \`already-tried\` | The action is needed again, but has reached its attempt limit for the last 24 hours. If it is a repair, no other repair runs either. |
+| \`daily-limit\` | The keeper has reached the \`actionsPerDay\` limit. |
 | \`keeps-failing\` | The last ${BACKOFF.alertAfter} or more attempts were unsuccessful. The keeper alerts and keeps trying. |
-| \`no-action\` | A database has a fault that no action repairs. |
-| \`overdue\` | The keeper is still waiting ${OVERDUE_MS / 60_000} minutes after the evidence time, for example because the fault keeps changing. |
+| \`no-action\` | A database has a fault that the keeper cannot repair. |
+| \`overdue\` | The keeper is still waiting ${OVERDUE_MS / 60_000} minutes after \`evidenceSeconds\` has elapsed, for example because the fault keeps changing. |
 `;
 }
 

@@ -21,6 +21,7 @@ import { type LastRecovery, lastRecovery, newWorkFolder } from "../../execute/ed
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Examination } from "./examination.ts";
 import { Examiner } from "./examine.ts";
+import { withRemedy } from "../../execute/with-remedy.ts";
 
 export type RecoveryRequest = Pick<SiteSurveyOptions, "databases" | "history" | "accepted" | "signal"> &
   Pick<RecoveryOptions, "stopped" | "accept" | "northboundFirst" | "resynchronized"> &
@@ -98,7 +99,7 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
   const other = others.find(
     ({ state, plan: id = "" }) => state !== "unfinished" || plan.supersedes?.includes(id) !== true,
   );
-  if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", `${other.text}; ${other.remedy}`);
+  if (other !== undefined && !plan.isDone) throw new ClusterError("LOCKED", withRemedy(other));
   const rehearsed = await rehearseInSurvey(plan, site, survey, { ...request, undo: false });
   return { plan: rehearsed, site, undo: false, survey, examination };
 }

@@ -188,7 +188,10 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     isLocked,
     checkLinks: async ({ acts }) => {
       if (await links.mayHaveMissed(acts))
-        throw new PlanError("TOOL_FAILED", "the connection to the members was lost during this step");
+        throw new PlanError(
+          "TOOL_FAILED",
+          "the connection to a member or to the Kubernetes API was lost during this step",
+        );
     },
     notes,
     confirmed: [],

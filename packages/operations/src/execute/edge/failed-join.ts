@@ -107,7 +107,7 @@ export class JoinWatch {
     this.#run.notes.push(...failures);
     return new WithdrawnError(
       `${reason}. The join was undone, so ${name} does not count toward the quorum of ${names}`,
-      `do not start the server on ${name} manually. Fix what made it exit`,
+      `fix what made the server on ${name} exit, but do not start the server manually`,
       { member: name, databases: own.map(({ key }) => key) },
     );
   }

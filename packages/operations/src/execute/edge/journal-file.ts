@@ -76,10 +76,14 @@ class JournalFile implements Journal {
   async write(text: string): Promise<void> {
     this.#bytes += Buffer.byteLength(text);
     if (this.#bytes > WORK_BYTES_MAX)
-      throw new PlanError("LIMIT", `the journal ${this.#path} would exceed its limit of ${WORK_BYTES_MAX} bytes`, {
-        path: this.#path,
-        remedy: "find out why this operation keeps being restarted",
-      });
+      throw new PlanError(
+        "LIMIT",
+        `the journal ${this.#path} would exceed its limit of ${WORK_BYTES_MAX / 2 ** 20} MiB`,
+        {
+          path: this.#path,
+          remedy: "find out why this operation keeps being restarted",
+        },
+      );
     try {
       await this.#file.writeFile(text);
       await this.#file.datasync();

@@ -185,11 +185,7 @@ function checkHealth({ view, verdict }: Judged, options: GateOptions, add: Add):
   if (!leader.isHeld) add("NO_LEADER", leader.why);
   if (view.foreign.length > 0)
     add("TWO_CLUSTERS", `a different cluster is running on ${view.foreign.map(({ member }) => member).join(", ")}`);
-  if (quorum.state !== "yes" && quorum.state !== "presumed")
-    add(
-      "NO_QUORUM",
-      quorum.state === "no" ? "the cluster has no quorum" : `the quorum cannot be confirmed (state: ${quorum.state})`,
-    );
+  if (quorum.state !== "yes" && quorum.state !== "presumed") add("NO_QUORUM", QUORUM_PROBLEMS[quorum.state]);
   const wanted = options.expected?.members;
   const size = typeof wanted === "number" ? wanted : (wanted?.[database] ?? view.members.length);
   if (quorum.configured !== size)
@@ -274,6 +270,14 @@ function checkProgress(
       add("NOT_CAUGHT_UP", `${member} has applied the Raft log only up to entry ${applied} of ${mark}`);
   }
 }
+
+const QUORUM_PROBLEMS = {
+  no: "the cluster has no quorum",
+  "at-risk": "a majority of the members is running, but has no leader or has not acknowledged recent writes",
+  own: "the quorum belongs to a cluster that appears to have been bootstrapped by mistake",
+  unknown: "too few members responded to confirm a quorum",
+  "not-applicable": "the database is not clustered",
+} as const;
 
 /** The wall clock can be changed between two observations, so it does not count. */
 const UNSOUND =

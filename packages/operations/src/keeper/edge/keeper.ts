@@ -27,6 +27,7 @@ import { SavedState } from "./saved-state.ts";
 import { ownWorkFolder, removeStaleCopies } from "./stale-copies.ts";
 import { checkArguments, checkMethods } from "../../arguments.ts";
 import * as signatures from "../../signatures.ts";
+import { withRemedy } from "../../execute/with-remedy.ts";
 
 export interface KeeperOptions extends MemoryOptions, ReportOptions {
   /** An absolute path, for the files that the keeper sends to members. A rebuild makes a copy of each database for each of them there. */
@@ -203,7 +204,7 @@ export class Keeper {
     const options = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
     const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, options)).blockers;
     if (blocker === undefined) return decision;
-    const text = `the keeper will not run the repair "${decision.text}", because it is unsafe: ${[blocker.text, blocker.remedy ?? []].flat().join("; ")}`;
+    const text = `the keeper will not run the repair "${decision.text}", because it is unsafe: ${withRemedy(blocker)}`;
     const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "recover" } as const;
     // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
     if (ACTIONS[decision.action].needsEvidence) this.#unsafe = { key: simulationKey(decision), alert };

@@ -47,7 +47,8 @@ export const pauseIsVisible: Precondition = {
     const paused = steps.find(({ id }) => id === "pause")?.effects?.map(({ member }) => member) ?? [];
     return aboutMembers(
       site.members.filter((member) => paused.includes(member.name) && northdFolder(site, member) === undefined),
-      (names) => `ovn-northd on ${names} has no known control socket, so the keeper could not resume it later`,
+      (names) =>
+        `the keeper will not pause ovn-northd on ${names}, because it knows no control socket to resume it through`,
     );
   },
 };

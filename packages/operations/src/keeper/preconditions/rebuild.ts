@@ -16,7 +16,10 @@ export const noOperatorPlan: Precondition = {
   violations: ({ attempts }, { plan: { supersedes = [] } }) =>
     supersedes
       .filter((plan) => !attempts.some(({ id }) => id === plan))
-      .map((plan) => `an operator started operation ${plan} and has not finished it`),
+      .map(
+        (plan) =>
+          `operation ${plan} is unfinished, and the keeper will not take over an operation that it has no record of starting`,
+      ),
 };
 
 export const noLeader: Precondition = {

@@ -16,7 +16,9 @@ const majorityHasFiles: Precondition<unknown> = {
   code: "majority-has-files",
   rule: "A majority of the members still have their database files. Otherwise the cluster needs a rebuild.",
   violations: ({ repairs }) =>
-    repairs.some(({ rebuild }) => rebuild !== undefined) ? ["only a rebuild can restore the quorum"] : [],
+    repairs.some(({ rebuild }) => rebuild !== undefined)
+      ? ["the quorum can be restored only by rebuilding the cluster from a database file or a backup"]
+      : [],
 };
 
 const noOpenQuestion: Precondition<unknown> = {

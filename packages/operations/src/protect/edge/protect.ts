@@ -19,6 +19,7 @@ import { planUndo } from "../undo.ts";
 import { guardOf, type ProtectionFiles } from "../units.ts";
 import { hostAt, isForPractice, readHosts } from "./hosts.ts";
 import { INSTALL_CHART } from "./unprotected.ts";
+import { withRemedy } from "../../execute/with-remedy.ts";
 
 const SURVEY_MS = 30_000;
 /** The unit of the backup has the longest limit, one hour. */
@@ -75,7 +76,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
 
 function refusalOf(site: Site): string | undefined {
   if (site.members.some(({ tools }) => tools.kind === "pod"))
-    return `This command is for systemd hosts, but the database servers run in Kubernetes. For Kube-OVN, install the Helm chart: ${INSTALL_CHART} --namespace kube-system`;
+    return `This command is for systemd hosts, but the database servers run in Kubernetes. For Kube-OVN, install the Helm chart with \`${INSTALL_CHART} --namespace kube-system\`.`;
   if (isForPractice(site))
     return "This looks like a sandbox, because all members run on this machine. To try automatic recovery, run `ovnha keep`.";
   return databasesOf(site).length === 0 ? "No member serves Northbound or Southbound. Check the site file." : undefined;
@@ -94,10 +95,10 @@ function withoutAgent(site: Site): Site {
 async function ownObstacle(path: string, { install, continuous }: PlanProtectionOptions): Promise<string | undefined> {
   const flags = install === "undo" ? ["--undo"] : continuous === true ? ["--continuous"] : [];
   const command = ["sudo", "ovnha", "protect", ...flags, "--site", path];
-  if (process.getuid?.() !== 0) return `Only root can change systemd units. Run: ${commandText(command)}`;
+  if (process.getuid?.() !== 0) return `Only root can change systemd units. Run \`${commandText(command)}\`.`;
   if (install === "undo" || (await stat(path)).uid === 0) return undefined;
   const chown = commandText(["sudo", "chown", "root:", path]);
-  return `The site file must be owned by root, because the systemd units run as root. Copy it to /etc/ovnha, or run: ${chown}`;
+  return `The site file must be owned by root, because the systemd units run as root. Copy it to /etc/ovnha, or run \`${chown}\`.`;
 }
 
 function obstaclesOf({ name, machine, isRoot, isHere }: ProtectedHost): string[] {
@@ -123,7 +124,7 @@ async function askGuard(site: Site, host: ProtectedHost, signal: AbortSignal | u
     .filter(({ severity, path }) => severity === "refuse" || path === identity)
     .map(
       ({ code, message, remedy }) =>
-        `${host.name}: the data directory check failed: ${message}; ${code === "IDENTITY_CHANGED" ? forget : remedy}.`,
+        `${host.name}: the data directory check failed: ${withRemedy({ text: message, remedy: code === "IDENTITY_CHANGED" ? forget : remedy })}.`,
     );
 }
 
@@ -144,7 +145,7 @@ export async function protect(
   { signal, onStep }: ProtectOptions = {},
 ): Promise<void> {
   // A keeper that is stopped in the middle of a repair would leave servers stopped.
-  const busy = (await operationsUnderWay(site)).map(({ text, remedy }) => `${text}; ${remedy}`);
+  const busy = (await operationsUnderWay(site)).map(withRemedy);
   const running = plan.serverIds && serverIdsOf(await observe(site, { databases: databasesOf(site), signal }));
   const gone = (plan.serverIds ?? []).filter((id) => !running?.includes(id));
   const [blocker] = [

@@ -54,7 +54,7 @@ export async function rehearsePlan<P extends Plan>(
     ...result,
     rehearsal: {
       variations,
-      reason: `${limit} was reached after ${variations} of ${VARIATIONS_MIN} simulated runs`,
+      reason: `${limit} was reached after ${variations} of ${VARIATIONS_MIN} simulated runs, which does not block the plan`,
     },
   };
 }

@@ -62,7 +62,7 @@ export async function otherLosses(
   if (missing.length > 0) {
     const commands = missing.slice(0, NAMED_MAX).map(undeleteCommand).join(" and ");
     warnings.push(
-      `the same transaction also deleted ${listed(missing.map(({ row }) => row._uuid))}. To restore ${missing.length === 1 ? "that row" : "those rows"}, run ${commands}`,
+      `the transaction that deleted this row also deleted ${listed(missing.map(({ row }) => row._uuid))}. To restore ${missing.length === 1 ? "that row" : "those rows"}, run ${commands}`,
     );
   }
   if (removedMs.size === 0) return warnings;

@@ -162,7 +162,7 @@ async function planFrom(
     ...(stream === undefined ? [] : gapWarnings(stream, deleted?.dateMs, atMs)),
     ...(isBehind ? [`${place} lacks the newest writes, so the restored row may be out of date`] : []),
     ...(deleted === undefined
-      ? ["changes made to these rows after this copy was taken will not be restored"]
+      ? ["the rows will be restored as they are in this backup or file, without any later changes"]
       : await otherLosses(file, lost, state, deleted, readUuids, signal)),
     ...changes.warnings,
   ];

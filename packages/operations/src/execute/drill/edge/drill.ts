@@ -10,6 +10,7 @@ import type { DrillPlan } from "../../../planners/drill.ts";
 import { type DrillPause, type DrillRecord, whySlower } from "../../../memory/drill-record.ts";
 import { Clients } from "./clients.ts";
 import { findWaysIn, type WaysIn } from "./ways-in.ts";
+import { withRemedy } from "../../with-remedy.ts";
 
 export type DrillOptions = Omit<ExecuteOptions, "confirm" | "undo" | "workFolder" | "freshBackup"> & {
   /** The records of earlier drills, the oldest first. Without them, no drill is `slower`. */
@@ -26,8 +27,7 @@ export async function drill(plan: DrillPlan, options: DrillOptions): Promise<Dri
   const { site, signal, earlier = [] } = options;
   const atMs = plan.createdMs;
   const refused = (reason: string): DrillRecord => ({ atMs, outcome: "refused", reason, pauses: [] });
-  if (plan.blockers.length > 0)
-    return refused(plan.blockers.flatMap(({ text, remedy }) => [text, remedy ?? []].flat()).join("; "));
+  if (plan.blockers.length > 0) return refused(plan.blockers.map(withRemedy).join("; "));
   const ways = new Map<string, WaysIn>();
   for (const database of plan.databases) {
     const found = await findWaysIn(site, database, signal);

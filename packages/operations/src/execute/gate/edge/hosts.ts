@@ -25,6 +25,7 @@ import { readStarts } from "../../lock/edge/starts.ts";
 import type { GateReason } from "../gate.ts";
 import { whyNotDeleted } from "../pod-deletion.ts";
 import { unreadyPods } from "../../../survey/edge/pods.ts";
+import { withRemedy } from "../../with-remedy.ts";
 
 /** What an observation must contain for all checks of the gate. */
 export const GATE_EXTRAS: ObserveOptions["extras"] = ["storage", "memory", "disk", "log", "version"];
@@ -56,8 +57,8 @@ export async function podDangers(site: Site): Promise<{ code: "CANNOT_COME_BACK"
   const { members, profile } = site;
   const rejection = await centralPodRejection(site);
   if (rejection !== undefined) {
-    const text = `a deleted ovn-central pod would not be recreated, because the API server rejects new ones: ${rejection}; ${REJECTION_REMEDY}`;
-    return [{ code: "CANNOT_COME_BACK", text }];
+    const text = `a deleted ovn-central pod would not be recreated, because the API server rejects new ones: ${rejection}`;
+    return [{ code: "CANNOT_COME_BACK", text: withRemedy({ text, remedy: REJECTION_REMEDY }) }];
   }
   if (profile.pods?.onlyRestarts !== true) return [];
   const [at = {}] = members.flatMap(({ tools }) => (tools.kind === "pod" ? [tools] : []));
@@ -87,7 +88,7 @@ async function conversionAtStart(
     });
   const early = earlyConversion(seen, await Promise.all(asked), starting);
   if (early === undefined) return [];
-  return [{ code: "EARLY_CONVERSION", database, text: `${early.text}; ${early.remedy}`, accept: EARLY_CONVERSION }];
+  return [{ code: "EARLY_CONVERSION", database, text: withRemedy(early), accept: EARLY_CONVERSION }];
 }
 
 async function podsOfLastNode(
@@ -122,6 +123,6 @@ async function unlisted({ name, serves, databases }: SiteMember, { tools }: Plac
     .run([...toolPrefix, "test", "-S", socket])
     .catch(() => undefined);
   if (result?.exitCode !== 0) return [];
-  const text = `${name} also runs a server for this database (${socket}), which was not checked. Add that server to the site file`;
+  const text = `${name} also has a server for this database (control socket ${socket}), which was not checked. Add that server to the site file`;
   return [{ code: "NOT_ASKED", database: DATABASE_NAMES[other], text }];
 }

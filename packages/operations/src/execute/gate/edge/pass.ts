@@ -3,6 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
 import {
   ClusterError,
+  formatDuration,
   DATABASE_NAMES,
   databaseName,
   databasesOf,
@@ -33,6 +34,7 @@ import {
 } from "../gate.ts";
 import { settleTimeOf } from "../../../survey/settle-time.ts";
 import { GATE_EXTRAS, reasonsAtHosts } from "./hosts.ts";
+import { withRemedy } from "../../with-remedy.ts";
 
 type Tracked = ReturnType<typeof track> & { readonly before?: History };
 
@@ -66,7 +68,10 @@ const POLL_MS = 1_000;
 export async function passGate(site: Site, options: PassOptions = {}): Promise<Passage> {
   const { holdMs, waitMs = 0, signal } = options;
   if (holdMs !== undefined && !(holdMs >= 1_000 && holdMs <= HOLD_MS_MAX))
-    throw new ClusterError("INVALID_CONFIG", `the hold time must be between 1 s and 24 h, but is ${holdMs / 1_000} s`);
+    throw new ClusterError(
+      "INVALID_CONFIG",
+      `the hold time must be between 1 s and 24 h, but is too ${holdMs > HOLD_MS_MAX ? "long" : "short"} (about ${formatDuration(holdMs)})`,
+    );
   checkAccepted(options.accept);
   refuseNarrowing(site, options);
   const look = looker(site, options);
@@ -168,7 +173,7 @@ async function attempt(site: Site, options: PassOptions, look: Look): Promise<Pa
 }
 
 async function operations(site: Site): Promise<GateReason[]> {
-  return (await operationsUnderWay(site, COMMAND_MS)).map(({ text, remedy }) => locked(`${text}; ${remedy}`));
+  return (await operationsUnderWay(site, COMMAND_MS)).map((other) => locked(withRemedy(other)));
 }
 
 function locked(text: string): GateReason {

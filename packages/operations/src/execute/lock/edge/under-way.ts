@@ -9,6 +9,7 @@ import { isHalfDone, resumeCommand } from "../../../plan/unfinished.ts";
 import { type ClaimFolder, listFolders } from "./folder.ts";
 import { isBack, readStarts, type Started } from "./starts.ts";
 import { isDead } from "./token.ts";
+import { withRemedy } from "../../with-remedy.ts";
 
 /** An operation that keeps others from changing the cluster. */
 export type UnderWay = {
@@ -61,7 +62,7 @@ export function failuresOf(folders: readonly ClaimFolder[]): string[] {
 
 /** @throws ClusterError `LOCKED` if there is any. */
 export function refuseRivals([first]: readonly UnderWay[]): void {
-  if (first !== undefined) throw new ClusterError("LOCKED", `${first.text}; ${first.remedy}`);
+  if (first !== undefined) throw new ClusterError("LOCKED", withRemedy(first));
 }
 
 function shown({ state, text, remedy, claim, ageMs }: Rival): UnderWay {
@@ -123,7 +124,7 @@ function describe(
   members: readonly string[],
 ): Omit<UnderWay, "state" | "ageMs"> {
   const quote = (text = "unknown"): string => JSON.stringify(visible(text));
-  const what = `${claim?.kind ?? "unknown"}, started by ${quote(claim?.by)}`;
+  const what = `${claim?.kind === "keeper" ? "automatic repair" : (claim?.kind ?? "unknown type")}, started by ${quote(claim?.by)}`;
   if (state === "running")
     return {
       text: `another operation is in progress (${what})`,
@@ -133,16 +134,16 @@ function describe(
     const { member, forMs = 0 } = claim?.hold ?? {};
     return {
       text: `${member === undefined ? "one member" : quote(member)} is reserved for maintenance by ${quote(claim?.by)}`,
-      remedy: `wait until that member is back (at most ${formatDuration(forMs - ageMs)}), or cancel the reservation with: ovnha gate --release`,
+      remedy: `wait until that member is back (at most ${formatDuration(forMs - ageMs)}), or cancel the reservation with \`ovnha gate --release\``,
     };
   }
   const folder = own?.plan.workFolder;
   const ways =
     own === undefined || folder === undefined
       ? "finish it with `ovnha recover`, or undo it with `ovnha recover --undo`"
-      : `finish it with: ${resumeCommand(own.plan.kind, folder, "--resume")}; or undo it with: ${resumeCommand(own.plan.kind, folder, "--undo")}`;
+      : `finish it with \`${resumeCommand(own.plan.kind, folder, "--resume")}\`, or undo it with \`${resumeCommand(own.plan.kind, folder, "--undo")}\``;
   return {
     text: `an unfinished operation (${what}) has moved database files`,
-    remedy: `${ways}; if neither is possible, remove its lock with: ovnha gate --release`,
+    remedy: `${ways}. If neither is possible, remove its lock with \`ovnha gate --release\``,
   };
 }

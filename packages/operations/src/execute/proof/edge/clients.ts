@@ -40,7 +40,7 @@ export async function resetClient({ who, places, commands }: Of<"reset">, contex
   const lines = commands.map((command) => `\n  ${commandText(command)}`).join("");
   return groups.map(({ where, result, isFailure }) =>
     isFailure
-      ? `${who}: reset failed ${where} (${result}). Run this wherever it is running:${lines}`
+      ? `${who}: reset failed ${where} (${result}). To reset it manually, run on each affected host or pod:${lines}`
       : `${who}: reset${where === "here" ? "" : ` ${where}`}`,
   );
 }
