@@ -25,7 +25,7 @@ export class Budget {
   check(bytes: number, what: string, offset?: number): void {
     if (this.has(bytes)) return;
     const limit = `the limit of ${Math.floor(this.bytesMax / MIB)} MiB (half of the Node.js heap)`;
-    const remedy = "raise the limit with node --max-old-space-size=MIB";
+    const remedy = "raise the limit with NODE_OPTIONS=--max-old-space-size=MIB";
     throw new DbFileError("LIMIT", `${what} would need more memory than ${limit}; ${remedy}`, { offset });
   }
 

@@ -62,7 +62,8 @@ export function parseRemembered(text: string, path: string): Remembered {
   const bad = (what: string): BackupError =>
     new BackupError("IDENTITY", `${path} ${what}`, {
       path,
-      remedy: "check that this is the right member, delete the file, and run: ovnha backup check-dirs --remember",
+      remedy:
+        "check that the database files belong to this member. Then delete the identity file, and run: ovnha backup check-dirs --remember",
     });
   let json: unknown;
   try {
@@ -115,11 +116,11 @@ export function compareIdentity(
 ): IdentityFinding[] {
   if (now === undefined) {
     const server = before.sid === undefined ? "" : ` of server ${before.sid}`;
-    const message = `${before.path} is missing. An earlier check found the ${before.database} file${server} there, so the disk was wiped or the wrong volume is mounted`;
+    const message = `${before.path} is missing. An earlier check found the ${before.database} file${server} there, so the disk was probably wiped, or the right volume is not mounted`;
     return [{ change: "wiped", message, remedy: REJOIN, fatal: true }];
   }
   // A member that got its check from `protect` has no command `ovnha`.
-  const restored = `if you restored this database, either delete ${identityPath} or repeat the check with --remember --accept new-identity. Otherwise ${REJOIN}`;
+  const restored = `if a deliberate restore created this file, either delete ${identityPath} or repeat the check with --remember --accept new-identity. Otherwise ${REJOIN}`;
   const findings: IdentityFinding[] = [];
   const find = (change: IdentityChange, message: string, remedy: string = restored, fatal = true): unknown =>
     findings.push({ change, message: `${before.path} ${message}`, remedy, fatal });

@@ -2,6 +2,7 @@
  * Decides whether the servers of a member may start. A blocked server is missing from its quorum, so a finding refuses the
  * start only when starting would be worse. docs/operate/disk-guard.md gives the reason for each finding.
  */
+import { sizeText } from "../counts.ts";
 import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
 import { type DirectoryRule, folderOf } from "@ovnha/cluster/core";
@@ -129,12 +130,11 @@ export function checkFolders(rules: readonly DirectoryRule[], facts: CheckFacts)
 function describe(rule: DirectoryRule, directory: DirectoryFacts & { readonly state: "present" }): string {
   const mount = directory.mount === undefined ? "mount unknown" : classifyMount(directory.mount).reason;
   const who = `${directory.user ?? directory.uid}:${directory.group ?? directory.gid}`;
-  return `${rule.path} (${rule.holds}): ${mount}; ${who}, mode ${octal(directory.mode)}, ${mebi(directory.freeBytes)} free`;
+  return `${rule.path} (${rule.holds}): ${mount}; ${who}, mode ${octal(directory.mode)}, ${sizeText(directory.freeBytes)} free`;
 }
 
 const pathOf = (file: DatabaseFacts): string => (file.state === "present" ? file.file.path : file.path);
 const octal = (mode: number): string => `0${mode.toString(8)}`;
-const mebi = (bytes: number): string => `${Math.floor(bytes / (1024 * 1024))} MiB`;
 
 function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase: boolean): CheckFinding[] {
   const { path } = rule;
@@ -171,7 +171,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
     find(
       "OWNER",
       "warn",
-      `belongs to ${directory.user ?? directory.uid}, not to ${owner.user}`,
+      `is owned by ${directory.user ?? directory.uid}, but should be owned by ${owner.user}`,
       `chown ${owner.user}:${owner.group} ${path}`,
     );
   if ((directory.mode & rule.forbiddenMode) !== 0)
@@ -185,7 +185,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
     find(
       "SPACE",
       directory.freeBytes === 0 ? severity : "warn",
-      `has ${mebi(directory.freeBytes)} free, but needs ${mebi(rule.freeBytesMin)}`,
+      `has ${sizeText(directory.freeBytes)} free, but needs ${sizeText(rule.freeBytesMin)}`,
       "free up disk space before the server starts. A full disk can corrupt the database file",
     );
   if (directory.freeInodes === 0)
@@ -215,7 +215,7 @@ function checkMount(
 ): void {
   if (directory.mount === undefined) return;
   const { kind, reason } = classifyMount(directory.mount);
-  if (kind === "read-only") find("READ_ONLY", "warn", `is read-only: ${reason}`, "mount it with write access");
+  if (kind === "read-only") find("READ_ONLY", "warn", `is read-only: ${reason}`, "remount the file system read-write");
   if (!rule.persistent) return;
   if (kind === "volatile")
     find(

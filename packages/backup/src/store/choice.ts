@@ -91,7 +91,7 @@ function newestWhole(backups: readonly Backup[]): { chosen: Backup[]; passedOver
   const sound = backups.filter(({ damagedAt }) => damagedAt === undefined);
   const present = new Set(sound.map(({ manifest }) => `${manifest.set.id} ${manifest.database}`));
   const flawOf = ({ manifest: { set }, damagedAt }: Backup): string | undefined => {
-    if (damagedAt !== undefined) return `verification found damage at ${damagedAt}`;
+    if (damagedAt !== undefined) return `the backup failed verification at ${damagedAt}`;
     const lacking = set.databases.find((database) => !present.has(`${set.id} ${database}`));
     return lacking && `the ${lacking} backup from the same run is missing or damaged`;
   };

@@ -31,7 +31,7 @@ export function syncedDamage(
   { syncedBytes }: StreamState,
 ): string | undefined {
   if (sizeBytes < syncedBytes)
-    return `the file is truncated to ${sizeBytes} of the ${syncedBytes} bytes that the continuous backup wrote`;
+    return `the file is truncated to ${sizeBytes} of the ${syncedBytes} bytes that the continuous backup had written`;
   return damage !== undefined && damage.offset < syncedBytes ? damage.message : undefined;
 }
 

@@ -97,7 +97,7 @@ export function planRotation(sets: readonly RotationSet[], policy: RotationPolic
     }
   if (onlySize(policy)) for (const set of dated) keep(set, "size");
   if (policy.bytesMax !== undefined) fit(dated, reasons, policy.bytesMax);
-  for (const set of byTime) if (isFromFuture(set, nowMs)) keep(set, "dated in the future; check the clock");
+  for (const set of byTime) if (isFromFuture(set, nowMs)) keep(set, "dated in the future, so a clock was wrong");
   for (const members of histories) protect(members, policy, nowMs, keep);
 
   const isKept = (set: RotationSet): boolean => (reasons.get(set)?.size ?? 0) > 0;
@@ -174,9 +174,8 @@ function protect(members: readonly Member[], policy: RotationPolicy, nowMs: numb
   const database = members[0]?.backup.database;
   const verified = members.filter(({ backup }) => backup.isVerified);
   if (verified.length === 0 && policy.allowUnverified !== true)
-    for (const { set } of members) keep(set, `no verified ${database} backup yet`);
-  for (const [newest] of ordersOf(members, nowMs))
-    if (newest !== undefined) keep(newest.set, `newest ${database} backup`);
+    for (const { set } of members) keep(set, `no backup of ${database} is verified`);
+  for (const [newest] of ordersOf(members, nowMs)) if (newest !== undefined) keep(newest.set, `newest of ${database}`);
   const current = verified.filter(({ backup }) => trustOf(backup) === "current");
   for (const order of [...ordersOf(verified, nowMs), ...ordersOf(current, nowMs)]) {
     const seen = new Set<string>();
@@ -185,7 +184,7 @@ function protect(members: readonly Member[], policy: RotationPolicy, nowMs: numb
       if (seen.has(lineage)) continue;
       seen.add(lineage);
       const cluster = backup.cid === undefined ? "" : ` in cluster ${backup.cid.slice(0, 8)}`;
-      keep(set, `last verified ${database} backup${cluster}`);
+      keep(set, `last verified of ${database}${cluster}`);
     }
   }
 }

@@ -27,23 +27,19 @@ type Flags = RiskFlags & {
 };
 
 const HELP = `
-Run this in ExecStartPre or an init container, where a nonzero exit code
-prevents the database servers from starting.
+Run this in ExecStartPre or an init container to block an unsafe server start.
 Use --db to check one server, or --together if the servers share a unit or pod.
 Example: ovnha backup check-dirs --profile debian --db nb --remember \\
            --identity /var/lib/ovnha/identity.json`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(command, "new-identity: let --remember save new IDs after a restore", ["new-identity"])
+  addRiskOption(command, "new-identity: with --remember, after a restore", ["new-identity"])
     .argument("[member]", "the member to check (default: this machine)")
     .option("--site <file>", "the site file")
-    .option("--profile <name>", "use a platform's paths instead of a site file: debian, rpm, kube-ovn, …")
+    .option("--profile <name>", "platform, instead of a site file: debian, rpm, kube-ovn, …")
     .option("--db <names...>", "only these databases: nb, sb")
     .option("--together", "refuse only if none of the servers may start")
-    .option(
-      "--identity <file>",
-      "file with this member's saved server and cluster IDs; keep it outside the checked directories",
-    )
+    .option("--identity <file>", "the member's saved IDs, outside the checked directories")
     .option("--remember", "write the identity file if the check passes")
     .option("--moved <from=to>", "check directory TO in place of FROM (repeatable)", readMoved)
     .option("--refusal-code <n>", "exit code if the start is refused (default: 1)", readExitCode)

@@ -68,7 +68,7 @@ export async function chooseIn(
   }
   if (paths.length > 0) return choice;
   terminal.onOutcome?.("no-backup");
-  throw new UsageError(`no backups found in ${places.join(", ")}. To take one, run: ovnha backup take`);
+  throw new UsageError(`no usable backups found in ${places.join(", ")}. To take one, run: ovnha backup take`);
 }
 
 function listed(files: readonly FoundDatabase[]): string {

@@ -13,7 +13,7 @@ type ShownEvent = Exclude<FollowEvent, { readonly type: "synced" }>;
 
 const REASONS: Readonly<Record<Extract<FollowEvent, { readonly type: "file" }>["reason"], string>> = {
   start: "",
-  "cannot-resume": ", because no member could send the changes since the previous file ended",
+  "cannot-resume": ", because the previous file could not be continued",
   schema: ", because the schema has changed",
   "new-cluster": ", because the cluster was rebuilt",
   "log-size": ", because the previous file's changes have outgrown its snapshot",
@@ -44,7 +44,7 @@ function refuseConflicts({ into, file, gzip, accept = [] }: TakeFlags): void {
   const [flag] = Object.entries(conflicts).find(([, isGiven]) => isGiven) ?? [];
   if (flag !== undefined)
     throw new UsageError(
-      `--follow cannot be combined with ${flag}: it appends a running cluster's changes to uncompressed files in a directory. Leave out one of the two`,
+      `--follow cannot be combined with ${flag}, because a continuous backup appends a running cluster's changes to uncompressed files in a directory. Omit one of the two options`,
     );
 }
 

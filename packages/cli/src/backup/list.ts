@@ -21,7 +21,7 @@ To verify the backups now, run "ovnha backup verify".`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[folder]", 'a directory or an archive (default: "backups" in the site file)')
+    .argument("[dir]", 'a directory or an archive (default: "backups" in the site file)')
     .option("--site <file>", "the site file")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
@@ -46,15 +46,15 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (found.handMade.length > 0) printHandMade(terminal, found.handMade);
       else if (rows.length === 0 && found.continuous === undefined)
         print(terminal, `No backups found in ${folder}. To take one, run: ovnha backup take\n`);
-      for (const { path, problem } of found.broken) terminal.err(`unusable backup: ${path}: ${problem}\n`);
-      for (const { path } of found.debris) terminal.err(`leftover file from an interrupted backup: ${path}\n`);
+      for (const { path, problem } of found.broken) terminal.err(`warning: unusable backup: ${path}: ${problem}\n`);
+      for (const { path } of found.debris) terminal.err(`note: ${path} is left over from an interrupted backup\n`);
     });
 }
 
 function printHandMade(terminal: Terminal, files: readonly FoundDatabase[]): void {
   print(
     terminal,
-    "Files without a backup manifest, which rotation never deletes. To verify or restore one, pass its path.\n",
+    "The following files have no backup manifest, so rotation never deletes them. To verify or restore one, pass its path.\n",
   );
   const rows = files
     .filter(({ problem }) => problem === undefined)
@@ -66,5 +66,12 @@ function printHandMade(terminal: Terminal, files: readonly FoundDatabase[]): voi
     ]);
   const head = ["modified", "database", "format", "file"] as const;
   if (rows.length > 0) terminal.out(table(terminal, head, rows, { dispensable: ["format", "modified"] }));
-  for (const { problem } of files) if (problem !== undefined) terminal.out(`${problem}\n`);
+  for (const { problem } of files) if (problem !== undefined) printProblem(terminal, problem);
+}
+
+/** Wraps only the first line. Any further lines are a command to paste. */
+function printProblem(terminal: Terminal, problem: string): void {
+  const [reason, ...command] = problem.split("\n");
+  print(terminal, `${reason}\n`);
+  for (const line of command) terminal.out(`${line}\n`);
 }

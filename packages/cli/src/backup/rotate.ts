@@ -18,7 +18,7 @@ type Flags = ConfirmFlags &
 
 const HELP = `
 Rules: last=N, hourly=N, daily=N, weekly=N, monthly=N, yearly=N, within=DURATION
-and size=SIZE (a limit on the total). A backup is kept if any rule selects it.
+and size=SIZE. A backup is kept if any rule selects it, up to SIZE in total.
 Each database's newest backup and last verified backup are always kept.
 
 Example: ovnha backup rotate /backup --keep daily=7,weekly=4,monthly=12`;
@@ -26,7 +26,7 @@ Example: ovnha backup rotate /backup --keep daily=7,weekly=4,monthly=12`;
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addConfirmOptions(
     addRiskOption(command, "unverified: delete backups even if none is verified", ["unverified"])
-      .argument("[folder]", 'the backup directory (default: "backups" in the site file)')
+      .argument("[dir]", 'the backup directory (default: "backups" in the site file)')
       .option("--site <file>", "the site file")
       .option("--keep <rules>", "comma-separated retention rules (see below)", readRules),
   )
@@ -57,7 +57,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       }
       const done = await rotate({ ...options, dryRun: false });
       if (isJson) printJson(terminal, done);
-      else print(terminal, `Deleted ${count(done.remove.length, "backup")} and freed ${size(done.freedBytes)}.\n`);
+      else print(terminal, `${resultText(done)}\n`);
       end(EXIT.good);
     });
 }
@@ -90,9 +90,10 @@ function printPlan(terminal: Terminal, plan: Rotated): void {
   ];
   print(terminal, `${summaryText(plan)}\n`);
   if (plan.debris.length > 0)
-    print(terminal, `${count(plan.debris.length, "leftover file")} from interrupted backups to delete.\n`);
+    print(terminal, `Interrupted backups left ${count(plan.debris.length, "file")} to delete.\n`);
   if (rows.length > 0) terminal.out(table(terminal, ["taken", "size", "action"], rows));
-  for (const { path, problem } of plan.broken) terminal.err(`skipping an unusable backup: ${path}: ${problem}\n`);
+  for (const { path, problem } of plan.broken)
+    terminal.err(`warning: skipping an unusable backup: ${path}: ${problem}\n`);
 }
 
 function summaryText({ keep, remove, freedBytes }: Rotated): string {
@@ -100,9 +101,22 @@ function summaryText({ keep, remove, freedBytes }: Rotated): string {
   return `${count(remove.length, "backup")} to delete (${size(freedBytes)}), ${keep.length} to keep.`;
 }
 
+function resultText({ remove, debris, freedBytes }: Rotated): string {
+  if (remove.length === 0 && debris.length > 0) return `Deleted ${count(debris.length, "leftover file")}.`;
+  return `Deleted ${count(remove.length, "backup")} and freed ${size(freedBytes)}.`;
+}
+
 /** Names the rules that keep a backup, or else the first safeguard. `--json` lists every reason. */
 function reasonsText(reasons: readonly string[]): string {
   const rules = reasons.filter((reason) => [...COUNTS, "within", "size"].includes(reason));
-  if (rules.length === 0) return reasons[0] ?? "";
+  if (rules.length === 0) return safeguardText(reasons[0] ?? "");
   return `${rules.length === 1 ? "rule" : "rules"}: ${rules.join(", ")}`;
+}
+
+/** Rewords a reason for display. Programs compare the original values, so the library and `--json` keep them. */
+function safeguardText(reason: string): string {
+  return reason
+    .replace(/^(newest|last verified) of (\S+)/, "$1 $2 backup")
+    .replace(/^no backup of (\S+) is verified$/, "no verified $1 backup")
+    .replace(/^dated in the future.*/, "dated in the future; check the clock");
 }

@@ -34,7 +34,7 @@ export async function findSources(flags: TakeFlags, terminal: Terminal): Promise
   });
   const into = flags.into ?? site?.backups;
   if (into === undefined)
-    throw new UsageError('no backup directory was given. Pass --into DIRECTORY, or set "backups" in the site file');
+    throw new UsageError('no backup directory was given. Pass --into DIR, or set "backups" in the site file');
   // scp, rsync, rclone and restic write places on other machines in this way. A time of day, as in daily-02:30, is none.
   if (/^[^/:]*:(?!\d\d)/.test(into))
     throw new UsageError(

@@ -27,10 +27,10 @@ import { unacceptedBackups } from "./unaccepted.ts";
 
 const HELP = `
 Each backup is verified, and gets a manifest and a copy of the site file.
-With --into -, the verified set goes to standard output as one tar archive.
-Risks for --accept:
+With --into -, the backups go to standard output as a tar archive. Risks:
   rows-lost     rows missing since the previous backup were deleted on purpose
-  disconnected  allow reading a disconnected member, a standby or a relay
+  disconnected  allow stale or partial data: a disconnected member, a standby,
+                a relay, or a --file that is damaged, empty or a former member's
   uncommitted   with --file, include log entries that may not be committed`;
 
 const RISKS = ["rows-lost", "disconnected", "uncommitted"];
@@ -38,7 +38,7 @@ const HEAD = ["backup", "rows", "size", "took", "from", "checked"] as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRiskOption(addSiteOptions(command), "proceed despite a risk (see below)", RISKS)
-    .option("--into <folder>", 'the backup directory, or - for standard output (default: "backups" in the site file)')
+    .option("--into <dir>", 'backup directory (default: "backups" in the site file)')
     .option("--file <files...>", "database files to read if no server is available")
     .option("--gzip", "compress the backups")
     .option("--follow", "continuous backup: append changes until stopped")
@@ -123,7 +123,7 @@ function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports
       size(manifest.file.bytes),
       duration(manifest.durationMs),
       `${manifest.source.role ?? manifest.source.kind} ${manifest.source.place}`,
-      report?.ok === false ? verdictOf(report) : mayBeOld(manifest.source) ? "readable, may be old" : "intact",
+      report?.ok === false ? verdictOf(report) : mayBeOld(manifest.source) ? "intact, may be stale" : "intact",
     ];
   });
   terminal.out(table(terminal, HEAD, rows, { dispensable: ["from", "took", "size"] }));

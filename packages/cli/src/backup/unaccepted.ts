@@ -29,7 +29,7 @@ export async function unacceptedBackups(
       .filter(({ manifest }) => unaccepted.includes(manifest.cluster?.cid ?? ""))
       .map(({ path, manifest: { database, cluster } }) => [
         path,
-        `${database}: this backup may be empty, because it comes from cluster ${cluster?.cid}. According to the keeper (ovnha keep), that is not your original cluster. Keep your earlier backups, and run: ovnha doctor`,
+        `${database}: this backup may be empty. It comes from cluster ${cluster?.cid}, which the keeper (ovnha keep) has recorded as not being your original cluster. Keep your earlier backups, and run: ovnha doctor`,
       ]),
   );
 }

@@ -12,13 +12,13 @@ export async function checkMoment(open: OpenFile, atMs: number, { err, signal }:
   if (atMs > Date.now())
     err(`warning: ${dateText(atMs)} is in the future. Times are UTC unless you add a time zone, such as +01:00\n`);
   const uncovered = (hint: string): DbFileError =>
-    new DbFileError("NOT_FOUND", `${path} does not cover ${dateText(atMs)}; ${hint}`);
+    new DbFileError("NOT_FOUND", `${path} does not cover ${dateText(atMs)}: ${hint}`);
   if (stream !== undefined && !coversMoment(stream, atMs))
     throw uncovered(coverageHint(await withSiblings({ path, state: stream }), atMs));
   if (isRebuilt && (beginsMs === undefined || atMs < beginsMs)) {
     const since = beginsMs === undefined ? "has had no writes since then" : `begins at ${dateText(beginsMs)}`;
     throw uncovered(
-      `its cluster was rebuilt, and its log ${since}. Use the continuous backup, or the previous cluster's file in ovnha-restore-ID/old on a member`,
+      `the cluster was rebuilt, and the new Raft log ${since}. Use the continuous backup, or the previous cluster's file in ovnha-restore-ID/old on a member`,
     );
   }
   if (stream !== undefined && !open.isDamaged) return;

@@ -113,6 +113,8 @@ export function missingText({ file, schema, beginsMs }: OpenFile, table: string,
   if (schema.tables.get(table)?.columns.has("name") === false && !/^[0-9a-f-]{4,36}$/i.test(row))
     return `${table} has no "name" column. Pass the row's UUID or a UUID prefix.\n`;
   const since =
-    beginsMs === undefined ? "" : `Its log begins at ${dateText(beginsMs)}; for earlier rows, use a backup.\n`;
+    beginsMs === undefined
+      ? ""
+      : `The file's history begins at ${dateText(beginsMs)}. For a row deleted before then, use a backup.\n`;
   return `${file.path} has no ${table} ${JSON.stringify(row)}.\n${since}`;
 }

@@ -62,7 +62,7 @@ function inspectionText(file: Inspection): string {
     );
   if (file.format === "joining") lines.push(["joining via", file.remoteAddresses.join(", ")]);
   if (file.format === "clustered") lines.push(...clusterLines(file));
-  if (file.damage !== undefined) lines.push(["DAMAGED", `at offset ${file.damage.offset}: ${file.damage.message}`]);
+  if (file.damage !== undefined) lines.push(["DAMAGED", file.damage.message]);
   if (file.refusal !== undefined) lines.push(["REFUSED", `ovsdb-server will not open this file: ${file.refusal}`]);
   return lines.map(([name, text]) => `${name.padEnd(15)}${text}\n`).join("");
 }

@@ -20,7 +20,7 @@ export async function databaseFiles(paths: readonly string[], terminal: Terminal
 
 async function inFolder(folder: string, { signal, err }: Terminal): Promise<NamedFile[]> {
   const { backups, broken, handMade, continuous = [] } = await searchBackups(folder, { signal });
-  for (const { path, problem } of broken) err(`unusable backup: ${path}: ${problem}\n`);
+  for (const { path, problem } of broken) err(`warning: skipping an unusable backup: ${path}: ${problem}\n`);
   const files = [
     ...backups.map(({ path, manifest }) => ({ path, database: manifest.database })),
     ...continuous.map(({ path, state }) => ({ path, database: state.database })),

@@ -147,7 +147,7 @@ function checkMembership(cluster: readonly MemberLog[]): FileFinding[] {
     const address = log.member?.local_address;
     const other = cluster.slice(0, at).find((each) => each.member?.local_address === address);
     if (other === undefined) continue;
-    const message = `${log.path} and ${other.path} are two servers with the same address ${address}`;
+    const message = `${log.path} and ${other.path} belong to different servers with the same address ${address}`;
     findings.push(finding("SERVER_ADDRESS_SHARED", log.path, message, { otherFile: other.path }));
   }
   return [...findings, ...checkMajority(cluster, servers)];
@@ -165,7 +165,7 @@ function checkMajority(cluster: readonly MemberLog[], servers: Servers): FileFin
   );
   const needed = majority(sids.length);
   if (sids.length - lacking.length >= needed) return [];
-  const message = `committed entry ${commitIndex} is missing from ${lacking.map(({ path }) => path).join(", ")}, so less than a quorum (${needed} of ${sids.length}) can have it`;
+  const message = `committed entry ${commitIndex} is missing from ${lacking.map(({ path }) => path).join(", ")}, so it cannot be on a majority of the members (${needed} of ${sids.length})`;
   return [finding("COMMITTED_LOST", most.path, message, { otherFile: lacking[0]?.path, index: commitIndex })];
 }
 

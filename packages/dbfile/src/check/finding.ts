@@ -113,7 +113,7 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
   ADDRESS_SHARED: kind(
     "warning",
     "silent",
-    "one of these server IDs is stale, but still counts toward the quorum. Remove the ID that is not responding with ovnha kick",
+    "one of these server IDs is stale, but still counts toward the quorum. Use ovnha kick to remove the ID that is not responding",
   ),
   BAD_ELECTION_TIMER: kind(
     "warning",
@@ -157,7 +157,7 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
   JOIN_ADDRESS_TAKEN: kind(
     "warning",
     "silent",
-    "remove the old server ID at this address with ovnha kick before you start the new server",
+    "before you start the new server, use ovnha kick to remove the old server ID at this address",
   ),
   JOIN_NO_MEMBER: kind(
     "warning",

@@ -312,7 +312,7 @@ export class MemberLog {
   #checkTimer(ms: number, place: FindingPlace): void {
     if (ms >= ELECTION_TIMER_MIN_MS && ms <= ELECTION_TIMER_MAX_MS) return;
     const range = `${ELECTION_TIMER_MIN_MS} to ${ELECTION_TIMER_MAX_MS}`;
-    this.add("BAD_ELECTION_TIMER", `the election timer is ${ms} ms, outside the valid range of ${range}`, place);
+    this.add("BAD_ELECTION_TIMER", `the election timer is ${ms} ms, outside the valid range of ${range} ms`, place);
   }
 }
 

@@ -182,10 +182,11 @@ function standing(
 function whyBefore(better: MemberLog, worse: MemberLog): string {
   const [a, b] = [better.path, worse.path];
   if (better.lastTerm !== worse.lastTerm)
-    return `${a} ranks above ${b}, because its log ends in a later term (${better.lastTerm} against ${worse.lastTerm})`;
-  if (better.lastIndex !== worse.lastIndex) return `${a} and ${b} end in the same term, and ${a} is longer`;
+    return `${a} ranks above ${b}, because its log ends in a later term (${better.lastTerm} versus ${worse.lastTerm}), and so includes everything committed in earlier terms`;
+  if (better.lastIndex !== worse.lastIndex)
+    return `${a} ranks above ${b}, because its log ends in the same term but is longer`;
   if (better.commitIndex !== worse.commitIndex)
-    return `${a} and ${b} end with the same entry, and ${a} has the higher commit index`;
+    return `${a} ranks above ${b}, because its log ends with the same entry but has a higher commit index`;
   return `${a} and ${b} have the same entries`;
 }
 

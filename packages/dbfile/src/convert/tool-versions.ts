@@ -20,7 +20,7 @@ export function appliesSchemaChanges(version: string): boolean {
   if (parts === undefined)
     throw new DbFileError(
       "ARGUMENT",
-      `${JSON.stringify(version)} is not a version of Open vSwitch; write it like 3.1.0`,
+      `${JSON.stringify(version)} is not an Open vSwitch version. Use a version such as 3.1.0`,
     );
   const [major = 0, minor = 0, patch = 0] = parts;
   const own = CORRECT_SINCE.find((since) => since[0] === major && since[1] === minor);

@@ -270,7 +270,7 @@ export function tooEarly(date: number): DbFileError {
   const since = new Date(date).toISOString();
   return new DbFileError(
     "NOT_FOUND",
-    `the file's history begins at ${since}, because compaction removed earlier changes. For an earlier time, use a backup`,
+    `the file's history begins at ${since}, when it was created or last compacted. For an earlier time, use an older backup`,
   );
 }
 

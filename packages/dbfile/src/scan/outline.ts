@@ -153,7 +153,7 @@ export class OutlineVisitor implements JsonVisitor {
 
   #add(members: MemberSpan[], value: Span): void {
     if (members.length === MEMBERS_MAX)
-      throw new DbFileError("LIMIT", `a record with more than ${MEMBERS_MAX} members`, { offset: value.start });
+      throw new DbFileError("LIMIT", `a record has too many JSON keys (limit ${MEMBERS_MAX})`, { offset: value.start });
     members.push({ key: this.#key, value });
   }
 }

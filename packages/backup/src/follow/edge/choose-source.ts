@@ -116,7 +116,7 @@ function otherClusterError(clusterId: string, expectedId: string | undefined): B
   const expected = expectedId === undefined ? "the site's cluster" : `cluster ${expectedId}`;
   return new BackupError(
     "REFUSED",
-    `refusing to back up cluster ${clusterId}, because it may be a newly bootstrapped empty cluster (it was not rebuilt from ${expected})`,
+    `refusing to back up cluster ${clusterId}, because it may be a newly bootstrapped empty cluster (nothing shows that it was rebuilt from ${expected})`,
     {
       remedy:
         "run ovnha doctor. If you created this cluster on purpose, add its ID to expected.clusterIds in the site file, and restart the backup",

@@ -17,10 +17,14 @@ export async function freeBytesIn(directory: string): Promise<number> {
 
 export function lowSpaceError(directory: string, freeBytes: number): BackupError {
   const free = `${Math.floor(freeBytes / 2 ** 20)} MiB`;
-  return new BackupError("IO", `the continuous backup needs more disk space: ${directory} has only ${free} free`, {
-    path: directory,
-    remedy: "free some space, or move the backups to a larger disk",
-  });
+  return new BackupError(
+    "IO",
+    `the continuous backup needs more disk space: ${directory} has only ${free} free, which is reserved for other processes`,
+    {
+      path: directory,
+      remedy: "free some space, or move the backups to a larger disk",
+    },
+  );
 }
 
 /** Deletes the expired files of a database and all abandoned temporary files. Returns the paths of the expired files. */

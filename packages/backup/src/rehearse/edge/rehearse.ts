@@ -7,6 +7,7 @@ import { clusterToStandalone, type DatabaseContent, type DbFile } from "@ovnha/d
 import { createClusterFiles } from "@ovnha/dbfile/stream";
 import { parseSchema } from "@ovnha/ovsdb/core";
 import type { Json } from "@ovnha/ovsdb";
+import { sizeText } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { persistentColumns } from "../../take/rows.ts";
 import { Comparison, type Difference, isSame } from "../../verify/comparison.ts";
@@ -176,8 +177,12 @@ async function checkRoom(folder: string, content: DatabaseContent): Promise<numb
   const { bavail, bsize, type } = await statfs(folder);
   const [free, needed] = [bavail * bsize, Math.ceil(bytes * ROOM_FACTOR)];
   if (free >= needed) return type === TMPFS ? needed : 0;
-  throw new BackupError("IO", `${folder} has ${free} bytes free, but the restore test needs about ${needed}`, {
-    path: folder,
-    remedy: "free space there, or use another directory",
-  });
+  throw new BackupError(
+    "IO",
+    `${folder} has ${sizeText(free)} free, but the restore test needs about ${sizeText(needed)}`,
+    {
+      path: folder,
+      remedy: "free space there, or use another directory",
+    },
+  );
 }

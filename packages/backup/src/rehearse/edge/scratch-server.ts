@@ -76,7 +76,7 @@ export class ScratchServer implements AsyncDisposable {
     const [first = command, ...rest] = [...prefix, "/bin/sh", "-c", EXPENDABLE, this.#pidFile, command, ...args];
     const running = localRunner().run(first, rest, { timeoutMs: LIFE_MS, signal: this.#stop.signal });
     this.#ended = running.then(
-      ({ exitCode, signal, stderr }) => `it exited with ${exitCode ?? signal}: ${stderr.trim()}`,
+      ({ exitCode, signal, stderr }) => `the process exited (${signal ?? `code ${exitCode}`}): ${stderr.trim()}`,
       (error: unknown) => (error as Error).message,
     );
     void this.#ended.then((end) => {

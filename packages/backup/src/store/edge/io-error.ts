@@ -4,7 +4,7 @@ import { BackupError } from "../../error.ts";
 const REMEDIES: { readonly [code: string]: string } = {
   ENOSPC: "free space there, or use another directory",
   EDQUOT: "raise the quota, or use another directory",
-  EROFS: "the file system is mounted read-only; use another directory",
+  EROFS: "use a directory on a writable file system",
   EACCES: "run the command as a user with access, or change the permissions",
   EPERM: "run the command as a user with access, or change the permissions",
   ENOENT: "check the path",

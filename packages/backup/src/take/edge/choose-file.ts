@@ -1,6 +1,6 @@
 /** Chooses the database file that a backup is read from, and finds out which of its entries are committed. */
 import { type Inspection, inspect, rank, type RankedFile } from "@ovnha/dbfile";
-import { entryCount } from "../../counts.ts";
+import { entryCount, sizeText } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import type { StreamState } from "../../follow/state.ts";
 import { syncedDamage } from "../../store/continuous.ts";
@@ -51,13 +51,13 @@ export async function chooseFile(
       `none of the database files is usable:\n  ${ranking.files.map(({ path, fitness, reasons }) => `${path}: ${fitness}: ${reasons.join("; ")}`).join("\n  ")}`,
       { remedy: "add the other members' files, or pass --accept disconnected to back up the readable part" },
     );
-  const warnings = [`read from ${best.path}, which has the most recent Raft log of the ${files.length} files`];
+  const warnings = [`the backup was read from ${best.path}, the most recent usable file of the ${files.length} given`];
   const lost = Math.max(0, ...best.loses.map(({ committed }) => committed));
   if (lost > 0)
     warnings.push(`the backup is missing ${entryCount(lost)} that another member's file shows as committed`);
   if (!ranking.majority)
     warnings.push(
-      `the backup may be missing recent writes. Add usable database files for these server IDs: ${ranking.missing.join(", ")}`,
+      `the backup may be missing recent writes. If possible, take it again and include usable database files from ${ranking.missing.length === 1 ? "server" : "servers"} ${ranking.missing.join(", ")}`,
     );
   return { path: best.path, committedIndex: best.committedIndex, given: files.length, usable: usable.length, warnings };
 }
@@ -100,7 +100,7 @@ export function warningsAbout(
       `the file's last record is incomplete and was skipped (${damage.message}). If the file is a copy, compare its size with the original`,
     );
   if (damage?.isTorn === false) {
-    const lost = `the file is damaged, and its last ${damage.lostBytes} bytes are unusable (${damage.message})`;
+    const lost = `the file is damaged, and its last ${sizeText(damage.lostBytes)} cannot be used (${damage.message})`;
     refuse(lost);
     warnings.push(lost);
   }
@@ -121,5 +121,6 @@ export async function inspectSource(
   if (about.format !== "joining") return about;
   throw new BackupError("NO_SOURCE", `${path}: this server has not joined its cluster yet, so the file has no rows`, {
     path,
+    remedy: "use another member's file",
   });
 }

@@ -3,6 +3,7 @@ import { createHash, type Hash } from "node:crypto";
 import { closeSync, fchmodSync, fsync, openSync, writeSync } from "node:fs";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
+import { sizeText } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { headRoom, standaloneHead } from "../head.ts";
 import { ioError } from "../../store/edge/io-error.ts";
@@ -150,7 +151,7 @@ export class StandaloneWriter {
     this.#hash.update(bytes);
     this.#bodyBytes += bytes.length;
     if (this.contentBytes > this.#options.bytesMax)
-      throw new BackupError("LIMIT", `the database is larger than the limit of ${this.#options.bytesMax} bytes`, {
+      throw new BackupError("LIMIT", `the database is larger than the limit of ${sizeText(this.#options.bytesMax)}`, {
         path: this.#path,
         remedy: "raise bytesMax",
       });

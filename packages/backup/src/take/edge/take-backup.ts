@@ -205,7 +205,7 @@ async function takeOne(
     } catch (error) {
       const isUnreadable = error instanceof BackupError && ["NO_SOURCE", "NOT_FOUND"].includes(error.code);
       if (files.length === 0 || !isUnreadable) throw error;
-      warning = `read from a file, because ${error.message}`;
+      warning = `falling back to a database file: ${error.message}`;
     }
   }
   const { accept = "current", includeUncommitted = false } = options;
@@ -257,8 +257,9 @@ function invalid(message: string, remedy?: string): BackupError {
 export function sourcesOf({ site, databases, tls, filesOnly }: TakeOptions): Source[] {
   const given: readonly DatabaseSource[] =
     databases ?? (site === undefined ? [] : databasesOf(site).map((key) => ({ database: DATABASE_NAMES[key] })));
-  if (given.length === 0) throw invalid("no database to back up", "pass a site, or databases");
-  if (new Set(given.map(({ database }) => database)).size < given.length) throw invalid("a database is given twice");
+  if (given.length === 0) throw invalid("no database to back up", 'pass "site" or "databases"');
+  if (new Set(given.map(({ database }) => database)).size < given.length)
+    throw invalid("the same database is listed twice");
   // Remotes that are those of the site may be reachable only through their pods or hosts.
   const transport = site && dialerOf(site, { tls });
   return given.map(({ database, remote, file }) => {
@@ -277,7 +278,7 @@ function levelOf(gzip: TakeOptions["gzip"]): number | undefined {
   if (gzip === undefined || gzip === false) return undefined;
   const level = gzip === true ? 6 : gzip;
   if (Number.isInteger(level) && level >= 1 && level <= 9) return level;
-  throw invalid(`gzip is ${level}`, "use true, or a level from 1 to 9");
+  throw invalid(`invalid gzip level ${level}`, "use true, or a level from 1 to 9");
 }
 
 /** Returns false if the name exists already. */

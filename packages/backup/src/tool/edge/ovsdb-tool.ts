@@ -36,7 +36,7 @@ export function programTool(options: ToolOptions): OvsdbTool {
           "TOOL_FAILED",
           `ovsdb-tool reported success, but ${target} is not a ${kind} database${name === undefined ? "" : ` ${name}`}`,
           {
-            remedy: "the source may be the file of a server that never joined its cluster",
+            remedy: "check whether the source file is from a server that never joined its cluster",
           },
         );
       return made;
@@ -138,14 +138,10 @@ export function programTool(options: ToolOptions): OvsdbTool {
       const name = await tool.text(["db-name", plain(source)], call);
       const cid = await tool.attempt(["db-cid", plain(source)], call);
       if (cid.exitCode === 2)
-        throw new BackupError(
-          "TOOL_FAILED",
-          `${source} is the file of a server that never joined its cluster, so it has no content`,
-          {
-            path: source,
-            remedy: "use the file of another member",
-          },
-        );
+        throw new BackupError("TOOL_FAILED", `${source} has no data, because its server never joined a cluster`, {
+          path: source,
+          remedy: "use the file of another member",
+        });
       await refuseSchemaChange(source, call);
       await newDatabase(
         target,

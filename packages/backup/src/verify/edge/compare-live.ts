@@ -51,7 +51,9 @@ export async function compareLive(
   } catch (error) {
     if (signal?.aborted) throw new BackupError("ABORTED", "the comparison was canceled", { cause: error });
     if (error instanceof OvsdbError)
-      throw new BackupError("NO_SOURCE", `the comparison failed: ${error.message}`, { cause: error });
+      throw new BackupError("NO_SOURCE", `cannot compare the backup with the live database: ${error.message}`, {
+        cause: error,
+      });
     throw error;
   }
 }

@@ -11,7 +11,7 @@ export async function runPaced<T>(work: Generator<undefined, T>, signal?: AbortS
     const step = work.next();
     if (step.done === true) return step.value;
     if (performance.now() - sinceMs < SLICE_MS) continue;
-    if (signal?.aborted) throw new BackupError("ABORTED", "the check was canceled", { cause: signal.reason });
+    if (signal?.aborted) throw new BackupError("ABORTED", "the verification was canceled", { cause: signal.reason });
     await setImmediate();
     sinceMs = performance.now();
   }

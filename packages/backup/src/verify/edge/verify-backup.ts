@@ -13,7 +13,7 @@ import type { DatabaseSchema } from "@ovnha/ovsdb/core";
 import { rename, rm, stat } from "node:fs/promises";
 import { randomBytes } from "node:crypto";
 import { basename, dirname, join } from "node:path";
-import { rowCount } from "../../counts.ts";
+import { rowCount, sizeText } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readStreamState } from "../../follow/edge/streams.ts";
 import type { Manifest } from "../../store/manifest.ts";
@@ -128,10 +128,14 @@ export async function examineBackup(
   const before = await stateOf(path);
   const about = await aboutFile(path);
   if (about !== undefined && about.sizeBytes > bytesMax)
-    throw new BackupError("LIMIT", `${path} has ${about.sizeBytes} bytes, but the limit is ${bytesMax}`, {
-      path,
-      remedy: "raise bytesMax",
-    });
+    throw new BackupError(
+      "LIMIT",
+      `${path} is too large to verify (${sizeText(about.sizeBytes)}, limit ${sizeText(bytesMax)})`,
+      {
+        path,
+        remedy: "raise bytesMax",
+      },
+    );
   const manifest = stream === undefined ? await manifestOf(path, problems) : undefined;
   const isLost = about === undefined && (manifest !== undefined || !problems.ok);
   if (isLost) problems.add("MANIFEST", "the manifest exists, but its backup file is missing");
@@ -243,7 +247,7 @@ async function manifestOf(path: string, problems: Problems): Promise<Manifest | 
   if ((await aboutFile(manifestPath)) === undefined) {
     problems.add(
       "NO_MANIFEST",
-      `${basename(manifestPath)} does not exist, so size, hash and row counts cannot be compared`,
+      `${basename(manifestPath)} does not exist, so the backup's size, hash and row counts cannot be verified`,
     );
     return undefined;
   }
@@ -319,8 +323,7 @@ async function readContent(
       problems.add("NOT_DATABASE", "the file has no data, because its server has not joined a cluster yet");
       return undefined;
     }
-    if (about.damage !== undefined)
-      problems.add("STRUCTURE", `at offset ${about.damage.offset}: ${about.damage.message}`);
+    if (about.damage !== undefined) problems.add("STRUCTURE", about.damage.message);
     const { content, stoppedBy } = await replayFile(file, signal);
     if (stoppedBy !== undefined) problems.add("SCHEMA", stoppedBy.message);
     return content;
@@ -335,7 +338,7 @@ async function readContent(
 /** Returns the error to throw if the check could not be done. Undefined for damage in the file. */
 function failureOf(cause: unknown, path: string): BackupError | undefined {
   if (!(cause instanceof DbFileError)) return undefined;
-  if (cause.code === "ABORTED") return new BackupError("ABORTED", "the check was canceled", { cause });
+  if (cause.code === "ABORTED") return new BackupError("ABORTED", "the verification was canceled", { cause });
   const isIo = cause.code === "IO" || cause.code === "NOT_FOUND";
   return isIo ? new BackupError("IO", cause.message, { cause, path }) : undefined;
 }

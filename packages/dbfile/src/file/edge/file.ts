@@ -34,7 +34,11 @@ export function openReadableFile(path: string): ReadableFile {
   const stat = attempt(path, "read the size of", () => fstatSync(fd));
   if (!stat.isFile()) {
     closeSync(fd);
-    throw new DbFileError("IO", `${path} is not a regular file; copy its content into one first`, { path });
+    throw new DbFileError(
+      "IO",
+      `${path} is not a regular file. If it is a pipe or a device, save its content to a file first`,
+      { path },
+    );
   }
   return readableOf(fd, { path, sizeBytes: stat.size, modifiedMs: stat.mtimeMs });
 }

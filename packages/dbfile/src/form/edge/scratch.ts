@@ -37,7 +37,8 @@ export async function copyOf(
     let sizeBytes = 0;
     for await (const piece of bytes) {
       sizeBytes += piece.length;
-      if (sizeBytes > roomBytes) throw noRoom(`it needs more than the ${roomBytes} bytes that are free`);
+      if (sizeBytes > roomBytes)
+        throw noRoom(`the content needs more than the available ${Math.floor(roomBytes / 2 ** 20)} MiB`);
       writeFileSync(fd, piece);
     }
     const packing = inside.layers.map(({ form }) => form);

@@ -71,7 +71,7 @@ async function unpack(outer: ReadableFile, path: string, options: UnpackOptions)
     if (copy !== undefined) return copy;
     if (isEmpty && path !== outer.path)
       throw new DbFileError("NOT_FOUND", `${path} does not exist; ${outer.path} has no such entry`, { path });
-    throw new DbFileError("FORMAT", `${path} is an archive without a database`, { path, found: "other" });
+    throw new DbFileError("FORMAT", `${path} is an archive that contains no database file`, { path, found: "other" });
   } catch (error) {
     // An entry that was named and read to its end is usable, although the archive is damaged behind it.
     const isBehind = error instanceof DbFileError && error.code === "DAMAGED" && error.path !== path;
