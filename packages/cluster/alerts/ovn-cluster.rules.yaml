@@ -102,7 +102,7 @@ groups:
           command: ovnha doctor
         annotations:
           summary: "{{ $labels.database }} has an even number of members"
-          description: "A cluster of {{ $value }} members tolerates no more failures than a cluster with one member fewer. Run `ovnha doctor` for advice."
+          description: "The cluster tolerates no more failures than it would with one member fewer. Run `ovnha doctor` for advice."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#even-members"
       - alert: OvnClusterPeerSilent
         expr: ovn_cluster_peer_last_message_seconds > ignoring (peer) group_left () (ovn_cluster_election_timer / 1000)
@@ -192,7 +192,7 @@ groups:
           command: ovnha recover
         annotations:
           summary: "A member of {{ $labels.database }} has lost its database file"
-          description: "Do not start this member: its start script could create a second, empty cluster. Check first that its disk is mounted."
+          description: "Do not start this member: its start script could create a second, empty cluster. Check that its disk is mounted. If the data is really gone, run `ovnha recover`."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#file-missing"
       - alert: OvnClusterDiskFull
         expr: ovn_cluster_finding{code="disk-full"} > 0
@@ -242,7 +242,7 @@ groups:
           severity: warning
           command: ovnha doctor --probe
         annotations:
-          summary: "A test write to {{ $labels.database }} took {{ $value }} s"
+          summary: "A test write to {{ $labels.database }} took {{ $value | printf \"%.1f\" }} s"
           description: "Check disk latency on the members and the load on the leader."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/reference/findings.md#slow-disk"
       - alert: OvnClusterNotObserved
@@ -368,7 +368,7 @@ groups:
           severity: "{{ if lt $value 3.0 }}critical{{ else }}warning{{ end }}"
           command: openssl x509 -noout -subject -enddate -in FILE
         annotations:
-          summary: "The certificate {{ $labels.certificate }} expires in {{ $value | printf \"%.0f\" }} days"
+          summary: "The certificate {{ $labels.certificate }} needs renewal (days left: {{ $value | printf \"%.0f\" }})"
           description: "Renew the certificate. Once it expires, members and clients cannot reconnect."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#certificates"
       - alert: OvnDrillFailed

@@ -1,47 +1,88 @@
 /** The reference pages are made from the definitions. `OVNHA_UPDATE=1` writes them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { AREAS, FINDINGS } from "../src/core.ts";
+import { AREAS, type EvidenceSource, FINDINGS } from "../src/core.ts";
+import type { FindingDefinition } from "../src/findings/definition.ts";
 import { METRICS } from "../src/metrics.ts";
 import { NOTICES } from "../src/notices/notices.ts";
+import type { NoticeDefinition } from "../src/notices/types.ts";
 import { siteFilePage } from "./site/reference-page.ts";
 
 const HEADINGS: Readonly<Record<(typeof AREAS)[number], string>> = {
   quorum: "Quorum",
   leader: "Leader and elections",
   members: "Members and their connections",
-  identity: "Clusters, servers and their ids",
+  identity: "Clusters, servers and their IDs",
   joining: "Joining and leaving",
   storage: "Disks and files",
-  clients: "Clients and answers",
+  clients: "Clients and connectivity",
 };
 
-const HINT = ". From the log alone it is a [hint](../operate/restarts.md#errors-caused-by-port-scans).";
+const SOURCES: Readonly<Record<EvidenceSource, string>> = {
+  status: "server status output",
+  server: "database queries",
+  storage: "the server's storage status",
+  memory: "`memory/show` output",
+  log: "log messages",
+  file: "files on the member's host",
+  observer: "ovnha's own connections to the members",
+  expected: "the site file",
+  history: "earlier checks",
+};
+
+const LOG_ONLY =
+  "[Clients or port scans](../operate/restarts.md#errors-caused-by-port-scans) can cause the same log messages, so the severity is info unless another check confirms a problem.";
+
+type Summary = Pick<FindingDefinition, "code" | "severity" | "title" | "explanation">;
+
+/** Formats one entry. Alerts link straight to it, so it must make sense without the rest of the page. */
+function entry({ code, severity, title, explanation }: Summary, items: readonly string[]): string {
+  const list = items.map((item) => `- ${item}\n`).join("");
+  return `### \`${code}\`\n\n**${severity}**: ${title}. ${explanation}\n\n${list}`;
+}
+
+function findingEntry(finding: FindingDefinition): string {
+  const { remedy, sources, sightings, log } = finding;
+  const detection = [
+    `${sources.map((source) => SOURCES[source]).join(", ")}.`,
+    ...(sightings === 1 ? [] : [`The problem must appear in ${sightings} consecutive checks.`]),
+    ...(log?.causedBy === "anyone" ? [LOG_ONLY] : []),
+  ];
+  // The cautious advice comes first, because a reader of this page does not know whether ovnha has verified the problem.
+  return entry(finding, [
+    `**What to do**: ${remedy.untilConfirmed ?? remedy.text}`,
+    ...(remedy.untilConfirmed === undefined
+      ? []
+      : [`**Once \`ovnha doctor\` has verified the diagnosis, it advises**: ${remedy.text}`]),
+    `**Detected from**: ${detection.join(" ")}`,
+  ]);
+}
+
+function noticeEntry(notice: NoticeDefinition): string {
+  const { remedy, command, alerts = { OvnNotice: [] } } = notice;
+  const line = command.join(" ");
+  return entry(notice, [
+    `**What to do**: ${remedy}`,
+    ...(remedy.includes(line) ? [] : [`**Related command**: \`${line}\``]),
+    `**Prometheus alert**: ${Object.keys(alerts).join(", ")}`,
+  ]);
+}
 
 function findingsPage(): string {
   const sections = AREAS.map((area) => {
     const own = Object.values(FINDINGS).filter((finding) => finding.area === area);
-    const parts = own.map(({ code, severity, title, explanation, remedy, sources, sightings, log }) => {
-      const seen = sightings === 1 ? "" : ` It is confirmed after ${sightings} observations in a row.`;
-      const before =
-        remedy.untilConfirmed === undefined
-          ? ""
-          : `\n- **Until two independent sources agree**: ${remedy.untilConfirmed}`;
-      return `### \`${code}\`\n\n**${severity}**: ${title}. ${explanation}${seen}\n\n- **Remedy** (${remedy.kind}): ${remedy.text}${before}\n- **Seen in**: ${sources.join(", ")}${log?.causedBy === "anyone" ? HINT : ""}\n`;
-    });
-    return `## ${HEADINGS[area]}\n\n${parts.join("\n")}`;
+    return `## ${HEADINGS[area]}\n\n${own.map(findingEntry).join("\n")}`;
   });
-  const notices = NOTICES.map(({ code, severity, title, explanation, remedy, alerts = { OvnNotice: [] } }) => {
-    const names = Object.keys(alerts).join(", ");
-    return `### \`${code}\`\n\n**${severity}**: ${title}. ${explanation}\n\n- **Remedy**: ${remedy}\n- **Alert**: ${names}\n`;
-  });
-  const about = "These are under `notices` in JSON, and in the metric `ovn_notice`.";
-  sections.push(`## ovn-northd, chassis and upkeep\n\n${about}\n\n${notices.join("\n")}`);
+  const about =
+    "Problems outside Raft are called notices. They appear under `notices` in JSON output, and in the `ovn_notice` metric.";
+  sections.push(`## ovn-northd, chassis and upkeep\n\n${about}\n\n${NOTICES.map(noticeEntry).join("\n")}`);
   return `# Findings
 
-Each finding has a stable code, which \`Finding.code\`, the metric \`ovn_cluster_finding\` and the command line use.
-A remedy names the \`ovnha\` command that carries it out, and \`ovnha doctor\` adds your site options to that command.
-Where the repair lies outside the databases, such as a network, a disk, a certificate or an upgrade, the remedy says that a person must decide.
+A finding is a problem that ovnha has detected. This page explains what each finding means and what to do about it.
+Look it up by its code, which is stable and appears in command output, in the \`ovn_cluster_finding\` metric and in \`Finding.code\`.
+
+Run \`ovnha doctor\` for advice that fits your cluster's current state. It names the affected members and prints the next command to run.
+
 This page is generated from \`packages/cluster/src/findings/\` and \`packages/cluster/src/notices/\`.
 
 ${sections.join("\n")}`;
@@ -51,10 +92,11 @@ function metricsPage(): string {
   const rows = METRICS.map(({ name, help, labels }) => `| \`${name}\` | ${help} | ${labels.join(", ")} |`);
   return `# Metrics
 
-\`ovnha metrics\` and \`expose\` of \`@ovnha/ovsdb/cluster/metrics\` give these. All are gauges.
+\`ovnha metrics\` exports the following Prometheus metrics, all of which are gauges.
+To produce them in your own code, call \`expose\` from \`@ovnha/ovsdb/cluster/metrics\`.
 This page is generated from \`packages/cluster/src/metrics/\`. [Monitoring](../operate/monitoring.md) explains the alert rules and the dashboard.
 
-| name | meaning | labels |
+| Name | Description | Labels |
 |---|---|---|
 ${rows.join("\n")}
 `;

@@ -64,7 +64,7 @@ export const partialCapture: FindingDefinition<"partial-capture"> = {
     "Lines are missing from the output, so some checks could not run. The text may have been truncated when it was copied.",
   remedy: {
     kind: "inspect",
-    text: 'If you pasted the output, copy it again, including every line under "Servers:".',
+    text: 'If you pasted the output, copy it again, including every line under "Servers:". Otherwise run the check again.',
   },
   sources: ["status"],
   sightings: 1,
@@ -226,7 +226,7 @@ export const descriptorsExhausted: FindingDefinition<"descriptors-exhausted"> = 
   code: "descriptors-exhausted",
   area: "clients",
   severity: "warning",
-  title: "a server has no file descriptors left",
+  title: "a server has run out of file descriptors",
   explanation:
     "The server is running, but cannot accept new connections from clients, from other members or on its control socket.",
   remedy: {
@@ -282,7 +282,7 @@ export const prerequisiteStorm: FindingDefinition<"prerequisite-storm"> = {
     "A follower forwards transactions to the leader. If many clients write at once, most transactions are out of date when they arrive, and must be retried.",
   remedy: {
     kind: "repair",
-    text: "Upgrade to Open vSwitch 3.4 or later. Until then, connect clients that write directly to the leader.",
+    text: "Upgrade to Open vSwitch 3.4 or later. Until then, send writes directly to the leader.",
   },
   sources: ["log"],
   sightings: 1,

@@ -85,7 +85,7 @@ export const foreignInbound: FindingDefinition<"foreign-inbound"> = {
   severity: "warning",
   title: "an unknown server is connecting to a member's Raft port",
   explanation:
-    "The connecting server is not in the member list. It was removed from the cluster, lost its database file, or belongs to another cluster.",
+    "The connecting server is not in the member list. It was removed from the cluster, lost its database file, or belongs to another cluster. A connection without a server ID may be only a health check or port scan.",
   remedy: {
     kind: "inspect",
     text: "Run `ss -tn` on the member to find the unknown server's address. If that server should belong to this cluster, add it to the site file. Otherwise stop that server.",
@@ -128,7 +128,7 @@ export const zeroClusterId: FindingDefinition<"zero-cluster-id"> = {
     "A start script saved the header before the server had joined its cluster. The server cannot start with a database file created from that header.",
   remedy: {
     kind: "repair",
-    text: "Keep the start script from reusing the saved header. Without the header, the server can join the cluster.",
+    text: "Prevent the start script from reusing the saved header. Without the header, the server can join the cluster.",
   },
   sources: ["log", "file"],
   sightings: 1,

@@ -17,7 +17,7 @@ export const contentLost: FindingDefinition<"content-lost"> = {
   severity: "critical",
   title: "the database has lost some or all of its data",
   explanation:
-    "Either no member has the original cluster any more (for example, all disks were wiped), 90% of the rows are gone, or committed Raft log entries are missing. An empty cluster looks healthy, but makes OVN delete the virtual network.",
+    "Either no member has the original cluster any more (for example, all disks were wiped), at least 90% of the rows are gone, or committed Raft log entries are missing. An empty cluster looks healthy, but makes OVN delete the virtual network.",
   remedy: {
     kind: "inspect",
     text: `Check that the site file lists the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\` to find the most recent database file or backup. ${TRAFFIC_AT_RISK} ${CONFIRM}`,
@@ -33,7 +33,7 @@ export const unexpectedClusterId: FindingDefinition<"unexpected-cluster-id"> = {
   severity: "critical",
   title: "the running members have an unexpected cluster ID",
   explanation:
-    "Their cluster ID differs from the one in the site file, or the one that ovnha saw earlier. The members that did not respond may still have the original cluster's data.",
+    "The running members' cluster ID differs from the one in the site file, or the one that ovnha saw earlier. The members that did not respond may still have the original cluster's data.",
   remedy: {
     kind: "inspect",
     text: `Keep the database files of all members. Find out which cluster has the correct data before clients write to the running one. ${CONFIRM}`,

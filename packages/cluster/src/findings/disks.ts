@@ -2,7 +2,7 @@
 import { comparable } from "../address.ts";
 import { diskOf } from "../observe/types.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
-import { unanswered } from "./evidence.ts";
+import { printSize, unanswered } from "./evidence.ts";
 import { inFile, sampleBeforeDisk } from "./files-of.ts";
 
 /** With less, the next large transaction fails. */
@@ -81,7 +81,7 @@ export const diskFull: FindingDefinition<"disk-full"> = {
   severity: "critical",
   title: "a member's disk is full or nearly full",
   explanation:
-    "With less than 1 MiB free, a write can fail and corrupt the database file. The severity drops to warning if there is room for writes, but not for the second copy that compaction needs.",
+    "With less than 1 MiB free, a write can fail and leave a gap in the database file. The severity drops to warning if there is room for writes, but not for the second copy that compaction needs.",
   remedy: {
     kind: "repair",
     text: "Free up space on the disk. Do not delete the database file or restart the server manually. When there is space, run `ovnha recover`.",
@@ -94,7 +94,8 @@ export const diskFull: FindingDefinition<"disk-full"> = {
       const { freeBytes, file } = diskOf(seen) ?? {};
       const sizeBytes = file?.sizeBytes ?? 0;
       if (freeBytes === undefined || freeBytes >= Math.max(FREE_BYTES_MIN, sizeBytes)) return [];
-      const evidence = [inFile(member, `${seen.disk?.via} has ${sizeBytes} bytes; ${freeBytes} bytes are free`)];
+      const text = `${seen.disk?.via} uses ${printSize(sizeBytes)}, and its disk has ${printSize(freeBytes)} free`;
+      const evidence = [inFile(member, text)];
       return [{ members: [member], evidence, ...(freeBytes < FREE_BYTES_MIN ? {} : { severity: "warning" }) }];
     }),
 };

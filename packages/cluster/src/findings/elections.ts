@@ -81,7 +81,7 @@ export const successorCompacting: FindingDefinition<"successor-compacting"> = {
     "Leadership was transferred to a member that was busy compacting its database. The cluster had no leader until the compaction finished.",
   remedy: {
     kind: "repair",
-    text: "Upgrade to Open vSwitch 2.17 or later. Until then, a longer election timer helps.",
+    text: "Upgrade to Open vSwitch 2.17 or later. Until then, raise the election timer with `ovnha timer DATABASE TIME`.",
   },
   sources: ["log"],
   sightings: 1,

@@ -15,9 +15,9 @@ export const commitBeyondLog: FindingDefinition<"commit-beyond-log"> = {
     "The file's commit index is beyond the end of its Raft log, usually because the disk was full. The server cannot start with this file.",
   remedy: {
     kind: "rejoin",
-    text: "If the member's disk is full, free up space first. Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
+    text: "If the member's disk is full, free up space first. Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
     untilConfirmed:
-      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
+      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -62,7 +62,7 @@ export const committedEntriesCut: FindingDefinition<"committed-entries-cut"> = {
     kind: "rejoin",
     text: "Run `ovnha recover` to rejoin this member or, if there is no majority of intact files, to rebuild the cluster from the most recent usable file.",
     untilConfirmed:
-      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
+      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -78,9 +78,9 @@ export const fileDamaged: FindingDefinition<"file-damaged"> = {
   explanation: "A server that starts with this file ignores all data after the corrupt record.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
+    text: "Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
     untilConfirmed:
-      "Keep the database file, but do not start a server with it, or the data after the corrupt record will be lost. Run `ovnha recover` to compare the file with those of the other members.",
+      "Do not delete this database file. Do not start a server with it either, or the data after the corrupt record will be lost. Run `ovnha recover` to compare the file with those of the other members.",
   },
   sources: ["log", "file"],
   sightings: 1,
@@ -100,7 +100,7 @@ export const fileTorn: FindingDefinition<"file-torn"> = {
   severity: "info",
   title: "the last record of the database file is incomplete",
   explanation:
-    "This happens when a host loses power during a write. No data is lost, because a majority of the members has every acknowledged write.",
+    "This happens when a host loses power during a write. The cluster does not depend on this record, because every acknowledged write is stored on a majority of the members.",
   remedy: {
     kind: "wait",
     text: "The file needs no repair, because the server drops the record at startup and catches up. If the server is down, run `ovnha recover`.",
@@ -120,9 +120,9 @@ export const stateWentBackwards: FindingDefinition<"state-went-backwards"> = {
     "The database file was replaced by an older copy, for example from a disk snapshot. The member could vote twice in one term, and acknowledged writes could be lost.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
+    text: "Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
     untilConfirmed:
-      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
+      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["history", "file"],
   sightings: 1,

@@ -44,7 +44,7 @@ export const joiningStuck: FindingDefinition<"joining-stuck"> = {
     "No leader is adding the server. Often `ovsdb-tool join-cluster` was given addresses where no member is listening, or client ports instead of Raft ports.",
   remedy: {
     kind: "repair",
-    text: "Run `ovnha recover` to retry the join with the addresses of the running members. If the server already has the right addresses, check TLS and the firewall.",
+    text: "Run `ovnha recover` to retry the join with the addresses of the running members. If the server is already using the members' Raft addresses, check TLS and the firewall.",
   },
   sources: ["history"],
   sightings: 1,
@@ -68,7 +68,7 @@ export const remotesUnreachable: FindingDefinition<"remotes-unreachable"> = {
       if (isUnreachable || status?.state !== "joining cluster" || status.role === "leader") return [];
       const out = status.connections?.filter(({ direction }) => direction === "out") ?? [];
       if (out.length === 0 || out.some(({ isConnected }) => isConnected)) return [];
-      const text = `cannot connect to ${status.remotesForJoining?.join(" ") ?? "its remotes"}`;
+      const text = `cannot connect to ${status.remotesForJoining?.join(" ") ?? "any member"}`;
       return [{ members: [member], evidence: [inStatus(member, text)] }];
     }),
 };

@@ -14,7 +14,7 @@ export const twoActiveServers: FindingDefinition<"two-active-servers"> = {
     "A standby was promoted while the active server was still running, or became active after a replication error. Writes to one server do not reach the other.",
   remedy: {
     kind: "inspect",
-    text: "First back up each server through its own address. Choose the server whose data you want to keep, and make the other a standby, which discards that server's own writes. Use Pacemaker if it manages the servers. Otherwise use the ovs-appctl commands ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server.",
+    text: "First back up each server through its own address. Keep the server with the correct data active, and make the other a standby. The new standby loses its own writes. Use Pacemaker if it manages the servers. Otherwise use the ovs-appctl commands ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server.",
   },
   sources: ["server", "status"],
   sightings: 1,

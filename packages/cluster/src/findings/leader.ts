@@ -85,7 +85,7 @@ export const twoLeaders: FindingDefinition<"two-leaders"> = {
   severity: "critical",
   title: "two members both claim to be the leader",
   explanation:
-    "Either a disconnected leader has not stepped down yet, or the members belong to different clusters (split brain). Clients can read different data from the two.",
+    "Either a disconnected leader has not stepped down yet, or the members belong to different clusters (split brain). The two may serve different data.",
   remedy: {
     kind: "inspect",
     text: "Do not restart either member. The leader with the lower term should step down within two election timeouts. If both remain leaders, compare their cluster IDs and data to choose which cluster to keep.",
@@ -124,7 +124,7 @@ export const connectedWithoutQuorum: FindingDefinition<"connected-without-quorum
     "The member's `_Server` database still reports `connected: true`, so clients stay on this member and their writes hang.",
   remedy: {
     kind: "start",
-    text: "Do not rely on the `connected` column of `_Server` as a health check. Run `ovnha recover` to start the members that are down.",
+    text: "Do not rely on the `connected` column of `_Server` as a health check. Run `ovnha recover` to start any member that is down.",
   },
   sources: ["status", "server"],
   sightings: 2,

@@ -70,7 +70,7 @@ export const removalStuck: FindingDefinition<"removal-stuck"> = {
 export const removingLiveMember: FindingDefinition<"removing-live-member"> = {
   code: "removing-live-member",
   area: "joining",
-  severity: "warning",
+  severity: "info",
   title: "a running member is being removed from the cluster",
   explanation:
     "The leader was asked to remove a server that is still running. A removed server ID can never be used again.",
@@ -87,7 +87,7 @@ export const removingLiveMember: FindingDefinition<"removing-live-member"> = {
         ({ short = "", address = "" }) => subject.servers?.[0] === keyOf({ short, address }),
       );
       const isAlive = target?.status !== undefined && target.status.state !== "leaving cluster";
-      return isAlive && context.quorum.live > 0 ? [{ ...subject, severity: "info" }] : [];
+      return isAlive && context.quorum.live > 0 ? [subject] : [];
     }),
 };
 
@@ -99,7 +99,7 @@ export const kickedFile: FindingDefinition<"kicked-file"> = {
   explanation: "The server cannot start with this file, because a removed server ID can never rejoin the cluster.",
   remedy: {
     kind: "rejoin",
-    text: "To bring the member back, run `ovnha recover`, which renames its database file and rejoins it under a new server ID. If you no longer need the member, remove it from the site file.",
+    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, remove it from the site file.",
     untilConfirmed:
       "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, remove it from the site file.",
   },
@@ -127,8 +127,8 @@ export const notClustered: FindingDefinition<"not-clustered"> = {
   severity: "info",
   title: "the database is not clustered",
   explanation:
-    "The database is standalone, so the Raft checks do not apply. The severity rises to critical if the other members form a cluster, because writes to this server never reach them.",
-  remedy: { kind: "none", text: "Nothing to do for a standalone database." },
+    "The database is standalone, so the Raft checks do not apply. The severity rises to critical if the other members form a cluster, because writes to this server never reach them. In that case, keep clients away from the server and run `ovnha doctor`.",
+  remedy: { kind: "none", text: "Nothing to do if the database is meant to be standalone." },
   sources: ["status", "server"],
   sightings: 1,
   check: (context) => [...notServing(context, "not clustered"), ...standaloneFiles(context)],
@@ -214,7 +214,7 @@ export const notAMember: FindingDefinition<"not-a-member"> = {
     "The process is running, but the server has left the cluster, was removed from it, or had a storage failure.",
   remedy: {
     kind: "rejoin",
-    text: "To bring the member back, run `ovnha recover`, which renames its database file and rejoins it under a new server ID. If you no longer need the member, remove it from the site file.",
+    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, remove it from the site file.",
     untilConfirmed:
       "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, remove it from the site file.",
   },
@@ -282,7 +282,7 @@ function detailsOf(
       const evidence =
         row === undefined
           ? inStatus(member, "the process has never opened a clustered database")
-          : inServerRow(member, `model ${row.model}`);
+          : inServerRow(member, `database model is ${row.model}`);
       const isOther = isAmongMembers && row?.model === "standalone";
       return { evidence: [evidence], ...(isOther ? STANDALONE : {}) };
     }

@@ -12,7 +12,7 @@ export const unexpectedMembers: FindingDefinition<"unexpected-members"> = {
   severity: "warning",
   title: "the cluster has unexpected members",
   explanation:
-    "The cluster lists servers that the site file does not. Every listed server counts toward the quorum, so one that no longer exists reduces fault tolerance.",
+    "The Raft configuration has servers that the site file does not expect. Every server counts toward the quorum, so one that no longer exists reduces fault tolerance.",
   remedy: {
     kind: "inspect",
     text: "If the extra servers belong to the cluster, add them to the site file. Otherwise remove each one that is down with `ovnha kick DATABASE ADDRESS`.",
@@ -46,7 +46,7 @@ export const viewsDiffer: FindingDefinition<"views-differ"> = {
   explanation: "A membership change has not reached every member yet. The leader's list is authoritative.",
   remedy: {
     kind: "wait",
-    text: "Wait for the member to receive the leader's list. If the difference persists, check the member's connection to the leader.",
+    text: "Wait for the leader's list to reach all members. If one still disagrees, check its connection to the leader.",
   },
   sources: ["status"],
   sightings: 2,
@@ -77,7 +77,7 @@ export const removedWhileDown: FindingDefinition<"removed-while-down"> = {
     "The server was removed while it was down. It still considers itself a member, but cannot take part in the cluster.",
   remedy: {
     kind: "rejoin",
-    text: "To bring the member back, run `ovnha recover`, which renames its database file and rejoins it under a new server ID. If you no longer need the member, stop only this database server and remove it from the site file.",
+    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, stop only this database server and remove it from the site file.",
     untilConfirmed:
       "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, stop only this database server and remove it from the site file.",
   },
@@ -115,9 +115,9 @@ export const ownIdMissing: FindingDefinition<"own-id-missing"> = {
   explanation: "The server's database file is corrupt, was edited, or was copied from another member.",
   remedy: {
     kind: "rejoin",
-    text: "Run `ovnha recover` to rename the database file, remove the old server ID and rejoin the member.",
+    text: "Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
     untilConfirmed:
-      "Keep the database file, but do not start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
+      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
   },
   sources: ["status", "file"],
   sightings: 2,

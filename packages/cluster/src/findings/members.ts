@@ -69,7 +69,7 @@ export const oneWayLink: FindingDefinition<"one-way-link"> = {
     "One member can connect to the other, but not the reverse. The severity is info for the first 10 s, because members need that long to reconnect after a restart.",
   remedy: {
     kind: "repair",
-    text: "Check the member that is not accepting connections for a firewall rule, a wrong address or a missing Raft listener.",
+    text: "On the member that is not accepting connections, check the firewall, the Raft address, and that the Raft port is open.",
   },
   sources: ["status"],
   sightings: 2,
@@ -80,7 +80,7 @@ export const oneWayLink: FindingDefinition<"one-way-link"> = {
       const sinceMs = history?.findings[findingKey("one-way-link", subject.members)]?.firstMs ?? nowMs;
       if (nowMs - sinceMs >= RECONNECT_MS) return subject;
       const remedy = waitRemedy(
-        "No action is needed yet. Members can take 10 s to reconnect after a restart, and ovnha reports a warning after that.",
+        "No action is needed yet. Members can take 10 s to reconnect after a restart, so this becomes a warning only if it lasts longer.",
       );
       return { ...subject, severity: "info", remedy };
     }),
@@ -107,7 +107,7 @@ export const memberUnreachable: FindingDefinition<"member-unreachable"> = {
   severity: "info",
   title: "a member is unreachable from this machine, but its peers can reach it",
   explanation:
-    "The member is still taking part in the cluster. Only the connection from the machine that runs ovnha is failing.",
+    "The other members are still receiving this member's messages, so the problem is probably between it and the machine that runs ovnha.",
   remedy: {
     kind: "inspect",
     text: "Check the network, the ports and the certificates between this machine and the member.",

@@ -17,7 +17,7 @@ export const noQuorum: FindingDefinition<"no-quorum"> = {
     "Fewer than a majority of the servers in the Raft configuration are available. The cluster can neither commit writes nor elect a leader.",
   remedy: {
     kind: "start",
-    text: "Do not delete any database file, because a member cannot vote without it. Run `ovnha recover` to start the members that are down or, if necessary, rebuild the cluster from the most recent usable file.",
+    text: "Do not delete any database file, because a member cannot vote without its file. Run `ovnha recover` to start the members that are down or, if necessary, rebuild the cluster from the most recent usable file.",
   },
   sources: ["status", "server"],
   sightings: 1,
@@ -57,7 +57,7 @@ export const partialView: FindingDefinition<"partial-view"> = {
     "A client address does not reveal the other members, so ovnha reports the health as unknown. This does not mean that the cluster has a problem.",
   remedy: {
     kind: "inspect",
-    text: "Pass the client addresses of all members, or create a site file with `ovnha init --ssh USER@HOST`.",
+    text: "Give ovnha the client addresses of all members, or create a site file with `ovnha init --ssh USER@HOST`.",
   },
   sources: ["server"],
   sightings: 1,
@@ -148,7 +148,7 @@ export const evenMembers: FindingDefinition<"even-members"> = {
     "An even number of members adds no fault tolerance, and allows tied votes. For example, four members tolerate one failure, the same as three.",
   remedy: {
     kind: "resize",
-    text: "Use an odd number of members. To tolerate one more failure, add a member with `ovnha join MEMBER`. If you have more members than you need, remove one with `ovnha leave all MEMBER`.",
+    text: "Use an odd number of members. To tolerate one more failure, add a member with `ovnha join MEMBER`. If you have four or more members, you can instead remove one with `ovnha leave all MEMBER`.",
   },
   sources: ["status"],
   sightings: 1,
@@ -170,7 +170,7 @@ export const noFaultTolerance: FindingDefinition<"no-fault-tolerance"> = {
   explanation: "Only just enough members are available for a quorum. If one more fails, writes stop.",
   remedy: {
     kind: "inspect",
-    text: "Do not stop any member. If a member is down, run `ovnha recover`. If all members are running, add a new one to the site file and run `ovnha join MEMBER`.",
+    text: "Do not stop any member. If a member is down, run `ovnha recover`. If all members are healthy, add a new one to the site file and run `ovnha join MEMBER`.",
   },
   sources: ["status"],
   sightings: 1,

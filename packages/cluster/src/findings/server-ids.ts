@@ -69,7 +69,7 @@ export const misroutedMessages: FindingDefinition<"misrouted-messages"> = {
     "The other members expect a different server ID at this address. The server may have been started with the wrong database file.",
   remedy: {
     kind: "inspect",
-    text: "Do not replace any database file manually. Run `ovnha recover` to compare all members' server IDs and files, and keep the most recent usable file.",
+    text: "Do not replace any database file manually. Run `ovnha recover` to compare all members' server IDs and files, and repair the cluster using the most recent usable file.",
   },
   sources: ["log"],
   sightings: 1,

@@ -9,7 +9,7 @@ export const slowDisk: FindingDefinition<"slow-disk"> = {
   severity: "warning",
   title: "a member's disk is slow",
   explanation:
-    "The member must sync to disk before it acknowledges a write or votes. Writes are delayed as soon as the quorum depends on this member.",
+    "The member must sync to disk before it acknowledges a write or votes. Writes are delayed only if the quorum depends on this member. While a majority has fast disks, a longer election timer does not help.",
   remedy: {
     kind: "repair",
     text: "Do not restart the member. If `iostat -x 1` shows other load on its disk, reduce that load. Otherwise move the database to a faster disk.",
@@ -63,7 +63,7 @@ export const slowPoll: FindingDefinition<"slow-poll"> = {
     "The server sends no heartbeats or votes while its main loop is stalled, so each stall can trigger an election.",
   remedy: {
     kind: "repair",
-    text: "If the server is short of CPU or memory, give it more. Otherwise reduce the size of the database.",
+    text: "If the server is short of CPU or memory, give it more. Otherwise check whether the database has grown too large.",
   },
   sources: ["log"],
   sightings: 1,

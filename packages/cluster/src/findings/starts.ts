@@ -17,7 +17,7 @@ export const fileLocked: FindingDefinition<"file-locked"> = {
     "Usually an earlier ovsdb-server has outlived its container or service. That process may still be voting and serving clients.",
   remedy: {
     kind: "repair",
-    text: `Run \`lslocks\` on the host to find the process. If it is a leftover ovsdb-server and the other members have a quorum without it, terminate it and start the server again. ${KEEP_THE_LOCK}`,
+    text: `Run \`lslocks\` on the host to find the process. If it is a leftover ovsdb-server and the other members have a quorum without it, terminate that process and start the server again. ${KEEP_THE_LOCK}`,
   },
   sources: ["log"],
   sightings: 1,

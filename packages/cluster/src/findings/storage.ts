@@ -2,7 +2,7 @@
 import { WRITE_ERROR } from "../quorum/quorum.ts";
 import { lineOf, nameOf } from "../quorum/view.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
-import { inServerRow, inStatus, printEntries } from "./evidence.ts";
+import { inServerRow, inStatus, printEntries, printSize } from "./evidence.ts";
 import { groupBy } from "./group.ts";
 import { isWorkingMember, leaderMissesSince } from "./log-evidence.ts";
 import { quote } from "./logs.ts";
@@ -178,7 +178,7 @@ export const logGrowth: FindingDefinition<"log-growth"> = {
     "The log has more than 100,000 entries, which uses disk space and slows startup. A server normally compacts its database file when the file has doubled in size.",
   remedy: {
     kind: "repair",
-    text: "Check that the disk has room for a second copy of the database file. Then compact it with `ovs-appctl -t SOCKET ovsdb-server/compact`.",
+    text: "Check that the disk has room for a second copy of the database file. Then, while the load is low, run `ovs-appctl -t SOCKET ovsdb-server/compact` on the member.",
   },
   sources: ["status"],
   sightings: 1,
@@ -212,7 +212,8 @@ export const sendBacklog: FindingDefinition<"send-backlog"> = {
     view.members.flatMap(({ member, seen: { memory } }) => {
       const backlogKb = memory?.ok === true ? (memory.value["raft-backlog-kB"] ?? 0) : 0;
       if (backlogKb <= BACKLOG_KB_MAX) return [];
-      return [{ members: [member], evidence: [{ source: "memory", member, text: `raft-backlog-kB ${backlogKb}` }] }];
+      const text = `${printSize(backlogKb * 1_000)} of Raft messages queued (raft-backlog-kB)`;
+      return [{ members: [member], evidence: [{ source: "memory", member, text }] }];
     }),
 };
 
@@ -224,7 +225,7 @@ export const schemaDiffers: FindingDefinition<"schema-differs"> = {
   explanation: "The members are running different versions, or the database schema is older than a client expects.",
   remedy: {
     kind: "repair",
-    text: "Upgrade all members to the same version. Then convert the database schema with `ovnha convert`.",
+    text: "If the members' versions differ, upgrade them to the same version. Then, if the schema is older than the installed one, run `ovnha convert`.",
   },
   sources: ["log"],
   sightings: 1,
@@ -241,7 +242,8 @@ export const versionsDiffer: FindingDefinition<"versions-differ"> = {
   area: "storage",
   severity: "info",
   title: "members are running different Open vSwitch versions",
-  explanation: "This is normal during an upgrade.",
+  explanation:
+    "This is normal during a rolling upgrade. Older members can crash if a newer member converts the schema.",
   remedy: {
     kind: "inspect",
     text: "Finish the upgrade on all members. Until then, do not let a start script convert the schema. Restart the leader last, after all members have caught up.",

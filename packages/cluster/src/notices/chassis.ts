@@ -39,6 +39,9 @@ const noListener: NoticeDefinition = {
   },
 };
 
+const MATCH_VERSIONS =
+  "Because ovn-match-northd-version is set, ovn-controller applies no changes until its version matches ovn-northd. Upgrade whichever is older.";
+
 function complaintOf(who: string, log: ClientLog | undefined, followedMs: number): Occurrence | undefined {
   const current = (withinMs: number) => linesOf(log, withinMs).filter(({ atMs = 0 }) => atMs > followedMs);
   const start = `${who} logged`;
@@ -52,7 +55,7 @@ function complaintOf(who: string, log: ClientLog | undefined, followedMs: number
     };
   const command = ["tail", "-n", "50", log?.path ?? ""];
   const pinned = current(REPEATS_MS).findLast(({ text }) => text.includes("mismatch with northd version"));
-  if (pinned !== undefined) return { text: `${start} ${quoteOf(pinned)}.`, command };
+  if (pinned !== undefined) return { text: `${start} ${quoteOf(pinned)}.`, remedy: MATCH_VERSIONS, command };
   const error = transactionError(log, REPEATS_MS);
   if (error === undefined || (error.atMs ?? 0) <= followedMs) return undefined;
   const address = TAKEN_ADDRESS.exec(error.text)?.[1];
@@ -60,7 +63,7 @@ function complaintOf(who: string, log: ClientLog | undefined, followedMs: number
     return {
       text: `${who} cannot register, because another chassis has its tunnel address ${address}.`,
       remedy:
-        "The other chassis is usually the same host under its previous system-id. If the system-id changed by mistake, restore it. Otherwise delete the old chassis with `ovn-sbctl chassis-del NAME`. The following command shows its name.",
+        "The other chassis is usually the same host under its previous system-id. If the system-id changed by mistake, restore it. If the old chassis is no longer in use, delete it with `ovn-sbctl chassis-del NAME`. The following command shows its name.",
       command: ["ovn-sbctl", "--columns=chassis_name", "find", "Encap", `ip="${address}"`],
     };
   if (!error.text.includes('"permission error"')) return undefined;
@@ -75,8 +78,7 @@ const controllerBlocked: NoticeDefinition = {
   title: "ovn-controller on a member is not applying Southbound changes",
   explanation:
     "ovn-controller is rejecting a rebuilt Southbound, lacks an RBAC permission, has a duplicate tunnel address, or is waiting for a matching ovn-northd version. Other chassis are probably affected too.",
-  remedy:
-    "If ovn-match-northd-version is set, ovn-controller applies no changes until its version matches ovn-northd. Upgrade whichever is older.",
+  remedy: "Run `ovnha doctor`, which identifies the cause from the ovn-controller log and shows how to fix it.",
   command: ["ovnha", "doctor"],
   inLog: (who, log) => complaintOf(who, log, Number.NEGATIVE_INFINITY),
   check(facts) {
@@ -94,7 +96,7 @@ const chassisStale: NoticeDefinition = {
   severity: "warning",
   title: "some chassis are not applying Southbound changes, or no longer exist",
   explanation:
-    "The chassis hosts are down, cannot reach Southbound, or were reinstalled. This is critical if no chassis is applying changes.",
+    "The chassis hosts are down, cannot reach Southbound, or were reinstalled. The severity rises to critical if no chassis is applying changes.",
   remedy:
     "If the chassis host still exists, start ovn-controller there and check its log. Delete a chassis only if its host is permanently gone.",
   command: ["ovn-sbctl", "list", "Chassis_Private"],
@@ -142,7 +144,7 @@ const portContested: NoticeDefinition = {
   explanation:
     "Several hosts have an interface with the port's iface-id, or the port's gateway chassis cannot reach each other. The port loses traffic, and every chassis must process each binding change.",
   remedy:
-    "Find the chassis that should host the port. On the other chassis, remove the interface with the port's iface-id. If the port name starts with cr-, repair the tunnels between the gateway chassis instead.",
+    "Find the chassis that should host the port. On every other chassis, remove the interface with the port's iface-id. If the port name starts with cr-, repair the tunnels between the gateway chassis instead.",
   command: ["ovs-vsctl", "list", "Interface"],
   check({ contested = [] }) {
     const [first] = contested;

@@ -52,8 +52,9 @@ const tableDominates: NoticeDefinition = {
   severity: "warning",
   title: "one table has most of the rows in a database",
   explanation:
-    "A growing table slows down compactions, joins and client reconnections. MAC_Binding and FDB cache addresses learned from traffic, and keep them forever unless ageing is enabled. A smaller cache or another table is reported as info.",
-  remedy: "Enable ageing for MAC_Binding or FDB. For another table, find the client that creates the rows.",
+    "A growing table slows down compactions, joins and client reconnections. MAC_Binding and FDB cache addresses learned from traffic, and keep them forever unless ageing is enabled. The severity drops to info for a cache with fewer than 50,000 rows, and for any other table.",
+  remedy:
+    "For MAC_Binding or FDB, enable ageing (mac_binding_age_threshold on routers, fdb_age_threshold on switches). For any other table, find the client that creates the rows.",
   command: ["ovnha", "doctor"],
   check({ tableSizes = {} }) {
     const found = Object.entries(tableSizes).flatMap(([database, counts]) => dominantTables(database, counts));

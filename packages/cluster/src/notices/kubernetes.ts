@@ -13,7 +13,7 @@ export const KUBERNETES_NOTICES: readonly NoticeDefinition[] = [
     severity: "critical",
     title: "the API server rejects the pods that a repair needs",
     explanation:
-      "ovnha needs helper pods to read disks and stop members, but the API server rejected them in a dry run. This is only a warning while the databases have no critical finding.",
+      "ovnha needs helper pods to read disks and stop members, but the API server rejected them in a dry run. The severity drops to warning while the databases have no critical finding.",
     remedy: `Before any repair, ${REJECTION_REMEDY}.`,
     command: ["ovnha", "doctor"],
     check({ kubernetes, verdict }) {

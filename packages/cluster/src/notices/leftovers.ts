@@ -49,7 +49,7 @@ export const planUnfinished: NoticeDefinition = {
   severity: "critical",
   title: "an ovnha operation was interrupted or is unfinished",
   explanation:
-    "No operation is running, but an earlier one left its records on the members, or left ovnha-hold or ovnha-freeze pods. These do not expire. This is only a warning if the databases work and the operation stopped neither ovn-northd nor the controllers.",
+    "An operation such as a restore or recovery stopped partway, and may have left services stopped or paused. On Kubernetes, its ovnha-hold and ovnha-freeze placeholder pods keep OVN pods Pending. This does not resolve by itself. The severity drops to warning if the databases work and the operation stopped neither ovn-northd nor the controllers.",
   remedy: `${KEEP_PODS} ${FINISH}`,
   command: ["ovnha", "recover"],
   isRecoverable: true,

@@ -1,4 +1,5 @@
 /** What will stop OVN soon, or at the next restart. */
+import { RELOAD_KEYS } from "../findings/socket-errors.ts";
 import { branchOf, releaseOf } from "../observe/releases.ts";
 import { earlyConversion, isNewer } from "./early-conversion.ts";
 import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
@@ -17,8 +18,8 @@ const certificateExpires: NoticeDefinition = {
   code: "certificate-expires",
   severity: "warning",
   title: `a certificate expires within ${CERTIFICATE_DAYS.warning} days`,
-  explanation: `Once the certificate expires, members and clients cannot reconnect. This is critical in the last ${CERTIFICATE_DAYS.critical} days.`,
-  remedy: "Renew the certificate. ovsdb-server reloads the new files automatically.",
+  explanation: `Once the certificate expires, members and clients cannot reconnect. The severity rises to critical in the last ${CERTIFICATE_DAYS.critical} days.`,
+  remedy: `Renew the certificate. ${RELOAD_KEYS}`,
   command: ["ovnha", "doctor"],
   alerts: {
     OvnCertificateExpires: [`/ 86400 < ${CERTIFICATE_DAYS.warning}`, `lt $value ${CERTIFICATE_DAYS.critical}.0`],
@@ -138,7 +139,7 @@ const poolNearlyFull: NoticeDefinition = {
   explanation:
     "When tunnel keys or addresses run out, new switches, routers or ports get no connectivity. VXLAN limits OVN to 4,095 switches and routers, and to 2,047 ports per switch instead of 32,767.",
   remedy:
-    "Delete unused ports, switches and routers. If you need more addresses, widen the subnet. If you need more tunnel keys, remove VXLAN from all chassis, or split a switch that has too many ports.",
+    "Delete unused ports, switches and routers. If you need more addresses, widen the subnet. If you need more tunnel keys, replace VXLAN with Geneve on all chassis, or split a switch that has too many ports.",
   command: ["ovn-nbctl", "show"],
   check({ limits }) {
     const full = (limits?.pools ?? []).filter(({ used, size }) => isNearlyFull(used, size));

@@ -27,7 +27,7 @@ export const RESTART_NORTHD =
 
 export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>> = {
   schema:
-    "The database schema is older than ovn-northd needs. To complete the upgrade, upgrade all members and then convert the schema. Otherwise reinstall the previous OVN version.",
+    "The database schema is older than ovn-northd needs. If you are upgrading OVN, upgrade all members before you convert the schema. Otherwise reinstall the previous OVN version.",
   tls: "ovn-northd cannot establish TLS connections. Check the validity dates and issuer of its certificate, and its -p, -c and -C options.",
   "other database": "ovn-northd is connecting to the wrong database. Correct its --ovnnb-db and --ovnsb-db options.",
   follower:

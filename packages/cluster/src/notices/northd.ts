@@ -100,7 +100,7 @@ const crashes: NoticeDefinition = {
   severity: "critical",
   title: "ovn-northd is crashing repeatedly",
   explanation:
-    "ovn-northd keeps exiting and being restarted by its monitor process or service manager. This is only a warning while an instance can still process changes.",
+    "ovn-northd keeps exiting and being restarted by its monitor process or service manager. The severity drops to warning while an instance can still process changes.",
   remedy:
     "Find the cause in the ovn-northd log. A single Northbound row often triggers the crash. Another restart will not help.",
   command: DOCTOR,
@@ -201,9 +201,9 @@ const stale: NoticeDefinition = {
   severity: "critical",
   title: "ovn-northd is rejecting a rebuilt database as stale",
   explanation:
-    "ovn-northd remembers a higher Raft log index than the rebuilt cluster has, so it treats every server as out of date. This is only a warning if just a standby instance is affected.",
+    "ovn-northd remembers a higher Raft log index than the rebuilt cluster has, so it treats every server as out of date. The severity drops to warning if only a standby instance is affected.",
   remedy:
-    "Run `ovnha recover` to reset the log index that ovn-northd remembers (sb-cluster-state-reset, nb-cluster-state-reset). Each ovn-controller also needs a reset.",
+    "Run `ovnha recover` to reset the log index that ovn-northd remembers (sb-cluster-state-reset, nb-cluster-state-reset). Each ovn-controller also needs sb-cluster-state-reset.",
   command: ["ovnha", "recover"],
   isRecoverable: true,
   explains: ["clients-see-stale-data"],
@@ -217,7 +217,7 @@ const stale: NoticeDefinition = {
       return {
         text: `${what}. ovn-northd has never processed this Northbound, which may be a newly bootstrapped empty database.`,
         remedy:
-          "Do not reset or restart ovn-northd: it would erase Southbound. List the backups, and restore a Northbound backup that contains your data.",
+          "Do not reset or restart ovn-northd: it would erase Southbound. If Northbound has lost its data, restore it from a backup.",
         command: ["ovnha", "backup", "list"],
       };
     if (idleInstances(facts).length > 0) return { text: `${what}. No ovn-northd instance is working, ${NO_CHANGE}.` };
@@ -292,7 +292,7 @@ const standby: NoticeDefinition = {
   severity: "warning",
   title: "every ovn-northd is on standby, waiting for the Southbound lock",
   explanation:
-    "Another client holds the ovn_northd lock in Southbound. It may be an instance on another host, or a dead instance whose connection is still open. This is critical if a change is pending.",
+    "Another client holds the ovn_northd lock in Southbound. It may be an instance on another host, or a dead instance whose connection is still open. The severity rises to critical if a change is pending.",
   remedy: `Find the lock holder among the clients of the Southbound leader. If it is an ovn-northd, pause it with \`ovn-appctl -t ovn-northd pause\`. Otherwise terminate that client. ${ELSEWHERE}`,
   command: ["ss", "--processes", "--tcp", "--unix"],
   alerts: { OvnNorthdNotActive: [] },
@@ -314,7 +314,7 @@ const commitFails: NoticeDefinition = {
   severity: "critical",
   title: "every ovn-northd transaction is failing",
   explanation:
-    "ovn-northd writes all changes in one transaction, so one rejected row blocks them all. This is only a warning if the log is the only evidence.",
+    "ovn-northd writes all changes in one transaction, so one rejected row blocks them all. The severity drops to warning if the log is the only evidence.",
   remedy:
     "Look up the rows named in the error, and rename or delete the incorrect one in Northbound. ovn-northd then continues automatically.",
   command: DOCTOR,
@@ -372,7 +372,7 @@ const losesLock: NoticeDefinition = {
   explanation:
     "Another client is stealing the ovn_northd lock in Southbound. Each time, ovn-northd recomputes everything, which delays changes.",
   remedy:
-    "Find out which client of the Southbound leader is stealing the lock. It is usually a health check that finds no active ovn-northd.",
+    "Find out which client of the Southbound leader is stealing the lock, and correct that client. It is usually a health check that finds no active ovn-northd.",
   command: ["ss", "--processes", "--tcp", "--unix"],
   inLog: theftsIn,
   check: (facts) => inRunning(facts, theftsIn),

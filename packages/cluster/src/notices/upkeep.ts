@@ -58,7 +58,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     explanation:
       "Clients get different data depending on the member that they connect to. `ovnha doctor --content` compares the members' rows.",
     remedy:
-      "Compare the members' content hashes in the --json output to find the member with the wrong data. Then replace that member.",
+      "Compare the members' content hashes in the --json output to find the member with the wrong data. Then replace it with `ovnha replace MEMBER`.",
     command: ["ovnha", "doctor", "--content", "--json"],
     check: ({ differing = [] }) => occurrence(differing.map((name) => `The members of ${name} have different rows.`)),
   },
@@ -66,7 +66,8 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     code: "backup-stale",
     severity: "warning",
     title: "a database has no recent backup",
-    explanation: "The last good backup is older than `expected.backupAgeHours`, or there is none.",
+    explanation:
+      "The last good backup is older than the site file allows (`expected.backupAgeHours`), or there is none.",
     remedy: "Take a backup now, and check the scheduled backup job.",
     command: ["ovnha", "backup", "take"],
     alerts: { OvnBackupStale: ["> ovn_backup_age_limit_seconds"] },
@@ -156,7 +157,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "critical",
     title: "the keeper cannot repair the cluster",
     explanation:
-      "The keeper (`ovnha keep`) has stopped making repairs after a failure, or the repair needs manual action.",
+      "The keeper (`ovnha keep`, the automatic repair service) has stopped making repairs after a failure, or the repair needs manual action.",
     remedy:
       "Check the keeper's log for the reason. Then run `ovnha recover`, which shows a repair plan and asks for confirmation.",
     command: ["ovnha", "recover"],
@@ -169,7 +170,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "warning",
     title: "the keeper proposes a repair",
     explanation:
-      "The keeper (`ovnha keep`) has found a repair that is not among its allowed actions (`keeper.may` in the site file).",
+      "The keeper (`ovnha keep`, the automatic repair service) has found a repair that is not among its allowed actions (`keeper.may` in the site file).",
     remedy:
       "Review the proposed repair in the keeper's log. To repair the cluster, run `ovnha recover`, which asks for confirmation first.",
     command: ["ovnha", "recover"],
@@ -182,7 +183,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "info",
     title: "the keeper discarded a cluster that had acknowledged writes",
     explanation:
-      "Clients wrote to a new cluster that wiped members had bootstrapped. The keeper (`ovnha keep`) discarded that cluster and kept its database file. The original cluster lacks those rows until the clients write them again. This is reported for 24 hours.",
+      "Clients wrote to a new cluster that wiped members had bootstrapped. The keeper (`ovnha keep`) discarded that cluster and kept its database file. The original cluster lacks those rows until you resynchronize Neutron or the network controller. This is reported for 24 hours.",
     remedy: "To list the missing rows, copy the saved database file and run `ovnha file show FILE TABLE`.",
     command: ["ovnha", "file", "show", "--help"],
     alerts: { OvnKeeperWritesSetAside: [] },
@@ -193,7 +194,8 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "warning",
     title: "the keeper has stopped checking the cluster",
     explanation: "The keeper (`ovnha keep`) has exited or is hung, so it is not making automatic repairs.",
-    remedy: "Start the keeper again. If you no longer use it, delete keeper.json under ~/.local/state/ovnha instead.",
+    remedy:
+      "Check the keeper's log, and restart the keeper. If you no longer use it, delete keeper.json under ~/.local/state/ovnha instead.",
     command: ["ovnha", "keep"],
     alerts: { OvnKeeperSilent: Object.values(KEEPER_SILENT_S).map((limit) => `_timestamp_seconds > ${limit}`) },
     check(facts) {

@@ -99,12 +99,12 @@ const ROWS: readonly (readonly [number, ...Draft[]])[] = [
     stat("Health", short(of("ovn_cluster_health")), DATABASE, HEALTH),
     named("Leader", short(`${of("ovn_cluster_member_leader")} == 1`), "{{database}}: {{member}}"),
     stat(
-      "Members that may still fail",
+      "Member failures tolerated",
       short(of("ovn_cluster_fault_tolerance")),
       DATABASE,
       colours("orange", [1, "green"]),
     ),
-    stat("ovn-northd", of("ovn_northd_up"), "ovn-northd", words(["down", "red"], ["runs", "green"])),
+    stat("ovn-northd", of("ovn_northd_up"), "ovn-northd", words(["down", "red"], ["running", "green"])),
   ],
   [
     7,
@@ -124,7 +124,7 @@ const ROWS: readonly (readonly [number, ...Draft[]])[] = [
   [
     7,
     graph(
-      "Entries that a member is behind",
+      "Replication lag (Raft log entries)",
       short(
         `max by (database) (${of("ovn_cluster_member_index")}) - on (database) group_right () ${of("ovn_cluster_member_index")}`,
       ),
@@ -135,7 +135,7 @@ const ROWS: readonly (readonly [number, ...Draft[]])[] = [
       `${of("ovn_northd_nb_cfg")} - ${of("ovn_northd_sb_cfg")}`,
       "nb_cfg - sb_cfg",
     ),
-    graph("Term (rises with each election)", short(`max by (database) (${of("ovn_cluster_term")})`), DATABASE),
+    graph("Raft term (increases with each election)", short(`max by (database) (${of("ovn_cluster_term")})`), DATABASE),
   ],
   [
     4,
@@ -143,8 +143,11 @@ const ROWS: readonly (readonly [number, ...Draft[]])[] = [
       unit: "s",
       noValue: "none",
     }),
-    stat("Size of that backup", short(of("ovn_backup_size_bytes")), DATABASE, { unit: "bytes", noValue: "none" }),
-    stat("Rows in that backup", short(of("ovn_backup_rows")), DATABASE, { unit: "short", noValue: "none" }),
+    stat("Size of the last good backup", short(of("ovn_backup_size_bytes")), DATABASE, {
+      unit: "bytes",
+      noValue: "none",
+    }),
+    stat("Rows in the last good backup", short(of("ovn_backup_rows")), DATABASE, { unit: "short", noValue: "none" }),
     stat(
       "Days until a certificate expires",
       `floor((min(${of("ovn_certificate_expiry_timestamp_seconds")}) - time()) / 86400)`,
@@ -154,9 +157,9 @@ const ROWS: readonly (readonly [number, ...Draft[]])[] = [
   ],
   [
     4,
-    named("Keeper", of("ovn_keeper_state"), "{{state}}"),
-    named("Last drill", of("ovn_drill_outcome"), "{{outcome}}"),
-    stat("Pause of writes in that drill", short(of("ovn_drill_pause_seconds")), DATABASE, { unit: "s" }),
+    named("Keeper (automatic repair)", of("ovn_keeper_state"), "{{state}}"),
+    named("Last failover drill", of("ovn_drill_outcome"), "{{outcome}}"),
+    stat("Write pause in the last drill", short(of("ovn_drill_pause_seconds")), DATABASE, { unit: "s" }),
     stat("Stale chassis", of("ovn_chassis_stale"), "{{reason}}", colours("green", [1, "orange"])),
   ],
 ];
