@@ -93,7 +93,7 @@ function reasonsNotToResume(stored: Stored, site: Site, events: readonly Journal
         remedy:
           "run the ovn-backup version that started the operation with --resume or --undo. " +
           "Alternatively, repair the site from its current state: " +
-          `${commandText(["ovnha", "recover", "--site", site.source])}`,
+          commandText(["ovnha", "recover", "--site", site.source]),
       },
     ];
   if (events.some(({ type }) => type === "closed" || type === "undo-begun")) return [];

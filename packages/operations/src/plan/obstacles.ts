@@ -10,7 +10,7 @@ export function podsRejected({ platform }: Site): PlanFinding | undefined {
     code: "PODS_REJECTED",
     text:
       "the Kubernetes API server rejects the helper pods that ovnha needs to read disks and stop members: " +
-      `${platform.podRejection}`,
+      platform.podRejection,
     remedy: REJECTION_REMEDY,
   };
 }
@@ -20,7 +20,9 @@ export function tooFewServers(checker: UnsafeLeaderChecker, change: string, coun
   const { version, fixedIn, serversMin } = checker;
   return {
     code: "LEADER_CHECKER",
-    text: `${change} would leave ${count} of the ${serversMin} servers in NODE_IPS, and Kube-OVN ${version} then deletes the leader's database file`,
+    text:
+      `${change} would leave the cluster with only ${count} of the ${serversMin} servers in NODE_IPS. ` +
+      `Kube-OVN ${version} then deletes the leader's database file`,
     remedy: `first upgrade Kube-OVN to ${fixedIn}, and wait until every ovn-central pod has the new image`,
   };
 }

@@ -74,6 +74,7 @@ export function rehearsalText({ rehearsal, steps }: Pick<Plan, "rehearsal"> & Pa
   if (count >= VARIATIONS_MIN) return `checked in ${count} simulated runs`;
   const isIdle = steps?.every(({ effects = [] }) => effects.length === 0) === true;
   const reason = rehearsal?.reason ?? (isIdle ? "no step changes a server" : undefined);
+  if (count > 0 && reason !== undefined) return `simulation incomplete: ${reason}`;
   return reason === undefined ? "not checked by simulation" : `not checked by simulation: ${reason}`;
 }
 
@@ -101,7 +102,7 @@ function restoreFacts(plan: Plan & Partial<RestorePlan>): string[] {
     ),
     ...sources.map(
       ({ database, path, at, what, sha256 }) =>
-        `source of ${DATABASE_NAMES[database]}: ${path} ${placeText(at)}: ${what}; SHA-256 ${sha256}`,
+        `source of ${DATABASE_NAMES[database]}: ${path} ${placeText(at)} (${what}, SHA-256 ${sha256})`,
     ),
     ...losses.map((loss) => `loses ${loss}`),
   ];

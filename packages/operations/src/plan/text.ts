@@ -2,6 +2,7 @@
 import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
 import type { Condition } from "./condition.ts";
 import { plural } from "./plural.ts";
+import { sizeText } from "./size-text.ts";
 import type { Action, Check, Proof, ServerRef } from "./step.ts";
 
 /** A command for people, with arguments quoted as POSIX shells read them (XCU §2.2; `$'…'` since Issue 8). */
@@ -138,7 +139,7 @@ export function checkText(check: Check): string {
     case "reachable":
       return `ovnha can run commands ${placeText(check.at)}`;
     case "space":
-      return `${check.path} ${placeText(check.at)} has ${check.bytes} bytes free`;
+      return `${check.path} ${placeText(check.at)} has ${sizeText(check.bytes)} free`;
     case "writable":
       return `${check.path} ${placeText(check.at)} is writable`;
     case "no rows":
@@ -196,7 +197,7 @@ export function conditionText(condition: Condition): string {
     case "has-file":
       return `${condition.member} has a usable database file with server ID ${condition.serverId}`;
     case "same-cluster":
-      return `${condition.member} has not joined a different ${database} cluster`;
+      return `${condition.member} has not joined or bootstrapped a different ${database} cluster`;
     case "no-newer-file":
       return (
         `the ${database} Raft log on ${condition.member} is not ahead of ` +

@@ -33,7 +33,8 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
   const faults: Step[] = [];
   for (const database of databases) {
     const leader = judged.get(database)?.view.leader?.member;
-    if (leader === undefined) blockers.push({ code: "NO_LEADER", text: `${database} has no leader` });
+    if (leader === undefined)
+      blockers.push({ code: "NO_LEADER", text: `${database} has no leader. Run \`ovnha doctor\` to find the cause` });
     else {
       blockers.push(...handOverBlockers(site, database, leader));
       faults.push(handOverStep(site, database, leader));

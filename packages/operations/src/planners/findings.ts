@@ -4,6 +4,7 @@ import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected } from "../plan/obstacles.ts";
 import { plural } from "../plan/plural.ts";
 import { noFilesRemedy } from "../plan/site.ts";
+import { sizeText } from "../plan/size-text.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";
 import {
   hostFacts,
@@ -131,7 +132,7 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
     findings.refuse(
       "SOURCE_UNVERIFIED",
       `${path} has never been verified`,
-      `verify it first: ovnha backup verify ${path}`,
+      `verify the backup first (ovnha backup verify ${path})`,
     );
   const ageMs = nowMs - source.takenMs;
   if (ageMs > sourceAgeMsMax)
@@ -241,7 +242,8 @@ export function judgeMembers(
       findings.refuse(
         "SPACE",
         `${at === HERE ? "this machine" : at}: ` +
-          `not enough disk space in ${path} for ${what} (${freeBytes} bytes free, ${bytes} needed)`,
+          `not enough disk space in ${path} for ${what} ` +
+          `(${sizeText(freeBytes, Math.floor)} free, ${sizeText(bytes)} needed)`,
         "free up space on that disk. If it holds the work directory, you can instead choose another disk with --work",
       );
 }
@@ -267,7 +269,7 @@ function judgeMember(member: MemberFacts, findings: Findings, options: FindingOp
     findings.refuse(
       "MEMBER_UNREACHABLE",
       `${member.name} (${member.where}) is unreachable: ${member.reason}`,
-      "restore access to the member. If you cannot, make sure that its server cannot start, " +
+      "make the member reachable. If that is impossible, make sure that its server cannot start, " +
         "then remove the member from the site file",
     );
     return;

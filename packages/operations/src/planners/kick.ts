@@ -63,7 +63,10 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   const quorumAfter = quorumWithout(voters, voter.key);
   const warnings = sizeWarnings(quorumAfter);
   if (logged !== undefined)
-    warnings.push({ code: "ID_FROM_LOG", text: `the full server ID was taken from the log on ${logged.member}` });
+    warnings.push({
+      code: "ID_FROM_LOG",
+      text: `the full server ID was taken from the server log on ${logged.member}`,
+    });
   const plan = makePlan(seen, {
     ...base,
     title: `Remove ${whole.short} at ${whole.address} from ${database}`,

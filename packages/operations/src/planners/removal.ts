@@ -60,7 +60,7 @@ export function sizeWarnings({ configured, live, needed }: QuorumAfter): PlanFin
   if (live - needed < 1)
     warnings.push({
       code: "NO_TOLERANCE",
-      text: "after this removal, the cluster tolerates no failures until another member joins",
+      text: "after this removal, the cluster tolerates no failures until another member joins or comes back",
     });
   return warnings;
 }

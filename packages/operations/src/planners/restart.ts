@@ -106,7 +106,7 @@ export function restartBlockers(
         code: "QUORUM_AFTER",
         text:
           `${database} would lose its quorum while a member restarts (${plural(quorum.live - 1, "server")} up, ` +
-          `${quorum.needed} needed)`,
+          `${quorum.needed} needed). A rolling restart needs a cluster that tolerates one failure`,
       });
   }
   return [...blockers, ...unseenBlockers(site, members, [...judged.keys()])];

@@ -128,7 +128,7 @@ export function forgetSteps(context: PlanContext, members: readonly SiteMember[]
       isDestructive: true,
       title:
         `Reset the disk guard's saved server IDs on ${remembered.map(({ at }) => at).join(", ")} (the next ` +
-        "`check-dirs --remember` saves the new IDs)",
+        "`ovnha backup check-dirs --remember` saves the new IDs)",
       do: remembered.map(({ at, path }) => ({ kind: "move", at, from: path, to: old(path) })),
       undo: {
         kind: "actions",

@@ -193,7 +193,7 @@ function networkSteps(site: Site, present: readonly SiteMember[]): Step[] {
     const remedy = `the databases are working, so do not change them. To see why the pods are not ready, run: ${describe}`;
     return proving(
       `pods.${selector}`,
-      `the pods with the label ${selector} are ready`,
+      `the pods matching ${selector} are ready`,
       { type: "pods", selector, absent },
       PODS_MS,
       remedy,

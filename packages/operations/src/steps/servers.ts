@@ -152,9 +152,7 @@ export function clientsStep(count: number): Step {
   return step({
     id: "clients",
     phase: "after",
-    title:
-      `Reset the ${plural(count, "kind")} of client listed in this plan, ` +
-      "which would otherwise reject the new cluster as stale",
+    title: `Reset the listed clients (${plural(count, "kind")}), so that they accept the new cluster`,
     do: [{ kind: "tell", text: "reset the clients listed in the plan" }],
     acts: false,
   });

@@ -124,7 +124,7 @@ export function isDead(voter: Voter, { view, linkedLately }: Judged): Held {
 function answersItself({ key }: Voter, { configured }: DatabaseView): Held | undefined {
   const own = configured.find((server) => server.key === key)?.view;
   return own?.hasAnswered === true
-    ? no(`${own.member} is running but cut off from the other members, so repair the network connection instead`)
+    ? no(`${own.member} is running but cut off from the other members, so repair its network connection`)
     : undefined;
 }
 

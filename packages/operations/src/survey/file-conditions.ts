@@ -24,7 +24,7 @@ export function fileFailure(condition: FileCondition, { members, leader }: Datab
   };
   const { member } = condition;
   const disk = diskAt(member);
-  if (disk === undefined) return { why: `the disk of ${member} cannot be read` };
+  if (disk === undefined) return { why: `cannot read the data directory on ${member}` };
   const { file } = disk;
   if (condition.type === "has-file") {
     const flaw =

@@ -5,7 +5,7 @@ import type { Judged } from "./conditions.ts";
 const WORDS: Readonly<Record<string, string>> = {
   standalone: "standalone",
   "active-standby": "an active server with standbys",
-  relays: "served only by relays here",
+  relays: "served only by relays at the configured addresses",
 };
 
 /** The remedy for an operator who tries to add members to a standalone database. */

@@ -3,6 +3,7 @@ import { constants } from "node:fs";
 import { lstat, mkdir, open, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
 import { PlanError } from "../error.ts";
+import { sizeText } from "../size-text.ts";
 import { commandText } from "../text.ts";
 import { followLink, checkPath, pathParts, type PathPart, type Trusted } from "@ovnha/backup/core";
 import { ioError } from "@ovnha/backup";
@@ -46,7 +47,11 @@ export async function readOwn(path: string, bytesMax: number): Promise<string | 
     if ((mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !trusted.gids.has(gid)))
       throw refuse(`can be written by other users (mode 0${(mode & 0o777).toString(8)})`);
     if (size > bytesMax)
-      throw new PlanError("LIMIT", `${path} is too large: ${size} bytes (the limit is ${bytesMax})`, { path });
+      throw new PlanError(
+        "LIMIT",
+        `${path} is too large: ${sizeText(size)} (the limit is ${sizeText(bytesMax, Math.floor)})`,
+        { path },
+      );
     return await file.readFile("utf8");
   } finally {
     await file.close();

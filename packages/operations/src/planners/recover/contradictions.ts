@@ -56,7 +56,7 @@ export function findContradiction(situation: Situation, server: Server): MemberR
       server,
       "not responding to ovnha, but still in contact with other members",
       "NOT_SILENT",
-      "wait for one election timeout and try again. If the problem persists, " +
+      "wait until the election timer has expired, then try again. If the problem persists, " +
         "correct the member's paths in the site file",
     );
   if (situation.leader === undefined && state === "hung" && disk?.isOpenFile === false) {

@@ -71,7 +71,7 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
   const { repair: _repair, rebuild: _rebuild, proved: _proved, givenUp: _givenUp, ...rest } = decision;
   const question: PlanFinding = {
     code: "SECOND_CLUSTER",
-    text: "Southbound is not repaired yet, because ovn-northd could connect to the wrong Northbound cluster and erase it",
+    text: "the repair must wait, because ovn-northd could connect to the wrong Northbound cluster and erase Southbound",
     remedy: isNorthAsked ? "resolve the Northbound problem first" : "run the command without --db",
   };
   return {
@@ -222,7 +222,7 @@ function crashesOf({ judged }: Situation, repairs: readonly MemberRepair[]): str
   const remedies = new Set(crashes.map(({ remedy }) => withoutRecover(remedy.text)));
   return [
     ...crashes.map(({ members, evidence }) => `${members.join(", ")}: ${evidence[0]?.text.replace(/^.*\|/, "")}`),
-    `the server will crash again unless you fix the cause. ${[...remedies].join(" ")}`,
+    `the server will crash again unless the cause has been fixed. ${[...remedies].join(" ")}`.replace(/\.\s*$/, ""),
   ];
 }
 

@@ -238,7 +238,7 @@ function besideTheDead(
     "because a failed join would still count toward the quorum";
   const remedy =
     "first bring back the server that is down. If it is permanently gone, remove it: " +
-    `${commandText(["ovnha", "kick", situation.key, address])}`;
+    commandText(["ovnha", "kick", situation.key, address]);
   return {
     idle: [...returning, ...added],
     waiting: waiting.flatMap(({ server }) => ask(server, detail, "QUORUM_AFTER", remedy).question ?? []),

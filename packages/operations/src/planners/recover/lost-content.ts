@@ -71,6 +71,6 @@ export function guardOldRows(
     problem,
     "NEWER_FILE",
     remedy,
-    "this member's database file may still have the rows that the other members have lost",
+    "the database file may still have the rows that the other members have lost",
   );
 }

@@ -22,8 +22,7 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
     "Raft log is ahead of the cluster",
     "NEWER_FILE",
     remedy,
-    `this member has ${plural(missing, "committed log entry", "committed log entries")} missing from every ` +
-      "usable database file",
+    `the Raft log has ${plural(missing, "committed entry", "committed entries")} that a repair would lose`,
     ["--accept", "newer-file"],
   );
 }

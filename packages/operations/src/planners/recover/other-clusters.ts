@@ -23,7 +23,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       "in an unrelated cluster",
       "NOT_THE_MEMBER",
       remedy,
-      `this server belongs to ${what}, not to this site's cluster`,
+      `the database file holds ${what}, not this site's cluster`,
     );
   }
   const giveUp = (problem: string, loss?: string): MemberRepair => ({
@@ -37,7 +37,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const isNew = key === "nb" || accidental.includes(clusterId) || options.clusters?.sb?.[clusterId]?.totalRows === 0;
   if (kind === "empty")
     return giveUp(
-      isNew ? "newly bootstrapped empty database" : "in a different cluster (ovn-northd can regenerate its data)",
+      isNew ? "newly bootstrapped empty database" : "in a different cluster, whose data ovn-northd can regenerate",
     );
   if (accidental.includes(clusterId))
     return giveUp("bootstrapped a new cluster after a disk wipe", strayRows(situation, clusterId));
@@ -79,9 +79,10 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     server,
     "in a second cluster (split brain)",
     "SECOND_CLUSTER",
-    `to keep this member's data and discard the data of cluster ${situation.clusterId}, ${keep}. ` +
-      "To discard this member's data, add --accept second-cluster",
-    `this member has ${content} of ${what}, which cannot be merged with the expected cluster`,
+    `to keep these rows and discard the expected cluster's data, ${keep}. ` +
+      "To discard these rows instead, add --accept second-cluster",
+    `the database holds ${content} of ${what}, but the expected cluster is ${situation.clusterId}. ` +
+      "Their data cannot be merged",
     flags,
   );
 }

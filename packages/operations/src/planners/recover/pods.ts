@@ -45,7 +45,7 @@ export function fitPods(site: Site, decisions: readonly Decision[]): Decision[] 
 }
 
 function nextRun(name: string): PlanFinding {
-  const text = `${name} needs a new database file, but its pod must first run to repair the other database`;
+  const text = `${name} needs a new database file, but its pod cannot be stopped until the other database has a leader`;
   return { code: "NOT_HEALTHY", text, remedy: "run the recovery again when this one has finished" };
 }
 

@@ -75,7 +75,7 @@ function onUnknownServers({ servers, clusterId }: Situation): string[] {
   const observed = servers.map(({ view }) => view.seen);
   return unknownServerIds(observed, clusterId).map(
     (id) =>
-      `any newer writes on server ${id}, which is connected to this cluster but is not in the site file (to keep them, add its host there first)`,
+      `any newer writes on server ${id}, which is connected to this cluster but is not in the site file (to keep them, first add its host to the site file)`,
   );
 }
 
@@ -110,20 +110,20 @@ function noContent(situation: Situation): PlanFinding {
   const handMade = handMadeNames(situation, 0);
   const remedies = [
     other?.problems[0] !== undefined
-      ? `${other.path} is corrupt (${other.problems[0]}). To find an intact backup, run: ovnha backup verify`
+      ? `${other.path} is corrupt (${other.problems[0]}). Look for an intact backup (ovnha backup verify)`
       : other &&
         "the newest backup has a different cluster ID, which can happen after a rebuild. " +
           `If the backup is from this site, run \`ovnha restore ${other.path}\``,
     handMade &&
-      `ovnha cannot tell the age or origin of files without a manifest (${handMade}). ` +
+      `ovnha cannot tell the age or origin of files without a backup manifest (${handMade}). ` +
         "To use such a file, run `ovnha restore FILE`",
   ].filter((remedy) => remedy !== undefined);
   return {
     code: "NO_FILE",
     text: "no member has a usable database file, and no backup of this cluster was found",
     remedy:
-      backupLocation(situation) +
-      (remedies.join("; ") || 'set "backups" in the site file to your backup directory, or run: ovnha restore FILE'),
+      (remedies.join(". ") || 'set "backups" in the site file to your backup directory, or run `ovnha restore FILE`') +
+      backupLocation(situation),
   };
 }
 
@@ -143,7 +143,7 @@ function newerHandMade(situation: Situation, source: Server | SourceFacts): stri
   const names = "takenMs" in source ? handMadeNames(situation, source.takenMs) : undefined;
   if (names === undefined) return [];
   return [
-    `any newer writes in ${names} (skipped for lack of a manifest; to use such a file, run \`ovnha restore FILE\`)`,
+    `any newer writes in ${names} (no backup manifest; to restore such a file instead, run \`ovnha restore FILE\`)`,
   ];
 }
 

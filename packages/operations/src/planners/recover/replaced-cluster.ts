@@ -37,22 +37,22 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
   if (recordedOwnCluster(id, { ...situation, evidence: options }) !== undefined) {
     const remedy =
       "do not start or accept this cluster, which was bootstrapped on wiped disks. " +
-      `To get your data back: ${backupLocation(situation)}${restore}`;
+      `To get your data back, ${restore}${backupLocation(situation)}`;
     return ask(server, "bootstrapped a new cluster after a disk wipe", "SECOND_CLUSTER", remedy, detail);
   }
   const accept =
     options.expected?.clusterIds?.[database] === undefined
       ? "run `ovnha doctor --accept content-lost`"
       : `set expected.clusterIds.${database} to ${id} in the site file`;
-  const remedy = `if you restored this cluster manually and it has your switches and ports, ${accept}. If the disks were wiped: ${backupLocation(situation)}${restore}`;
+  const remedy = `if you restored this cluster manually and it has your switches and ports, ${accept}. If the disks were wiped, ${restore}${backupLocation(situation)}`;
   return ask(server, "unexpected cluster ID", "SECOND_CLUSTER", remedy, detail);
 }
 
-/** Returns the first clause of a remedy, which says where the keeper has its backups. It is empty if no keeper has recorded that. */
+/** Returns the last sentence of a remedy, which says where the keeper has its backups. It is empty if no keeper has recorded that. */
 export function backupLocation({ siteRecord, servers }: Situation): string {
   const { backups } = siteRecord ?? {};
   if (backups === undefined) return "";
   const isInPods = servers.some(({ member }) => member.tools.kind === "pod");
   const hint = isInPods ? "inside the keeper's pod, if it has one" : "log in there, or copy that directory";
-  return `the keeper's backups are in ${backups.directory} on ${backups.host} (${hint}); `;
+  return `. The keeper's backups are in ${backups.directory} on ${backups.host} (${hint})`;
 }

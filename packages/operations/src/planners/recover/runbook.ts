@@ -35,7 +35,7 @@ export type Runbook = {
 const IN_SHELLS = ["If a command is prefixed with a member's name, run it in that member's shell."];
 const ON_THIS_MACHINE = [
   "Run all commands on this machine, in bash, one at a time.",
-  "Stop if a command that makes a change fails.",
+  "If a command fails and is not read-only, do not continue.",
   "Skip the pod on any node that is powered off.",
 ];
 
@@ -103,7 +103,7 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     ),
     ...section(
       "Needs manual action",
-      questions.map(({ text, remedy }) => `${text}. Remedy: ${remedy}`),
+      questions.map(({ text, remedy }) => (remedy === undefined ? text : `${text}. Remedy: ${remedy}`)),
       [],
     ),
   ];

@@ -104,7 +104,7 @@ function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: bo
       `${kind} ${plan} cannot be undone. It created no new cluster, ` +
       "and a member that has rejoined cannot use its old database file";
     return [
-      { code: "POINT_OF_NO_RETURN", text, remedy: "finish the operation instead: run the recovery without --undo" },
+      { code: "POINT_OF_NO_RETURN", text, remedy: "finish the operation instead: run `ovnha recover` without --undo" },
     ];
   }
   return hosts.members.flatMap((member) =>

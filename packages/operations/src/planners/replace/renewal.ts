@@ -65,7 +65,7 @@ export function decideRenewal(
       "ADDRESS",
       `${database} already has a server at ${ids[0]?.address}`,
       "if that server is down, run `ovnha recover`. To discard its database file and replace it, run: " +
-        `${commandText(["ovnha", "replace", name])}`,
+        commandText(["ovnha", "replace", name]),
     );
   if (!ids.every(isWhole))
     findings.refuse(
@@ -119,7 +119,7 @@ function checkQuorum(
     if (!isSameAddress(address, member.addresses[key]))
       findings.refuse(
         "ADDRESS",
-        `${name}'s ${database} has the Raft address ${address}, but the site file says ${member.addresses[key]}`,
+        `${database} on ${name} has the Raft address ${address}, but the site file says ${member.addresses[key]}`,
         "correct the addresses in the site file",
       );
   const others = listed.filter((line) => !ids.includes(line));

@@ -8,7 +8,7 @@ import { isAlive, serversOf } from "./check-cluster.ts";
 
 type File = Pick<RowReference, "what" | "cid" | "index" | "isSetAside">;
 
-const REMEDY = "run `ovnha recover` instead, which finds the newest database file and may lose no data";
+const REMEDY = "run `ovnha recover` instead, which finds the newest database file and may avoid any data loss";
 
 /** `size`: how many members serve the database. */
 export function checkBehind(
@@ -38,8 +38,8 @@ export function checkBehind(
     newest.cid === cid
       ? `${newest.what} ends at log index ${newest.index}, but ${path} ends at ${index}, ` +
         `so ${plural((newest.index ?? 0) - (index ?? 0), "log entry", "log entries")} will be lost`
-      : `${newest.what} belongs to cluster ${newest.cid}, which was rebuilt after ${path} was written. ` +
-        "All later writes will be lost";
+      : `${newest.what} belongs to cluster ${newest.cid}, which replaced the cluster that ${path} is from. ` +
+        "All writes since that rebuild will be lost";
   // A restore over a cluster that works, or over one with a later id, needs a flag that already accepts this loss.
   const isReplaced = newer.some((file) => file.cid !== cid && file.isSetAside !== true);
   const isCovered = isAlive(facts, key, size) || (isReplaced && accept.includes("SOURCE_CLUSTER"));

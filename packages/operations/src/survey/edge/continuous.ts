@@ -113,7 +113,7 @@ export async function readFirstIntact(
   for (const file of files.slice(0, FILES_MAX)) {
     const source = await readBackup(file, signal);
     if (source?.problems.length === 0) return { ...source, passedOver };
-    passedOver.push(`${file.path}: ${source?.problems[0] ?? "it cannot be read"}`);
+    passedOver.push(`${file.path}: ${source?.problems[0] ?? "cannot read the file"}`);
     damaged ??= source;
   }
   return damaged;

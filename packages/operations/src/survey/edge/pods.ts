@@ -36,5 +36,5 @@ export async function unreadyPods(site: Site, here: Host, of: Which): Promise<st
 }
 
 function textOf(of: Which): string {
-  return "node" in of ? `on node ${of.node}` : `with the labels ${of.selector}`;
+  return "node" in of ? `on node ${of.node}` : `matching ${of.selector}`;
 }

@@ -91,7 +91,7 @@ export async function ownBackup(
       const own = broken.filter(({ path }) => basename(path).startsWith(situation.database));
       return { ...source, passedOver: [...brokenSince(own, [backup]), ...failed] };
     }
-    failed.push(`${backup.path}: ${source?.problems[0] ?? "it cannot be read"}`);
+    failed.push(`${backup.path}: ${source?.problems[0] ?? "cannot read the file"}`);
   }
   return undefined;
 }

@@ -51,7 +51,7 @@ export async function cutAt(
 
   const warnings: string[] = [];
   if (mayEndEarly)
-    warnings.push("the file ends before the requested time, so writes may be missing if it was copied earlier");
+    warnings.push("the file ends before the requested time. If it was copied before that time, writes may be missing");
   if (misdated > 0)
     warnings.push(
       `the restore also loses ${plural(misdated, "write")} dated before the requested time. ` +

@@ -12,6 +12,7 @@ import { asideFiles, backupsOf } from "../../../survey/edge/spares.ts";
 import { type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../../survey/situation.ts";
 import { timeText } from "../../recover/time-text.ts";
+import { UncoveredTimeError } from "../uncovered-time.ts";
 import { cutAt, type SourceAt } from "./cut-at.ts";
 
 export type { SourceAt };
@@ -61,8 +62,7 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   const reasons = reasonsOf(search);
   if (atEnd === "skip" && search.searched.length > 0)
     reasons.push(
-      "most members have no database file, " +
-        "so each remaining log is trusted only up to its last write (see ovnha file inspect)",
+      "without a majority of the members' files, a log is used only up to its last write (see ovnha file inspect)",
     );
   // Files that were replaced before the moment have writes that no longer existed at that moment.
   const wasReplaced = streams.some(({ state }) => state.clusterId === north.clusterId && state.startMs <= atMs);
@@ -71,11 +71,11 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   );
   throw unreached(atMs, reasons, [
     atEnd === "skip" ? "for the most recent data, run `ovnha recover`" : undefined,
-    coverageHint(
+    ...coverageHints(
       streams.filter((stream) => !covering.includes(stream)),
       atMs,
     ),
-    setAsideHint(setAside, atMs),
+    ...setAsideHint(setAside, atMs),
     backupHint(await backupsOf(site, north), atMs),
   ]);
 }
@@ -85,13 +85,12 @@ async function fromStream(stream: ListedStream, options: SourceAtOptions): Promi
   const { atMs, signal } = options;
   if (!coversMoment(state, atMs)) {
     const backups = await backupsIn(dirname(dirname(path)), state.database);
-    throw new PlanError("NOT_FOUND", `${path} does not cover ${new Date(atMs).toISOString()}`, {
-      remedy: remedyOf([
-        coverageHint(await withSiblings(stream), atMs),
-        "omit the file or directory argument to search the members' Raft logs too",
-        backupHint(backups, atMs),
-      ]),
-    });
+    const hints = [
+      ...coverageHints(await withSiblings(stream), atMs),
+      "omit the file or directory argument to search the members' Raft logs too",
+      backupHint(backups, atMs),
+    ];
+    throw new UncoveredTimeError(`${path} does not cover ${new Date(atMs).toISOString()}`, [], hints);
   }
   const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd: "skip" }), signal);
   const source = await search.inFiles([path]);
@@ -120,28 +119,29 @@ async function backupsIn(directory: string, database: string): Promise<ListedBac
 }
 
 function unreached(atMs: number, reasons: readonly string[], hints: readonly (string | undefined)[]): PlanError {
-  const why = reasons.join("; ") || `no member has a file of this site's ${DATABASE_NAMES.nb} cluster`;
-  return new PlanError("NOT_FOUND", `no database log covers ${timeText(atMs)}: ${why}`, { remedy: remedyOf(hints) });
+  const why = reasons.length > 0 ? reasons : [`no member has a file of this site's ${DATABASE_NAMES.nb} cluster`];
+  return new UncoveredTimeError(`cannot restore: no database log covers ${timeText(atMs)}`, why, hints);
 }
 
-function remedyOf(hints: readonly (string | undefined)[]): string {
-  return hints.filter(Boolean).join("; ") || "restore an earlier backup";
+/** Returns the nearest earlier and the nearest later time as separate hints. */
+function coverageHints(streams: Parameters<typeof coverageHint>[0], atMs: number): string[] {
+  return coverageHint(streams, atMs).split(/(?<=\)); /);
 }
 
 function backupHint(backups: readonly ListedBackup[], atMs: number): string | undefined {
   const earlier = backups.find(({ manifest }) => Date.parse(manifest.createdAt) <= atMs);
-  return earlier && `the last backup before that time is ${earlier.path}`;
+  return earlier && `restore the last backup before that time: ${earlier.path}`;
 }
 
 /** Names the first files that were set aside after the moment. They are never chosen: they can be of a discarded cluster. */
-function setAsideHint(newestFirst: ReturnType<typeof asideFiles>, atMs: number): string | undefined {
+function setAsideHint(newestFirst: ReturnType<typeof asideFiles>, atMs: number): string[] {
   const nearest = newestFirst.findLast(({ modifiedMs }) => modifiedMs >= atMs) ?? newestFirst[0];
-  if (nearest === undefined) return undefined;
-  const files = newestFirst.filter(({ plan }) => plan === nearest.plan).map(({ at, path }) => `${path} on ${at}`);
-  return (
-    `an earlier operation kept old database files that may cover that time (${files.join(", ")}). ` +
-    `Copy one to this machine, and run: ovnha restore FILE --at ${new Date(atMs).toISOString()}`
-  );
+  if (nearest === undefined) return [];
+  return [
+    "these database files, kept by an earlier operation, may cover that time:",
+    ...newestFirst.filter(({ plan }) => plan === nearest.plan).map(({ at, path }) => `  ${path} on ${at}`),
+    `copy one of them to this machine, and run: ovnha restore FILE --at ${new Date(atMs).toISOString()}`,
+  ];
 }
 
 function reasonsOf({ searched, unread }: FileSearch<SourceAt>): string[] {
