@@ -68,7 +68,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "protect",
     task: TASK.setUp,
     work: "querying the members",
-    summary: "install auto-recovery, backups, metrics, disk checks",
+    summary: "install auto-recovery, backups, metrics, disk guards",
     load: () => import("./protect/protect.ts"),
   },
   {

@@ -3,6 +3,7 @@ import { Command, CommanderError } from "commander";
 import type { CommandContext, CommandEntry } from "./command.ts";
 import { COMMANDS } from "./commands.ts";
 import { addKubernetesOptions, withoutKubernetesValues } from "./site/kubernetes.ts";
+import type { SiteFlags } from "./site/options.ts";
 import { explainError } from "./terminal/errors.ts";
 import { EXIT, EXIT_CODES_HELP } from "./terminal/exit.ts";
 import { printJson } from "./terminal/json.ts";
@@ -82,8 +83,12 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
   const path = words[0] === "help" ? words.slice(1) : words;
   // As env and timeout do: what never started has a code of its own.
   const isGuarded = path[0] === "gate" && rest !== undefined;
+  let flags: SiteFlags = {};
   try {
     const program = await createProgram({ terminal, end, rest }, path);
+    program.hook("preAction", (_program, command) => {
+      flags = command.opts<SiteFlags>();
+    });
     await program.parseAsync(args, { from: "user" });
     return code ?? (terminal.signal.aborted ? EXIT.interrupted : EXIT.good);
   } catch (error) {
@@ -92,7 +97,7 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
       if (error.code === "commander.unknownCommand") suggest(path, terminal);
       return isGuarded ? EXIT.notStarted : EXIT.usage;
     }
-    const status = report(error, own.includes("--json"), terminal);
+    const status = await report(error, own.includes("--json"), flags, terminal);
     return isGuarded ? EXIT.notStarted : status;
   } finally {
     terminal.progress.clear();
@@ -100,7 +105,7 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
   }
 }
 
-function report(error: unknown, isJson: boolean, terminal: Terminal): number {
+async function report(error: unknown, isJson: boolean, flags: SiteFlags, terminal: Terminal): Promise<number> {
   const { aborted } = terminal.signal;
   const explained = explainError(error);
   if (explained === undefined) {
@@ -108,7 +113,12 @@ function report(error: unknown, isJson: boolean, terminal: Terminal): number {
     terminal.err(`ovnha: this is a bug in ovnha; please report it with these lines:\n${what}\n`);
     return EXIT.unknown;
   }
-  const { code, message, exit } = explained;
+  const { code, exit } = explained;
+  // After a usage error, the site options themselves may be what is wrong.
+  const hasAdvice = exit !== EXIT.usage && explained.message.includes("ovnha ");
+  const message = hasAdvice
+    ? (await import("./report/advice.ts")).completeCommands(explained.message, flags)
+    : explained.message;
   if (isJson) printJson(terminal, { error: { code, message } });
   terminal.err(
     wrap(terminal, `ovnha: ${aborted && exit !== EXIT.interrupted ? `interrupted: ${message}` : message}\n`),

@@ -4,6 +4,7 @@ import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, typ
 import { asideName, isByHand, isHalfDone } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
+import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
@@ -32,17 +33,17 @@ export async function operate(
   const plan = await rehearsed(planned, options.site, terminal, { observation, history: options.history });
   const isJson = flags.json === true;
   const isRefused = plan.blockers.length > 0;
+  const brief = isRefused || plan.workFolder !== undefined;
+  const show = (to: Terminal): void => print(to, completeCommands(renderPlan(plan, { brief }), flags));
   if (!isJson && isRefused) print(terminal, "Refused for the reasons below. Nothing was changed.\n\n");
-  if (!isJson) print(terminal, renderPlan(plan, { brief: isRefused || plan.workFolder !== undefined }));
+  if (!isJson) show(terminal);
   if (isRefused || plan.isDone || plan.steps.length === 0) {
     if (isJson) printJson(terminal, { plan });
     else if (plan.blockers.some(({ code }) => code !== "CANNOT_COME_BACK") && plan.workFolder === undefined)
       terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
     return isRefused ? EXIT.warning : EXIT.good;
   }
-  const declined = await confirm(terminal, flags, "Run this plan?", (to) =>
-    print(to, renderPlan(plan, { brief: plan.workFolder !== undefined })),
-  );
+  const declined = await confirm(terminal, flags, "Run this plan?", show);
   if (declined !== undefined) {
     if (declined === EXIT.warning) terminal.onOutcome?.("declined");
     else if (plan.warnings.length > 0) terminal.onOutcome?.("warned");
@@ -50,7 +51,7 @@ export async function operate(
     else printDryRun(terminal, flags);
     return declined;
   }
-  const code = await carryOut(plan, isJson, terminal, options);
+  const code = await carryOut(plan, flags, terminal, options);
   // A restore ends with its own next steps.
   if (code === EXIT.good && !isJson && plan.kind !== "restore") printStatusCommand(terminal, flags);
   return code;
@@ -75,13 +76,13 @@ type ShownOptions = Omit<ExecuteOptions, "signal" | "onProgress"> & {
 
 export async function carryOut(
   plan: Plan,
-  isJson: boolean,
+  flags: ChangeFlags,
   terminal: Terminal,
   options: ShownOptions,
 ): Promise<number> {
   const result = await executeShown(plan, terminal, options);
-  if (isJson) printJson(terminal, { plan, result: resultJson(plan, result) });
-  else printResult(terminal, plan, result, options);
+  if (flags.json === true) printJson(terminal, { plan, result: resultJson(plan, result) });
+  else printResult(terminal, plan, result, flags, options);
   return exitOf(result, terminal);
 }
 
@@ -168,20 +169,26 @@ export function resultJson(plan: Plan, { state, ...result }: Result): object {
   return { ...result, steps };
 }
 
-function printResult(terminal: Terminal, plan: Plan, result: Result, { site, goOn }: ShownOptions): void {
-  const say = (text: string): void => print(terminal, `${text}\n`);
+function printResult(
+  terminal: Terminal,
+  plan: Plan,
+  result: Result,
+  flags: SiteFlags,
+  { site, goOn }: ShownOptions,
+): void {
+  const say = (text: string): void => print(terminal, `${completeCommands(text, flags)}\n`);
   for (const note of result.notes) say(note);
   switch (result.outcome) {
     case "done":
-      printDone(terminal, plan, result.canUndo, site);
+      printDone(terminal, plan, result.canUndo, site, flags);
       return printNeutronSync(terminal, plan.warnings);
     case "undone":
-      return say("Undone: the cluster has its old files again.");
+      return say("Undone: the previous database files are back in place.");
     case "declined":
       return say(`Stopped before step ${result.step}. The remaining steps were not run.`);
     case "stopped": {
       const next = goOn?.(result);
-      say(`Stopped at ${result.step}: ${result.reason}`);
+      say(`Stopped at step ${result.step}: ${result.reason}`);
       const remedy = next === undefined ? result.remedy : (result.repair ?? "fix the problem above");
       say(`The remaining steps were not run.\nWhat to do: ${remedy}`);
       const { workFolder } = plan;
@@ -193,7 +200,10 @@ function printResult(terminal: Terminal, plan: Plan, result: Result, { site, goO
       if (result.canUndo !== false)
         print(terminal, `To undo all changes:\n  ${undoCommand(workFolder, result.canUndo)}\n`);
       if (isHalfDone(plan, result.state))
-        print(terminal, "To recover from the most recent database files (works from any machine):\n  ovnha recover\n");
+        print(
+          terminal,
+          `To recover from the most recent database files (works from any machine):\n  ovnha recover${siteArguments(flags)}\n`,
+        );
       if (next !== undefined) print(terminal, `After you have fixed the cause, run:\n  ${next}\n`);
     }
   }
@@ -205,13 +215,13 @@ function undoCommand(workFolder: string, canUndo: CanUndo): string {
   return `ovnha restore --undo ${quoted(workFolder)}${canUndo === "lose writes" ? " --accept lose-writes" : ""}`;
 }
 
-function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site): void {
+function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site, flags: SiteFlags): void {
   const { clients = [], members = [], workFolder, id, kind } = plan;
   const say = (text: string): void => print(terminal, `${text}\n`);
   say("Done.");
   const tasks = plan.warnings.filter(({ code }) => code === "AFTER_JOIN");
   if (tasks.length > 0) say("Next steps:");
-  for (const { text, remedy } of tasks) say(`  - ${text}: ${remedy}`);
+  for (const { text, remedy } of tasks) say(completeCommands(`  - ${text}\n    → ${remedy}`, flags));
   if (clients.length > 0) {
     say("Run these commands so that clients of the old cluster accept the new one:");
     for (const { who, command, note } of clients)

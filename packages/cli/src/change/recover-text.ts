@@ -97,7 +97,10 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   if (questions.length === 0) return;
   terminal.out("\nNeeds manual action:\n");
   for (const { text, remedy } of questions)
-    print(terminal, `  ${text}\n${remedy === undefined ? "" : `    → ${completeCommands(remedy, flags)}\n`}`);
+    print(
+      terminal,
+      `  ${completeCommands(text, flags)}\n${remedy === undefined ? "" : `    → ${completeCommands(remedy, flags)}\n`}`,
+    );
   // The next recovery is for a host that is back, so it must no longer be called stopped.
   const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;
   const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];
@@ -119,7 +122,7 @@ export function printEnd(
   flags: Flags,
   causes: readonly Notice[] = [],
 ): void {
-  const say = (text: string): void => print(terminal, `${text}\n`);
+  const say = (text: string): void => print(terminal, `${completeCommands(text, flags)}\n`);
   for (const note of result.notes) say(note);
   if (result.outcome === "undone" || (result.outcome === "done" && plan.undoes !== undefined))
     return say("Undone. Servers that the recovery started with their existing database files were left running.");
@@ -155,7 +158,7 @@ function printStopped(
     say("The changes were undone, and the services that ovnha had stopped are running again.");
   if (isHalfDone(plan, result.state))
     say(
-      "The rebuild is unfinished, but no files were lost. The next `ovnha recover` will finish it, from any machine.",
+      "The rebuild is unfinished, but no files were lost. Running the recovery again, from any machine, will finish it.",
     );
   printNotices(terminal, causes);
   if (plan.questions.length === 0 && result.isOutdated === true) {

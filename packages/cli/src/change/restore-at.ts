@@ -7,6 +7,8 @@ import { PlanError } from "@ovnha/operations/core";
 import { readSourceAt, type SourceAt, type SourceAtOptions } from "@ovnha/operations/site";
 import { dateText } from "../file/text.ts";
 import { memoryOf } from "../site/memory.ts";
+import type { SiteFlags } from "../site/options.ts";
+import { siteArguments } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { reachBackups } from "./chart-backups.ts";
@@ -15,11 +17,13 @@ export class SourcesAt implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "ovnha-"));
   readonly #site: Site;
   readonly #atMs: number;
+  readonly #flags: SiteFlags;
   readonly #terminal: Terminal;
 
-  constructor(site: Site, atMs: number, terminal: Terminal) {
+  constructor(site: Site, atMs: number, flags: SiteFlags, terminal: Terminal) {
     this.#site = site;
     this.#atMs = atMs;
+    this.#flags = flags;
     this.#terminal = terminal;
   }
 
@@ -37,7 +41,7 @@ export class SourcesAt implements Disposable {
         : `${source.databaseName} as of ${dateText(this.#atMs)}, from ${place} (last write: ${dateText(lastWriteMs)})`;
     print(
       { ...terminal, out: terminal.err },
-      `Found ${text}.\nRestoring it discards all later writes. To restore single rows instead, use \`ovnha undelete\`.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
+      `Found ${text}.\nRestoring it discards all later writes. To restore single rows instead, use \`ovnha undelete${siteArguments(this.#flags)}\`.\n${warnings.map((warning) => `warning: ${warning}\n`).join("")}`,
     );
     return source;
   }

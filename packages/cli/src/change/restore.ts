@@ -22,7 +22,7 @@ import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { moment } from "../terminal/arguments.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
-import { namedSite, orKubeOvn, quoted, resolveSite, siteArguments } from "../site/site.ts";
+import { flagsOfSite, namedSite, orKubeOvn, quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { completeCommands } from "../report/advice.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -106,7 +106,7 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   }: Inputs = usesLogs
     ? { site: await reachFiles(await resolveSite(flags, terminal), terminal) }
     : await findInputs(given, flags, terminal);
-  using past = flags.at === undefined ? undefined : new SourcesAt(written, flags.at, terminal);
+  using past = flags.at === undefined ? undefined : new SourcesAt(written, flags.at, flags, terminal);
   const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {
     terminal.progress.show(`checking ${path} …`);
@@ -137,13 +137,16 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     electionTimerMs: typeof timer === "number" ? timer : timerIn(survey.observation),
   });
   const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
+  // No other command finds the copy of the site file that is next to a backup.
+  const isCopy = paths.some((path) => resolve(`${path}.site.yaml`) === written.path);
+  const target = isCopy ? { ...flags, ...flagsOfSite(written) } : flags;
   const complete = (findings: RestorePlan["warnings"]): RestorePlan["warnings"] =>
     findings.map((finding) => ({
       ...finding,
-      ...(finding.remedy && { remedy: completeCommands(finding.remedy, flags) }),
+      ...(finding.remedy && { remedy: completeCommands(finding.remedy, target) }),
     }));
   const shown = { ...plan, blockers: complete(plan.blockers), warnings: complete(plan.warnings) };
-  const code = await operate(shown, flags, terminal, {
+  const code = await operate(shown, target, terminal, {
     site,
     takesBack: true,
     freshBackup: freshBackup(plan.workFolder, site),
@@ -161,8 +164,8 @@ async function printNext(
   flags: Flags,
 ): Promise<void> {
   if (next === undefined || flags.json === true) return;
-  const copy =
-    (await namedSite(flags, terminal)) === undefined ? await siteCopy(sources.map(({ path }) => path)) : undefined;
+  const isNamed = siteArguments(flags) !== "" || (await namedSite(flags, terminal)) !== undefined;
+  const copy = isNamed ? undefined : await siteCopy(sources.map(({ path }) => path));
   printText(terminal, `\n${next.text}.\nNeeds manual action: ${next.remedy}.\n`);
   terminal.out(
     `When that is done, run:\n  ovnha ${next.flags?.map(quoted).join(" ")}${siteArguments(copy === undefined ? flags : { site: copy })}\n`,
@@ -206,6 +209,7 @@ async function siteCopy(paths: readonly string[]): Promise<string | undefined> {
 async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promise<number> {
   const { plan, site, state, events } = await readOperation(workFolder);
   const isJson = flags.json === true;
+  const target = siteArguments(flags) === "" ? { ...flags, ...flagsOfSite(site) } : flags;
   const steps = Object.fromEntries(state.steps);
   const show = (to: Terminal): void =>
     flags.undo === undefined ? printText(to, renderPlan(plan, { brief: true, state })) : printUndo(to, plan, state);
@@ -231,14 +235,14 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const [harm] = (await rehearseInSurvey<Plan>({ ...plan, blockers: [] }, site, survey, options)).blockers;
   if (harm !== undefined)
     throw new PlanError("REFUSED", harm.text, {
-      remedy: "to repair the cluster from its current state, run: ovnha recover",
+      remedy: `to repair the cluster from its current state, run: ovnha recover${siteArguments(target)}`,
     });
   const declined = await confirm(terminal, flags, isUndo ? "Undo the completed steps?" : "Continue?", show);
   if (declined !== undefined) {
     print();
     return declined;
   }
-  const code = await carryOut(plan, isJson, terminal, {
+  const code = await carryOut(plan, target, terminal, {
     site,
     undo,
     workFolder,
@@ -246,7 +250,7 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   });
   const isChanged = plan.kind === "restore" && state.closed === (isUndo ? "done" : undefined);
   if (code === EXIT.good && isChanged) await recordClusters(site, plan.databases, terminal);
-  if (code === EXIT.good && !isUndo) await printNext(terminal, plan, flags);
+  if (code === EXIT.good && !isUndo) await printNext(terminal, plan, target);
   return code;
 }
 

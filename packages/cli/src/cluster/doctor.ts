@@ -14,7 +14,7 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, duration, print } from "../terminal/text.ts";
-import { withSiteOptions } from "../report/advice.ts";
+import { completeRemedies, withSiteOptions } from "../report/advice.ts";
 import { conclude, type NextStep, printConclusion } from "../report/conclusion.ts";
 import { keepHistory, readHistory } from "./history.ts";
 import { printNotices, typedNotices } from "../report/notices.ts";
@@ -65,7 +65,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const { health, observation, verdict, causes, probes, contents, operations } = examined;
   const recovery = outlineRecovery(site, observation, { history: examined.before });
   const notices = typedNotices(examined.notices, flags);
-  const report = { health, verdict, notices, operations };
+  const report = { health, verdict, notices, operations: completeRemedies(operations, flags) };
   const rejected = notices.find(({ code }) => code === "pods-rejected");
   const next = recoveryStep(verdict, recovery, flags);
   const conclusion = conclude(report, next && rejected ? { ...next, text: AFTER_REJECTION } : next);
@@ -120,7 +120,7 @@ function recoveryStep({ databases }: Verdict, recovery: RecoverySummary, flags: 
     .map(({ text, remedy }) => `${text}: ${remedy}`);
   const obstacles = START_OBSTACLES.filter((obstacle) => wrong.some(({ code }) => code === obstacle));
   const planned =
-    recovery.actions.length === 0 ? [] : [`run the command below. Its repair plan: ${recovery.actions.join("; ")}`];
+    recovery.actions.length === 0 ? [] : [`run the command below. Planned repair: ${recovery.actions.join("; ")}`];
   const known = [...obstacles.map((code) => `first follow the advice under ${code}`), ...first, ...planned];
   const old = [...new Set(wrong.flatMap(({ remedy, members }) => (remedy.kind === "upgrade" ? members : [])))];
   const steps = old.length === 0 ? known : [`upgrade ${old.join(" and ")}, and only then run this command`, ...first];

@@ -5,12 +5,14 @@ import {
   type DatabaseObservation,
   type DatabaseVerdict,
   type Finding,
+  type Health,
   type Observation,
   statusOf,
   type Verdict,
 } from "@ovnha/cluster/core";
 import { count, duration } from "../terminal/text.ts";
 import { type Notice, noticeLine } from "../report/notices.ts";
+import { HEALTH_WORDS } from "../report/render.ts";
 import { stateOf } from "../report/state.ts";
 
 type About = { readonly atMs: number; readonly database: string };
@@ -19,7 +21,7 @@ export type ClusterEvent = About &
   (
     | {
         readonly type: "start";
-        readonly health: string;
+        readonly health: Health;
         readonly leader?: string;
         readonly live: number;
         readonly configured: number;
@@ -82,7 +84,7 @@ export function nextEvents(
 function startOf(
   { health, quorum }: DatabaseVerdict,
   leader: string | undefined,
-): { health: string; live: number; configured: number; leader?: string } {
+): { health: Health; live: number; configured: number; leader?: string } {
   return { health, ...(leader === undefined ? {} : { leader }), live: quorum.live, configured: quorum.configured };
 }
 
@@ -178,7 +180,8 @@ const GOOD_STATES: ReadonlySet<string> = new Set(["member", "connected"]);
 export function eventText(event: ClusterEvent): string {
   switch (event.type) {
     case "start":
-      return `${event.health}, ${event.leader === undefined ? "no leader" : `leader ${event.leader}`}, ${event.live} of ${count(event.configured, "member")} up`;
+      if (event.configured === 0) return HEALTH_WORDS[event.health];
+      return `${HEALTH_WORDS[event.health]}, ${event.leader === undefined ? "no leader" : `leader ${event.leader}`}, ${event.live} of ${count(event.configured, "member")} up`;
     case "leader": {
       const { from, to, withoutLeaderMs } = event;
       const pause = withoutLeaderMs === 0 ? "" : `, ${duration(withoutLeaderMs)} without writes`;
@@ -188,7 +191,7 @@ export function eventText(event: ClusterEvent): string {
       return `no leader (was ${event.from}), writes are blocked until one is elected`;
     case "member": {
       const { member, from, to, afterMs } = event;
-      return GOOD_STATES.has(to) ? `${member} is back after ${duration(afterMs)}` : `${member} ${from} → ${to}`;
+      return GOOD_STATES.has(to) ? `${member} is back after ${duration(afterMs)}` : `${member} state: ${from} → ${to}`;
     }
     case "finding":
     case "finding over": {

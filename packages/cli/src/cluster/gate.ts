@@ -3,6 +3,7 @@ import type { Site } from "@ovnha/cluster";
 import { type Passage, passGate } from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
+import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { memberNamed } from "../site/members.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
@@ -37,7 +38,7 @@ export function define(command: Command, { terminal, end, rest }: CommandContext
     .usage("[options] [member] [-- command...]")
     .argument("[member]", "the member to take down (default: any)")
     .argument("[command...]", "run this if the check passes (otherwise exit code 125)")
-    .option("--hold", "block other maintenance until the member is back")
+    .option("--hold", "block other operations until the member is back")
     .option("--wait", "wait until the member can safely go down")
     .addOption(option("--limit <time>", "time limit for --wait and --hold", time, "15m"))
     .addOption(
@@ -106,7 +107,7 @@ function ask(site: Site, member: string | undefined, flags: Flags, terminal: Ter
       terminal.progress.setWork?.("waiting until the member can safely go down");
       print(
         { ...terminal, out: terminal.err },
-        `waiting: ${first.text}${first.accept === undefined ? "" : ` (to proceed anyway, add --accept ${first.accept})`}\n`,
+        `waiting: ${completeCommands(first.text, flags)}${first.accept === undefined ? "" : ` (to proceed anyway, add --accept ${first.accept})`}\n`,
       );
     },
   }).finally(() => {
@@ -127,7 +128,8 @@ function printAnswer(terminal: Terminal, { isOpen, member, reasons, accepted = [
     ? `${green(bold("open"))}: ${member ?? "one member"} may go down`
     : `${red(bold("shut"))}: ${member === undefined ? "it is not safe to take any member down" : `${member} must not go down`}`;
   print(terminal, `${word}\n`);
-  for (const { database, code, text } of reasons) print(terminal, `  ${`${database} ${code}`.trim()}: ${text}\n`);
+  for (const { database, code, text } of reasons)
+    print(terminal, `  ${`${database} ${code}`.trim()}: ${completeCommands(text, flags)}\n`);
   for (const { database, text } of accepted) print(terminal, `  ${database} accepted: ${text}\n`);
   if (
     reasons.some(

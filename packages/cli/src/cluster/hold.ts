@@ -6,15 +6,15 @@ import { quoted, siteArguments } from "../site/site.ts";
 import { confirm, type ConfirmFlags } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { duration, print } from "../terminal/text.ts";
+import { count, duration, print } from "../terminal/text.ts";
 
 export function printHold(terminal: Terminal, member: string | undefined, forMs: number, flags: SiteFlags): void {
   print(
     terminal,
-    `Other maintenance is blocked until ${member ?? "a member"} has restarted and caught up, for at most ${duration(forMs)}.\n`,
+    `Other ovnha operations are blocked until ${member ?? "a member"} has restarted and caught up, for at most ${duration(forMs)}.\n`,
   );
   terminal.out(
-    `To unblock it earlier:\n  ovnha gate${member === undefined ? "" : ` ${quoted(member)}`} --release${siteArguments(flags)}\n`,
+    `To unblock them earlier:\n  ovnha gate${member === undefined ? "" : ` ${quoted(member)}`} --release${siteArguments(flags)}\n`,
   );
 }
 
@@ -27,8 +27,10 @@ export async function release(
 ): Promise<number> {
   let declined: number | undefined;
   let isFound = false;
+  let isLocked = false;
   const failures = await releaseClaims(site, async (found) => {
-    isFound = found.length > 0 && found.every((each) => member === undefined || each.member === member);
+    isLocked = found.length > 0;
+    isFound = isLocked && found.every((each) => member === undefined || each.member === member);
     if (!isFound || member !== undefined) return isFound;
     const show = (to: Terminal): void => print(to, found.map(({ text }) => `Found: ${text}\n`).join(""));
     show(terminal);
@@ -36,14 +38,18 @@ export async function release(
     return declined === undefined;
   });
   if (declined !== undefined) return declined;
-  print(
-    terminal,
-    isFound ? "Released.\n" : `Nothing to release: no lock is held${member === undefined ? "" : ` for ${member}`}.\n`,
-  );
-  for (const failure of failures)
-    print(
-      terminal,
-      `Could not release the lock on a host (${failure}). Repeat this command when the host is reachable.\n`,
-    );
+  if (isFound) print(terminal, releasedText(failures));
+  else if (isLocked)
+    print(terminal, `Nothing was released: another operation holds a lock that is not for ${member}.\n`);
+  else print(terminal, "Nothing to release: no lock was found.\n");
   return EXIT.good;
+}
+
+function releasedText(failures: readonly string[]): string {
+  if (failures.length === 0) return "Released.\n";
+  return (
+    `Could not release the lock on ${count(failures.length, "member")}:\n` +
+    failures.map((failure) => `  - ${failure}\n`).join("") +
+    "The lock may still block other operations. Fix the cause, then repeat this command.\n"
+  );
 }

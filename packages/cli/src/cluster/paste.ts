@@ -13,7 +13,7 @@ import { exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print, table } from "../terminal/text.ts";
-import { memberRows } from "../report/member-rows.ts";
+import { memberRows, STALE_ID } from "../report/member-rows.ts";
 import { readPasted } from "./paste-input.ts";
 import { factsOf, HEALTH_WORDS, renderCause } from "../report/render.ts";
 
@@ -100,7 +100,7 @@ function renderRead(terminal: Terminal, { statuses, logs, errors, ignored }: Pas
   const found = [
     own(statuses).map(({ line, member, database, cut, skipped }) => {
       const notes = [cut && `; incomplete: ${cut}`, skipped && `; not used: ${skipped.text}`];
-      return { line, text: `status of ${member}, ${database}${notes.join("")}` };
+      return { line, text: `cluster/status of ${member}, ${database}${notes.join("")}` };
     }),
     own(logs).map((log) => {
       const result = isExplained(log) ? "" : "; no known problem";
@@ -156,7 +156,7 @@ function renderDatabase(
       name === undefined ? status.serverId?.short === id : member === name,
     );
     const { clusterId, term = "", state } = pasted?.status ?? {};
-    const absent = row.state === "ghost" ? "stale ID" : pasted === undefined ? "not pasted" : "not used";
+    const absent = row.state === STALE_ID ? STALE_ID : pasted === undefined ? "not pasted" : "not used";
     return [
       name ?? pasted?.member ?? shortAddress(address, judged),
       row.role,
@@ -196,10 +196,10 @@ function shortAddress(address: string, { quorum }: DatabaseVerdict): string {
 function headlineOf({ quorum, leader, term }: DatabaseVerdict): string {
   const { configured, needed, live, voters } = quorum;
   if (configured === 0) return "the input has no server list";
-  const size = `${count(configured, "member")}, quorum is ${needed}`;
-  if (leader === undefined) return `no leader seen; ${size}`;
+  const size = count(configured, "member");
+  if (leader === undefined) return `no leader seen, ${size}, quorum is ${needed}`;
   const isCounted = leader.term === term && voters.every(({ liveness }) => liveness !== "unknown");
-  return `leader ${leader.member ?? leader.short}; ${isCounted ? `${live} up of ` : ""}${size}`;
+  return `leader ${leader.member ?? leader.short}, ${isCounted ? `${live} of ${size} up` : size}, quorum is ${needed}`;
 }
 
 function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string {

@@ -9,12 +9,13 @@ import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, resolveSite, siteArguments } from "../site/site.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
-import { withSiteOptions } from "../report/advice.ts";
+import { completeRemedies, withSiteOptions } from "../report/advice.ts";
 import { conclude, printConclusion } from "../report/conclusion.ts";
 import { typedNotices } from "../report/notices.ts";
 import { examineOptions } from "../report/examine.ts";
 import { printHeadline } from "../report/headline.ts";
 import { printStatus } from "../report/render.ts";
+import { print } from "../terminal/text.ts";
 import { UsageError } from "../terminal/errors.ts";
 
 const STARTS = ["ssh", "pod", "control"] as const;
@@ -51,10 +52,23 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
           ? await resolveSite(flags, terminal)
           : await siteAround(forwarded(flags), { signal: terminal.signal });
       using examiner = new Examiner(site, forwarded({ ...examineOptions(site, flags, terminal), depth: "glance" }));
+      // The other commands cannot discover a cluster, so they need the site file that `nextCommands` writes.
+      const target = start === "" ? flags : { ...flags, site: "site.yaml" };
       const takeSnapshot = async (): Promise<Snapshot> => {
         const examined = await examiner.examine();
         const commands = exitOfHealth(examined.verdict.health) === EXIT.good ? [] : nextCommands(flags);
-        return { ...examined, source: site.source, notices: typedNotices(examined.notices, flags), commands };
+        const snapshot = {
+          ...examined,
+          source: site.source,
+          notices: typedNotices(examined.notices, target),
+          commands,
+        };
+        if (flags.json === true) return snapshot;
+        return {
+          ...snapshot,
+          verdict: withSiteOptions(examined.verdict, target),
+          operations: completeRemedies(examined.operations, target),
+        };
       };
       if (flags.listen !== undefined) {
         terminal.progress.setWork?.(undefined);
@@ -68,10 +82,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       end(conclusion.code);
       if (flags.json === true) return printJson(terminal, { health, observation, verdict, operations, notices });
       if (flags.html === true) return terminal.out((await import("../page/status-page.ts")).statusPage(snapshot));
-      const advised = withSiteOptions(verdict, start === "" ? flags : { ...flags, site: "site.yaml" });
       printHeadline(terminal, snapshot);
-      printStatus(terminal, observation, advised);
+      printStatus(terminal, observation, verdict);
       printConclusion(terminal, snapshot, conclusion);
+      if (start !== "" && commands.length === 0 && notices.some(({ command }) => command.includes("site.yaml")))
+        print(terminal, `To create site.yaml for the commands above:\n  ${nextCommands(flags)[0]}\n`);
     });
 }
 

@@ -13,6 +13,7 @@ import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { wrap } from "../terminal/wrap.ts";
 import { type ClusterEvent, type EventState, eventText, nextEvents, type Noticed, noticeEvents } from "./events.ts";
+import { withSiteOptions } from "../report/advice.ts";
 import { noticeLine, typedNotices } from "../report/notices.ts";
 import { examineOptions } from "../report/examine.ts";
 import { renderStatus } from "../report/render.ts";
@@ -50,9 +51,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
               ...examined.operations.map(({ text }) => `Do not change the cluster now: ${text}`),
               ...notices.map(noticeLine),
             ];
-            const text = [...around.map((line) => `${line}\n`), renderStatus(terminal, observation, verdict)].join(
-              "\n",
-            );
+            const status = renderStatus(terminal, observation, withSiteOptions(verdict, flags));
+            const text = [...around.map((line) => `${line}\n`), status].join("\n");
             screen.show(screenText(terminal, observation.endedMs, text));
             continue;
           }

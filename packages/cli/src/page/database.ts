@@ -12,7 +12,7 @@ import {
 } from "@ovnha/cluster/core";
 import { urgentRemedy } from "@ovnha/cluster/internal";
 import { type MemberRow, memberRows } from "../report/member-rows.ts";
-import { factsOf, sightingsOf } from "../report/render.ts";
+import { evidenceLabel, factsOf, sightingsOf } from "../report/render.ts";
 import { count, size } from "../terminal/text.ts";
 import { linksPicture } from "./links.ts";
 import { type Markup, markup } from "./markup.ts";
@@ -46,9 +46,7 @@ function causeCard(cause: FindingCause): Markup {
     (each, index) =>
       markup`<p>Leads to: ${titleOf(each)} <span class="faint">${codeOf(each)}</span>${index === 0 && urgent !== undefined && markup`<br>→ ${urgent}`}</p>`,
   );
-  const lines = evidence
-    .slice(0, EVIDENCE_MAX)
-    .map(({ member, source, text }) => markup`<li>${member !== undefined && `${member}, `}${source}: ${text}</li>`);
+  const lines = evidence.slice(0, EVIDENCE_MAX).map((each) => markup`<li>${evidenceLabel(each)}: ${each.text}</li>`);
   const more = evidence.length - EVIDENCE_MAX;
   return markup`<article class="${weight}"><h3>${titleOf(finding)}</h3>
 <p class="faint">${codeOf(finding)}</p>

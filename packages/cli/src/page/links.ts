@@ -1,6 +1,6 @@
 /** The members of one database on a circle, with the Raft links between them. */
 import { type DatabaseView, linkState } from "@ovnha/cluster/core";
-import { type MemberRow, OTHER_CLUSTER } from "../report/member-rows.ts";
+import { type MemberRow, OTHER_CLUSTER, STALE_ID } from "../report/member-rows.ts";
 import { type Markup, markup, shortened } from "./markup.ts";
 
 const WIDTH = 340;
@@ -16,7 +16,7 @@ export function linksPicture(view: DatabaseView, rows: readonly MemberRow[]): Ma
   const height = 55 * Math.max(3, rows.length);
   const nodes = rows.map((row, index) => ({ row, ...placeOf(index, rows.length, height) }));
   // A link to the address of a ghost leads to another server.
-  const peers = nodes.filter(({ row }) => row.state !== OTHER_CLUSTER && row.state !== "ghost");
+  const peers = nodes.filter(({ row }) => row.state !== OTHER_CLUSTER && row.state !== STALE_ID);
   const links = peers.flatMap((from, index) =>
     peers.slice(index + 1).map((to) => ({ from, to, link: linkBetween(view, from.row, to.row) })),
   );

@@ -64,5 +64,5 @@ function nextStep({ operations, commands }: Snapshot): Markup {
     return markup`<div class="next"><h2>Do not change the cluster now</h2>${operations.map(({ text, remedy }) => markup`<p>${text}</p><p>→ ${remedy}</p>`)}</div>`;
   if (commands.length === 0) return markup``;
   return markup`<div class="next"><h2>What to do</h2>${commands.map((command) => markup`<code>${command}</code>`)}
-<p class="faint">This command diagnoses the problem and recommends a repair. It does not change the cluster.</p></div>`;
+<p class="faint">The doctor command diagnoses the problem and recommends a repair. It does not change the cluster.</p></div>`;
 }

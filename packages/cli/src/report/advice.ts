@@ -3,19 +3,46 @@ import type { Verdict } from "@ovnha/cluster/core";
 import type { SiteFlags } from "../site/options.ts";
 import { siteArguments } from "../site/site.ts";
 
-const QUOTED_COMMAND = /(["`])ovnha ([a-z]+)([^"`]*)\1/g;
-/** The other commands that remedies name have no --nb and --sb. */
-const TAKE_ADDRESSES: readonly string[] = ["doctor", "status", "recover"];
+/** "The keeper (`ovnha keep`)" and "the `ovnha gate` check" name a feature, and are not typed. */
+const QUOTED_COMMAND = /(?<!keeper \(|[Tt]he )(["`])ovnha ([a-z][^"`]*)\1/g;
+/** Matches the name of an unquoted command, and captures the rest of its sentence. */
+const BARE_COMMAND =
+  /(?<=\b(?:[Rr]un:?|with:?|it to|first:|file:|database:) )ovnha ((?:backup |file )?[a-z][a-z-]*)(?=(.*?)(?:[.,;] |ovnha |$))/gm;
 
-/** Adds the user's site options to each quoted `ovnha` command of a text. */
+const TAKES_ADDRESSES = /^(?:doctor|status|watch|metrics|recover|runbook|backup take)\b/;
+const TAKES_SITE_FILE =
+  /^(?:protect|restart|gate|drill|timer|convert|join|leave|kick|replace|keep|undelete|restore|backup \w+|file diff .*live)\b/;
+/** The command selects its cluster already, or is only about the files that it names. */
+const IS_COMPLETE =
+  / --(?:site|nb|sb|context|namespace|kubeconfig|help)\b|^restore --(?:resume|undo|status)|^backup (?:verify|list) [A-Z/.'](?!.*--live)/;
+
+/** Returns the site options that a command needs, with a leading space. `command` is the text after "ovnha ". */
+function optionsFor(command: string, flags: SiteFlags): string {
+  if (IS_COMPLETE.test(command.replace(/ -- .*/, ""))) return "";
+  if (TAKES_ADDRESSES.test(command)) return siteArguments(flags);
+  if (!TAKES_SITE_FILE.test(command)) return "";
+  const { nb, sb, ...others } = flags;
+  // Without an option, the command would use the default site file, which may describe another cluster.
+  return siteArguments((nb ?? sb) === undefined ? flags : { ...others, site: flags.site ?? "FILE" });
+}
+
+/** Adds the user's site options to an `ovnha` command line, before any `--`. Other programs are left unchanged. */
+export function completeCommand(line: string, flags: SiteFlags): string {
+  if (!line.startsWith("ovnha ")) return line;
+  return line.replace(/(?= -- )|$/, () => optionsFor(line.slice("ovnha ".length), flags));
+}
+
+/** Adds the user's site options to each `ovnha` command that a text suggests. */
 export function completeCommands(text: string, flags: SiteFlags): string {
-  return text.replace(QUOTED_COMMAND, (whole, _quote, name: string, rest: string) => {
-    if (name === "init" || /--(site|nb|sb|context|namespace|kubeconfig) /.test(rest)) return whole;
-    const { nb, sb, ...others } = flags;
-    // Without an option, the command would use the default site file, which may describe another cluster.
-    const needsFile = (nb ?? sb) !== undefined && !TAKE_ADDRESSES.includes(name);
-    return `\`ovnha ${name}${rest}${siteArguments(needsFile ? { ...others, site: flags.site ?? "FILE" } : flags)}\``;
-  });
+  // The end of an unquoted command is unknown, so the options follow its name.
+  return text
+    .replace(BARE_COMMAND, (start, name: string, rest: string) => start + optionsFor(name + rest, flags))
+    .replace(QUOTED_COMMAND, (_whole, _quote, command: string) => `\`${completeCommand(`ovnha ${command}`, flags)}\``);
+}
+
+/** Returns the items with the user's site options in the commands of their remedies. */
+export function completeRemedies<T extends { readonly remedy: string }>(items: readonly T[], flags: SiteFlags): T[] {
+  return items.map((item) => ({ ...item, remedy: completeCommands(item.remedy, flags) }));
 }
 
 /** Returns the verdict with the user's site options in the commands of all remedies. */

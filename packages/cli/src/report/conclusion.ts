@@ -33,7 +33,7 @@ export function conclude({ health, verdict, notices }: Report, next?: NextStep):
   const findings = verdict.databases.flatMap((database) => database.findings);
   if (end.code === EXIT.good) {
     if (findings.some(({ code }) => code === "not-judged"))
-      return { ...end, headline: "The databases work", text: "some checks were skipped (see not-judged above)." };
+      return { ...end, headline: "The databases work", text: "some checks could not be run, as explained above." };
     const hasAdvice = notices.length > 0 || findings.some(({ remedy }) => remedy.kind === "repair");
     return hasAdvice
       ? { ...end, headline: "The databases work", text: "see the advice above." }

@@ -14,6 +14,10 @@ import { stateOf } from "./state.ts";
 
 /** The state of a member with another cluster id, however well that cluster works. */
 export const OTHER_CLUSTER = "other cluster";
+/** The state of a server ID that is still in the Raft configuration, although its member has a new one. */
+export const STALE_ID = "stale ID";
+
+const LIVENESS_WORDS = { live: "up", silent: "no contact", unknown: "unknown" } as const;
 
 /** A text is empty if it is not known. */
 export type MemberRow = {
@@ -96,7 +100,7 @@ function memberRow(member: MemberObservation, voter: Voter | undefined, leader: 
 }
 
 function unnamedRow({ short, address, isGhost, liveness }: Voter, leader: ClusterStatus | undefined): MemberRow {
-  const state = isGhost ? "ghost" : liveness;
+  const state = isGhost ? STALE_ID : LIVENESS_WORDS[liveness];
   const isWell = !isGhost && liveness !== "silent";
   return {
     name: undefined,

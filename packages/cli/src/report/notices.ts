@@ -1,11 +1,11 @@
 /** The notices of an examination, for the terminal. */
 import type { FoundNotice } from "@ovnha/cluster/core";
 import type { SiteFlags } from "../site/options.ts";
-import { quoted, siteArguments } from "../site/site.ts";
+import { quoted } from "../site/site.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { completeCommands } from "./advice.ts";
+import { completeCommand, completeCommands } from "./advice.ts";
 
 /** A notice whose command can be typed. It is empty if there is nothing to type. */
 export type Notice = Omit<FoundNotice, "command"> & { readonly command: string };
@@ -15,7 +15,7 @@ export function typedNotices(notices: readonly FoundNotice[], flags: SiteFlags):
   return notices.map(({ command, ...notice }) => ({
     ...notice,
     remedy: completeCommands(notice.remedy, flags),
-    command: `${command.map(quoted).join(" ")}${command[0] === "ovnha" ? siteArguments(flags) : ""}`,
+    command: completeCommand(command.map(quoted).join(" "), flags),
   }));
 }
 

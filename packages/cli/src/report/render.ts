@@ -73,7 +73,7 @@ export function factsOf({ term, electionTimerMs, clusterId }: DatabaseVerdict): 
   return [
     ...(term === undefined ? [] : [`term ${term}`]),
     ...(electionTimerMs === undefined ? [] : [`election timer ${electionTimerMs} ms`]),
-    ...(clusterId === undefined ? [] : [`cluster ${clusterId.slice(0, 8)}`]),
+    ...(clusterId === undefined ? [] : [`cluster ID ${clusterId.slice(0, 8)}`]),
   ].join(", ");
 }
 
@@ -100,7 +100,7 @@ function renderMembers(terminal: Terminal, seen: DatabaseObservation, judged: Da
   const rows = memberRows(seen, judged).map(({ name, role, state, isWell, links, ...row }) => [
     name === undefined ? dim("(unnamed)") : bold(name),
     role === "leader" ? bold(role) : role === "candidate" ? yellow(role) : role,
-    isWell ? state : red(state === "ghost" ? "stale ID" : state),
+    isWell ? state : red(state),
     row.id,
     row.behind,
     row.heard,
@@ -148,11 +148,30 @@ export function renderFinding(terminal: Terminal, finding: Finding): string {
   const { dim } = colours(terminal);
   const { evidence, remedy } = finding;
   const lines = [`  ${titleOf(terminal, finding)}\n`];
-  for (const { member, source, text } of evidence.slice(0, EVIDENCE_MAX))
-    lines.push(dim(`      ${member === undefined ? source : `${member}, ${source}`}: ${visibleLine(text)}\n`));
+  for (const each of evidence.slice(0, EVIDENCE_MAX))
+    lines.push(dim(`      ${evidenceLabel(each)}: ${visibleLine(each.text)}\n`));
   if (evidence.length > EVIDENCE_MAX) lines.push(dim(`      and ${evidence.length - EVIDENCE_MAX} more\n`));
   if (remedy.kind !== "none") lines.push(`      → ${remedy.text}\n`);
   return lines.join("");
+}
+
+type Evidence = Finding["evidence"][number];
+
+const SOURCE_WORDS: Readonly<Record<Evidence["source"], string>> = {
+  status: "cluster/status",
+  server: "_Server database",
+  storage: "storage status",
+  memory: "memory/show",
+  log: "log",
+  file: "file",
+  observer: "observed",
+  expected: "expected",
+  history: "history",
+};
+
+/** Returns where a piece of evidence comes from, such as `m1, cluster/status`. */
+export function evidenceLabel({ member, source }: Evidence): string {
+  return member === undefined ? SOURCE_WORDS[source] : `${member}, ${SOURCE_WORDS[source]}`;
 }
 
 /** Why a finding is not confirmed yet. */

@@ -1,15 +1,13 @@
 /** What is not protected yet, for the terminal. */
 import type { Unprotected } from "@ovnha/operations/watch";
 import type { SiteFlags } from "../site/options.ts";
-import { siteArguments } from "../site/site.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
+import { completeCommand } from "./advice.ts";
 
 /** Adds the user's site options to the commands of `ovnha`. */
 export function typedUnprotected(found: readonly Unprotected[], flags: SiteFlags): Unprotected[] {
-  return found.map((each) =>
-    each.command.startsWith("ovnha") ? { ...each, command: each.command + siteArguments(flags) } : each,
-  );
+  return found.map((each) => ({ ...each, command: completeCommand(each.command, flags) }));
 }
 
 export function printUnprotected(terminal: Terminal, found: readonly Unprotected[]): void {

@@ -59,7 +59,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (missing.length > 0)
         print(
           terminal,
-          `Some settings could not be detected. Add them to the file:\n${missing.map((line) => `  - ${line}\n`).join("")}`,
+          `Some settings could not be detected. To complete the site file:\n${missing.map((line) => `  - ${line}\n`).join("")}`,
         );
       const site = given === undefined ? "" : ` --site ${quoted(path)}`;
       terminal.out(`\nWhat to do next:\n  ovnha status${site}\n`);

@@ -127,6 +127,13 @@ export function siteArguments({ site, nb, sb, context, namespace, kubeconfig }: 
   return given.map(([flag, value]) => (value === undefined ? "" : ` ${flag} ${quoted(value)}`)).join("");
 }
 
+/** Returns the options that select a site which the command line did not name, such as the site of a resumed operation. */
+export function flagsOfSite({ path, members }: Site): SiteFlags {
+  const pod = members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
+  const place = { context: pod?.context, namespace: pod?.namespace, kubeconfig: pod?.kubeconfig };
+  return path === undefined ? place : { ...place, site: path };
+}
+
 /** As a POSIX shell reads it. */
 export function quoted(word: string): string {
   return /^[\w@%+=:,./[\]-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
