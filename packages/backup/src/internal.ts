@@ -2,7 +2,7 @@
 export { type ListedStream, listStreams, readStreamState } from "./follow/edge/streams.ts";
 export { coversMoment, STREAM_DIRECTORY, type StreamGap, type StreamState } from "./follow/state.ts";
 export { downloadBackups } from "./store/edge/download.ts";
-export { coverageHint, mostRecentFirst, syncedDamage, wasRolledBack } from "./store/continuous.ts";
+export { coverageHints, mostRecentFirst, syncedDamage, wasRolledBack } from "./store/continuous.ts";
 export { type LogStart, readLogStart, REBUILT_MARKER, withSiblings } from "./store/edge/coverage.ts";
 export { readSmallFile } from "./store/edge/read-small.ts";
 export { backupOf } from "./store/edge/search.ts";

@@ -2,7 +2,7 @@
  * Decides whether the servers of a member may start. A blocked server is missing from its quorum, so a finding refuses the
  * start only when starting would be worse. docs/operate/disk-guard.md gives the reason for each finding.
  */
-import { sizeText } from "../counts.ts";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
 import { type DirectoryRule, folderOf } from "@ovnha/cluster/core";
@@ -130,7 +130,7 @@ export function checkFolders(rules: readonly DirectoryRule[], facts: CheckFacts)
 function describe(rule: DirectoryRule, directory: DirectoryFacts & { readonly state: "present" }): string {
   const mount = directory.mount === undefined ? "mount unknown" : classifyMount(directory.mount).reason;
   const who = `${directory.user ?? directory.uid}:${directory.group ?? directory.gid}`;
-  return `${rule.path} (${rule.holds}): ${mount}; ${who}, mode ${octal(directory.mode)}, ${sizeText(directory.freeBytes)} free`;
+  return `${rule.path} (${rule.holds}): ${mount}; ${who}, mode ${octal(directory.mode)}, ${formatBytes(directory.freeBytes)} free`;
 }
 
 const pathOf = (file: DatabaseFacts): string => (file.state === "present" ? file.file.path : file.path);
@@ -185,7 +185,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
     find(
       "SPACE",
       directory.freeBytes === 0 ? severity : "warn",
-      `has ${sizeText(directory.freeBytes)} free, but needs ${sizeText(rule.freeBytesMin)}`,
+      `has ${formatBytes(directory.freeBytes)} free, but needs ${formatBytes(rule.freeBytesMin)}`,
       "free up disk space before the server starts. A full disk can corrupt the database file",
     );
   if (directory.freeInodes === 0)

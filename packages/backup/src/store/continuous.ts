@@ -36,9 +36,9 @@ export function syncedDamage(
 }
 
 /** Names the file that covers a moment, or else the nearest moments that are covered. The files are of one database. */
-export function coverageHint(streams: readonly Stream[], atMs: number): string {
+export function coverageHints(streams: readonly Stream[], atMs: number): string[] {
   const covering = streams.find(({ state }) => coversMoment(state, atMs));
-  if (covering !== undefined) return `that time is covered by ${covering.path}`;
+  if (covering !== undefined) return [`that time is covered by ${covering.path}`];
   const bounds = streams
     .flatMap(({ path, state }) =>
       [state.startMs, state.currentMs, ...state.gaps.flatMap(({ fromMs, toMs }) => [fromMs, toMs])]
@@ -47,11 +47,9 @@ export function coverageHint(streams: readonly Stream[], atMs: number): string {
     )
     .sort((a, b) => a.ms - b.ms);
   const nearest = { earlier: bounds.findLast(({ ms }) => ms < atMs), later: bounds.find(({ ms }) => ms > atMs) };
-  return Object.entries(nearest)
-    .flatMap(([side, bound]) =>
-      bound === undefined
-        ? []
-        : `the nearest ${side} time covered by the continuous backup is ${new Date(bound.ms).toISOString()} (${bound.path})`,
-    )
-    .join("; ");
+  return Object.entries(nearest).flatMap(([side, bound]) =>
+    bound === undefined
+      ? []
+      : `the nearest ${side} time covered by the continuous backup is ${new Date(bound.ms).toISOString()} (${bound.path})`,
+  );
 }

@@ -1,5 +1,5 @@
 /** Whether a file can answer `ovnha file show --at`. */
-import { coverageHint, coversMoment, withSiblings } from "@ovnha/backup/internal";
+import { coverageHints, coversMoment, withSiblings } from "@ovnha/backup/internal";
 import { DbFileError } from "@ovnha/dbfile";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { OpenFile } from "./find.ts";
@@ -14,7 +14,7 @@ export async function checkMoment(open: OpenFile, atMs: number, { err, signal }:
   const uncovered = (hint: string): DbFileError =>
     new DbFileError("NOT_FOUND", `${path} does not cover ${dateText(atMs)}: ${hint}`);
   if (stream !== undefined && !coversMoment(stream, atMs))
-    throw uncovered(coverageHint(await withSiblings({ path, state: stream }), atMs));
+    throw uncovered(coverageHints(await withSiblings({ path, state: stream }), atMs).join("; "));
   if (isRebuilt && (beginsMs === undefined || atMs < beginsMs)) {
     const since = beginsMs === undefined ? "has had no writes since then" : `begins at ${dateText(beginsMs)}`;
     throw uncovered(

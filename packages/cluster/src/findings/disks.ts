@@ -1,8 +1,9 @@
 /** What a member's host shows: a file that is gone, or a disk that is full. The server reports none of this. */
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { comparable } from "../address.ts";
 import { diskOf } from "../observe/types.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
-import { printSize, unanswered } from "./evidence.ts";
+import { unanswered } from "./evidence.ts";
 import { inFile, sampleBeforeDisk } from "./files-of.ts";
 
 /** With less, the next large transaction fails. */
@@ -94,7 +95,7 @@ export const diskFull: FindingDefinition<"disk-full"> = {
       const { freeBytes, file } = diskOf(seen) ?? {};
       const sizeBytes = file?.sizeBytes ?? 0;
       if (freeBytes === undefined || freeBytes >= Math.max(FREE_BYTES_MIN, sizeBytes)) return [];
-      const text = `${seen.disk?.via} uses ${printSize(sizeBytes)}, and its disk has ${printSize(freeBytes)} free`;
+      const text = `${seen.disk?.via} uses ${formatBytes(sizeBytes)}, and its disk has ${formatBytes(freeBytes)} free`;
       const evidence = [inFile(member, text)];
       return [{ members: [member], evidence, ...(freeBytes < FREE_BYTES_MIN ? {} : { severity: "warning" }) }];
     }),

@@ -33,14 +33,6 @@ export function printEntries(count: number): string {
   return `${count} ${count === 1 ? "entry" : "entries"}`;
 }
 
-const SIZE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
-
-/** Returns a size with its unit: `512 B`, `1.5 MiB`. */
-export function printSize(bytes: number): string {
-  const power = bytes < 1024 ? 0 : Math.min(SIZE_UNITS.length - 1, Math.floor(Math.log2(bytes) / 10));
-  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${SIZE_UNITS[power]}`;
-}
-
 /** Returns the numbers that decide about the quorum. */
 export function printQuorum({ configured, needed, live, voters }: Quorum): string {
   const silent = voters

@@ -1,8 +1,9 @@
 /** Disks, replication, memory and releases. */
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { WRITE_ERROR } from "../quorum/quorum.ts";
 import { lineOf, nameOf } from "../quorum/view.ts";
 import type { FindingDefinition, Subject } from "./definition.ts";
-import { inServerRow, inStatus, printEntries, printSize } from "./evidence.ts";
+import { inServerRow, inStatus, printEntries } from "./evidence.ts";
 import { groupBy } from "./group.ts";
 import { isWorkingMember, leaderMissesSince } from "./log-evidence.ts";
 import { quote } from "./logs.ts";
@@ -212,7 +213,7 @@ export const sendBacklog: FindingDefinition<"send-backlog"> = {
     view.members.flatMap(({ member, seen: { memory } }) => {
       const backlogKb = memory?.ok === true ? (memory.value["raft-backlog-kB"] ?? 0) : 0;
       if (backlogKb <= BACKLOG_KB_MAX) return [];
-      const text = `${printSize(backlogKb * 1_000)} of Raft messages queued (raft-backlog-kB)`;
+      const text = `${formatBytes(backlogKb * 1_000)} of Raft messages queued (raft-backlog-kB)`;
       return [{ members: [member], evidence: [{ source: "memory", member, text }] }];
     }),
 };

@@ -1,8 +1,8 @@
 /** Parts of plans in words: commands as a shell reads them, actions and conditions. */
 import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import type { Condition } from "./condition.ts";
 import { plural } from "./plural.ts";
-import { sizeText } from "./size-text.ts";
 import type { Action, Check, Proof, ServerRef } from "./step.ts";
 
 /** A command for people, with arguments quoted as POSIX shells read them (XCU §2.2; `$'…'` since Issue 8). */
@@ -139,7 +139,7 @@ export function checkText(check: Check): string {
     case "reachable":
       return `ovnha can run commands ${placeText(check.at)}`;
     case "space":
-      return `${check.path} ${placeText(check.at)} has ${sizeText(check.bytes)} free`;
+      return `${check.path} ${placeText(check.at)} has ${formatBytes(check.bytes)} free`;
     case "writable":
       return `${check.path} ${placeText(check.at)} is writable`;
     case "no rows":

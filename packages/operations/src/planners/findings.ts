@@ -1,10 +1,10 @@
 /** Judges the sources and the hosts of a restore. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected } from "../plan/obstacles.ts";
 import { plural } from "../plan/plural.ts";
 import { noFilesRemedy } from "../plan/site.ts";
-import { sizeText } from "../plan/size-text.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";
 import {
   hostFacts,
@@ -243,7 +243,7 @@ export function judgeMembers(
         "SPACE",
         `${at === HERE ? "this machine" : at}: ` +
           `not enough disk space in ${path} for ${what} ` +
-          `(${sizeText(freeBytes, Math.floor)} free, ${sizeText(bytes)} needed)`,
+          `(${formatBytes(freeBytes, Math.floor)} free, ${formatBytes(bytes)} needed)`,
         "free up space on that disk. If it holds the work directory, you can instead choose another disk with --work",
       );
 }

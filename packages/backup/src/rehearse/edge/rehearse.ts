@@ -7,7 +7,7 @@ import { clusterToStandalone, type DatabaseContent, type DbFile } from "@ovnha/d
 import { createClusterFiles } from "@ovnha/dbfile/stream";
 import { parseSchema } from "@ovnha/ovsdb/core";
 import type { Json } from "@ovnha/ovsdb";
-import { sizeText } from "../../counts.ts";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { BackupError } from "../../error.ts";
 import { persistentColumns } from "../../take/rows.ts";
 import { Comparison, type Difference, isSame } from "../../verify/comparison.ts";
@@ -179,7 +179,7 @@ async function checkRoom(folder: string, content: DatabaseContent): Promise<numb
   if (free >= needed) return type === TMPFS ? needed : 0;
   throw new BackupError(
     "IO",
-    `${folder} has ${sizeText(free)} free, but the restore test needs about ${sizeText(needed)}`,
+    `${folder} has ${formatBytes(free)} free, but the restore test needs about ${formatBytes(needed)}`,
     {
       path: folder,
       remedy: "free space there, or use another directory",

@@ -1,6 +1,6 @@
 /** Reads manifests and marks. Every user who can write to the folder of the backups can replace them. */
 import { stat } from "node:fs/promises";
-import { sizeText } from "../../counts.ts";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { BackupError } from "../../error.ts";
 import { storedPieces } from "./stored.ts";
 
@@ -16,7 +16,7 @@ export async function readSmallFile(path: string): Promise<string> {
   let bytes = Buffer.alloc(0);
   for await (const piece of storedPieces(path)) {
     bytes = Buffer.concat([bytes, piece]);
-    if (bytes.length > BYTES_MAX) refuse(`is larger than ${sizeText(BYTES_MAX)}`);
+    if (bytes.length > BYTES_MAX) refuse(`is larger than ${formatBytes(BYTES_MAX)}`);
   }
   return bytes.toString();
 }

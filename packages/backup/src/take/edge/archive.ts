@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
-import { sizeText } from "../../counts.ts";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { aborted } from "../../store/edge/publish.ts";
@@ -126,7 +126,7 @@ export async function receiveArchive(
     await file.sync();
     const archive = await archiveAround(`${path}/`, signal);
     if (archive !== undefined && archive.damage === undefined) return;
-    const what = bytes === 0 ? "is empty" : `is not a complete archive (${sizeText(bytes)} received)`;
+    const what = bytes === 0 ? "is empty" : `is not a complete archive (${formatBytes(bytes)} received)`;
     const remedy =
       "check the command that produced the input. If the input is a single database file, pass its path instead";
     throw new BackupError("DAMAGED", `the input ${what}`, { cause: archive?.damage, remedy });

@@ -1,6 +1,7 @@
 /** Chooses the database file that a backup is read from, and finds out which of its entries are committed. */
 import { type Inspection, inspect, rank, type RankedFile } from "@ovnha/dbfile";
-import { entryCount, sizeText } from "../../counts.ts";
+import { formatBytes } from "@ovnha/ovsdb/internal";
+import { entryCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import type { StreamState } from "../../follow/state.ts";
 import { syncedDamage } from "../../store/continuous.ts";
@@ -100,7 +101,7 @@ export function warningsAbout(
       `the file's last record is incomplete and was skipped (${damage.message}). If the file is a copy, compare its size with the original`,
     );
   if (damage?.isTorn === false) {
-    const lost = `the file is damaged, and its last ${sizeText(damage.lostBytes)} cannot be used (${damage.message})`;
+    const lost = `the file is damaged, and its last ${formatBytes(damage.lostBytes)} cannot be used (${damage.message})`;
     refuse(lost);
     warnings.push(lost);
   }

@@ -3,7 +3,7 @@ import { createHash, type Hash } from "node:crypto";
 import { closeSync, fchmodSync, fsync, openSync, writeSync } from "node:fs";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { sizeText } from "../../counts.ts";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { BackupError } from "../../error.ts";
 import { headRoom, standaloneHead } from "../head.ts";
 import { ioError } from "../../store/edge/io-error.ts";
@@ -151,10 +151,14 @@ export class StandaloneWriter {
     this.#hash.update(bytes);
     this.#bodyBytes += bytes.length;
     if (this.contentBytes > this.#options.bytesMax)
-      throw new BackupError("LIMIT", `the database is larger than the limit of ${sizeText(this.#options.bytesMax)}`, {
-        path: this.#path,
-        remedy: "raise bytesMax",
-      });
+      throw new BackupError(
+        "LIMIT",
+        `the database is larger than the limit of ${formatBytes(this.#options.bytesMax)}`,
+        {
+          path: this.#path,
+          remedy: "raise bytesMax",
+        },
+      );
     const { gzipLevel } = this.#options;
     const packed = gzipLevel === undefined ? bytes : gzipSync(bytes, { level: gzipLevel });
     this.#write(packed, this.#position);

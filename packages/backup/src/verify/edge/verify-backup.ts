@@ -13,7 +13,8 @@ import type { DatabaseSchema } from "@ovnha/ovsdb/core";
 import { rename, rm, stat } from "node:fs/promises";
 import { randomBytes } from "node:crypto";
 import { basename, dirname, join } from "node:path";
-import { rowCount, sizeText } from "../../counts.ts";
+import { formatBytes } from "@ovnha/ovsdb/internal";
+import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readStreamState } from "../../follow/edge/streams.ts";
 import type { Manifest } from "../../store/manifest.ts";
@@ -130,7 +131,7 @@ export async function examineBackup(
   if (about !== undefined && about.sizeBytes > bytesMax)
     throw new BackupError(
       "LIMIT",
-      `${path} is too large to verify (${sizeText(about.sizeBytes)}, limit ${sizeText(bytesMax)})`,
+      `${path} is too large to verify (${formatBytes(about.sizeBytes)}, limit ${formatBytes(bytesMax)})`,
       {
         path,
         remedy: "raise bytesMax",

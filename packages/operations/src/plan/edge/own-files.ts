@@ -2,8 +2,8 @@
 import { constants } from "node:fs";
 import { lstat, mkdir, open, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { PlanError } from "../error.ts";
-import { sizeText } from "../size-text.ts";
 import { commandText } from "../text.ts";
 import { followLink, checkPath, pathParts, type PathPart, type Trusted } from "@ovnha/backup/core";
 import { ioError } from "@ovnha/backup";
@@ -49,7 +49,7 @@ export async function readOwn(path: string, bytesMax: number): Promise<string | 
     if (size > bytesMax)
       throw new PlanError(
         "LIMIT",
-        `${path} is too large: ${sizeText(size)} (the limit is ${sizeText(bytesMax, Math.floor)})`,
+        `${path} is too large: ${formatBytes(size)} (the limit is ${formatBytes(bytesMax, Math.floor)})`,
         { path },
       );
     return await file.readFile("utf8");

@@ -1,7 +1,7 @@
 /** Makes the source of a restore from the state that a log had at an earlier moment. */
 import { dirname } from "node:path";
 import { type ListedBackup, listBackups } from "@ovnha/backup";
-import { coverageHint, coversMoment, type ListedStream, readStreamState, withSiblings } from "@ovnha/backup/internal";
+import { coverageHints, coversMoment, type ListedStream, readStreamState, withSiblings } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import { PlanError } from "../../../plan/error.ts";
 import { continuousFilesOf } from "../../../survey/edge/continuous.ts";
@@ -121,11 +121,6 @@ async function backupsIn(directory: string, database: string): Promise<ListedBac
 function unreached(atMs: number, reasons: readonly string[], hints: readonly (string | undefined)[]): PlanError {
   const why = reasons.length > 0 ? reasons : [`no member has a file of this site's ${DATABASE_NAMES.nb} cluster`];
   return new UncoveredTimeError(`cannot restore: no database log covers ${timeText(atMs)}`, why, hints);
-}
-
-/** Returns the nearest earlier and the nearest later time as separate hints. */
-function coverageHints(streams: Parameters<typeof coverageHint>[0], atMs: number): string[] {
-  return coverageHint(streams, atMs).split(/(?<=\)); /);
 }
 
 function backupHint(backups: readonly ListedBackup[], atMs: number): string | undefined {
