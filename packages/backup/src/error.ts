@@ -1,4 +1,5 @@
 /** The errors of this package: a stable code for programs, and a sentence for people. */
+import { withRemedy } from "@ovnha/ovsdb/internal";
 
 /** Codes of {@link BackupError}; stable. */
 export type BackupErrorCode =
@@ -56,7 +57,7 @@ export class BackupError extends Error {
 
   constructor(code: BackupErrorCode, message: string, options: BackupErrorOptions = {}) {
     super(
-      options.remedy === undefined ? message : `${message}; ${options.remedy}`,
+      withRemedy({ text: message, remedy: options.remedy }),
       options.cause === undefined ? undefined : { cause: options.cause },
     );
     this.code = code;

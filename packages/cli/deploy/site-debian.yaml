@@ -1,5 +1,6 @@
-# /etc/ovnha/site.yaml for three hosts with Debian or Ubuntu packages. "ovnha init --ssh root@10.0.0.1" writes one like it.
-# Only its owner may write this file, because it can name commands: chmod 640.
+# /etc/ovnha/site.yaml: example for three hosts with Debian or Ubuntu packages.
+# To generate your own, run "ovnha init --ssh root@10.0.0.1".
+# This file can contain commands, so make it writable only by its owner (chmod 640).
 profile: debian
 members:
   - { name: ovn1, address: 10.0.0.1, ssh: root@10.0.0.1 }

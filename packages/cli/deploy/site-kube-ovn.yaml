@@ -1,5 +1,6 @@
-# /etc/ovnha/site.yaml for Kube-OVN with three masters. A member has the name of its node. "ovnha init --pod NAMESPACE/POD" writes one
-# like it. Only its owner may write this file, because it can name commands: chmod 640.
+# /etc/ovnha/site.yaml: example for Kube-OVN with three masters. Each member is named after its node.
+# To generate your own, run "ovnha init --pod NAMESPACE/POD".
+# This file can contain commands, so make it writable only by its owner (chmod 640).
 profile: kube-ovn
 members:
   - { name: master-1, address: 172.18.0.2, ssh: root@172.18.0.2 }

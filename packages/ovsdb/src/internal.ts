@@ -2,3 +2,4 @@
 export { followAbort, unfollowAbort } from "./runtime/abort.ts";
 export * from "./arguments/index.ts";
 export { formatBytes } from "./error/format-bytes.ts";
+export { withRemedy } from "./error/with-remedy.ts";

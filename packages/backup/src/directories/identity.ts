@@ -63,7 +63,7 @@ export function parseRemembered(text: string, path: string): Remembered {
     new BackupError("IDENTITY", `${path} ${what}`, {
       path,
       remedy:
-        "check that the database files belong to this member. Then delete the identity file, and run: ovnha backup check-dirs --remember",
+        "check that the database files belong to this member. Then delete the identity file, and run `ovnha backup check-dirs --remember`",
     });
   let json: unknown;
   try {
@@ -100,9 +100,9 @@ export interface IdentityFinding {
 }
 
 const REJOIN =
-  "do not start the server. Run ovnha recover, which gives this member a new database file or rebuilds the cluster from the newest file";
+  "do not start the server. Run `ovnha recover`, which gives this member a new database file or rebuilds the cluster from the newest file";
 const REJOINED =
-  "no action is needed if this member has rejoined its cluster. Run ovnha doctor to check for a stale server ID";
+  "no action is needed if this member has rejoined its cluster. Run `ovnha doctor` to check for a stale server ID";
 const MADE = `no action is needed if a start script such as ovn-ctl converted the file to a cluster. Otherwise ${REJOIN}`;
 
 /**

@@ -268,7 +268,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
     }
     if (file.state === "missing" && identityError !== undefined) {
       const message = `${path} is missing. This host probably had a database, because it has an identity file (which is unreadable)`;
-      const remedy = "do not start the server. Run ovnha recover";
+      const remedy = "do not start the server. Run `ovnha recover`";
       findings.push({ code: "FILE_MISSING", severity: "refuse", path, message, remedy });
       continue;
     }
@@ -289,7 +289,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
         path,
         message: `${path} cannot be read: ${file.reason}`,
         remedy:
-          "keep the file. If the cluster has a quorum, replace this member with ovnha replace. Otherwise compare all members' files with ovnha file rank",
+          "keep the file. If the cluster has a quorum, replace this member with `ovnha replace`. Otherwise compare all members' files with `ovnha file rank`",
       });
       continue;
     }
@@ -329,7 +329,7 @@ function unknown(
       },
     ];
   if (identityPath === undefined) return [];
-  const remedy = "if this is the correct database file, save its identity: ovnha backup check-dirs --remember";
+  const remedy = "if this is the correct database file, save its identity: `ovnha backup check-dirs --remember`";
   return [
     {
       code: "IDENTITY_UNKNOWN",

@@ -1,9 +1,10 @@
 # kubectl patch deployment ovn-central --namespace kube-system --patch-file check-dirs.patch.yaml
-# The pod starts only if its folder has the member's own file of at least one database.
-# The patch restarts the members one by one.
-# If you replace the files of a member by hand, delete /var/lib/ovnha/identity.json on its host.
-# The check warns that it does not see /etc/origin/openvswitch: a pod that mounts it cannot start where /etc is read-only, as on Talos.
-# If the CNI file of Kube-OVN has another name than 01-kube-ovn.conflist, write it twice below. With a wrong name, nothing is refilled.
+# With this patch, a pod starts only if its data directory holds at least one of the member's own database files.
+# Applying the patch restarts the members one at a time.
+# If you replace a member's database files manually, delete /var/lib/ovnha/identity.json on its host.
+# Expect a warning that the check cannot see /etc/origin/openvswitch. Mounting that directory would prevent the pod
+# from starting on hosts where /etc is read-only, such as Talos.
+# If your Kube-OVN CNI file is not named 01-kube-ovn.conflist, change both occurrences below. Otherwise it is never restored.
 spec:
   template:
     spec:
@@ -24,14 +25,14 @@ spec:
           image: registry.example/ovnha:0.3.0
           args: [backup, check-dirs, --profile, kube-ovn, --together, --identity, /var/lib/ovnha/identity.json, --remember]
           securityContext: *root
-          # None is readOnly: the check warns about a folder that the servers could not write to.
+          # Do not set readOnly, because the check warns about directories that are not writable.
           volumeMounts:
             - { name: host-config-ovn, mountPath: /etc/origin/ovn }
             - { name: host-run-ovn, mountPath: /var/run/ovn }
             - { name: ovnha-run-openvswitch, mountPath: /var/run/openvswitch }
             - { name: ovnha-cni, mountPath: /etc/cni/net.d }
             - { name: ovnha-identity, mountPath: /var/lib/ovnha }
-      # host-config-ovn and host-run-ovn are the volumes of ovn-central itself.
+      # host-config-ovn and host-run-ovn are already defined by ovn-central.
       volumes:
         - { name: ovnha-run-openvswitch, hostPath: { path: /run/openvswitch, type: DirectoryOrCreate } }
         - { name: ovnha-cni, hostPath: { path: /etc/cni/net.d, type: DirectoryOrCreate } }

@@ -235,7 +235,7 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const [harm] = (await rehearseInSurvey<Plan>({ ...plan, blockers: [] }, site, survey, options)).blockers;
   if (harm !== undefined)
     throw new PlanError("REFUSED", harm.text, {
-      remedy: `to repair the cluster from its current state, run: ovnha recover${siteArguments(target)}`,
+      remedy: `to repair the cluster from its current state, run \`ovnha recover${siteArguments(target)}\``,
     });
   const declined = await confirm(terminal, flags, isUndo ? "Undo the completed steps?" : "Continue?", show);
   if (declined !== undefined) {

@@ -6,11 +6,13 @@ import { reachBackups } from "../change/chart-backups.ts";
 import { reachFiles } from "../change/workloads.ts";
 import type { CommandContext } from "../command.ts";
 import { onePage } from "../page/one-page.ts";
+import { completeCommands } from "../report/advice.ts";
 import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 
+type Runbook = ReturnType<typeof runbook>;
 type Flags = RecoveryFlags & { readonly markdown?: boolean; readonly onePage?: boolean; readonly json?: boolean };
 
 const HELP = `
@@ -43,9 +45,16 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const withBackups = await reachBackups(site, terminal);
       terminal.progress.show("querying the members and reading their files …");
       const survey = await surveyRecovery(withBackups, known).finally(terminal.progress.clear);
-      const book = runbook(site, survey, { stopped: flags.stopped });
+      const book = completeAdvice(runbook(site, survey, { stopped: flags.stopped }), flags);
       if (flags.json === true) printJson(terminal, { runbook: book });
       else terminal.out(renderRunbook(book, flags.markdown === true ? "markdown" : "text"));
       end(exitOfHealth(book.health));
     });
+}
+
+/** Adds the user's site options to the summary and the notes. Steps contain shell commands, which must stay unchanged. */
+function completeAdvice(book: Runbook, flags: Flags): Runbook {
+  const complete = (text: string): string => completeCommands(text, flags);
+  const sections = book.sections.map((section) => ({ ...section, notes: section.notes.map(complete) }));
+  return { ...book, summary: book.summary.map(complete), sections };
 }

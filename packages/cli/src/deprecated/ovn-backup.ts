@@ -26,7 +26,7 @@ const ENGINE: Flags = { "--engine <engine>": fixed("auto") };
 const MAX_BYTES: Flags = { "--max-bytes <size>": fixed("16G") };
 const CHECKS: Flags = {
   "--no-record": gone("leave it out, or check a copy of the backup, because ovnha always records the result"),
-  "--scratch <folder>": gone("set the TMPDIR environment variable instead"),
+  "--scratch <directory>": gone("set the TMPDIR environment variable instead"),
 };
 const ALWAYS_VERIFIES = gone("leave it out, because ovnha always verifies");
 
@@ -113,7 +113,7 @@ export const OVN_BACKUP: OldProgram = {
         ...SERVERS,
         ...ENGINE,
         ...MAX_BYTES,
-        ...unchanged("--into <folder>", "--json"),
+        ...unchanged("--into <directory>", "--json"),
         "--nb <remotes>": consumed,
         "--sb <remotes>": consumed,
         "--nb-file <path>": consumed,
@@ -141,10 +141,10 @@ export const OVN_BACKUP: OldProgram = {
         "--live <remotes>": gone('run "ovnha backup verify --live --site FILE"'),
       },
     },
-    list: { to: "backup list", operands: "<folder>", flags: JSON_FLAG },
+    list: { to: "backup list", operands: "<directory>", flags: JSON_FLAG },
     rotate: {
       to: "backup rotate",
-      operands: "<folder>",
+      operands: "<directory>",
       begin: rotate,
       flags: {
         ...Object.fromEntries(Object.keys(KEEP).map((flag) => [`${flag} <value>`, consumed])),
@@ -173,14 +173,14 @@ export const OVN_BACKUP: OldProgram = {
       begin: restore,
       exits: () => ({ "3 stopped": 4, "3 unfinished": 0 }),
       flags: {
-        ...unchanged("--work <folder>", "--json"),
+        ...unchanged("--work <directory>", "--json"),
         "--db <database...>": consumed,
         "--cluster <file>": consumed,
         "--source <file...>": consumed,
         "--member <name>": consumed,
-        "--resume <folder>": consumed,
-        "--undo <folder>": consumed,
-        "--status <folder>": consumed,
+        "--resume <directory>": consumed,
+        "--undo <directory>": consumed,
+        "--status <directory>": consumed,
         "--execute": consumed,
         "--brief": consumed,
         "--accept <code...>": renamed("--accept"),

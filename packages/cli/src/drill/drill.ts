@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { addChangeOptions, type ChangeFlags } from "../change/operate.ts";
 import { rehearsed } from "../change/rehearsed.ts";
 import { addAcceptOption } from "../change/accept.ts";
+import { completeCommands } from "../report/advice.ts";
 import { survey } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";
 import { memberNamed } from "../site/members.ts";
@@ -50,11 +51,12 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   });
   const planned = planDrill(site, observation, { history, restart, pauseMsMax, accept: flags.accept });
   const plan = await rehearsed(planned, site, terminal, { observation, history });
+  const show = (to: Terminal): void => print(to, completeCommands(renderPlan(plan), flags));
   const isJson = flags.json === true;
   // With --yes, standard output is one line for a log.
-  if (!isJson && (flags.yes !== true || flags.dryRun === true)) print(terminal, renderPlan(plan));
+  if (!isJson && (flags.yes !== true || flags.dryRun === true)) show(terminal);
   if (plan.blockers.length === 0) {
-    const declined = await confirm(terminal, flags, "Run this failover test?", (to) => print(to, renderPlan(plan)));
+    const declined = await confirm(terminal, flags, "Run this failover test?", show);
     if (declined !== undefined && isJson) printJson(terminal, { plan });
     if (declined !== undefined) return declined;
   }
@@ -69,11 +71,11 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
     onProgress: (event) => {
       if (event.type === "step") report(`[${event.number}/${event.of}] ${event.step.title}`);
       if (event.type === "waiting") progress.show(`waiting: ${event.reason}`);
-      if (event.type === "note") report(`note: ${event.text}`);
+      if (event.type === "note") report(`note: ${completeCommands(event.text, flags)}`);
     },
   }).finally(() => progress.clear());
   if (isJson) printJson(terminal, { plan, drill: record });
-  else print(terminal, `${lineOf(record)}\n`);
+  else print(terminal, `${completeCommands(lineOf(record), flags)}\n`);
   // The signal also closes the clients, which is no failure of the cluster.
   const code = signal.aborted
     ? EXIT.interrupted

@@ -3,11 +3,8 @@ import type { Verdict } from "@ovnha/cluster/core";
 import type { SiteFlags } from "../site/options.ts";
 import { siteArguments } from "../site/site.ts";
 
-/** "The keeper (`ovnha keep`)" and "the `ovnha gate` check" name a feature, and are not typed. */
-const QUOTED_COMMAND = /(?<!keeper \(|[Tt]he )(["`])ovnha ([a-z][^"`]*)\1/g;
-/** Matches the name of an unquoted command, and captures the rest of its sentence. */
-const BARE_COMMAND =
-  /(?<=\b(?:[Rr]un:?|with:?|it to|first:|file:|database:) )ovnha ((?:backup |file )?[a-z][a-z-]*)(?=(.*?)(?:[.,;] |ovnha |$))/gm;
+/** Messages quote the commands that they suggest. A feature name, as in "the keeper (ovnha keep)", is unquoted. */
+const QUOTED_COMMAND = /(["`])ovnha ([a-z][^"`]*)\1/g;
 
 const TAKES_ADDRESSES = /^(?:doctor|status|watch|metrics|recover|runbook|backup take)\b/;
 const TAKES_SITE_FILE =
@@ -32,12 +29,12 @@ export function completeCommand(line: string, flags: SiteFlags): string {
   return line.replace(/(?= -- )|$/, () => optionsFor(line.slice("ovnha ".length), flags));
 }
 
-/** Adds the user's site options to each `ovnha` command that a text suggests. */
+/** Adds the user's site options to each quoted `ovnha` command in a text. */
 export function completeCommands(text: string, flags: SiteFlags): string {
-  // The end of an unquoted command is unknown, so the options follow its name.
-  return text
-    .replace(BARE_COMMAND, (start, name: string, rest: string) => start + optionsFor(name + rest, flags))
-    .replace(QUOTED_COMMAND, (_whole, _quote, command: string) => `\`${completeCommand(`ovnha ${command}`, flags)}\``);
+  return text.replace(
+    QUOTED_COMMAND,
+    (_whole, _quote, command: string) => `\`${completeCommand(`ovnha ${command}`, flags)}\``,
+  );
 }
 
 /** Returns the items with the user's site options in the commands of their remedies. */

@@ -1,5 +1,5 @@
 /** `ovnha sim list`: the shipped scenarios, one of them, or the JSON Schema of scenario files. */
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { textOfBytes } from "@ovnha/cluster/core";
 import { shippedFiles, shippedScenarios } from "@ovnha/simulator";
 import { scenarioSchema } from "@ovnha/simulator/core";
@@ -10,7 +10,7 @@ import { printJson } from "../terminal/json.ts";
 import { colours } from "../terminal/terminal.ts";
 import { print, table } from "../terminal/text.ts";
 import { widthOf } from "../terminal/wrap.ts";
-import { readScenario, SCENARIO_HELP } from "./scenario.ts";
+import { readScenario, SCENARIO_HELP, splitSettings } from "./scenario.ts";
 import { printNext } from "./next-command.ts";
 
 type Options = { readonly schema?: boolean; readonly json?: boolean };
@@ -26,8 +26,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (name !== undefined) {
         const scenario = await readScenario(name);
         if (json === true) return printJson(terminal, { scenario });
-        const text =
-          shippedFiles().find((file) => file.name === scenario.name)?.text ?? textOfBytes(readFileSync(name));
+        const { source } = splitSettings(name);
+        const isFile = statSync(source, { throwIfNoEntry: false })?.isFile() === true;
+        const builtIn = isFile ? undefined : shippedFiles().find((file) => file.name === scenario.name);
+        const text = builtIn?.text ?? textOfBytes(readFileSync(source));
         print(terminal, `${colours(terminal).bold(scenario.title)}\n${scenario.reason}\n\n`);
         return terminal.out(text);
       }

@@ -9,9 +9,15 @@ export const SCENARIO_HELP = "a file or built-in name: s5, s5@3.1.0,timer=5s";
 
 export async function readScenario(text: string): Promise<Scenario> {
   const { findScenario } = await import("@ovnha/simulator");
+  const { source, settings } = splitSettings(text);
+  const scenario = findScenario(source);
+  return settings === undefined ? scenario : change(scenario, settings);
+}
+
+/** Splits an argument into a file or built-in name, and the settings after "@". A file name may contain "@" too. */
+export function splitSettings(text: string): { readonly source: string; readonly settings?: string } {
   const at = existsSync(text) ? -1 : text.lastIndexOf("@");
-  if (at < 0) return findScenario(text);
-  return change(findScenario(text.slice(0, at)), text.slice(at + 1));
+  return at < 0 ? { source: text } : { source: text.slice(0, at), settings: text.slice(at + 1) };
 }
 
 /** Returns the scenario with another release, election timer, size or behaviour. */

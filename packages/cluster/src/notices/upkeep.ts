@@ -157,7 +157,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "critical",
     title: "the keeper cannot repair the cluster",
     explanation:
-      "The keeper (`ovnha keep`, the automatic repair service) has stopped making repairs after a failure, or the repair needs manual action.",
+      "The keeper (ovnha keep, the automatic repair service) has stopped making repairs after a failure, or the repair needs manual action.",
     remedy:
       "Check the keeper's log for the reason. Then run `ovnha recover`, which shows a repair plan and asks for confirmation.",
     command: ["ovnha", "recover"],
@@ -170,7 +170,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "warning",
     title: "the keeper proposes a repair",
     explanation:
-      "The keeper (`ovnha keep`, the automatic repair service) has found a repair that is not among its allowed actions (`keeper.may` in the site file).",
+      "The keeper (ovnha keep, the automatic repair service) has found a repair that is not among its allowed actions (`keeper.may` in the site file).",
     remedy:
       "Review the proposed repair in the keeper's log. To repair the cluster, run `ovnha recover`, which asks for confirmation first.",
     command: ["ovnha", "recover"],
@@ -183,7 +183,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "info",
     title: "the keeper discarded a cluster that had acknowledged writes",
     explanation:
-      "Clients wrote to a new cluster that wiped members had bootstrapped. The keeper (`ovnha keep`) discarded that cluster and kept its database file. The original cluster lacks those rows until you resynchronize Neutron or the network controller. This is reported for 24 hours.",
+      "Clients wrote to a new cluster that wiped members had bootstrapped. The keeper (ovnha keep) discarded that cluster and kept its database file. The original cluster lacks those rows until you resynchronize Neutron or the network controller. This is reported for 24 hours.",
     remedy: "To list the missing rows, copy the saved database file and run `ovnha file show FILE TABLE`.",
     command: ["ovnha", "file", "show", "--help"],
     alerts: { OvnKeeperWritesSetAside: [] },
@@ -193,7 +193,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     code: "keeper-silent",
     severity: "warning",
     title: "the keeper has stopped checking the cluster",
-    explanation: "The keeper (`ovnha keep`) has exited or is hung, so it is not making automatic repairs.",
+    explanation: "The keeper (ovnha keep) has exited or is hung, so it is not making automatic repairs.",
     remedy:
       "Check the keeper's log, and restart the keeper. If you no longer use it, delete keeper.json under ~/.local/state/ovnha instead.",
     command: ["ovnha", "keep"],
@@ -202,7 +202,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
       const silentMs = keeperSilentMs(facts);
       return silentMs === undefined
         ? undefined
-        : { text: `The keeper (\`ovnha keep\`) has shown no activity for ${facts.duration(silentMs)}.` };
+        : { text: `The keeper (ovnha keep) has shown no activity for ${facts.duration(silentMs)}.` };
     },
   },
   {
@@ -235,7 +235,7 @@ function keeperIn(facts: NoticeFacts, ...states: readonly string[]): Occurrence 
   const isCurrent = states.includes(state) && keeperSilentMs(facts) === undefined && !isOvertaken;
   return isCurrent
     ? {
-        text: `The keeper (\`ovnha keep\`) ${state === "proposing" ? "is not allowed to make the repair that it proposes" : "cannot continue without manual action"} (state: ${state}).`,
+        text: `The keeper (ovnha keep) ${state === "proposing" ? "is not allowed to make the repair that it proposes" : "cannot continue without manual action"} (state: ${state}).`,
       }
     : undefined;
 }

@@ -113,8 +113,8 @@ function reasonsNotToResume(stored: Stored, site: Site, events: readonly Journal
           "an older version started this operation, " +
           "and its steps do not check that the cluster keeps its quorum without the member",
         remedy: isFinal
-          ? `finish the replacement by running: ${replace}`
-          : `first undo the operation (${undo}). If the member still needs replacing, then run: ${replace}`,
+          ? `finish the replacement by running \`${replace}\``
+          : `first undo the operation (\`${undo}\`). If the member still needs replacing, then run \`${replace}\``,
       },
     ];
   }
@@ -125,7 +125,7 @@ function reasonsNotToResume(stored: Stored, site: Site, events: readonly Journal
     {
       code: "STILL_ALIVE",
       text: "an older version started this restore and moved no files, so the old cluster may have newer data by now",
-      remedy: `first undo the restore (${undo}). If you still need to restore, then run: ${restore}`,
+      remedy: `first undo the restore (\`${undo}\`). If you still need to restore, then run \`${restore}\``,
     },
   ];
 }

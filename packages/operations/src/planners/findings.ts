@@ -125,21 +125,21 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
     findings.refuse(
       "SOURCE_DAMAGED",
       `${path}: ${problem}`,
-      "use an older backup that passes verification (ovnha backup list), " +
-        "or find the best member database file (ovnha file rank)",
+      "use an older backup that passes verification (`ovnha backup list`), " +
+        "or find the best member database file (`ovnha file rank`)",
     );
   if (source.verifiedMs === undefined && source.problems.length === 0)
     findings.refuse(
       "SOURCE_UNVERIFIED",
       `${path} has never been verified`,
-      `verify the backup first (ovnha backup verify ${path})`,
+      `verify the backup first (\`ovnha backup verify ${path}\`)`,
     );
   const ageMs = nowMs - source.takenMs;
   if (ageMs > sourceAgeMsMax)
     findings.refuse(
       "SOURCE_OLD",
       `${path} is ${hours(ageMs)} old, and all later writes will be lost`,
-      "look for a newer backup, or check whether a member's database file is newer (ovnha file rank)",
+      "look for a newer backup, or check whether a member's database file is newer (`ovnha file rank`)",
     );
   if (ageMs < -HOUR_MS)
     findings.warn(
@@ -166,9 +166,9 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
         "Such entries will be " +
         `${includeUncommitted ? "restored, because clients may have been told that the writes succeeded" : "left out"}`,
       includeUncommitted
-        ? "check whether another member's database file has more entries (ovnha file rank). " +
+        ? "check whether another member's database file has more entries (`ovnha file rank`). " +
             "To leave out uncommitted entries, add --committed-only"
-        : "make sure that no client was told that these writes succeeded (compare the members' files with ovnha file rank)",
+        : "make sure that no client was told that these writes succeeded (compare the members' files with `ovnha file rank`)",
     );
 }
 
@@ -298,7 +298,7 @@ function judgeDatabase(name: string, key: DatabaseKey, found: MemberDatabaseFact
     findings.refuse(
       "FOLDER",
       `the data directory of ${what} does not exist`,
-      "mount the directory's file system. For details, run: ovnha backup check-dirs",
+      "mount the directory's file system. For details, run `ovnha backup check-dirs`",
     );
   if (found.unsafe !== undefined)
     findings.refuse(

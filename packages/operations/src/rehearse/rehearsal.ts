@@ -85,7 +85,7 @@ function blockerOf({ harm, assumed, course, isNorthd }: Variation, count: number
     remedy: isNorthd
       ? "pause ovn-northd on all members (ovn-appctl -t ovn-northd pause), then run the command again. Do not stop its service, which can also stop the databases"
       : assumed.length > 0
-        ? "restore access to the members that are not responding. If you cannot, stop them, and confirm that with ovnha recover --stopped MEMBER"
-        : "fix the problems that ovnha doctor reports, then run the command again",
+        ? "restore access to the members that are not responding. If you cannot, stop them, and confirm that with `ovnha recover --stopped MEMBER`"
+        : "fix the problems that `ovnha doctor` reports, then run the command again",
   };
 }

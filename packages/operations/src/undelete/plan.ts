@@ -1,5 +1,6 @@
 /** Plans the one transaction that brings a deleted row back, with its children and the references to them. */
 import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/ovsdb/core";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { plural } from "../plan/plural.ts";
 import { findBrokenNames, nameColumns } from "./broken-names.ts";
 import { type Conflict, conflictColumns, findConflicts, isInRuleList } from "./conflicts.ts";
@@ -16,7 +17,6 @@ import {
   undeleteCommand,
 } from "./lost-rows.ts";
 import { addressRivals, isDynamic, type LiveRows, nameRivals, PORTS, rivalColumns } from "./rivals.ts";
-import { withRemedy } from "../execute/with-remedy.ts";
 
 export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN" | "CONFLICT";
 

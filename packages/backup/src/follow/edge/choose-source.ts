@@ -52,7 +52,7 @@ export function noSourceError(answers: readonly MemberAnswer[]): BackupError {
     return problem.startsWith(remote) ? problem : `${remote}: ${problem}`;
   });
   return new BackupError("NO_SOURCE", `no cluster with a quorum can be reached (${reasons.join("; ")})`, {
-    remedy: "run ovnha doctor",
+    remedy: "run `ovnha doctor`",
   });
 }
 
@@ -119,7 +119,7 @@ function otherClusterError(clusterId: string, expectedId: string | undefined): B
     `refusing to back up cluster ${clusterId}, because it may be a newly bootstrapped empty cluster (nothing shows that it was rebuilt from ${expected})`,
     {
       remedy:
-        "run ovnha doctor. If you created this cluster on purpose, add its ID to expected.clusterIds in the site file, and restart the backup",
+        "run `ovnha doctor`. If you created this cluster on purpose, add its ID to expected.clusterIds in the site file, and restart the backup",
     },
   );
 }

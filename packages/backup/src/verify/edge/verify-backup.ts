@@ -376,7 +376,7 @@ async function leaveMark(
     const { message } = ((error as Error).cause ?? error) as Error;
     problems.add(
       "MARK",
-      `cannot save the verification result (${message.split(",")[0]}), so ovnha backup list and ovnha backup rotate will not see it`,
+      `cannot save the verification result (${message.split(",")[0]}), so \`ovnha backup list\` and \`ovnha backup rotate\` will not see it`,
     );
   }
 }

@@ -67,7 +67,7 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
     const remedy =
       code === "EACCES"
         ? "run ovnha as root or as the file's owner"
-        : "check the path, or create a site file with: ovnha init";
+        : "check the path, or create a site file with `ovnha init`";
     throw invalid(`${CAUSES[code] ?? `cannot be read: ${message}`}; ${remedy}`, cause);
   }
   if (bytes > SITE_BYTES_MAX)

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { formatDuration, assess, ClusterError, type Site } from "@ovnha/cluster/core";
 import { canCommit } from "@ovnha/cluster/internal";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { withChartBackups } from "../../memory/edge/chart-backups.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
@@ -21,7 +22,6 @@ import { type LastRecovery, lastRecovery, newWorkFolder } from "../../execute/ed
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Examination } from "./examination.ts";
 import { Examiner } from "./examine.ts";
-import { withRemedy } from "../../execute/with-remedy.ts";
 
 export type RecoveryRequest = Pick<SiteSurveyOptions, "databases" | "history" | "accepted" | "signal"> &
   Pick<RecoveryOptions, "stopped" | "accept" | "northboundFirst" | "resynchronized"> &
@@ -89,7 +89,7 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     const [harm] = (await rehearseInSurvey(last.plan, begun.site, survey, { ...request, state: last.state })).blockers;
     if (harm !== undefined)
       throw new PlanError("REFUSED", harm.text, {
-        remedy: "to plan a new repair from the current state, run: ovnha recover",
+        remedy: "to plan a new repair from the current state, run `ovnha recover`",
       });
     return { ...begun, plan: last.plan };
   }
@@ -187,7 +187,7 @@ function takeBack(site: Site, survey: Survey, undo: true | "lose writes"): Recov
       "NOT_FOUND",
       "there is no recovery to undo: none is recorded on this machine or on the members",
       {
-        remedy: "to repair the site, run: ovnha recover",
+        remedy: "to repair the site, run `ovnha recover`",
       },
     );
   return planTakeBack(site, survey, newest, undo === "lose writes");

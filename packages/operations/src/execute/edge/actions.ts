@@ -133,7 +133,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
 /** A failure here must not stop the restore: the cluster is up, and clients use it. */
 async function backupAndCompare(action: Of<"backup">, context: Context): Promise<Outcome> {
   const { signal, freshBackup } = context;
-  if (freshBackup === undefined) return note("no new backup was taken. To take one now, run: ovnha backup take");
+  if (freshBackup === undefined) return note("no new backup was taken. To take one now, run `ovnha backup take`");
   const notes: string[] = [];
   try {
     const taken = await freshBackup(action.remotes, signal);
@@ -152,7 +152,7 @@ async function backupAndCompare(action: Of<"backup">, context: Context): Promise
   } catch (error) {
     signal?.throwIfAborted();
     context.suspectLinks?.();
-    notes.push(`the new backup failed: ${(error as Error).message}. To take one now, run: ovnha backup take`);
+    notes.push(`the new backup failed: ${(error as Error).message}. To take one now, run \`ovnha backup take\``);
   }
   return { facts: {}, notes };
 }

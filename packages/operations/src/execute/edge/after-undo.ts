@@ -26,7 +26,7 @@ export async function awaitWrites(stop: Step, { plan, context, options, notes }:
     if (before === undefined) continue;
     if (before.acceptedUntilMs === undefined) {
       notes.push(
-        `${database} was already unavailable before the restore that was undone. To repair it, run: ovnha recover`,
+        `${database} was already unavailable before the restore that was undone. To repair it, run \`ovnha recover\``,
       );
       continue;
     }

@@ -1,5 +1,6 @@
 /** Whether the conditions of a plan hold that are asked at hosts and servers. The watcher judges the others. */
 import { digestFile } from "@ovnha/backup";
+import { formatBytes } from "@ovnha/ovsdb/internal";
 import { plural } from "../../plan/plural.ts";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";
@@ -58,7 +59,7 @@ async function look(check: HostCheck, context: Context): Promise<Verdict> {
       const free = await context.host(check.at).freeBytes(check.path);
       return free >= check.bytes
         ? undefined
-        : `${check.at}: not enough disk space in ${check.path} (${Math.floor(free / 2 ** 20)} MiB free, ${Math.ceil(check.bytes / 2 ** 20)} MiB needed)`;
+        : `${check.at}: not enough disk space in ${check.path} (${formatBytes(free, Math.floor)} free, ${formatBytes(check.bytes)} needed)`;
     }
     case "writable":
       return (await context.host(check.at).isWritable(check.path))

@@ -138,7 +138,7 @@ async function makeStandalone(
       });
     throw new PlanError("INCONSISTENT", `${what}: ${stoppedBy.message}`, {
       path: from,
-      remedy: "check the file with ovnha file inspect, then pass it to ovnha restore",
+      remedy: "check the file with `ovnha file inspect`, then pass it to `ovnha restore`",
     });
   };
   const comment = `converted from ${basename(from)} for a restore`;

@@ -273,7 +273,7 @@ async function proveUndo(run: Run, workFolder: string | undefined): Promise<End 
     throw signal?.aborted === true ? interrupted(signal, run, workFolder) : error;
   });
   if (reason === undefined) return undefined;
-  const remedy = "find the cause with ovnha doctor";
+  const remedy = "find the cause with `ovnha doctor`";
   return { outcome: "stopped", step: stop.id, reason, remedy, repair: remedy, canResume: false, canUndo: false };
 }
 
@@ -331,7 +331,7 @@ function interrupted(signal: AbortSignal, { plan, state }: Run, workFolder: stri
       cause: signal.reason,
       remedy:
         workFolder === undefined
-          ? "check the cluster with ovnha doctor, then run the command again"
+          ? "check the cluster with `ovnha doctor`, then run the command again"
           : `to continue, run: ${resumeCommand(plan.kind, workFolder, state().undoing ? "--undo" : "--resume")}`,
     },
   );

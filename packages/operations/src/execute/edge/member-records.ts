@@ -39,7 +39,7 @@ export class MemberRecords {
       throw new PlanError(
         "REFUSED",
         `this operation cannot be resumed or undone, because a later one has superseded it (${later.kind} ${later.plan}, ${new Date(later.atMs).toISOString()})`,
-        { remedy: "to repair any remaining problems, run: ovnha recover" },
+        { remedy: "to repair any remaining problems, run `ovnha recover`" },
       );
   }
 

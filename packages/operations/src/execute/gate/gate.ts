@@ -145,7 +145,7 @@ function checkAccess({ view }: Judged, add: Add): boolean {
   const why =
     status?.ok === false
       ? status.error.message
-      : "Create a site file that describes how to reach the hosts: ovnha init";
+      : "Create a site file that describes how to reach the hosts: `ovnha init`";
   add(
     "NO_STATUS",
     `this check needs the control socket on ${hidden.map(({ member }) => member).join(", ")}${status?.ok === false ? ":" : "."} ${why}`,
@@ -166,7 +166,7 @@ function checkReleases({ view: { leader, voices }, verdict }: Judged, { member }
   const others = voices.filter((voice) => voice !== leader);
   if (splitByPreVote(others, verdict.quorum.needed) === undefined) return;
   const releases = others.map(({ seen }) => `${seen.member} (${releaseOf(seen)})`).join(", ");
-  const remedy = `Upgrade the followers first, or transfer leadership of only this database: ovnha drill --db ${verdict.database}`;
+  const remedy = `Upgrade the followers first, or transfer leadership of only this database: \`ovnha drill --db ${verdict.database}\``;
   add(
     "MIXED_RELEASES",
     `${leader.member} is the leader, and its followers may fail to elect a new one because their versions differ: ${releases}. ${remedy}`,

@@ -2,6 +2,7 @@
 import type { FoundNotice, Site } from "@ovnha/cluster/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
@@ -27,7 +28,6 @@ import { SavedState } from "./saved-state.ts";
 import { ownWorkFolder, removeStaleCopies } from "./stale-copies.ts";
 import { checkArguments, checkMethods } from "../../arguments.ts";
 import * as signatures from "../../signatures.ts";
-import { withRemedy } from "../../execute/with-remedy.ts";
 
 export interface KeeperOptions extends MemoryOptions, ReportOptions {
   /** An absolute path, for the files that the keeper sends to members. A rebuild makes a copy of each database for each of them there. */

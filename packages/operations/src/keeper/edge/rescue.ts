@@ -118,7 +118,7 @@ export class Rescuer {
     for (const { path } of backups) reports.push(await verifyBackup(path, { record: true, signal }));
     const failed = reports.filter(({ ok }) => !ok);
     if (failed.length > 0)
-      return failed.map(({ path }) => `${path} failed verification. Check it with ovnha backup verify`);
+      return failed.map(({ path }) => `${path} failed verification. Check it with \`ovnha backup verify\``);
 
     for (const { path, manifest } of backups) {
       const { cid: clusterId = "", index = 0 } = manifest.cluster ?? {};

@@ -42,7 +42,7 @@ export async function withChartBackups(site: Site, options: ChartBackupOptions =
     const copies = (await readdir(parent).catch(() => [])).filter((name) => name.startsWith(CHART_BACKUPS_PREFIX));
     for (const name of copies)
       onNote?.(
-        `this machine has an earlier copy of the backups, which you can pass to ovnha restore: ${join(parent, name)}`,
+        `this machine has an earlier copy of the backups, which you can pass to \`ovnha restore\`: ${join(parent, name)}`,
       );
     return site;
   }

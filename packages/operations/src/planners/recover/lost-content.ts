@@ -34,7 +34,7 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
   const text = `the database is empty, but its newest backup has ${plural(rows, "row")} and a different cluster ID`;
   const remedy =
     `if all disks were wiped, run \`ovnha restore ${backup.path} --accept source-cluster --accept still-alive\`. ` +
-    "If the database is meant to be empty, run: ovnha backup take --accept rows-lost";
+    "If the database is meant to be empty, run `ovnha backup take --accept rows-lost`";
   return [{ code: "NOT_HEALTHY", text, remedy }];
 }
 
@@ -65,7 +65,7 @@ export function guardOldRows(
   // A file with entries of a later term has followed a log that was cut.
   const { cutTo, term = 0 } = options.history?.databases[database]?.committed ?? {};
   if (cutTo !== undefined && (server.log.term ?? 0) > term) return repair;
-  const remedy = `do not start this server. Copy ${server.file?.path} to this machine, and check it with: ovnha file inspect FILE`;
+  const remedy = `do not start this server. Copy ${server.file?.path} to this machine, and check it with \`ovnha file inspect FILE\``;
   return ask(
     server,
     problem,

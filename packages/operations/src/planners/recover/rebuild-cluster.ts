@@ -110,7 +110,7 @@ function noContent(situation: Situation): PlanFinding {
   const handMade = handMadeNames(situation, 0);
   const remedies = [
     other?.problems[0] !== undefined
-      ? `${other.path} is corrupt (${other.problems[0]}). Look for an intact backup (ovnha backup verify)`
+      ? `${other.path} is corrupt (${other.problems[0]}). Look for an intact backup (\`ovnha backup verify\`)`
       : other &&
         "the newest backup has a different cluster ID, which can happen after a rebuild. " +
           `If the backup is from this site, run \`ovnha restore ${other.path}\``,
@@ -156,7 +156,7 @@ function laterBackup({ options, key, lineage, accidental }: Situation, own: Sour
   );
   if (later === undefined) return [];
   const text = `the newest backup, ${later.path}, has a different cluster ID from ${own.path}`;
-  return [{ code: "AMBIGUOUS", text, remedy: "choose the backup that holds your data, and run: ovnha restore FILE" }];
+  return [{ code: "AMBIGUOUS", text, remedy: "choose the backup that holds your data, and run `ovnha restore FILE`" }];
 }
 
 /** The operator's word counts only where no observation contradicts it. */

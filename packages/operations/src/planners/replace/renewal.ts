@@ -40,7 +40,11 @@ export function decideRenewal(
   const { name } = written;
   const found = servers.find((other) => other.name === name);
   if (leader === undefined || found === undefined) {
-    findings.refuse("NO_QUORUM", `${database} has no leader with a quorum`, "recover the cluster first: ovnha recover");
+    findings.refuse(
+      "NO_QUORUM",
+      `${database} has no leader with a quorum`,
+      "recover the cluster first: `ovnha recover`",
+    );
     return undefined;
   }
   const voters = connectedIn(situation);

@@ -29,7 +29,7 @@ export function checkBehind(
       "SOURCE_BEHIND",
       `${ahead.name} is at log index ${applied}, but ${path} ends at ${index}, ` +
         `so ${plural(applied - index, "log entry", "log entries")} will be lost`,
-      "to keep the newer data, back up that member first, or restore from its database file (see ovnha file rank)",
+      "to keep the newer data, back up that member first, or restore from its database file (see `ovnha file rank`)",
     );
   const newer = newerFiles(facts, source);
   const [newest] = newer;

@@ -23,7 +23,7 @@ export function judgeCluster(
     findings.refuse(
       "SOURCE_MISMATCH",
       "no file to restore from was specified",
-      "specify a backup or database file: ovnha restore FILE",
+      "specify a backup or database file: `ovnha restore FILE`",
     );
   if (members.length === 0)
     findings.refuse("MEMBER_COUNT", "the site file lists no members", "add the members to the site file");

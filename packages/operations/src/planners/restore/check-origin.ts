@@ -27,7 +27,7 @@ export function checkOrigin(
   const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
   if ((present.length > 0 ? present : [known]).some((id) => family.includes(id ?? ""))) return;
   const remedy =
-    "choose a backup of this cluster (ovnha backup list). " +
+    "choose a backup of this cluster (`ovnha backup list`). " +
     "Backups from an earlier installation of this site also have a different cluster ID";
   const own = site.members.flatMap((member) => member.addresses[key] ?? []);
   if (addresses !== undefined && !sharesAddress(addresses, own))

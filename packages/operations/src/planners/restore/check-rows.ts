@@ -26,7 +26,7 @@ export function judgeRows({ sources, references = [] }: RestoreFacts, findings: 
     findings.refuse(
       "SOURCE_SMALLER",
       `${source.path} ${worst.text}`,
-      "look for a backup (ovnha backup list) or member database file (ovnha file rank) with the complete " +
+      "look for a backup (`ovnha backup list`) or member database file (`ovnha file rank`) with the complete " +
         `${DATABASE_NAMES[source.database]} data`,
     );
   }

@@ -26,7 +26,7 @@ export function finishedPlans(
       "NOT_HEALTHY",
       `an earlier operation (${kind} ${plan}) was interrupted, ` +
         `and this restore does not finish it${isPaused ? ", so ovn-northd stays paused" : ""}`,
-      "after the restore, run: ovnha recover",
+      "after the restore, run `ovnha recover`",
     );
   return [];
 }

@@ -79,7 +79,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
       `this stage of the restore needs a backup of ${DATABASE_NAMES[isFirstStage ? "nb" : "sb"]}`,
       isFirstStage
         ? "specify both the Northbound and the Southbound backup"
-        : "specify both the Northbound and the Southbound backup, or run: ovnha recover --resynchronized",
+        : "specify both the Northbound and the Southbound backup, or run `ovnha recover --resynchronized`",
     );
   // A confirmation that is given twice must not lead to another restore of Northbound.
   const isRepeated = facts.records?.some(({ awaitsResync }) => awaitsResync) === true;
@@ -108,7 +108,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
       ...AWAITED,
       remedy:
         options.resynchronized === true
-          ? "repair Northbound first: ovnha recover"
+          ? "repair Northbound first: `ovnha recover`"
           : `${AWAITED.remedy}. Then run this command with --resynchronized`,
     });
   const own = databases.flatMap((key) => clustersOnHosts(facts, key));

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { checkDirectories, digestFile } from "@ovnha/backup";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, type Site } from "@ovnha/cluster/core";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { examine } from "../../examine/edge/examine.ts";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
@@ -19,7 +20,6 @@ import { planUndo } from "../undo.ts";
 import { guardOf, type ProtectionFiles } from "../units.ts";
 import { hostAt, isForPractice, readHosts } from "./hosts.ts";
 import { INSTALL_CHART } from "./unprotected.ts";
-import { withRemedy } from "../../execute/with-remedy.ts";
 
 const SURVEY_MS = 30_000;
 /** The unit of the backup has the longest limit, one hour. */

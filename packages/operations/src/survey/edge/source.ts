@@ -40,7 +40,7 @@ export async function readSource(path: string, given: SourceOptions = {}): Promi
   if ((await aboutFile(full)) === undefined && (await archiveOf(full, options.signal)) === undefined)
     throw new PlanError("NOT_FOUND", `${full} does not exist`, {
       path: full,
-      remedy: "check the path. To list the backups in a directory, run: ovnha backup list DIRECTORY",
+      remedy: "check the path. To list the backups in a directory, run `ovnha backup list DIRECTORY`",
     });
   const source = await readByKind(full, options);
   const isNeutron = source.database === "nb" && (await isNeutronFile(full, options.signal));

@@ -88,7 +88,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const situation = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
   if (situation === undefined || ownServers(situation).length === 0)
     throw new PlanError("NO_SOURCE", `cannot find a server that belongs to the original ${DATABASE} cluster`, {
-      remedy: "run ovnha doctor",
+      remedy: "run `ovnha doctor`",
     });
   const clusterId = isUuid(situation.clusterId) ? situation.clusterId : undefined;
   await using db = await connect(site, clusterId, signal);

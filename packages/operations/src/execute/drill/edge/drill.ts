@@ -2,6 +2,7 @@
 import { tlsOf } from "@ovnha/cluster";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { ClusterError } from "@ovnha/cluster/core";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { execute } from "../../edge/execute.ts";
 import type { ExecuteOptions } from "../../edge/run.ts";
 import type { StepEffect } from "../../../plan/effect.ts";
@@ -10,7 +11,6 @@ import type { DrillPlan } from "../../../planners/drill.ts";
 import { type DrillPause, type DrillRecord, whySlower } from "../../../memory/drill-record.ts";
 import { Clients } from "./clients.ts";
 import { findWaysIn, type WaysIn } from "./ways-in.ts";
-import { withRemedy } from "../../with-remedy.ts";
 
 export type DrillOptions = Omit<ExecuteOptions, "confirm" | "undo" | "workFolder" | "freshBackup"> & {
   /** The records of earlier drills, the oldest first. Without them, no drill is `slower`. */

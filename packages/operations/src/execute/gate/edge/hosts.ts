@@ -19,13 +19,13 @@ import {
   endedByConversion,
   kubectlGet,
 } from "@ovnha/cluster/internal";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { EARLY_CONVERSION } from "../../../survey/accepted-warnings.ts";
 import type { Places } from "../../../survey/edge/places.ts";
 import { readStarts } from "../../lock/edge/starts.ts";
 import type { GateReason } from "../gate.ts";
 import { whyNotDeleted } from "../pod-deletion.ts";
 import { unreadyPods } from "../../../survey/edge/pods.ts";
-import { withRemedy } from "../../with-remedy.ts";
 
 /** What an observation must contain for all checks of the gate. */
 export const GATE_EXTRAS: ObserveOptions["extras"] = ["storage", "memory", "disk", "log", "version"];

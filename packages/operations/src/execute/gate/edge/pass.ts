@@ -15,6 +15,7 @@ import {
   track,
   type Verdict,
 } from "@ovnha/cluster/core";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { HOLD_MS_MAX } from "../../lock/claim.ts";
 import { COMMAND_MS } from "../../lock/edge/folder.ts";
@@ -34,7 +35,6 @@ import {
 } from "../gate.ts";
 import { settleTimeOf } from "../../../survey/settle-time.ts";
 import { GATE_EXTRAS, reasonsAtHosts } from "./hosts.ts";
-import { withRemedy } from "../../with-remedy.ts";
 
 type Tracked = ReturnType<typeof track> & { readonly before?: History };
 

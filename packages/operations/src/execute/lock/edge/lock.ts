@@ -144,7 +144,7 @@ class MajorityLock implements OperationLock {
     const twice = this.#grants.filter((grant) => this.#isOurs(grant)).map(({ remote }) => remote);
     const why =
       twice.length === 0
-        ? ". To find the cause, run: ovnha doctor"
+        ? ". To find the cause, run `ovnha doctor`"
         : `. Correct the addresses that point to an already listed server: ${twice.join(", ")}`;
     throw new ClusterError(
       "UNREACHABLE",

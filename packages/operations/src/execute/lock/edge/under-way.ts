@@ -1,6 +1,7 @@
 /** Which claims count, and what an operator can do about them. */
 import { observe } from "@ovnha/cluster";
 import { formatDuration, ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { placesOf, type Runners } from "../../../survey/edge/places.ts";
 import { type Operation, readOperation } from "../../../plan/edge/work-folder.ts";
 import { visible } from "../../../plan/text.ts";
@@ -9,7 +10,6 @@ import { isHalfDone, resumeCommand } from "../../../plan/unfinished.ts";
 import { type ClaimFolder, listFolders } from "./folder.ts";
 import { isBack, readStarts, type Started } from "./starts.ts";
 import { isDead } from "./token.ts";
-import { withRemedy } from "../../with-remedy.ts";
 
 /** An operation that keeps others from changing the cluster. */
 export type UnderWay = {

@@ -62,7 +62,7 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   const reasons = reasonsOf(search);
   if (atEnd === "skip" && search.searched.length > 0)
     reasons.push(
-      "without a majority of the members' files, a log is used only up to its last write (see ovnha file inspect)",
+      "without a majority of the members' files, a log is used only up to its last write (see `ovnha file inspect`)",
     );
   // Files that were replaced before the moment have writes that no longer existed at that moment.
   const wasReplaced = streams.some(({ state }) => state.clusterId === north.clusterId && state.startMs <= atMs);
@@ -135,7 +135,7 @@ function setAsideHint(newestFirst: ReturnType<typeof asideFiles>, atMs: number):
   return [
     "these database files, kept by an earlier operation, may cover that time:",
     ...newestFirst.filter(({ plan }) => plan === nearest.plan).map(({ at, path }) => `  ${path} on ${at}`),
-    `copy one of them to this machine, and run: ovnha restore FILE --at ${new Date(atMs).toISOString()}`,
+    `copy one of them to this machine, and run \`ovnha restore FILE --at ${new Date(atMs).toISOString()}\``,
   ];
 }
 
