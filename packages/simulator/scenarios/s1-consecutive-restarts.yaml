@@ -1,6 +1,6 @@
 version: 1
 name: s1-consecutive-restarts
-title: Three masters restarted too fast, one after another
+title: Three members restarted too fast, one after another
 reason: >-
   After the second stop, only one of three servers is running, so the quorum is lost. The logs survive and the cluster
   recovers by itself, but with a delay. Restarted servers refuse to vote for one election timer, and since OVS 3.3, unequal

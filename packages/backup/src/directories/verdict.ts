@@ -256,7 +256,7 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       severity: "warn",
       path: identityPath,
       message: identityError,
-      remedy: `repair or delete ${identityPath}. Until then, this check detects only a missing or damaged database file`,
+      remedy: `repair or delete ${identityPath}. Until then, this check detects only a missing or damaged database file. Before you delete the identity file, check that the database files belong to this member. To create a new one, run \`ovnha backup check-dirs --remember\``,
     });
   for (const file of facts.files) {
     const path = pathOf(file);

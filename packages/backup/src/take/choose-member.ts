@@ -185,11 +185,12 @@ function reasonAgainst(
   if (row === undefined) return problem ?? "the server did not report the database's state";
   if (!row.hasSchema)
     return row.model === "relay"
-      ? "the server is a relay that has never reached its source"
-      : "the server has not joined its cluster yet";
+      ? "the server is a relay that has never reached its source, so it has no data. Use a cluster member's address"
+      : "the server has not joined its cluster yet. Use another member's address";
   if (cid !== undefined && row.cid !== cid) return `the server belongs to cluster ${row.cid ?? "(none)"}, not ${cid}`;
   if (accept === "any") return undefined;
-  if (row.model === "relay") return "the server is a relay, and may lag behind the cluster";
+  if (row.model === "relay")
+    return "the server is a relay, and may lag behind the cluster. Use a cluster member's address";
   if (role === "standby")
     return "the server is read-only (probably a standby), so its rows may be old. Use the active server's address, or pass --accept disconnected";
   if (!row.connected) return "the server is disconnected from its cluster, so its rows may be old";

@@ -3,6 +3,8 @@ import { chooseBackups } from "@ovnha/backup";
 import type { Choice, Wanted } from "@ovnha/backup/core";
 import { findSite, readSite } from "@ovnha/cluster";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
+import { completeCommand } from "../report/advice.ts";
+import type { SiteFlags } from "../site/options.ts";
 import { quoted } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -38,10 +40,10 @@ export async function chosenBackups(
   given: readonly string[],
   wanted: Wanted,
   terminal: Terminal,
-  sitePath?: string,
+  flags: SiteFlags,
 ): Promise<Choice> {
-  const places = given.length > 0 ? given : [await backupFolder(undefined, terminal, sitePath)];
-  return chooseIn(places, { wanted, isNamed: given.length > 0 }, terminal);
+  const places = given.length > 0 ? given : [await backupFolder(undefined, terminal, flags.site)];
+  return chooseIn(places, { wanted, isNamed: given.length > 0 }, terminal, flags);
 }
 
 /** Like {@link chosenBackups}, for known places. `isNamed`: the operator has named them, and so accepts files without a manifest. */
@@ -49,6 +51,7 @@ export async function chooseIn(
   places: readonly string[],
   { wanted, isNamed, atMs }: { readonly wanted: Wanted; readonly isNamed: boolean; readonly atMs?: number | undefined },
   terminal: Terminal,
+  flags: SiteFlags,
 ): Promise<Choice> {
   const choice = await chooseBackups(places, { wanted, isNamed, atMs, signal: terminal.signal });
   const { paths, passedOver, mayBeOld, leftOut, undecided } = choice;
@@ -68,7 +71,8 @@ export async function chooseIn(
   }
   if (paths.length > 0) return choice;
   terminal.onOutcome?.("no-backup");
-  throw new UsageError(`no usable backups found in ${places.join(", ")}. To take one, run: ovnha backup take`);
+  const take = completeCommand("ovnha backup take", flags);
+  throw new UsageError(`no usable backups found in ${places.join(", ")}. To take one, run: ${take}`);
 }
 
 function listed(files: readonly FoundDatabase[]): string {

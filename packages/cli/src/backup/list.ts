@@ -5,6 +5,7 @@ import { totalRows } from "@ovnha/backup/core";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
+import { completeCommand } from "../report/advice.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -31,6 +32,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const isGood = found.broken.length === 0 && found.backups.every(({ damagedAt }) => damagedAt === undefined);
       end(isGood ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { folder, ...found });
+      const take = completeCommand("ovnha backup take", site === undefined ? {} : { site });
       const rows = found.backups.map(({ path, manifest, verified, damagedAt }) => [
         manifest.createdAt.slice(0, 19).replace("T", " "),
         manifest.database,
@@ -45,7 +47,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (found.continuous !== undefined) printContinuous(terminal, folder, found.continuous);
       if (found.handMade.length > 0) printHandMade(terminal, found.handMade);
       else if (rows.length === 0 && found.continuous === undefined)
-        print(terminal, `No backups found in ${folder}. To take one, run: ovnha backup take\n`);
+        print(terminal, `No backups found in ${folder}. To take one, run: ${take}\n`);
       for (const { path, problem } of found.broken) terminal.err(`warning: unusable backup: ${path}: ${problem}\n`);
       for (const { path } of found.debris) terminal.err(`note: ${path} is left over from an interrupted backup\n`);
     });

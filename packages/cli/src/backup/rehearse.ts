@@ -34,7 +34,12 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (paths: readonly string[], { json, site }: Flags) => {
       const rehearsals: Rehearsal[] = [];
       using input = await withInput(paths, terminal);
-      const { paths: chosen, passedOver } = await chosenBackups(input.paths, "newest", terminal, site);
+      const { paths: chosen, passedOver } = await chosenBackups(
+        input.paths,
+        "newest",
+        terminal,
+        site === undefined ? {} : { site },
+      );
       for (const path of chosen) {
         terminal.progress.show(`${path}: verify the backup`);
         const rehearsal = await rehearse(path, {

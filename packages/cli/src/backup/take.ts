@@ -82,7 +82,9 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   const aside = { ...terminal, out: terminal.err };
   const options = await optionsOf(flags, aside);
   const taken = await takeArchive(output, forwarded(options));
-  const doubts = flags.accept?.includes("rows-lost") ? [] : [...(await unacceptedBackups(taken, options)).values()];
+  const doubts = flags.accept?.includes("rows-lost")
+    ? []
+    : [...(await unacceptedBackups(taken, options, flags)).values()];
   printTaken(aside, { ...taken, warnings: [...taken.warnings, ...doubts] });
   return doubts.length === 0 ? EXIT.good : EXIT.warning;
 }
@@ -95,7 +97,7 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   terminal.progress.setWork?.("verifying the backups");
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
-  const doubts = acceptLoss ? new Map<string, string>() : await unacceptedBackups(taken, options);
+  const doubts = acceptLoss ? new Map<string, string>() : await unacceptedBackups(taken, options, flags);
   for (const { path } of taken.backups)
     reports.push(await verifyBackup(path, { record: !doubts.has(path), acceptLoss, signal }));
   const unmarked = reports.flatMap(({ path, problems }) =>

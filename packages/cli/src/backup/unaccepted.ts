@@ -1,6 +1,8 @@
 /** Reports backups of a cluster that wiped members have bootstrapped. A new directory has no earlier backup that would show the loss. */
 import { listBackups, type TakenSet, type TakeOptions } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster/core";
+import { completeCommand } from "../report/advice.ts";
+import type { SiteFlags } from "../site/options.ts";
 
 /** Returns whether the records on the members can be read. The chart's backup pods have no credentials for that. */
 export function canReadHosts({ members }: Site): boolean {
@@ -11,6 +13,7 @@ export function canReadHosts({ members }: Site): boolean {
 export async function unacceptedBackups(
   { backups }: TakenSet,
   { site, into, signal }: Pick<TakeOptions, "into" | "signal"> & { readonly site?: Site | undefined },
+  flags: SiteFlags,
 ): Promise<Map<string, string>> {
   if (site === undefined || !canReadHosts(site)) return new Map();
   // A scheduled backup of an unchanged cluster needs no access to the members' hosts.
@@ -29,7 +32,7 @@ export async function unacceptedBackups(
       .filter(({ manifest }) => unaccepted.includes(manifest.cluster?.cid ?? ""))
       .map(({ path, manifest: { database, cluster } }) => [
         path,
-        `${database}: this backup may be empty. It comes from cluster ${cluster?.cid}, which the keeper (ovnha keep) has recorded as not being your original cluster. Keep your earlier backups, and run: ovnha doctor`,
+        `${database}: this backup may be empty. It comes from cluster ${cluster?.cid}, which the keeper (ovnha keep) has recorded as not being your original cluster. Keep your earlier backups, and run: ${completeCommand("ovnha doctor", flags)}`,
       ]),
   );
 }

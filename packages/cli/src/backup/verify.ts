@@ -31,7 +31,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const acceptLoss = flags.accept?.includes("rows-lost") === true;
       const reports: VerifyReport[] = [];
       using input = await withInput(paths, terminal);
-      const chosen = (await chosenBackups(input.paths, "all", terminal, flags.site)).paths;
+      const chosen = (await chosenBackups(input.paths, "all", terminal, flags)).paths;
       terminal.progress.show(`verifying ${chosen[0]} …`);
       for await (const report of verifyBackups(chosen, { record: true, acceptLoss, live, signal }))
         if (reports.push(report) < chosen.length) terminal.progress.show(`verifying ${chosen[reports.length]} …`);

@@ -195,7 +195,9 @@ function printResult(
       if (result.isTakenBack === true)
         return say("The changes were undone, and the services that ovnha had stopped are running again.");
       if (workFolder === undefined) return;
-      if (result.canResume && next === undefined)
+      // The two are equal if the remedy does not advise resuming.
+      const isResumeAdvised = result.remedy !== result.repair;
+      if (result.canResume && isResumeAdvised && next === undefined)
         print(terminal, `To resume:\n  ovnha restore --resume ${quoted(workFolder)}\n`);
       if (result.canUndo !== false)
         print(terminal, `To undo all changes:\n  ${undoCommand(workFolder, result.canUndo)}\n`);

@@ -85,14 +85,14 @@ type Inputs = Partial<Choice> & { readonly site: Site; readonly searched?: Site 
 /** Chooses the backups at the given paths. Without a path, they are those of the site file or of the Helm chart. */
 async function findInputs(given: readonly string[], flags: Flags, terminal: Terminal): Promise<Inputs> {
   if (given.length > 0) {
-    const choice = await chooseIn(given, { wanted: "certain", isNamed: true, atMs: flags.at }, terminal);
+    const choice = await chooseIn(given, { wanted: "certain", isNamed: true, atMs: flags.at }, terminal, flags);
     return { ...choice, site: await siteFor(choice.paths, flags, terminal) };
   }
   const site = (await namedSite(flags, terminal)) ?? (await orKubeOvn(noBackupFolder(), terminal)).site;
   const searched = await reachBackups(site, terminal);
   const { backups } = searched;
   if (backups === undefined) throw noBackupFolder();
-  return { ...(await chooseIn([backups], { wanted: "certain", isNamed: false }, terminal)), site, searched };
+  return { ...(await chooseIn([backups], { wanted: "certain", isNamed: false }, terminal, flags)), site, searched };
 }
 
 async function begin(given: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {

@@ -46,7 +46,7 @@ async function run(table: string, row: string, flags: Flags, terminal: Terminal)
   if (flags.from?.includes("-") === true)
     throw new UsageError("--from does not read standard input. Save the archive to a file, and pass its path.");
   const site = await resolveSite(flags, terminal);
-  const from = flags.from && (await chosenBackups(flags.from, "all", terminal)).paths;
+  const from = flags.from && (await chosenBackups(flags.from, "all", terminal, flags)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
   const known = await memoryOf(site, terminal).recall();
   const plan = await planUndelete(site, { ...known, table, row, from, atMs: flags.at, accept, signal }).finally(

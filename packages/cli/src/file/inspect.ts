@@ -13,6 +13,10 @@ import { onFile } from "../backup/on-file.ts";
 const HELP = `
 Checks every record of the file. This is safe while the server is running.`;
 
+const REFUSAL_ADVICE = `
+Do not delete a refused file. If it is a backup, use another backup. If it is a member's database file, check that member's cluster with \`ovnha doctor\`.
+`;
+
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
     .argument("<files...>", "database files, backups, directories or archives")
@@ -26,6 +30,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       end(isGood ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { files });
       print(terminal, files.map(inspectionText).join("\n"));
+      if (files.some(({ refusal }) => refusal !== undefined)) print(terminal, REFUSAL_ADVICE);
     });
 }
 

@@ -52,7 +52,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
           : shippedScenarios().filter((scenario) => whyNot(scenario) === undefined);
       for (const scenario of scenarios) {
         const why = whyNot(scenario);
-        if (why !== undefined) throw new UsageError(`${scenario.name} cannot run on real servers here: ${why}`);
+        if (why !== undefined)
+          throw new UsageError(
+            `${scenario.name} cannot run on real servers here: ${why}. To simulate the scenario instead, pass it to \`ovnha sim run\``,
+          );
       }
       end(await compareAll(terminal, scenarios, installedVersion(), options));
     });

@@ -2,8 +2,11 @@
 import { PlanError } from "../plan/error.ts";
 import type { Step } from "../plan/step.ts";
 
+/** Resuming would fail in the same way, so the remedy says what to do instead. */
+export class UnusablePlanError extends PlanError {}
+
 /** A member's data has changed since the plan was made. Nothing needs a repair, but a new plan is required. */
-export class OutdatedPlanError extends PlanError {}
+export class OutdatedPlanError extends UnusablePlanError {}
 
 /** The journal cannot be written. Its remedy includes the advice to resume, because it is also thrown between steps. */
 export class JournalWriteError extends PlanError {
@@ -19,6 +22,14 @@ export class JournalWriteError extends PlanError {
     });
     this.repair = repair;
   }
+}
+
+/** Appends the next step to a remedy. It gets its own line after a command or after several sentences. */
+export function withNextStep(remedy: string, next: string): string {
+  if (/run: [^\n]*$/.test(remedy)) return `${remedy}\nWhen the problem is fixed, ${next}`;
+  return remedy.includes(". ")
+    ? `${remedy.replace(/\.$/, "")}.\nWhen the problem is fixed, ${next}`
+    : `${remedy}, then ${next}`;
 }
 
 /** Puts the title of a step before the reason for its failure. */

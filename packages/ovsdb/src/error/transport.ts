@@ -72,9 +72,11 @@ export class UnavailableError extends OvsdbError {
   override readonly name: string = "UnavailableError";
   readonly reasons: readonly EndpointReason[];
   constructor(message: string, reasons: readonly EndpointReason[], fields: OvsdbErrorFields = {}) {
-    const list = reasons.map(
-      ({ endpoint, reason, detail }) => `\n  ${endpoint}: ${reason}${detail === "" ? "" : ` (${detail})`}`,
-    );
+    const list = reasons.map(({ endpoint, reason, detail }) => {
+      const prefix = `${endpoint}: `;
+      const cause = detail.startsWith(prefix) ? detail.slice(prefix.length) : detail;
+      return `\n  ${prefix}${reason}${cause === "" ? "" : ` (${cause})`}`;
+    });
     super("UNAVAILABLE", message + list.join(""), { origin: "transport", ...fields });
     this.reasons = reasons;
   }

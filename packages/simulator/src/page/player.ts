@@ -70,7 +70,7 @@ function decisiveOf(run: Run, causes: readonly Cause[]): { readonly why: string 
 function aboutOf({ cluster: { members, profile, electionTimerMs }, groups, reason }: Scenario): string[] {
   const databases =
     groups.length > 0 ? `, each with the databases ${groups.map(({ name }) => name).join(" and ")}` : "";
-  const cluster = `${members} ${members === 1 ? "master" : "masters"}${databases}. Open vSwitch ${profile}.`;
+  const cluster = `${members} ${members === 1 ? "member" : "members"}${databases}. Open vSwitch ${profile}.`;
   const timers = new Set(groups.map((group) => group.electionTimerMs ?? electionTimerMs));
   const timer = (timers.size > 0 ? [...timers] : [electionTimerMs]).map((ms) => `${ms / 1000} s`).join(" and ");
   return [`${cluster} Election timer ${timer}.`, ...(reason ? [reason] : [])];
@@ -89,7 +89,7 @@ function answerOf(run: Run, why: string | undefined, story: Story): Answer {
     aboutStale(story),
     `${capitalized(text)}.`,
     why !== undefined && `Why: ${why}.`,
-    quorum.ghosts > 0 && "A wiped master leaves a stale server ID, which counts toward the quorum but never votes.",
+    quorum.ghosts > 0 && "A wiped member leaves a stale server ID, which counts toward the quorum but never votes.",
     isGuess && ABOUT_JOINS,
     gaveUp && "A step's condition was never met, so the remaining steps were skipped.",
     recovery !== NO_RECOVERY && `To recover: ${recovery}.`,

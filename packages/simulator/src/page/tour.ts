@@ -25,15 +25,15 @@ export const TOUR: readonly TourStop[] = [
     HASTY,
     5,
     5,
-    "Three masters replicate one database. Each is a voter, and a write needs more than half of them: 2 of 3.",
+    "Three members replicate one database. Each is a voter, and a write needs more than half of them: 2 of 3.",
   ),
   stop(
     HASTY,
     5,
     25,
-    "The masters restart 10 s apart, but each restart takes 20 s. Two are down at once, so writes stop until two are running again.",
+    "The members restart 10 s apart, but each restart takes 20 s. Two are down at once, so writes stop until two are running again.",
   ),
-  stop(PATIENT, 5, 45, "Wait 21 s, longer than a restart takes. Now only one master is down at a time."),
+  stop(PATIENT, 5, 45, "Wait 21 s, longer than a restart takes. Now only one member is down at a time."),
   stop(
     WIPED,
     5,

@@ -285,7 +285,7 @@ async function inspectIdentity(
   try {
     return { remembered: path === undefined ? undefined : await readRemembered(inspector, path) };
   } catch (error) {
-    return { remembered: undefined, identityError: reasonOf(error) };
+    return { remembered: undefined, identityError: error instanceof BackupError ? error.reason : reasonOf(error) };
   }
 }
 

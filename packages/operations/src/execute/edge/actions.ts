@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { writeSync } from "node:fs";
 import { link, open, rm, unlink } from "node:fs/promises";
 import { PlanError } from "../../plan/error.ts";
+import { UnusablePlanError } from "../step-errors.ts";
 import { folderOf, HERE } from "@ovnha/cluster/core";
 import type { FileOperation } from "@ovnha/backup/core";
 import { placeOfAction } from "../../plan/places.ts";
@@ -206,7 +207,7 @@ async function putFile(action: Of<"put">, context: Context): Promise<Outcome> {
     // The host keeps a file only if it has this hash, so the one here is read again only to tell where it was damaged.
     const local = await digestFile(from, context.signal);
     if (local.sha256 === sha256) throw cause;
-    throw new PlanError(
+    throw new UnusablePlanError(
       "DAMAGED",
       `${from} has changed since ovnha created it (SHA-256 ${local.sha256}, expected ${sha256})`,
       {

@@ -5,7 +5,7 @@ import { basename, dirname } from "node:path";
 import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
 import { compareRows, countRows, createClusterFiles, type Flattened, flatten } from "@ovnha/dbfile/stream";
 import { forwarded } from "../../arguments.ts";
-import { PlanError } from "../../plan/error.ts";
+import type { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
@@ -16,7 +16,7 @@ import { plural } from "../../plan/plural.ts";
 import { unreadable } from "../../survey/edge/source.ts";
 import { isThere, removeDrafts } from "./local.ts";
 import { findPendingDeletion } from "./pending-deletion.ts";
-import { OutdatedPlanError } from "../step-errors.ts";
+import { OutdatedPlanError, UnusablePlanError } from "../step-errors.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
@@ -92,7 +92,7 @@ async function copySource(
   });
   const now = hash.digest("hex");
   if (sha256 === undefined || (now === sha256 && (bytes === sizeBytes || !isBackup))) return;
-  throw new PlanError(
+  throw new UnusablePlanError(
     "INCONSISTENT",
     `${from} has changed since the operation was planned (SHA-256 ${now}, expected ${sha256})`,
     {
@@ -122,9 +122,9 @@ async function makeStandalone(
   const accept = ({ index, stoppedBy }: Pick<Flattened, "index" | "stoppedBy">): void => {
     // The survey only counts the rows of the first transaction, so the plan has promised them.
     if (index === 0 && stoppedBy !== undefined)
-      throw new PlanError("DAMAGED", `${from} has no readable transaction: ${stoppedBy.message}`, {
+      throw new UnusablePlanError("DAMAGED", `${from} has no readable transaction: ${stoppedBy.message}`, {
         path: from,
-        remedy: "use another backup",
+        remedy: "use another backup in a new restore",
       });
     const reached = found.format === "clustered" && index === lastIndex ? found.logEnd - 1 : index;
     const isOther =
@@ -136,7 +136,7 @@ async function makeStandalone(
         path: from,
         remedy: "start a new operation instead of resuming this one",
       });
-    throw new PlanError("INCONSISTENT", `${what}: ${stoppedBy.message}`, {
+    throw new UnusablePlanError("INCONSISTENT", `${what}: ${stoppedBy.message}`, {
       path: from,
       remedy: "check the file with `ovnha file inspect`, then pass it to `ovnha restore`",
     });
@@ -160,9 +160,9 @@ async function openSource(
   } catch (cause) {
     if (!(cause instanceof DbFileError)) throw cause;
     if (cause.code !== "LIMIT" || bytesMax === undefined) throw unreadable(cause, from);
-    throw new PlanError("DAMAGED", `${from} is larger than the ${bytesMax} bytes recorded in its manifest`, {
+    throw new UnusablePlanError("DAMAGED", `${from} is larger than the ${bytesMax} bytes recorded in its manifest`, {
       path: from,
-      remedy: "use another backup",
+      remedy: "use another backup in a new restore",
       cause,
     });
   }
@@ -217,7 +217,10 @@ async function checkStandalone(
 ): Promise<Made> {
   const found = await inspect(path, { signal });
   const bad = (what: string): PlanError =>
-    new PlanError("DAMAGED", `${path} ${what}`, { path, remedy: "take another backup" });
+    new UnusablePlanError("DAMAGED", `${path} ${what}`, {
+      path,
+      remedy: "take another backup, and use it in a new restore",
+    });
   if (found.format !== "standalone") throw bad(`is ${found.format}, not standalone`);
   const { name, damage, schemaVersion } = found;
   if (damage !== undefined) throw bad(`is corrupt at offset ${damage.offset}`);
@@ -250,7 +253,7 @@ export async function makeMemberFiles(
   const [first] = actions;
   const { from, cid, electionTimerMs, finished } = first;
   if (finished !== undefined && !Object.keys(finished.servers).every((id) => actions.some(({ sid }) => sid === id)))
-    throw new PlanError(
+    throw new UnusablePlanError(
       "JOURNAL",
       `the saved plan does not create a database file for every member of cluster ${cid}`,
       {
@@ -291,7 +294,7 @@ async function makeFirstMember(
   );
   const { differences } = await differencesOf(from, to, common.signal);
   if (differences.length === 0) return made;
-  throw new PlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
+  throw new UnusablePlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
     path: to,
     remedy: "report this as a bug in ovnha, and restore manually with ovsdb-tool create-cluster",
   });
@@ -329,7 +332,7 @@ async function checkIds(
     found.serverId === wanted.sid &&
     found.damage === undefined;
   if (!isRight)
-    throw new PlanError("INCONSISTENT", `${path} is corrupt, or was not created by this operation`, {
+    throw new UnusablePlanError("INCONSISTENT", `${path} is corrupt, or was not created by this operation`, {
       path,
       remedy: "start a new operation with a different work directory",
     });

@@ -37,7 +37,7 @@ import { placesOf } from "../../survey/edge/places.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
 import { Watcher } from "./watcher.ts";
 import { planHash, readJournal } from "../../plan/edge/work-folder.ts";
-import { JournalWriteError, OutdatedPlanError, withoutTitle } from "../step-errors.ts";
+import { JournalWriteError, OutdatedPlanError, UnusablePlanError, withNextStep, withoutTitle } from "../step-errors.ts";
 
 export type Result = { readonly state: PlanState; readonly notes: readonly string[] } & (
   | { readonly outcome: "done" | "undone"; readonly canUndo: CanUndo }
@@ -236,8 +236,11 @@ async function moveOn(run: Run, { direction, workFolder, links, afterOutage }: C
     if (move.kind === "close") await run.record({ type: "closed", outcome: move.outcome });
     if (move.kind === "close" && move.outcome === "done" && workFolder !== undefined)
       notes.push(...(await tidyCopies(plan, workFolder, run.context)));
-    if (move.kind === "close" && failure?.outcome === "stopped")
-      return { ...failure, canResume: false, canUndo: false, isTakenBack: true, state: state(), notes };
+    if (move.kind === "close" && failure?.outcome === "stopped") {
+      const { repair = "fix the cause" } = failure;
+      const remedy = failure.remedy === repair ? repair : withNextStep(repair, "run the command again");
+      return { ...failure, remedy, canResume: false, canUndo: false, isTakenBack: true, state: state(), notes };
+    }
     if (move.kind === "close" || move.kind === "closed")
       return { outcome: move.outcome, canUndo: undoOf(plan, state(), workFolder), state: state(), notes };
     if (move.kind === "refused") continue;
@@ -385,13 +388,10 @@ function waysOn(
   const solve = repair ?? "fix the cause";
   if (error instanceof WithdrawnError)
     return { remedy: solve, repair, canResume: false, canUndo, withdrawn: error.withdrawn };
-  if (move.kind === "undo") return { remedy: `${solve}, then continue the undo`, repair, canResume: false, canUndo };
-  if (workFolder === undefined)
-    return { remedy: `${solve}, then run the command again`, repair, canResume: false, canUndo };
-  return {
-    remedy: `${solve}, then resume ${canUndo !== false ? "or undo " : ""}the operation`,
-    repair,
-    canResume: true,
-    canUndo,
-  };
+  if (move.kind === "undo")
+    return { remedy: withNextStep(solve, "continue the undo"), repair, canResume: false, canUndo };
+  const canResume = workFolder !== undefined;
+  if (error instanceof UnusablePlanError && own !== undefined) return { remedy: own, repair, canResume, canUndo };
+  const next = canResume ? `resume ${canUndo !== false ? "or undo " : ""}the operation` : "run the command again";
+  return { remedy: withNextStep(solve, next), repair, canResume, canUndo };
 }

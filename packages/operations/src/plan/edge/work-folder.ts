@@ -89,9 +89,13 @@ async function readFirstFormat(workFolder: string, stored: unknown): Promise<Pic
   const { events } = await readJournal(workFolder);
   const plan = translatePlan(stored, { site, events, sha256: hashOfJson(stored) });
   if (typeof plan !== "string") return { plan, site };
-  throw new PlanError("JOURNAL", `${join(workFolder, PLAN_FILE)} is not a plan of format version 1: ${plan}`, {
-    remedy: "use the ovnha version that created this file",
-  });
+  throw new PlanError(
+    "JOURNAL",
+    `cannot convert ${join(workFolder, PLAN_FILE)} from an older ovnha version's format (${plan})`,
+    {
+      remedy: "use the ovnha version that created this file to resume or undo the operation",
+    },
+  );
 }
 
 async function noPlan(workFolder: string, path: string): Promise<PlanError> {

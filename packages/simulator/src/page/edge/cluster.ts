@@ -103,7 +103,7 @@ function actionsView(session: Session, { story, moment }: Shown): VNode {
     h(
       "p",
       { class: "faint" },
-      "Click a master to select it, or a line to cut that link. Actions apply at the current playback time.",
+      "Click a member to select it, or a line to cut that link. Actions apply at the current playback time.",
     ),
     h(
       "div",

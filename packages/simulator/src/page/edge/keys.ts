@@ -12,7 +12,7 @@ export const FOR_MEMBER: readonly Button[] = [
   { act: "start", text: "Start", key: "u", about: "starts the server; after a wipe, it rejoins under a new server ID" },
   { act: "freeze", text: "Freeze", key: "f", about: "suspends the server process (SIGSTOP)" },
   { act: "thaw", text: "Thaw", key: "t", about: "resumes a frozen server" },
-  { act: "isolate", text: "Cut off", key: "c", about: "cuts all of the master's network links" },
+  { act: "isolate", text: "Cut off", key: "c", about: "cuts all of the member's network links" },
 ];
 
 export const FOR_CLUSTER: readonly Button[] = [

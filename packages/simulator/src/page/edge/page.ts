@@ -7,31 +7,31 @@ import { button, h } from "./parts.ts";
 import { questionView } from "./question.ts";
 import type { Session, Shown } from "./session.ts";
 
-const COUNTS = ["", "One master", "Two masters", "Three masters", "Four masters", "Five masters"];
+const COUNTS = ["", "One member", "Two members", "Three members", "Four members", "Five members"];
 
 const LEAD =
-  "OVN replicates its databases across a few machines, the masters. Each write needs a majority (the quorum). " +
+  "OVN replicates its databases across a few machines, the members. Each write needs a majority (the quorum). " +
   "This page simulates such a cluster in your browser.";
 
 const WORDS = {
-  Master: "A machine that runs ovsdb-server. The ovnha command calls it a member.",
+  Member: "A machine that runs ovsdb-server.",
   Voter:
     "A server ID in the Raft configuration (the member list). Every voter counts toward the quorum, even while it is down.",
-  Leader: "The one master that orders the writes. If it stops responding, the others elect a new one.",
-  Follower: "A master that replicates the leader's writes.",
-  Candidate: "A master that has lost contact with the leader and is asking the others to elect it.",
+  Leader: "The one member that orders the writes. If it stops responding, the others elect a new one.",
+  Follower: "A member that replicates the leader's writes.",
+  Candidate: "A member that has lost contact with the leader and is asking the others to elect it.",
   "Election timer":
-    "How long the masters wait for an unresponsive leader before they elect a new one. No write succeeds in the meantime.",
+    "How long the members wait for an unresponsive leader before they elect a new one. No write succeeds in the meantime.",
   "Stopped by":
     "After kill or SIGTERM, the others must notice that the leader is gone. With a graceful exit, the leader transfers leadership first.",
   "Stale server ID":
-    "The old ID of a wiped master. It never votes again, but counts toward the quorum until it is removed.",
+    "The old ID of a wiped member. It never votes again, but counts toward the quorum until it is removed.",
   Kick: "To remove a server ID from the Raft configuration. This works only while the cluster has a quorum.",
-  "Fault tolerance": "The number of masters that can fail without stopping writes.",
-  Wait: "The time from stopping one master to stopping the next. The leader is restarted last.",
+  "Fault tolerance": "The number of members that can fail without stopping writes.",
+  Wait: "The time from stopping one member to stopping the next. The leader is restarted last.",
   Healthy: "Every voter is running, is connected and has all writes.",
   Term: "The number of the last election. Each box of a log is one entry, and shows the term in which it was written.",
-  Commit: "The last entry that the master knows to be stored on a majority of voters. Entries after it are dashed.",
+  Commit: "The last entry that the member knows to be stored on a majority of voters. Entries after it are dashed.",
   Seed: "A number that determines the random timing. The same seed gives the same run everywhere.",
   "Trace hash": "A checksum of all events of a run. Two runs with the same hash are the same.",
 };
@@ -42,7 +42,7 @@ export function page(session: Session): VNode {
   const { story, shown, problem, opening } = session;
   const { members, ghosts = 0 } = story.choices;
   const silent = ghosts === 0 ? "" : ` and ${ghosts} unresponsive`;
-  const question = `${COUNTS[members] ?? `${members} masters`}${silent}: what if I restart ${members === 1 ? "it" : "them"} like this?`;
+  const question = `${COUNTS[members] ?? `${members} members`}${silent}: what if I restart ${members === 1 ? "it" : "them"} like this?`;
   const beginTour = (): void => {
     session.tour(0);
     document.getElementById("cluster")?.scrollIntoView();
@@ -134,7 +134,7 @@ function pasteView(session: Session): VNode {
     h(
       "p",
       null,
-      h("label", { for: "pasted" }, "Paste what ", command, " prints on each master. The text stays in this browser."),
+      h("label", { for: "pasted" }, "Paste what ", command, " prints on each member. The text stays in this browser."),
     ),
     h("textarea", { id: "pasted", rows: 8, spellcheck: false }),
     h("div", { class: "row" }, button("explain", "Explain", explain)),
@@ -176,7 +176,12 @@ function helpView(session: Session): VNode {
         "div",
         null,
         [...FOR_MEMBER, ...FOR_CLUSTER].map(({ text, key, about }) => entry(`${text} (${key})`, `${about}.`)),
-        entry("1 to 9", "select a master. If you rewind and act, your later actions are discarded."),
+        entry("1 to 9", "select the member that Kill, Stop and the other actions apply to."),
+        h(
+          "p",
+          null,
+          "If you rewind the playback and take a new action, the actions that you took after that point are discarded.",
+        ),
         h("p", null, h("label", null, keys, " Use single keys as shortcuts")),
       ),
     ),

@@ -57,9 +57,9 @@ function choicesView(session: Session): VNode {
     );
   return h("div", { class: "choices" }, [
     field("wait", "Wait between stops", WAITS, (wait) => (wait === "joined" ? "until joined" : timeText(wait))),
-    field("downMs", "Downtime per master", times(2, 5, 10, 20, 40, 90, 180), timeText),
+    field("downMs", "Downtime per member", times(2, 5, 10, 20, 40, 90, 180), timeText),
     field("how", "Stopped by", HOWS),
-    field("members", "Masters", plain(1, 2, 3, 4, 5, 7)),
+    field("members", "Members", plain(1, 2, 3, 4, 5, 7)),
     field("electionTimerMs", "Election timer", times(1, 2, 5, 10, 16), timeText),
     field("profile", "Open vSwitch", RELEASES),
     field("wipe", "Disk on boot", flag("kept", "wiped")),

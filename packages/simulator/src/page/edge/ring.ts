@@ -134,7 +134,7 @@ export function ringView(session: Session, moment: Moment): VNode {
   const viewBox = `0 0 ${WIDTH} ${layout.height + GHOSTS_HEIGHT}`;
   return h(
     "svg",
-    { class: "ring", viewBox, role: "group", "aria-label": "Masters and links" },
+    { class: "ring", viewBox, role: "group", "aria-label": "Members and links" },
     h("g", null, linksView(session, moment, layout)),
     h("g", null, circlesView(session, moment, layout)),
     h("g", null, flightsView(moment, layout)),
