@@ -42,7 +42,7 @@ test("a changed plan and a missing description are refused", async () => {
   const folder = workFolder();
   const path = join(folder, "plan.json");
   writeFileSync(path, readFileSync(path, "utf8").replace("stop.sh", "halt.sh"));
-  await expect(readOperation(folder)).rejects.toThrow(/do not change a plan that was begun/);
+  await expect(readOperation(folder)).rejects.toThrow(/does not match .* plan/);
   rmSync(join(folder, "cluster.json"));
   await expect(readOperation(folder)).rejects.toThrow(/cluster.json does not exist/);
 });
@@ -54,7 +54,7 @@ test("with servers in pods, neither direction is offered, and the refusal names 
   const { plan, state } = await readOperation(folder);
   for (const direction of ["forward", "undo"] as const) expect(nextMove(plan, state, direction).kind).toBe("refused");
   for (const flag of ["--resume", "--undo"])
-    expect((await run("restore", flag, folder)).err).toMatch(/in pods.*ovn-backup that began it.*ovnha recover/s);
+    expect((await run("restore", flag, folder)).err).toMatch(/in\s+pods.*ovn-backup.*ovnha recover/s);
 });
 
 test("a later rebuild overtakes it, although that rebuild could not know of it", async () => {
@@ -71,5 +71,5 @@ test("a later rebuild overtakes it, although that rebuild could not know of it",
     await new MemberRecords(plan, places).refuseOvertaken(state);
   };
   await check(plan.createdMs - 1);
-  await expect(check(plan.createdMs + 1)).rejects.toThrow(/recovery 0000000a .* neither resumed nor undone/);
+  await expect(check(plan.createdMs + 1)).rejects.toThrow(/superseded.*recovery 0000000a/);
 });

@@ -90,19 +90,19 @@ test("cluster.json keeps its runners, values, shared paths and keys", () => {
 });
 
 test.each<[() => unknown, RegExp]>([
-  [() => described({}, { clientArgs: ["--timeout=5"] }), /old.json:\d+:\d+: clientArgs has --timeout/],
+  [() => described({}, { clientArgs: ["--timeout=5"] }), /old.json:\d+:\d+: clientArgs .* --timeout/],
   [() => described({}, { here: { kind: "kubectl", pod: "p" } }), /here cannot be a pod/],
   [() => described({ adresses: {} }), /adresses/],
   [() => described({ databases: { nb: { logfile: "/l" } } }), /members\[0\]\.nb/],
   [
     () => described({ runner: { kind: "ssh", host: "a" }, remotes: { nb: "tcp:127.0.0.1:6641" } }),
-    /remotes.nb would now mean a server on this machine/,
+    /remotes.nb .* a server on this machine/,
   ],
   [() => parse({ members: [{ name: "m1", nb: "tcp:a:1", appctl: ["ctl"] }] }), /appctl must end with ovs-appctl/],
   [() => parse({ members: [{ name: "m1", nb: { remote: ["tcp:a:1", "tcp:b:1"] } }] }), /several addresses/],
   [
     () => parse({ members: [{ name: "m1", databases: { IC: "tcp:a:1" }, appctl: ["nsenter", "ovs-appctl"] }] }),
-    /members\[0\]\.appctl would not apply to databases/,
+    /members\[0\]\.appctl .*"databases"/,
   ],
   [() => parse({ layout: "suse", members: [{ name: "m1" }] }), /layout .*plain/],
 ])("what cannot be translated is refused with its place: %#", (read, message) => {

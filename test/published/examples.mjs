@@ -23,7 +23,7 @@ const EXAMPLES = {
   "library-reconciler-2": { prints: /blue exists; active: true/ },
   "library-reconciler-3": { prints: /\+ Logical_Switch web \/ ports web-gw/ },
   "library-simulator-1": { prints: /longest pause: \d+ ms.*2 passed/s, vitest: true },
-  "library-simulator-2": { prints: /^Do not follow this plan; wait at least 41 s .*\noutage 41000$/m },
+  "library-simulator-2": { prints: /^Do not follow this plan\. Wait at least 41 s .*\noutage 41000$/m },
   "library-simulator-3": { prints: /m2 is running again/ },
   "library-simulator-page-1": { prints: /wrote two-down\.html/ },
   "ovnha-1": { prints: /^initial blog$/m, servers: true, endless: true },

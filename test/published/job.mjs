@@ -57,7 +57,7 @@ async function useCommand() {
     const { value } = await createInterface(sandbox.stdout)[Symbol.asyncIterator]().next();
     const env = { ...process.env, OVNHA_SITE: JSON.parse(value).site, XDG_STATE_HOME: process.cwd() };
     const ovnha = (...args) => execFileSync(command, args, { env, encoding: "utf8" });
-    assert.match(ovnha("status"), /3 of 3 members live/);
+    assert.match(ovnha("status"), /3 of 3 members up/);
     ovnha("backup", "take", "--into", "by-command");
     assert.match(ovnha("backup", "list", "by-command"), /OVN_Northbound/);
     assert.match(ovnha("sim", "plan", "--seeds", "1"), /restart/i);

@@ -157,7 +157,7 @@ describe.skipIf(!has("ovn-nbctl"))("the real programs", () => {
       for (const tls of [filesTls({ ca, cert, key }), ofSite({ verifyHost: true }), ofSite({ serverName: "other" })])
         await expect(databasesAt(server.remote, tls)).rejects.toThrow("set verifyHost: false");
       const stranger = ofSite({ ca: `${folder}/pki/controllerca/cacert.pem` });
-      await expect(databasesAt(server.remote, stranger)).rejects.toThrow(/authority|issuer/);
+      await expect(databasesAt(server.remote, stranger)).rejects.toThrow(/untrusted CA|issuer/);
     },
     60_000,
   );

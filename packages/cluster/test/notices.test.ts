@@ -223,21 +223,26 @@ test("every notice that reads a log has a rule for a pasted one", () => {
   expect(without).toEqual([{ code: "northd-stale", explains: ["clients-see-stale-data"] }]);
 });
 
-/** The tests of the command line follow these commands on real programs. */
-const FOLLOWED = ["plan-unfinished", "northd-down", "northd-stale", "descriptors-low", "backup-stale"];
-/** Their remedies are instructions for a manual change. */
-const MANUAL = ["table-dominates", "row-rewritten", "pods-rejected", "leader-checker-unsafe", "backup-lagging"];
+const INSTRUCTION =
+  /(?:^|[.,] )(?:then )?(?:add|check|compare|convert|delete|enable|exempt|find|install|list|look up|raise|renew|reset|review|run|start|take|upgrade|otherwise copy) /i;
 
-test.each(FAULTS)("%s has advice that a test follows, or leaves the decision to a person", (_name, more) => {
-  for (const { code, severity, remedy } of noticesOf(factsOf(more)))
-    if (severity !== "info" && ![...FOLLOWED, ...MANUAL].includes(code)) expect(remedy).toMatch(/A person must/);
+test.each(FAULTS)("%s has an instruction as its remedy", (_name, more) => {
+  for (const { severity, remedy } of noticesOf(factsOf(more)))
+    if (severity !== "info") expect(remedy).toMatch(INSTRUCTION);
+});
+
+test.each([
+  ["ovn-match-northd-version", watched(() => [{ ...ACTIVE, controllerLog: logOf(0, PINNED) }])],
+  ["`touch CERTIFICATE KEY`", { certificates: [{ certificate: "c", expiresMs: AT_MS + DAY_MS }] }],
+])("a remedy names %s", (text, more) => {
+  expect(noticesOf(factsOf(more))[0]?.remedy).toContain(text);
 });
 
 test.each(FAULTS)("%s leads from doctor back to doctor only to wait", (_name, more) => {
   const [forStatus, forDoctor] = [false, true].map((isForDoctor) => noticesOf(factsOf({ ...more, isForDoctor }))[0]);
   expect(forStatus?.command).not.toEqual([]);
   if (`${forDoctor?.remedy} ${forDoctor?.command.join(" ")}`.includes("ovnha doctor"))
-    expect(forDoctor?.remedy).toMatch(/ask again in/i);
+    expect(forDoctor?.remedy).toMatch(/check again in/i);
   if (forStatus?.command[1] !== "doctor") expect(forDoctor).toEqual(forStatus);
 });
 

@@ -39,6 +39,22 @@ describe("the catalogue", () => {
     expect(finding?.evidence.length).toBeGreaterThan(0);
   });
 
+  function firstCase(code: string) {
+    const { make, size = 3, expected } = CASES.find((one) => one.code === code)!;
+    const built = new SampleCluster(size);
+    make(built);
+    return found(built, expected).find((one) => one.code === code);
+  }
+
+  it("defines and reports removing-live-member as info", () => {
+    const code = "removing-live-member";
+    expect([FINDINGS[code].severity, firstCase(code)?.severity]).toEqual(["info", "info"]);
+  });
+
+  it.each(["disk-full", "send-backlog"])("prints the sizes of %s with units", (code) => {
+    expect(firstCase(code)?.evidence[0]?.text).toMatch(/\d (B|[KMG]iB) /);
+  });
+
   it("proposes nothing destructive on the word of one", () => {
     for (const { make, size = 3, expected } of CASES) {
       const built = new SampleCluster(size);

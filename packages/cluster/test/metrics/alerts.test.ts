@@ -88,6 +88,11 @@ describe("the alert rules", () => {
       for (const name of expr.match(/\bovn_\w+/g) ?? []) expect(names, alert).toContain(name);
   });
 
+  it("do not print the remainder of a division as the number of members", () => {
+    const { annotations } = rules.find(({ alert }) => alert === "OvnClusterEvenMembers")!;
+    expect(JSON.stringify(annotations)).not.toContain("$value");
+  });
+
   it("each have a case in which they fire", () => {
     expect(new Set(CASES.flatMap(({ firing }) => firing))).toEqual(new Set(rules.map(({ alert }) => alert)));
   });

@@ -29,7 +29,7 @@ test("the monitor explains a crash without last words, also while it waits", () 
 test("a loop is found while the server runs, and is over when it stays up", () => {
   const text = recorded("monitor-segfault");
   expect(lastErrorOf(text)).toBeUndefined();
-  expect(crashLoopOf(text, endOf(text) + 5_000)?.text).toBe("has ended 3 times in 11 s, and must stay up for 30 s");
+  expect(crashLoopOf(text, endOf(text) + 5_000)?.text).toMatch(/ 3 times in 11 s.* 30 s/);
   expect(crashLoopOf(text, endOf(text) + 31_000)).toBeUndefined();
   const once = upTo(text, "00007|ovsdb_server");
   expect(crashLoopOf(once, endOf(once))).toBeUndefined();

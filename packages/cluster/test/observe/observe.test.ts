@@ -110,9 +110,9 @@ describe("members", () => {
       "two members",
     ],
     [[{ name: "a" }], "no database"],
-    [[{ name: "a", nb: {} }], "no way to OVN_Northbound"],
+    [[{ name: "a", nb: {} }], "no address for OVN_Northbound"],
     [[{ name: "a", nb, databases: { OVN_Northbound: nb } }], "twice"],
-    [Array.from({ length: 101 }, (_none, index) => ({ name: `m${index}`, nb })), "100 is the most"],
+    [Array.from({ length: 101 }, (_none, index) => ({ name: `m${index}`, nb })), "limit is 100"],
   ])("are refused where they make no sense: %j", (members, message) => {
     expect(() => targetsOf(members)).toThrow(
       expect.objectContaining({ code: "INVALID_CONFIG", message: expect.stringContaining(message) }),

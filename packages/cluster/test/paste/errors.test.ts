@@ -65,7 +65,7 @@ test("prose with a time is no log", () => {
 
 test("a client in Go that finds no leader is explained", () => {
   const text = `E0302 11:00:10.000100 9 client.go:9] err="unable to connect to any endpoints: failed to connect to tcp:[192.0.2.1]:6641: endpoint is not leader"`;
-  expect(explainPaste(text).logs[0]?.notes?.[0]?.meaning).toContain("finds no leader");
+  expect(explainPaste(text).logs[0]?.notes?.[0]?.meaning).toMatch(/^None .* is the leader/);
 });
 
 test("a server whose log ends with a fatal error has crashed", () => {

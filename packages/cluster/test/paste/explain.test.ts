@@ -75,7 +75,7 @@ test("the storage status of kubectl ko counts", () => {
 test.each([
   ["unknown cluster\novs-appctl: /run/ovn/ovnnb_db.ctl: server returned an error", /no clustered database with this/],
   [fixture("states/error-no-clustered-db-ever-opened.txt"), /standalone/],
-  ['ovn-appctl: cannot connect to "/run/ovn/ovnnb_db.ctl" (No such file or directory)', /another path/],
+  ['ovn-appctl: cannot connect to "/run/ovn/ovnnb_db.ctl" (No such file or directory)', /different path/],
   ['ovs-appctl: cannot connect to "/run/ovn/ovnnb_db.ctl" (Permission denied)', /as root/],
 ])("an error in place of a status is explained: %s", (text, meaning) => {
   const report = explainPaste(leader + text);

@@ -13,7 +13,7 @@ test("a refusal in the log of a Python client is explained with the status of th
   const log = `2021-03-01 10:00:00.123 77 INFO some.python.module [-] ${refusal("is not cluster leader")}\n`;
   const report = explainPaste(leader + follower + log);
   expect(report).toMatchObject({ health: "ok", logs: [{ writer: "client", findings: [], notes: [{ count: 1 }] }] });
-  expect(report.logs[0]?.notes?.[0]?.meaning).toMatch(/This is normal.*127\.0\.77\.2 follows a leader\.$/);
+  expect(report.logs[0]?.notes?.[0]?.meaning).toMatch(/This is normal.*127\.0\.77\.2 is following a leader\.$/);
   expect(explainPaste(follower + log.replace("6641", "6642")).logs[0]?.notes?.[0]?.meaning).not.toContain("127.0.77.2");
 });
 
@@ -25,7 +25,7 @@ test("a server that is disconnected is a warning only if the client reports it r
 
 test("the reset of a client is advised only after a check of the rows", () => {
   const [log] = explainPaste(line(10, `ovsdb_cs|WARN|${refusal("has stale data")}`)).logs;
-  expect(log?.findings[0]?.remedy.text).toMatch(/First check .* removes its flows\. Only then reset/);
+  expect(log?.findings[0]?.remedy.text).toMatch(/first verify .* removes its flows\. Only then reset/);
 });
 
 test("a key that was not passed is not taken for a certificate to renew", () => {

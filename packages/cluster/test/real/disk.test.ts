@@ -39,7 +39,7 @@ it("follows a server and its file, and transfers only what was appended", async 
   expect(sentBytes).toBeLessThan(statSync(path).size / 10);
   await server.appctl("ovsdb-server/compact");
   expect(await read()).toMatchObject({ isOpenFile: true, file: { lastIndex } });
-  await expect(read(`${path}.wrong`)).rejects.toThrow("the server does not use");
+  await expect(read(`${path}.wrong`)).rejects.toThrow(`not using ${path}.wrong`);
 
   server.pause();
   appendFileSync(path, "OVSDB CLUSTER 12");

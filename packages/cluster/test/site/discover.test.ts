@@ -63,11 +63,11 @@ afterAll(() => {
 test("one host reveals the others, their names, and which of them cannot be reached", async () => {
   vi.stubEnv("UNITS", "active active active");
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
-  expect(missing).toEqual([expect.stringMatching(/^ssh for 10\.0\.0\.3, because this failed: .*Permission denied/)]);
+  expect(missing).toEqual([expect.stringMatching(/"ssh" .*10\.0\.0\.3.*Permission denied/)]);
   expect(text).toContain(`
 profile: rpm
 
-# The names are for people, except in Kubernetes: there they are the names of the nodes.
+# You can choose any member names, except in Kubernetes, where they must be the node names.
 members:
   - { name: ovn1, ssh: root@10.0.0.1, address: 10.0.0.1 }
   - { name: ovn2, ssh: root@10.0.0.2, address: 10.0.0.2 }
@@ -84,7 +84,7 @@ test.each([
   vi.stubEnv("UNITS", units);
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
   expect(parseSite(text, "site.yaml").profile.name).toBe(profile);
-  expect(missing.some((line) => line.startsWith("stop and start"))).toBe(isMissing);
+  expect(missing.some((line) => line.includes('"stop" and "start"'))).toBe(isMissing);
 });
 
 test.each([
@@ -94,7 +94,7 @@ test.each([
 ])("with only %s, the platform is unknown, and the site has no commands", async (_, existing, run) => {
   vi.stubEnv("EXISTING", existing);
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
-  expect(missing[0]).toMatch(/^the platform, which is unknown/);
+  expect(missing[0]).toMatch(/platform was not recognized/);
   expect(text).not.toMatch(/^profile:/m);
   const { members } = parseSite(text, "site.yaml");
   expect(members).toHaveLength(3);
@@ -116,7 +116,7 @@ test.each([
   vi.stubEnv("ENGINE", engine);
   vi.stubEnv("VOLUMES", volumes);
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
-  expect(missing).toEqual([expect.stringMatching(/^ssh for 10\.0\.0\.3/)]);
+  expect(missing).toEqual([expect.stringMatching(/"ssh" .*10\.0\.0\.3/)]);
   expect(text.includes(" file:")).toBe(volumes !== "/var/lib/docker/volumes");
   const { profile, members } = parseSite(text, "site.yaml");
   expect([profile.name, profile.clients.at(-1)?.command[0]]).toEqual(["kolla", engine]);
@@ -131,7 +131,7 @@ test("a volume of kolla that its engine does not name is said to be assumed", as
   vi.stubEnv("ENGINE", "podman");
   vi.stubEnv("VOLUMES", "");
   const { text, missing } = await discoverSite({ ssh: "root@10.0.0.1" });
-  expect(missing[0]).toMatch(/^file under nb, which is assumed/);
+  expect(missing[0]).toMatch(/"file" under "nb"/);
   expect(text).toContain("/var/lib/containers/storage/volumes/ovn_nb_db/_data/ovnnb.db");
 });
 

@@ -34,23 +34,23 @@ const member = (keys: string): string => `members: [{ name: a, ${keys} }]`;
 test.each([
   [`${A}expected: { members: { NB: 5 } }`, /^s:2:24: expected.members has the key "NB".*did you mean nb\?/],
   [`${A}expected: { addresses: { southbound: [] } }`, /^s:2:26: .*did you mean sb\?/],
-  [`${A}expected: { members: { nb: 3, OVN_Northbound: 5 } }`, /one database; keep one/],
+  [`${A}expected: { members: { nb: 3, OVN_Northbound: 5 } }`, /same database/],
   [`${A}expected: { members: { OVN_Nortbound: 3 } }`, /did you mean OVN_Northbound\?/],
   [`${A}expected: { members: { nd: 3 } }`, /did you mean nb or sb\?/],
   [`${A}expected: { electionTimerMs: 5s }`, /^s:2:30: .*a number of milliseconds.*write 5000/],
   [`${A}expected: { electionTimerMs: { nb: 5 } }`, /^s:2:36: .*from 100 to 600000/],
-  [`${A}expected: { clusterIds: { nb: 55d5 } }`, /must be a whole UUID/],
+  [`${A}expected: { clusterIds: { nb: 55d5 } }`, /full UUID/],
   [`${A}expected:`, /expected has no value/],
   [`${A}values: { namspace: x }\nprofile: kube-ovn`, /^s:2:11: .*did you mean namespace\?/],
   [`${A}values: { __proto__: x }`, /^s:2:11: __proto__ cannot be a key/],
   [`${A}verifyHost: false`, /^s:2:1: .*move it to tls/],
-  [`${A}tls: { certificate: /c }`, /add key/],
+  [`${A}tls: { certificate: /c }`, /add tls\.key/],
   [`${A}profile: Debian`, /did you mean debian\?/],
   [`${A}keeper: { retired: ["10.0.0.3:6643"] }`, /write 10.0.0.3$/],
-  [`${A}${A}`, /^s:2:1: .*remove one/],
+  [`${A}${A}`, /^s:2:1: .*duplicate key/],
   [member("adress: x"), /^s:1:22: members\[0\] has the unknown key "adress"; did you mean address\?/],
   [member('nb: { remote: "127.0.0.1:32001" }'), /^s:1:36: .*write tcp:127.0.0.1:32001/],
-  [member('nb: "ptcp:6641"'), /waits for connections/],
+  [member('nb: "ptcp:6641"'), /listener address/],
   [member('nb: { address: "tcp:10.0.0.1" }'), /nb.address .*HOST:PORT/],
   [member("nb: tcp:[10.0.0.1]:6641"), /put an address with brackets in quotes/],
   [member("nb: { stop: [systemctl, stop, x] }"), /must be a list of commands, each a list of arguments/],
@@ -59,7 +59,7 @@ test.each([
   [member("ssh: 'a:99999'"), /port 99999/],
   [member("ssh: { host: a, port: '22' }"), /ssh.port must be a whole number.*without quotes/],
   ['members: [{ name: "a\\nb \\e[31m" }]', /^s:1:19: members\[0\].name has the control character "\\n"/],
-  ["members: *x", /^s:1:10: the alias \*x refers to nothing/],
+  ["members: *x", /^s:1:10: the alias \*x is not defined/],
   ["members: [{ name: !vault a }]", /^s:1:19: .*remove the tag/],
   ["members:\n\t- name: a", /^s:2:1: .*indent with spaces/],
   ["# nothing", /^s:1:1: the file is empty/],
@@ -106,7 +106,7 @@ test.each([
 
 function expectPlaces(text: string): void {
   for (const line of mistakesOf(text)) {
-    expect(line).toMatch(/^s:\d+:\d+: .+(; |, such as )|^and \d+ more/);
+    expect(line).toMatch(/^s:\d+:\d+: .+(; |, such as |, but must )|^and \d+ more/);
     expect(line).not.toMatch(/\p{Cc}|Invalid input/u);
   }
 }

@@ -89,8 +89,8 @@ test("the commands of a profile use the kubectl, the cluster and the namespace o
 });
 
 test.each([
-  ["{ name: node1 }", /node1 is not one of them; write a name such as ovsdbserver-nb-0/],
-  ["{ name: ovsdbserver-nb-0, ssh: node1 }", /on the volume of the pod, not on a host; leave out ssh/],
+  ["{ name: node1 }", /node1 .* such as ovsdbserver-nb-0/],
+  ["{ name: ovsdbserver-nb-0, ssh: node1 }", /volume.*remove "ssh"/],
 ])("a member of a StatefulSet is not %s", (member, message) => {
   expect(() => parseSite(`{ profile: openstack-k8s-operators, members: [${member}] }`, "site.yaml")).toThrow(message);
 });

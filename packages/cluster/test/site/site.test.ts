@@ -91,7 +91,7 @@ members:
   test.each([
     ["members: [{ name: a, adress: x }]", /^site\.yaml:1:\d+: members\[0\] .*adress/],
     ["members:\n  - name: a\n    ssh: 5", /^site\.yaml:3:10: members\[0\]\.ssh /],
-    ["members: []", /^site\.yaml:1:10: members names no member/],
+    ["members: []", /^site\.yaml:1:10: members is empty/],
     ["profile: fedora\nmembers: [{ name: a }]", /^site\.yaml:1:10: profile .*debian/],
     ["members: [{ name: a }", /^site\.yaml:1:\d+: /],
     ["members: [{ name: a }, { name: a }]", /^site\.yaml:1:32: .*two members have the name a/],
@@ -99,7 +99,7 @@ members:
     ["members: [{ name: a, databases: { nb: 'tcp:1.1.1.1:1' } }]", /describe OVN_Northbound under nb/],
     ["members: [{ name: a, nb: false, sb: false }]", /member a serves no database/],
     ["members: [{ name: a, pod: a/b/c/d }]", /is not \[NAMESPACE\/\]POD\[:CONTAINER\]/],
-    ["members: [{ name: a, pod: { namespace: x } }]", /needs pod or selector/],
+    ["members: [{ name: a, pod: { namespace: x } }]", /pod\.selector/],
     ["members: [{ name: a, nb: { stop: [['x', '{nothing}']] } }]", /needs a value for \{nothing\}/],
   ])("that is wrong is refused with the place: %s", (text, message) => {
     expect(() => parse(text)).toThrow(
@@ -151,7 +151,7 @@ members:
     const { far, near } = hostRunners(site);
     await expect(far?.run("true", [])).rejects.toMatchObject({
       code: "NOT_STARTED",
-      message: expect.stringMatching(/^member far: true cannot run there: .*add it to the site file/),
+      message: expect.stringMatching(/^member far: cannot run true.*"ssh".*site file/),
     });
     expect(await near?.run("true", [])).toMatchObject({ exitCode: 0 });
   });
@@ -168,8 +168,8 @@ describe("a site of client addresses", () => {
   });
 
   test("refuses what is no address of a server", () => {
-    expect(() => siteOfRemotes("ptcp:6641", undefined)).toThrow(/^ptcp:6641 is where a server waits for connections/);
-    expect(() => siteOfRemotes(undefined, undefined)).toThrow(/no client address is given/);
+    expect(() => siteOfRemotes("ptcp:6641", undefined)).toThrow(/^ptcp:6641 is a listener address/);
+    expect(() => siteOfRemotes(undefined, undefined)).toThrow(/no client address/);
   });
 });
 
@@ -193,15 +193,18 @@ describe("on the disk", () => {
     expect((await findSite({ XDG_CONFIG_HOME: folder }))?.source).toBe(path);
     const own = write("own.yaml");
     expect((await findSite({ XDG_CONFIG_HOME: folder, OVNHA_SITE: own }))?.source).toBe(own);
-    await expect(findSite({ OVNHA_SITE: join(folder, "none") })).rejects.toThrow(
-      /does not exist; write one with: ovnha init/,
-    );
+    await expect(findSite({ OVNHA_SITE: join(folder, "none") })).rejects.toThrow(/does not exist.*`ovnha init`/);
   });
 
   test("is refused if other users can write it", async () => {
     await expect(readSite(write("open.yaml", 0o606))).rejects.toThrow(
       /can be written by other users \(mode 0606\).*chmod go-w/,
     );
-    await expect(readSite(folder)).rejects.toThrow(/is a folder/);
+    await expect(readSite(folder)).rejects.toThrow(/is a directory/);
+  });
+
+  test.skipIf(process.getuid?.() === 0)("needs another user, not a new file, if it is unreadable", async () => {
+    const reading = readSite(write("closed.yaml", 0o000));
+    await expect(reading).rejects.toThrow(/as root or .*owner$/);
   });
 });

@@ -16,5 +16,5 @@ it("sudo never applies in a pod", () => {
     ["pod app=ovn-central on a", "ssh ops@a with sudo"],
     ["pod app=ovn-central on b", "pod app=ovn-central on b"],
   ]);
-  expect(() => parseSite("profile: kube-ovn\nmembers: [{ name: a, sudo: true }]", "site.yaml")).toThrow(/give ssh/);
+  expect(() => parseSite("profile: kube-ovn\nmembers: [{ name: a, sudo: true }]", "site.yaml")).toThrow(/add "ssh"/);
 });

@@ -17,15 +17,15 @@ function lossOf(history: History, built = new SampleCluster()): string[] {
 const electedWith = (last: number): SampleCluster => new SampleCluster().line(1, () => ({ nextIndex: last + 1 }));
 
 test("a shorter log is a loss in any term, and stays one when new entries hide it", () => {
-  for (const term of [6, 7, 8]) expect(lossOf(knowing(101, term))[0]).toContain("went back to entry 100");
+  for (const term of [6, 7, 8]) expect(lossOf(knowing(101, term))[0]).toContain("truncated to entry 100");
   const { history } = track(knowing(101, 7), new SampleCluster().observation());
   const grown = new SampleCluster();
   for (const member of grown.members) member.change(() => ({ log: { start: 2, end: 500 } }));
-  expect(lossOf(history, grown)[0]).toContain("went back to entry 100");
+  expect(lossOf(history, grown)[0]).toContain("truncated to entry 100");
 });
 
 test("a later leader shows the loss, although its log has grown past it", () => {
-  expect(lossOf(knowing(90, 6), electedWith(89))[0]).toContain("went back to entry 89");
+  expect(lossOf(knowing(90, 6), electedWith(89))[0]).toContain("truncated to entry 89");
   expect(lossOf(knowing(90, 6), electedWith(90))).toEqual([]);
   expect(lossOf(knowing(90, 7), electedWith(50))).toEqual([]);
 });
@@ -39,7 +39,7 @@ test("a lagging follower, a deposed leader and an old answer are no loss", () =>
 });
 
 test("the index of another cluster is not compared", () => {
-  expect(lossOf(knowing(120, 6, 0, CLUSTER_ID.replace("1111", "2222"))).join()).not.toContain("went back");
+  expect(lossOf(knowing(120, 6, 0, CLUSTER_ID.replace("1111", "2222"))).join()).not.toContain("truncated");
 });
 
 test("only a copy that can have the lost entries is named", () => {

@@ -27,7 +27,7 @@ describe("two clusters", () => {
   it("names two wiped members, also if the site is seen for the first time, and advises no stop", () => {
     const finding = mismatch(split([1, 2]));
     expect(finding?.members).toEqual([nameOf(1), nameOf(2)]);
-    expect(finding?.evidence[0]).toMatchObject({ member: nameOf(3), text: expect.stringContaining("may have lost") });
+    expect(finding?.evidence[0]).toMatchObject({ member: nameOf(3), text: expect.stringContaining("wiped") });
     expect(finding?.remedy.isDestructive).toBe(false);
     expect(mismatch(split([1, 2]), CLUSTER_ID)?.members).toEqual([nameOf(1), nameOf(2)]);
   });

@@ -127,6 +127,15 @@ describe("the local runner", () => {
     });
   });
 
+  it("prints an exceeded limit with its unit", async () => {
+    await Promise.all([
+      expect(here.run("sleep", ["30"], { timeoutMs: 300 })).rejects.toThrow(" 300 ms"),
+      expect(here.run("sleep", ["30"], { timeoutMs: 1_500 })).rejects.toThrow(" 1.5 s"),
+      expect(here.run("yes", [], { outputBytesMax: 1_000 })).rejects.toThrow(" 1000 bytes"),
+      expect(here.run("yes", [], { outputBytesMax: 2 ** 20 })).rejects.toThrow(" 1 MiB"),
+    ]);
+  });
+
   describe("in a group of its own", () => {
     /** Whether a process runs; one that has ended and that nobody has waited for does not. */
     const runs = (pid: number): boolean => {

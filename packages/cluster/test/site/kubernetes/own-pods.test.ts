@@ -49,3 +49,13 @@ test("a signed hold names its plan, is no member's pod, and costs no kubectl of 
   const hosts = throughFilePods(site, pods).members.map(({ host }) => host);
   expect(hosts).toEqual([expect.objectContaining({ pod: "ovnha-files-m1" }), site.members[1]?.host]);
 });
+
+test("a stored hold with an earlier version's description is signed too", () => {
+  const stored = {
+    "kubernetes.io/description": "A plan of ovnha keeps pods of OVN Pending.",
+    "ovnha/plan": "",
+    "ovnha/by": "",
+  };
+  const [, signed = ""] = signHolds(["sh", JSON.stringify(stored)], "restore 0000aaaa", BY);
+  expect(JSON.parse(signed)).toEqual({ ...stored, "ovnha/plan": "restore 0000aaaa", "ovnha/by": BY });
+});

@@ -53,7 +53,7 @@ test("pods are stopped only without a hook, and with each volume on a node of it
   expect(claimOf(set(), "ovn-central-1", "/etc/ovn")).toBe("ovn-data-ovn-central-1");
   expect(whyNoStop(set(), ["a", "b", "c"])).toBeUndefined();
   expect(whyNoStop(set({ lifecycle: { preStop: {} } }), ["a", "b", "c"])).toContain("preStop");
-  expect(whyNoStop(set(), ["a", undefined, "c"])).toContain("no volume");
+  expect(whyNoStop(set(), ["a", undefined, "c"])).toContain("no node-local volume");
   expect(whyNoStop(set(), ["a", "a", "c"])).toContain("same node");
 });
 

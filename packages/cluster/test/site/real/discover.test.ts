@@ -56,7 +56,7 @@ describe.sequential("finding the members of real clusters", () => {
     }
     const none = { ...here.databases.nb, controlSocket: join(folder, "none.ctl") };
     await expect(siteHere([{ ...here, databases: { nb: none, sb: none } }])).rejects.toThrow(
-      /no OVN database server runs on this machine: .*none\.ctl.*ovnha init/,
+      /no running OVN database server .*none\.ctl.*ovnha init/,
     );
   });
 
@@ -81,7 +81,7 @@ describe.sequential("finding the members of real clusters", () => {
   it("finds all members from the control socket of one", async () => {
     const control = join(both.nb.member(1).dir, "ctl");
     const { text, missing } = await discoverSite({ control });
-    expect(missing).toEqual([expect.stringMatching(/^the platform, which is unknown/)]);
+    expect(missing).toEqual([expect.stringMatching(/platform was not recognized/)]);
     const site = parseSite(text, "site.yaml");
     const addresses = site.members.map(({ addresses: { nb } }) => nb);
     expect(addresses).toHaveLength(3);
@@ -132,7 +132,7 @@ esac
     const { text, missing } = await discoverSite({ pod: { pod: "central-a", kubectl }, control });
     const site = parseSite(text, "site.yaml");
     expect(site.profile.name).toBe("kube-ovn");
-    expect(missing).toEqual([expect.stringMatching(/^ssh for each member/)]);
+    expect(missing).toEqual([expect.stringMatching(/^Add "ssh" to each member/)]);
     expect(site.members[0]).toMatchObject({ name: "master-1", tools: { kind: "pod", node: "master-1", kubectl } });
 
     const [spec] = site.members.map(({ tools }) => tools);
@@ -158,7 +158,7 @@ esac
   it("says what a client address does not reveal", async () => {
     const { text, missing } = await discoverSite({ nb: "tcp:10.0.0.1:6641" });
     expect(parseSite(text, "site.yaml").members).toMatchObject([{ name: "10.0.0.1", serves: ["nb"] }]);
-    expect(missing[0]).toMatch(/the other members: a client address does not reveal them/);
+    expect(missing[0]).toMatch(/other members.*client address/);
   });
 
   it("names the socket that it cannot find", async () => {
