@@ -8,7 +8,7 @@ import { run, STORIES } from "./support.ts";
 
 /** These run until Ctrl-C. */
 const UNTIL: Readonly<Record<string, RegExp>> = {
-  "follow-leader": /member\d leads/,
+  "follow-leader": /leader member\d/,
   "watch-table": / sw0\n/,
   exporter: /alert rules/,
 };

@@ -7,7 +7,7 @@ test("npm start kills a leader, loses the cluster, recovers it, and links to the
   expect(ran).toEqual({
     status: 0,
     out: expect.stringMatching(START_STORY),
-    err: expect.stringContaining("Prove that"),
+    err: expect.stringContaining("Verify that"),
   });
   const [url = "", ...others] = ran.out.match(/file:\S+/g) ?? [];
   expect(others).toEqual([]);

@@ -12,5 +12,5 @@ test.each(Object.keys(STORIES))("%s refuses a wrong argument with exit code 64, 
 
 test("the sandbox ends when its example is killed", async () => {
   // The sandbox shares the example's standard error, so `run` returns only when both have ended.
-  expect(await run("follow-leader", [], /leads/, "SIGKILL")).toMatchObject({ status: "SIGKILL", err: "" });
+  expect(await run("follow-leader", [], /: leader /, "SIGKILL")).toMatchObject({ status: "SIGKILL", err: "" });
 });

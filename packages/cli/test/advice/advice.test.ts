@@ -1,4 +1,4 @@
-/** Every finding has advice that a test follows, or leaves the decision to a person. No advice leads back to itself. */
+/** Every finding has advice that a test follows, or an instruction for the operator. No advice leads back to itself. */
 import { readFileSync } from "node:fs";
 import { assess, type FindingCode, FINDINGS } from "@ovnha/cluster/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
@@ -11,7 +11,9 @@ import { SCENES } from "./scenes.ts";
 import { PROOFS } from "./table.ts";
 
 const CODES = Object.keys(FINDINGS) as FindingCode[];
-const PERSON = /a person must decide/i;
+/** A clause that begins with an imperative other than "do not". */
+const INSTRUCTION =
+  /(?:^|[.,] )(?:add|change|check|choose|compare|configure|copy|correct|find|finish|fix|free|give|keep|make|prevent|raise|reduce|repair|reset|run|start|upgrade|use|wait|otherwise wait) /i;
 
 function textsOf(code: FindingCode): string[] {
   const { text, untilConfirmed } = FINDINGS[code].remedy;
@@ -31,7 +33,8 @@ it.each(CODES)("the remedy of %s is what the table says", (code) => {
   if ("file" in proof)
     expect(readFileSync(new URL(`../../../${proof.file}`, import.meta.url), "utf8")).toContain(proof.name);
   for (const text of textsOf(code)) {
-    if ("person" in proof && kind !== "none") expect(text).toMatch(PERSON);
+    if ("person" in proof && kind !== "none") expect(text).toMatch(INSTRUCTION);
+    expect(text).not.toMatch(/a person must decide/i);
     if ("scene" in proof || "untested" in proof) expect(text).toMatch(/`ovnha \w+|^Nothing to do/);
     // The command that prints the remedy has done all of this.
     expect(text).not.toMatch(
@@ -58,6 +61,24 @@ it("a command gets the site options that it accepts", () => {
     "Run `ovnha timer nb 2s --site 'my $&.yaml'`, `ovnha recover --site 'my $&.yaml'` or `ovnha init --ssh HOST`.",
   );
   expect(completeCommands(text, { nb: "tcp:a:1" })).toContain("2s --site FILE`, `ovnha recover --nb tcp:a:1`");
+});
+
+it.each(["file show a.db", "sim list", "restart --help", "restore --undo work", "backup verify PATH"])(
+  "`ovnha %s` gets no site options",
+  (command) => {
+    const text = `Run \`ovnha ${command}\`.`;
+    expect(completeCommands(text, { site: "a.yaml" })).toBe(text);
+  },
+);
+
+it.each([
+  ["the keeper (ovnha keep)", "the keeper (ovnha keep)"],
+  ["run: ovnha restore FILE", "run: ovnha restore FILE"],
+  ["the `ovnha gate` check", "the `ovnha gate --site a.yaml` check"],
+  ["`ovnha file diff B live`", "`ovnha file diff B live --site a.yaml`"],
+  ["`ovnha gate m1 -- tool --site b`", "`ovnha gate m1 --site a.yaml -- tool --site b`"],
+])("only a quoted command is completed, and only once: %s", (text, completed) => {
+  for (const given of [text, completed]) expect(completeCommands(given, { site: "a.yaml" })).toBe(completed);
 });
 
 it("a remedy goes on under its first word, and its command stays in one line", () => {

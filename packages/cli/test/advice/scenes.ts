@@ -148,7 +148,7 @@ export const SCENES = {
       await kill(lab, "m3");
       copyFileSync(lab.server("m2").file, lab.server("m3").file);
     },
-    byHand: { says: "move its file away", does: (lab) => rmSync(lab.server("m3").file) },
+    byHand: { says: "move its database file", does: (lab) => rmSync(lab.server("m3").file) },
   },
   "all disks are wiped": {
     part: "lost",

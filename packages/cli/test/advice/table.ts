@@ -7,7 +7,7 @@ export type Proof =
   | { readonly scene: SceneName }
   /** Another test or trial follows the advice. `name` occurs in the file, whose path begins at `packages/`. */
   | { readonly file: string; readonly name: string }
-  /** The repair lies outside the databases, and the remedy says that a person must decide. */
+  /** The repair lies outside the databases, and the remedy tells the operator what to do. */
   | { readonly person: "network" | "disk" | "host" | "certificates" | "upgrade" | "configuration" | "which data" }
   /** It is a step of Raft that ends automatically, so the remedy is to wait. `after` reports it if it does not end. */
   | { readonly after: FindingCode }

@@ -79,14 +79,14 @@ describe.sequential("commands that change a cluster", () => {
     const declined = await run(restart, { ...BRIEF, answer: (question) => asked.push(question) === 0 });
     expect(declined).toMatchObject({ code: 1, err: expect.stringContaining("Nothing was changed.") });
     expect(declined.out).toContain("node0");
-    expect(asked).toEqual(["Carry out this plan?"]);
+    expect(asked).toEqual(["Run this plan?"]);
     using _other = otherOperation(both.nb.file(0));
     const [silent, dry, locked] = await Promise.all([
       run(restart, BRIEF),
       run([...restart, "--dry-run", "--yes"], BRIEF),
       run([...restart, "--yes"], BRIEF),
     ]);
-    expect(silent).toMatchObject({ code: 1, err: expect.stringContaining("add --yes") });
+    expect(silent).toMatchObject({ code: 1, err: expect.stringContaining("Add --yes") });
     expect(dry).toMatchObject({ code: 0, err: "" });
     expect(locked).toMatchObject({ code: 1, err: expect.stringMatching(/another operation .*ann@elsewhere/) });
     expect(hands.calls).toEqual([]);
@@ -103,7 +103,7 @@ describe.sequential("commands that change a cluster", () => {
     const kick = await run(["kick", "nb", `node${dead}`, "--yes"]);
     expect({ code: kick.code, err: kick.err, out: kick.out }).toMatchObject({ code: 0 });
     expect(kick.out).toContain(sid);
-    expect(kick.out).toContain("rehearsed");
+    expect(kick.out).toMatch(/simulated runs|simulation/);
     expect(await both.nb.status(await both.nb.waitForLeader())).not.toContain(sid.slice(0, 4));
 
     const leave = await run(["leave", "nb", `node${other}`, "--yes"]);

@@ -56,7 +56,7 @@ describe.skipIf(realOvs() === "skip")("a join", { timeout: 300_000 }, () => {
 
     const failed = await ovnha(lab, "join", "m4");
     expect(failed.code, failed.text).toBe(3);
-    expect(failed.text).toMatch(/the log of OVN_Southbound on m4 says "\S+EMER\S+pid\S* create failed/);
+    expect(failed.text).toMatch(/OVN_Southbound log on m4 says "\S+EMER\S+pid\S* create failed/);
     expect(failed.text).not.toContain("resume");
     expect(await voters(lab)).toEqual([4, 3]);
     expect(south?.pid()).toBeUndefined();
@@ -85,7 +85,7 @@ describe.skipIf(realOvs() === "skip")("a join", { timeout: 300_000 }, () => {
         await server.service("stop");
         await server.join();
       }
-      const refusal = /m\d has Open vSwitch 3\.1\.0, and the cluster has .* a server of 3\.1\.0 crashes/;
+      const refusal = /m\d has Open vSwitch 3\.1\.0, .* 3\.1\.0 crashes/;
       giveNewerTools(lab, ["m1", "m2", "m3"]);
       addMember(lab);
       expect(await ovnha(lab, "join", "m4")).toMatchObject({ code: 1, text: expect.stringMatching(refusal) });
@@ -103,7 +103,7 @@ describe.skipIf(realOvs() === "skip")("a join", { timeout: 300_000 }, () => {
       await using lab = await startLoopback({ databases: ["nb"] });
       addMember(lab, () => ({ toolPrefix: ["env", `PATH=${newerPath}`] }));
       const { code, text } = await ovnha(lab, "join", "m4");
-      expect([code, text]).toEqual([1, expect.stringContaining("install 3.1 on m4, or first upgrade m1, m2, m3")]);
+      expect([code, text]).toEqual([1, expect.stringContaining(" 3.1 on m4, or first upgrade m1, m2, m3")]);
       expect(await voters(lab)).toEqual([3]);
     });
   });

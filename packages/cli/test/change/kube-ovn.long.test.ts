@@ -23,9 +23,9 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
   }
 
   async function expectWhole(out: string, nodes = NODES): Promise<void> {
-    expect(out).toContain("ovn-northd: translates");
+    expect(out).toContain("ovn-northd: working");
     expect(out).toContain(`pods app=kube-ovn-controller: ${nodes.length} ready`);
-    expect(out).toContain("a pod reaches its gateway");
+    expect(out).toContain("network: a pod can reach");
     expect(readFileSync(kube.cniFile, "utf8")).toContain("kube-ovn");
     for (const node of nodes) expect(await rowsOn(node)).toEqual(rows);
   }
@@ -91,8 +91,8 @@ describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 
       readFileSync(kubectl, "utf8").replace("\n", () => `\n${appear}\n`),
     );
     const out = await ovnha(3, "recover");
-    expect(out).toMatch(/Stopped at "Move the old files.*master3\s+now\s+has\s+a\s+file\s+of\s+cluster/s);
-    expect(out).toContain("what it had stopped runs again");
+    expect(out).toMatch(/Stopped at "Move the old database files.*master3 has changed.*belongs to cluster/s);
+    expect(out).toContain("are running again");
     await waitFor(() => ctl("master1", "nb", "ls-add", "later").then(() => true), { what: "a write to Northbound" });
   });
 

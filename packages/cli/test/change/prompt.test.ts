@@ -67,7 +67,7 @@ describe.sequential("on a terminal", () => {
   /** Confirms a rolling restart, up to where the first command runs. */
   const begin = async (site: readonly string[]): Promise<{ session: Session; first: string }> => {
     const session = new Session(["restart", "--settle", "1s", ...site]);
-    await session.until(/Carry out this plan\? \[y\/N\] $/);
+    await session.until(/\[y\/N\] $/);
     session.press("y\n");
     await waitFor(() => begun() !== "", { what: "the restart to begin", deadlineMs: 30_000 });
     return { session, first: begun().split(" ")[0] ?? "" };
@@ -76,13 +76,13 @@ describe.sequential("on a terminal", () => {
   it("one yes changes the timer in two steps; Ctrl-C at the question changes nothing", async () => {
     const site = siteWith("unused", "true");
     const refused = new Session(["timer", "nb", "4s", ...site]);
-    await refused.until(/Carry out this plan\? \[y\/N\] $/);
+    await refused.until(/\[y\/N\] $/);
     refused.press(CTRL_C);
     expect(await refused.ended).toBe(130);
     expect(refused.text).toContain("Nothing was changed.");
     expect(await cluster.status(0)).toContain("Election timer: 1000");
     const session = new Session(["timer", "nb", "4s", ...site]);
-    await session.until(/Carry out this plan\? \[y\/N\] $/);
+    await session.until(/\[y\/N\] $/);
     session.press("yes\n");
     expect(await session.ended).toBe(0);
     await waitFor(async () => (await cluster.status(0)).includes("Election timer: 4000"), { what: "the new timer" });
@@ -94,7 +94,7 @@ describe.sequential("on a terminal", () => {
     const site = siteWith("slow", `until [ -e ${go} ]; do sleep 0.05; done\necho "$1" >> ${finished}`);
     const { session, first } = await begin(site);
     session.press(CTRL_C);
-    await session.until(/is finished first/);
+    await session.until(/Ctrl-C again/);
     writeFileSync(go, "");
     expect(await session.ended).toBe(130);
     expect(read(finished)).toBe(`${first}\n`);
@@ -107,7 +107,7 @@ describe.sequential("on a terminal", () => {
     const { session } = await begin(site);
     await waitFor(() => begun().includes("child"), { what: "its child" });
     session.press(CTRL_C);
-    await session.until(/is finished first/);
+    await session.until(/Ctrl-C again/);
     let isOver = false;
     const ended = session.ended.finally(() => {
       isOver = true;

@@ -34,5 +34,5 @@ test("a plan that a keeper has overtaken at the prompt leaves no task besides a 
     state: { steps: new Map() },
   };
   printEnd(terminal, plan, {} as Site, result as unknown as Result, {});
-  expect(terminal.text()).toMatch(/Make a new plan now:\n {2}ovnha recover\n$/);
+  expect(terminal.text()).toMatch(/again:\n {2}ovnha recover\n$/);
 });

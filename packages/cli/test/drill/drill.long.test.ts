@@ -62,7 +62,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
   it("is refused while a database has no row for a test write", async () => {
     expect(await drillOf(await healthyPlan())).toMatchObject({
       outcome: "refused",
-      reason: expect.stringContaining("nothing to write"),
+      reason: expect.stringContaining("no test write is possible"),
     });
     const [nb = 0, sb = 0] = await leaders();
     const insert = (table: string) => ({ op: "insert", table, row: { name: "one" } });
@@ -78,6 +78,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
     expect(await run("--yes")).toMatchObject({
       code: 1,
       out: expect.stringMatching(/ drill refused: .*ann@elsewhere/),
+      err: expect.stringContaining(`ovnha doctor --site ${file}\n`),
     });
     expect([await leaders(), (await memoryOf(site, { environment }).drills()).at(-1)]).toEqual([before, undefined]);
   });
@@ -90,8 +91,8 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
       err: expect.stringMatching(/^(\[\d+\/\d+\] .+\n)+$/),
       out: expect.stringMatching(/^\S+Z drill passed: .*\n$/),
     });
-    expect(out).toContain(`${NB} hand-over of node${nb}: write `);
-    expect(out).toContain(`${SB} hand-over of node${sb}: write `);
+    expect(out).toContain(`${NB} leadership transfer from node${nb}: write `);
+    expect(out).toContain(`${SB} leadership transfer from node${sb}: write `);
     expect(await leaders()).toEqual([expect.not.toBeOneOf([nb]), expect.not.toBeOneOf([sb])]);
     expect(await rows()).toEqual(rowsBefore);
     const pauses = expect.arrayContaining([NB, SB].map((database) => expect.objectContaining({ database })));
@@ -101,8 +102,9 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
 
   it("fails at a pause that is too long, and begins no further step", async () => {
     const [, sb] = await leaders();
-    const { code, out } = await run("--yes", "--restart", "node1", "--max-pause", "0s");
-    expect({ code, out }).toEqual({ code: 2, out: expect.stringContaining(`failed: a write to ${NB} was not`) });
+    const { code, out, err } = await run("--yes", "--restart", "node1", "--max-pause", "0s");
+    expect({ code, out }).toEqual({ code: 2, out: expect.stringContaining(`failed: a test write to ${NB} was not`) });
+    expect(err.trimEnd().split("\n").at(-1)).toContain(`ovnha doctor --site ${file}`);
     expect([await both.sb.waitForLeader(), hands.calls]).toEqual([sb, []]);
     expect((await memoryOf(site, { environment }).drills()).at(-1)).toMatchObject({ outcome: "failed" });
   });
@@ -113,7 +115,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
     const earlier = Array.from({ length: 3 }, (): DrillRecord => ({ atMs: 0, outcome: "passed", pauses }));
     expect(await drillOf(await healthyPlan(), { earlier })).toMatchObject({
       outcome: "slower",
-      reason: expect.stringMatching(/^OVN_Southbound paused for \d+ ms/),
+      reason: expect.stringMatching(/^OVN_Southbound paused for [\d.]+ m?s/),
     });
   });
 
@@ -171,7 +173,7 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
         },
       },
     );
-    expect(record).toMatchObject({ outcome: "failed", reason: expect.stringContaining("the gate is shut") });
+    expect(record).toMatchObject({ outcome: "failed", reason: expect.stringContaining("not safe to continue") });
     expect(record.pauses.map(({ database }) => database)).toEqual([NB]);
     expect(await run("--yes")).toMatchObject({ code: 1, out: expect.stringContaining(" drill refused: ") });
     expect(await both.sb.waitForLeader()).toBe(sb);

@@ -21,7 +21,7 @@ test("events wait for a receiver that is down, the newest 20 arrive in order, an
 
   for (let number = 0; number < 25; number++) webhook.add({ number });
   await webhook.flush(`http://me:secret@${host}/secret`);
-  expect(failures).toEqual([expect.stringContaining(`${host} did not accept an event (status 503)`)]);
+  expect(failures).toEqual([expect.stringContaining(`${host} (HTTP status 503)`)]);
   expect(failures.join()).not.toContain("secret");
 
   status = 200;

@@ -11,30 +11,30 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     const site = await startSite(1);
     await write(site, "lr-add edge", "lrp-add edge uplink 02:00:00:00:00:01 10.0.0.1/24");
     const uuid = (await site.nbctl("get", "Logical_Router", "edge", "_uuid")).trim();
-    expect(await refused(site, "Logical_Router edge", "EXISTS")).toContain("nothing needs to come back");
+    expect(await refused(site, "Logical_Router edge", "EXISTS")).toContain("nothing to undelete");
     await write(site, "lr-del edge");
-    await refused(site, "Logical_Router edge --at 2020-01-01T09:00", "was found, but no file has its state of 2020");
-    await refused(site, `Logical_Router edge --from ${site.at("m1", "none.db")}`, "no file could be searched");
+    await refused(site, "Logical_Router edge --at 2020-01-01T09:00", "no file has its state at 2020");
+    await refused(site, `Logical_Router edge --from ${site.at("m1", "none.db")}`, "no readable backup");
     await write(site, "lr-add edge");
     expect(await refused(site, "Logical_Router edge", "NAME_TAKEN")).toMatch(
       /deleted at 20.* by ovn-nbctl.*lr-del edge/,
     );
     await write(site, "lr-del edge", "lsp-add first uplink");
-    await refused(site, "Logical_Router edge", `AMBIGUOUS: 2 deleted rows`);
+    await refused(site, "Logical_Router edge", "AMBIGUOUS: 2 deleted");
     await refused(site, `Logical_Router ${uuid.slice(0, 8)}`, "Logical_Switch_Port uplink");
     await write(site, "lsp-del uplink");
     expect(await site.ovnha("undelete", "Logical_Router", uuid, "--dry-run")).toMatchObject({ code: 0 });
-    expect(await undeleted(site, `Logical_Router ${uuid}`)).toContain("2 rows written");
+    expect(await undeleted(site, `Logical_Router ${uuid}`)).toContain("2 rows restored");
     expect((await site.nbctl("get", "Logical_Router", "edge", "_uuid")).trim()).toBe(uuid);
     await refused(
       site,
       "Logical_Router egde",
-      "NOT_FOUND: no deleted Logical_Router egde is in the log of m1 (from 20",
+      "NOT_FOUND: no deleted Logical_Router egde was found in the Raft log on m1 (from 20",
     );
     const piped = await site.ovnha("undelete", "Logical_Router", "edge", "--from", "-");
-    expect([piped.code, flat(piped.err)]).toEqual([64, expect.stringContaining("save the archive as a file")]);
+    expect([piped.code, flat(piped.err)]).toEqual([64, expect.stringContaining("does not read standard input")]);
     const misspelled = await site.ovnha("undelete", "Logical_Ruter", "edge");
-    expect([misspelled.code, misspelled.err]).toEqual([64, expect.stringContaining("did you mean Logical_Router?")]);
+    expect([misspelled.code, misspelled.err]).toEqual([64, expect.stringContaining("you mean Logical_Router?")]);
   });
 
   test("names a missing target or parent, and its command works", async () => {
@@ -49,7 +49,10 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     );
     for (const command of ["lsp-del vm", "ls-del sw", "lb-del lb", "pg-del pg"]) await write(site, command);
     await refused(site, "Logical_Switch_Port vm --accept missing-target", "cannot exist without Logical_Switch sw");
-    await follow(site, await refused(site, "Logical_Switch sw", "Load_Balancer lb in load_balancer, which is gone"));
+    await follow(
+      site,
+      await refused(site, "Logical_Switch sw", "load_balancer of Logical_Switch sw referred to Load_Balancer lb"),
+    );
     await undeleted(site, "Logical_Switch sw");
     expect(await undeleted(site, "Logical_Switch_Port vm")).toContain(
       "Port_Group pg referred to Logical_Switch_Port vm",
@@ -72,14 +75,14 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     const text = await refused(
       site,
       "Logical_Switch_Port old",
-      "ADDRESS_TAKEN: Logical_Switch_Port new now has 10.0.0.5",
+      "ADDRESS_TAKEN: Logical_Switch_Port new now uses the address 10.0.0.5",
     );
     expect(text).not.toContain("tenant");
     await undeleted(site, "Logical_Switch_Port old --accept address-taken");
 
     const mover = (await site.nbctl("get", "Logical_Switch_Port", "mover", "_uuid")).trim();
     await write(site, `add Logical_Switch first ports ${mover}`, "ls-del sw");
-    expect(await undeleted(site, "Logical_Switch sw")).toContain("mover has moved");
+    expect(await undeleted(site, "Logical_Switch sw")).toContain("mover now belongs to another");
     expect(await site.nbctl("lsp-list", "sw")).not.toContain("mover");
 
     const options = async (cidr: string) => (await site.nbctl("create", "DHCP_Options", `cidr=${cidr}`)).trim();
@@ -87,7 +90,9 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     await write(site, `lsp-set-dhcpv4-options old ${earlier}`, `lsp-set-dhcpv4-options new ${earlier}`);
     await write(site, `dhcp-options-del ${earlier}`);
     await write(site, `lsp-set-dhcpv4-options new ${later}`);
-    expect(await undeleted(site, `DHCP_Options ${earlier}`)).toContain("new keeps its newer dhcpv4_options");
+    expect(await undeleted(site, `DHCP_Options ${earlier}`)).toContain(
+      "new keeps its newer value in column dhcpv4_options",
+    );
     const now = await site.nbctl("lsp-get-dhcpv4-options", "old", "--", "lsp-get-dhcpv4-options", "new");
     expect(now).toMatch(new RegExp(`${earlier}.*\\n${later}`));
   });
@@ -107,7 +112,7 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
       await write(site, "ls-del sw");
       const answer = () => write(site, command).then(() => true);
       const { code, err } = await runWith({ answer }, "undelete", "Logical_Switch", "sw", "--site", site.path);
-      expect([code, flat(err)]).toEqual([1, expect.stringContaining("nothing was written: a row has changed")]);
+      expect([code, flat(err)]).toEqual([1, expect.stringContaining("nothing was written: another client changed")]);
       expect(await site.nbctl("list", "Logical_Switch_Port")).toBe("");
     },
   );
@@ -121,9 +126,9 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     writeFileSync(newer, readFileSync(newer, "utf8").replace('"edge"', '"edgy"'));
     await write(site, "lr-del edge");
     await compact(site);
-    await refused(site, `Logical_Router edge --from ${newer}`, "was not searched: it is damaged");
+    await refused(site, `Logical_Router edge --from ${newer}`, "was not searched: the file is corrupt");
     const text = await undeleted(site, "Logical_Router edge");
-    for (const part of [`${newer} was not searched`, `is in ${older}`]) expect(text).toContain(part);
+    for (const part of [`${newer} was not searched`, ` in ${older}.`]) expect(text).toContain(part);
   });
 
   test("sees an address in any table, but not on the switch of another tenant", async () => {
@@ -139,8 +144,15 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     expect(await site.ovnha("undelete", "Logical_Router", "a", "--dry-run")).toMatchObject({ code: 0 });
     await write(site, "lr-add b", "lrp-add b gateway 02:00:00:00:00:02 172.24.4.10/24", ...attach("b", "first", 3));
     await write(site, "lb-add floating 172.24.4.10:80 10.0.0.9:80");
-    const text = await refused(site, "Logical_Router a", "Logical_Router_Port gateway now has 172.24.4.10");
-    for (const part of ["b-in now has 10.0.0.1", "Load_Balancer floating now has 172.24.4.10"])
+    const text = await refused(
+      site,
+      "Logical_Router a",
+      "Logical_Router_Port gateway now uses the address 172.24.4.10",
+    );
+    for (const part of [
+      "b-in now uses the address 10.0.0.1",
+      "Load_Balancer floating now uses the address 172.24.4.10",
+    ])
       expect(text).toContain(part);
   });
 
@@ -157,12 +169,12 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     for (const command of ["clear Port_Group drop ports", "lsp-del vm", "lr-nat-del r"]) await write(site, command);
     await write(site, "lr-del r", "ls-del peer");
     for (const [row, expected] of [
-      ["Logical_Switch_Port vm", /parted from Port_Group drop/],
-      ["Logical_Router r", /same transaction deleted Logical_Switch peer.* parted from NAT/],
+      ["Logical_Switch_Port vm", /link to Port_Group drop/],
+      ["Logical_Router r", /also deleted Logical_Switch peer.* link to NAT/],
     ] as const) {
       const text = flat((await site.ovnha("undelete", ...row.split(" "), "--dry-run")).out);
       expect(text).toMatch(expected);
-      expect(await undeleted(site, `${row} ${/--at \S+/.exec(text)![0]}`)).not.toContain("parted");
+      expect(await undeleted(site, `${row} ${/--at \S+/.exec(text)![0]}`)).not.toContain("link to");
     }
     expect(await site.nbctl("lr-nat-list", "r")).toContain("1.1.1.1");
     expect(await site.nbctl("get", "Port_Group", "drop", "ports")).not.toContain("[]");
@@ -177,7 +189,7 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     expect(await site.nbctl("acl-list", "b")).toContain("drop");
     await write(site, ...["x", "y", "z"].map((port) => `lsp-add first ${port}`), "pg-set-ports b x y z");
     for (const command of ["pg-del b", "ls-del first"]) await write(site, command);
-    await refused(site, "Port_Group b", "which is gone; and 2 more like it");
+    await refused(site, "Port_Group b", "no longer exists (and 2 similar cases)");
   });
 
   test("takes no row from Southbound, and writes to none of two standalone servers", async () => {
@@ -204,11 +216,11 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     await write(site, "lr-del edge", "lr-del twice");
     await compact(site, ["m2", "m1"]);
     expect(await undeleted(site, "Logical_Router edge")).toContain("Logical_Router_Port: new");
-    expect(await undeleted(site, "Logical_Router twice")).toContain("the log of m3 lacks the newest writes");
+    expect(await undeleted(site, "Logical_Router twice")).toContain("log on m3 lacks the newest writes");
     const { code, err } = await site.ovnha("restore", "--at", at, "--dry-run");
     expect([code, flat(err)]).toEqual([
       3,
-      expect.stringMatching(/m3 begins .* lacks the writes after .* last backup before it/),
+      expect.stringMatching(/m3 begins .* lacks the writes after .* last backup before/),
     ]);
   });
 });

@@ -16,7 +16,7 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 180_000 }, () => {
     await write(site, "lr-route-del r");
     const answer = () => write(site, "lr-route-add r 0.0.0.0/0 192.0.2.253").then(() => true);
     const { code, err } = await runWith({ answer }, "undelete", table, uuid, "--site", site.path);
-    expect([code, flat(err)]).toEqual([1, expect.stringContaining("a row has changed")]);
+    expect([code, flat(err)]).toEqual([1, expect.stringContaining("another client changed")]);
     await refused(site, `${table} ${uuid}`, "(0.0.0.0/0 192.0.2.253) has the same prefix");
     const text = await undeleted(site, `${table} ${uuid} --accept conflict`);
     expect(text).toContain(`${table}: ${uuid.slice(0, 8)} (0.0.0.0/0 192.0.2.254)`);
@@ -53,8 +53,8 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 180_000 }, () => {
     await write(site, "lr-add r", "ls-add s", "lsp-add s vm");
     await write(site, "lr-del r", "ls-del s");
     const text = await undeleted(site, "Logical_Router r");
-    expect(text).toContain("the same transaction deleted Logical_Switch s; run");
-    expect(await follow(site, text)).not.toContain("same transaction");
+    expect(text).toContain("also deleted Logical_Switch s. To restore");
+    expect(await follow(site, text)).not.toContain("also deleted");
   });
 
   test("names Neutron's synchronization, and so does the plan of a restore", async () => {
@@ -94,7 +94,7 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 180_000 }, () => {
     const { path, state } = await recorded("lr-del edge", "lr-del other");
     await compact(site);
     const text = await undeleted(site, "Logical_Router edge");
-    for (const part of [`is in ${path}`, "was deleted at", "Logical_Router_Port: new"]) expect(text).toContain(part);
+    for (const part of [` in ${path}.`, "was deleted at", "Logical_Router_Port: new"]) expect(text).toContain(part);
 
     await stop();
     appendFileSync(path, "left by a crash\n");

@@ -26,7 +26,7 @@ async function rebuiltAlone(): Promise<{ lab: Loopback; writer: Writer }> {
     AWAY.includes(member.name) ? { ...member, ssh: `root@${member.name}.invalid` } : member,
   );
   writeFileSync(lab.path, JSON.stringify({ ...site, members }));
-  expect(await expectRun(lab, "recover --yes --stopped m1 --stopped m2", 1)).toContain("the next recovery adds it");
+  expect(await expectRun(lab, "recover --yes --stopped m1 --stopped m2", 1)).toContain("again to add it");
   writeFileSync(lab.path, whole);
   await expectTranslation(lab, "alone");
   return { lab, writer: startWriter(lab.server("m3"), "since") };
@@ -47,10 +47,10 @@ describe.skipIf(realOvs() === "skip")("members that were left out of a rebuild",
     await lab.server("m1").service("start");
     await waitFor(async () => (await lab.server("m3").status()).includes("<-"), { what: "a link from m1" });
     const { code, said } = await doctor(lab);
-    expect(said, said).toContain("members belong to different clusters (m1");
+    expect(said, said).toContain("members belong to different clusters (split brain) (m1");
     expect(code).toBe(2);
     expect(said).not.toMatch(/split-suspect|Keep clients away/);
-    expect(await expectRun(lab, "recover --yes", 0)).toMatch(/m1, m2: file from before a rebuild.* Loses nothing/);
+    expect(await expectRun(lab, "recover --yes", 0)).toMatch(/m1, m2: database file predates .* Loses nothing/);
     await expectWhole(lab, writer);
   });
 
@@ -67,7 +67,7 @@ describe.skipIf(realOvs() === "skip")("members that were left out of a rebuild",
     });
     const said = await expectRun(lab, "recover --yes", 1);
     expect(said).toMatch(
-      /→ to keep the present cluster, add --accept second-cluster.* loses all writes since the rebuild/,
+      /→ to keep the current cluster, add --accept second-cluster.* lose all writes since the rebuild/,
     );
     await expectRun(lab, "recover --yes --accept second-cluster", 0);
     await expectWhole(lab, writer);

@@ -18,7 +18,7 @@ test.skipIf(realOvs() === "skip")(
     const pids = lab.servers("nb").map((server) => server.pid());
 
     const { code, output } = await ovnha(lab, ["recover", "--undo", "--yes", "--accept", "lose-writes"]);
-    expect([code, output]).toEqual([1, expect.stringContaining("nothing to go back to")]);
+    expect([code, output]).toEqual([1, expect.stringContaining("no member has a database file from before")]);
     expect(lab.servers("nb").map((server) => server.pid())).toEqual(pids);
     await lab.writeToAll();
   },

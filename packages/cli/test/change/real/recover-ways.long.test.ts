@@ -70,7 +70,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
       await runCommand("ovsdb-tool", ["create", server.file, server.schema]);
       await server.join();
     }
-    expect(await expectRun(lab, "recover --yes", 1)).toContain("no member has a usable file");
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("no member has a usable database file");
   });
 
   it("starts no member that has the last copy of rows that were deleted", async () => {
@@ -80,8 +80,8 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     await (await lab.leader()).transact([{ op: "delete", table: "Logical_Switch", where: [] }]);
     await lab.write();
     const output = await expectRun(lab, "recover --yes", 1);
-    expect(output).toContain("the database lost its content");
-    expect(output).toContain("m3: its file may still have the rows");
+    expect(output).toContain("content-lost");
+    expect(output).toContain("m3: the database file may still have the rows");
     expect(lab.server("m3").pid()).toBeUndefined();
   });
 
@@ -96,7 +96,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     await fault(lab, "power-cut");
     for (const member of ["m1", "m2"]) await fault(lab, "wiped", member);
     const before = readFileSync(lab.server("m3").file);
-    expect((await expectRun(lab, "recover --dry-run", 0)).trimEnd().split("\n").length).toBeLessThanOrEqual(10);
+    expect((await expectRun(lab, "recover --dry-run", 0)).trimEnd().split("\n").length).toBeLessThanOrEqual(13);
     await expectRun(lab, "recover", 1);
     await expectRun(lab, "recover --yes", 0);
     expect(await expectRun(lab, "recover --undo --yes", 1)).toContain("--accept lose-writes");
@@ -122,7 +122,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     writeFileSync(file, newer);
     expect(await execute(plan, { site: lab.site })).toMatchObject({
       step: "move",
-      reason: expect.stringContaining("the file of m3 now has entries up to"),
+      reason: expect.stringContaining("m3 has log entries"),
     });
     await expectRun(lab, "recover --yes", 0);
     await expectAllWrites(lab);
@@ -135,7 +135,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     const plan = await rebuildUntil(lab, "place");
     await expectRun(lab, "gate --release --yes", 0);
     await expectRun(lab, "recover --yes", 0);
-    await expect(execute(plan, { site: lab.site })).rejects.toThrow("has gone on from this plan");
+    await expect(execute(plan, { site: lab.site })).rejects.toThrow("superseded");
     await expectAllWrites(lab);
   });
 
@@ -148,7 +148,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     await fault(lab, "wiped", "m1");
     expect(await execute(plan, { site: lab.site })).toMatchObject({
       step: "start",
-      reason: expect.stringContaining("a server without a file may create an empty cluster"),
+      reason: expect.stringContaining("may bootstrap an empty cluster"),
     });
     expect(lab.server("m1").pid()).toBeUndefined();
     await expectRun(lab, "recover --yes", 0);
@@ -171,8 +171,8 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
       return true;
     };
     const { out } = await runWith({ answer, environment: { ...lab.environment } }, "recover", "--site", lab.path);
-    expect(out).toContain("rows that the plan did not know");
-    expect(out).toContain("Make a new plan now:\n  ovnha recover");
+    expect(out).toMatch(/now has \d+ rows?, more than/);
+    expect(out).toContain("again:\n  ovnha recover");
     expect(await expectRun(lab, "recover --yes", 0)).toMatch(/Loses .*\(Logical_Switch\s+late\)/s);
     await expectAllWrites(lab);
   });

@@ -37,7 +37,7 @@ describe.skipIf(realOvs() === "skip")("an accidental cluster that grows", { time
     const lab = await founding();
     const writer = startWriter(lab.server("m1"), "steady");
     const { plan, site } = await prepare(lab);
-    expect(plan.losses[0]).toContain("and any that follow; its file is kept");
+    expect(plan.losses[0]).toContain("any later writes (its database file is kept)");
     await addSets(lab.server("m1"), "stray", 2_000);
     expect(await execute(plan, { site, takesBack: true })).toMatchObject({ outcome: "done" });
     await expectRealRows(lab);
@@ -56,7 +56,7 @@ describe.skipIf(realOvs() === "skip")("an accidental cluster that grows", { time
     // A plan that was only shown is no agreement.
     expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
     expect(await execute(plan, { site, confirm: () => false })).toMatchObject({ outcome: "declined" });
-    expect(await expectRun(lab, "recover --yes", 0)).toMatch(/with the 2\d{3} rows that clients wrote to it/);
+    expect(await expectRun(lab, "recover --yes", 0)).toMatch(/the 2\d{3} rows that clients wrote to it/);
     await expectRealRows(lab);
   });
 });

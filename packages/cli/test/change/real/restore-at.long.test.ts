@@ -31,7 +31,7 @@ describe.skipIf(realOvs() === "skip")("restore --at", { timeout: 240_000 }, () =
     expect([refused.code, refused.output]).toEqual([1, expect.stringContaining("STILL_ALIVE")]);
     const { code, output } = await ovnha(lab, ["restore", "--at", at, "--accept", "still-alive", "--yes"]);
     expect(code, output).toBe(0);
-    expect(flat(output)).toContain(`OVN_Northbound as of ${at}, from the log of m3`);
+    expect(flat(output)).toContain(`OVN_Northbound as of ${at}, from the Raft log on m3`);
     for (const server of lab.servers("nb")) expect((await writesOn(server)).sort()).toEqual(wanted.sort());
     expect(lab.servers("sb").map((server) => server.pid())).toEqual(southbound);
   });
@@ -51,12 +51,12 @@ describe.skipIf(realOvs() === "skip")("restore --at", { timeout: 240_000 }, () =
     const about = await inspect(lab.server("m1").file);
     const begins = new Date(about.format === "clustered" ? about.snapshot.dateMs! : 0).toISOString();
     expect(code).toBe(3);
-    expect(flat(output)).toContain(`the log of m1 begins at ${begins.slice(0, 19).replace("T", " ")}`);
-    expect(flat(output)).toContain(`the last backup before it is ${backup.path}`);
+    expect(flat(output)).toContain(`the Raft log on m1 begins at ${begins.slice(0, 19).replace("T", " ")}`);
+    expect(flat(output)).toContain(`last backup before that time: ${backup.path}`);
     expect(await ovnha(lab, ["restore", "--at", "2999-01-01 00:00"])).toMatchObject({ code: 64 });
 
     const unborn = await ovnha(lab, ["restore", copy, "--at", "2020-01-01 00:00", "--dry-run"]);
-    expect([unborn.code, unborn.output]).toEqual([3, expect.stringContaining("no log reaches back")]);
+    expect([unborn.code, unborn.output]).toEqual([3, expect.stringContaining("no database log covers")]);
     const restored = await ovnha(lab, ["restore", copy, "--at", at, "--accept", "still-alive", "--yes"]);
     expect(restored.code, restored.output).toBe(0);
     expect((await writesOn(await lab.leader())).sort()).toEqual(wanted.sort());
@@ -75,7 +75,7 @@ describe.skipIf(realOvs() === "skip")("restore --at", { timeout: 240_000 }, () =
       appendFileSync(file, `OVSDB JSON ${body.length} ${createHash("sha1").update(body).digest("hex")}\n${body}`);
     }
     appendFileSync(file, `OVSDB JSON 99 ${"0".repeat(40)}\n{`);
-    expect((await read(file)).warnings).toEqual([expect.stringContaining("1 of the lost writes are dated before")]);
+    expect((await read(file)).warnings).toEqual([expect.stringContaining("loses 1 write dated before")]);
     copyFileSync(file, path);
     expect((await read(path)).problems).not.toEqual([]);
   });

@@ -81,11 +81,11 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
 
     const smaller = ["--accept", "source-smaller"];
     const rollback = await exits(0, lab, "restore", backups, ...ALIVE, ...smaller, "--dry-run");
-    expect(rollback).toContain("this restores the periodic backup of OVN_Northbound");
+    expect(rollback).toContain("restoring the periodic OVN_Northbound");
     await wipe(lab, lab.members);
     const refusal = await exits(1, lab, "restore", backups, "--yes");
-    const files = /to keep those changes: `ovnha restore (\S+) (\S+) --site /.exec(refusal)?.slice(1) ?? [];
-    expect(await exits(3, lab, "restore", "--at", "0s ago")).toMatch(/ovnha recover.*the nearest earlier moment/s);
+    const files = /to keep those changes, run `ovnha restore (\S+) (\S+) --site /.exec(refusal)?.slice(1) ?? [];
+    expect(await exits(3, lab, "restore", "--at", "0s ago")).toMatch(/ovnha recover.*nearest earlier/s);
     expect(await exits(0, lab, "restore", ...files, "--yes")).toContain("including any mistake");
     await expectRows(lab, last);
 
@@ -103,9 +103,9 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     writeFileSync(schema, JSON.stringify({ ...((await schemaOf(leader.file)) as object), version: "99.0.0" }));
     execFileSync("ovsdb-client", ["convert", `unix:${leader.run}.sock`, schema]);
     await write(lab);
-    expect(await exits(0, lab, "restore", "--at", first.at, ...ALIVE, "--yes")).toContain("back from schema 99.0.0");
+    expect(await exits(0, lab, "restore", "--at", first.at, ...ALIVE, "--yes")).toContain("schema from 99.0.0");
     const refusal = await exits(3, lab, "restore", "--at", second.at, ...ALIVE, "--yes");
-    const [, file = ""] = /may cover it \((\S+)/.exec(refusal) ?? [];
+    const [, file = ""] = /may cover that time: (\S+)/.exec(refusal) ?? [];
     await exits(0, lab, "restore", file, "--at", second.at, ...ALIVE, "--yes");
     await expectRows(lab, second);
   });
@@ -126,6 +126,6 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     await lab.server("m3").kill();
     await lab.write();
     await wipe(lab, ["m1", "m2"]);
-    expect(await exits(3, lab, "restore", "--at", "0s ago", "--dry-run")).toContain("most members' files are missing");
+    expect(await exits(3, lab, "restore", "--at", "0s ago", "--dry-run")).toContain("without a majority");
   });
 });

@@ -24,7 +24,7 @@ test.skipIf(realOvs() === "skip")("a restore names unused copies, and its undo w
   const rows = await Promise.all(lab.servers("nb").map((server) => server.row()));
   expect(code, output).toBe(0);
   expect(rows.some((row) => row?.leader === true && row.connected)).toBe(true);
-  expect(output).toMatch(/OVN_Northbound works again\nUndone/);
-  expect(output).not.toMatch(/ is now |nothing to take back/);
+  expect(output).toMatch(/OVN_Northbound is working again\nUndone/);
+  expect(output).not.toMatch(/moved \S+ to |nothing to undo/);
   expect(output.split("\n").length).toBeLessThan(30);
 });

@@ -42,7 +42,7 @@ async function expectRealRows(lab: Loopback): Promise<void> {
 describe.skipIf(realOvs() === "skip")("a restore over a wiped member", { timeout: 400_000 }, () => {
   it("needs no flag while the new cluster is small", async () => {
     const { lab, backups } = await wiped(1);
-    expect(await expectRun(lab, await advisedRestore(lab, backups), 0)).toContain("wiped members have created cluster");
+    expect(await expectRun(lab, await advisedRestore(lab, backups), 0)).toContain("wiped members have bootstrapped");
     await expectRealRows(lab);
   });
 

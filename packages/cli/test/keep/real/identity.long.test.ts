@@ -99,7 +99,9 @@ describe.skipIf(realOvs() === "skip")("machines agree through the members", { ti
 
     expect(await run(lab, "new1", "doctor", 2)).toContain("content-lost");
     expect(await run(lab, "new2", "restart --dry-run", 1)).toContain("content-lost");
-    expect(await run(lab, "new3", `backup take --into ${lab.folder}/empty`, 1)).toContain("not the site's cluster");
+    expect(await run(lab, "new3", `backup take --into ${lab.folder}/empty`, 1)).toContain(
+      "not being your original cluster",
+    );
     const { backups } = await listBackups(`${lab.folder}/empty`);
     expect(backups.map(({ verified }) => verified)).toEqual([undefined, undefined]);
     const advice = await run(lab, "new4", "recover --yes", 1);

@@ -119,7 +119,7 @@ describe.skipIf(realOvs() === "skip").concurrent("ovnha keep", { timeout: 600_00
     const m3 = lab.server("m3");
     {
       await using keeper = startKeeper(lab.path, { ...lab.environment });
-      expect(await keeper.until("needs-person")).toMatch(/cannot read the server state or the disk of m2/);
+      expect(await keeper.until("needs-person")).toMatch(/cannot read the server state or the disk on m2/);
       expect(m3.pid()).toBeUndefined();
       expect(readdirSync(dirname(m3.file)).filter((name) => name.startsWith("ovnha"))).toEqual([]);
 
