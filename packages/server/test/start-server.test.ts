@@ -48,7 +48,7 @@ test("the server dials a client that listens later, and again after the connecti
   expect(await switchNames({ remote: `punix:${path}` })).toEqual(["sw0"]);
   expect(await switchNames({ remote: `punix:${path}` })).toEqual(["sw0"]);
   expect(server.remotes).toEqual([]);
-  await expect(startServer({ schema: LAB, dial: ["ptcp:6640"] })).rejects.toThrow("is not an address to dial");
+  await expect(startServer({ schema: LAB, dial: ["ptcp:6640"] })).rejects.toThrow("ptcp:6640 is not an address");
 });
 
 test.skipIf(spawnSync("openssl", ["version"]).status !== 0)(

@@ -104,9 +104,9 @@ function checkSentence(world: World, { text, seenBy }: Cause): string {
       const [a, b] = [host.index, hostOf(from ?? host.name).index];
       expect(IS[state]?.(host) ?? (world.net.isBlocked(a, b) || world.net.isBlocked(b, a)), text).toBe(true);
     }
-  const [, oldIds = /the old id/.test(text) ? 1 : 0] = /(\d+) old ids/.exec(text) ?? [];
+  const [, oldIds = /the stale server ID/.test(text) ? 1 : 0] = /(\d+) stale server IDs/.exec(text) ?? [];
   const usable = usableLeader(world);
-  const [, leader] = /^(m\d) leads/.exec(text) ?? [];
+  const [, leader] = /^(m\d) is the leader/.exec(text) ?? [];
   expect(leader, text).toBe(usable !== undefined && canVote(usable) ? usable.name : undefined);
   const isElecting = text.includes(", but ");
   if (seenBy !== undefined && !isElecting) expect(Number(oldIds), text).toBe(votesOf(world, hostOf(seenBy)).ghosts);
@@ -116,7 +116,7 @@ function checkSentence(world: World, { text, seenBy }: Cause): string {
   }
   const session = world.clients.list[0]?.session?.host.name;
   expect(text.includes("no writer is connected"), text).toBe(session === undefined);
-  const [, waitedFor] = /still waits for (m\d)/.exec(text) ?? [];
+  const [, waitedFor] = /still waiting for (m\d)/.exec(text) ?? [];
   if (waitedFor !== undefined) expect(session, text).toBe(waitedFor);
   return session === undefined ? "no session" : waitedFor === undefined ? "slow" : "stranded";
 }
@@ -146,7 +146,7 @@ test("every outage has a cause, and each claim of it is true of the world during
 test.each([
   [
     [{ at: "1s", pause: "m1" }],
-    "m2 leads: 2 voters are reachable and 2 are needed; m1 is frozen; a writer still waits for m1",
+    "m2 is the leader: 2 voters are reachable and 2 are needed; m1 is frozen; a writer is still waiting for m1",
   ],
   [[{ at: "1s", stop: "followers" }], "1 voter is reachable and 2 are needed, because m2 and m3 are down"],
   [
@@ -158,7 +158,7 @@ test.each([
       { at: "1s", restart: "m3", down: "1s", wipe: "all" },
       { at: "15s", pause: "m2" },
     ],
-    "2 voters are reachable and 3 are needed, because m2 is frozen, and the old id of m3 still counts",
+    "2 voters are reachable and 3 are needed, because m2 is frozen, and the stale server ID of m3 still counts toward the quorum",
   ],
 ])("an outage has a cause: %j", (steps, text) => {
   expect(outageCauses(simulate(scenarioOf(3, steps))).at(-1)?.text).toBe(text);

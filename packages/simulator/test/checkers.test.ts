@@ -190,7 +190,7 @@ test("a vote that is told before it is on disk breaks the rule about speech", ()
       world.later(600, () => askForVote(world, 0, 1000));
     });
   expect(run(true).violations.map(({ text }) => text)).toContainEqual(
-    expect.stringContaining("m2 sends its vote of term 9 for"),
+    expect.stringMatching(/m2 sends its vote .* term 9/),
   );
   expect(names(run(false))).toEqual(new Set());
 });

@@ -13,5 +13,5 @@ test("a wiped server with its old id votes twice: the shortest way there is told
   const { counterexample } = explore({ profile: "3.1.0", terms: 2, writes: 0, crashes: 0, wipes: 1 });
   expect(counterexample?.property).toBe("election safety");
   expect(counterexample?.steps.length).toBeLessThanOrEqual(12);
-  expect(counterexample?.steps.join("\n")).toContain("loses its file; its id is kept");
+  expect(counterexample?.steps.join("\n")).toContain("keeps its server ID");
 });

@@ -71,8 +71,8 @@ describe("what cannot be meant is refused with its line", () => {
   const text = (step: string): string =>
     `version: 1\nname: g\ncluster: { members: 3 }\ngroups: [{ name: nb }, { name: sb }]\nschedule:\n  - { at: 1s, ${step} }\n`;
   test.each([
-    ["stop: leader", 'x.yaml:6:5: schedule.0: "leader" can be another member in each group'],
-    ["cut: [m1, random]", '"random" can be another member'],
+    ["stop: leader", 'x.yaml:6:5: schedule.0: "leader" can be a different member in each group'],
+    ["cut: [m1, random]", '"random" can be a different member'],
     ["swizzle: all, every: 1s", "swizzle chooses its members at random"],
   ])("%s", (step, complaint) => {
     expect(() => parseScenario(text(step), "x.yaml")).toThrow(ScenarioError);

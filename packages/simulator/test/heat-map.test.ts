@@ -94,11 +94,11 @@ test("what cannot be drawn is refused by name", () => {
     (more: Partial<MapQuestion>): (() => unknown) =>
     () =>
       mapScenarios({ ...question, ...more });
-  expect(refused({ waits: [] })).toThrow("waits: 0 are given; 1 to 16 are drawn");
-  expect(refused({ downsMs: Array.from({ length: 17 }, (_, i) => i * 1000) })).toThrow("downs: 17 are given");
-  expect(refused({ waits: [60_000, 60_000] })).toThrow("waits: 60s is there twice");
-  expect(refused({ downsMs: [7_200_000] })).toThrow("downs: 2h is too long; at most 1h");
-  expect(refused({ seeds: 100_000 })).toThrow("are 600000 runs, and 200000 are the most");
+  expect(refused({ waits: [] })).toThrow(/waits: .*1 to 16.* 0/);
+  expect(refused({ downsMs: Array.from({ length: 17 }, (_, i) => i * 1000) })).toThrow(/downs: .* 17/);
+  expect(refused({ waits: [60_000, 60_000] })).toThrow("waits: 60s is listed twice");
+  expect(refused({ downsMs: [7_200_000] })).toThrow(/downs: 2h .* 1h/);
+  expect(refused({ seeds: 100_000 })).toThrow(/600000 runs.* 200000/);
   expect(refused({ order: ["m4"] })).toThrow('there is no member "m4"');
 });
 
@@ -120,9 +120,9 @@ test("the picture says in each cell what it is, with the command that asks about
   expect(svg).toContain(
     "ovnha sim plan m1 m2 m3 --members 3 --timer 1s --how terminate --down 3s --wait 2s --ovs 3.7.1",
   );
-  expect(svg).toMatch(/<desc id="map-about">Each down for 3s: from a wait of 20s on nothing is worse/);
-  expect(heatMapSvg(wiped)).toMatch(/>FATAL<.*>in every try</);
-  expect(heatMapSvg(wiped)).toMatch(/Wait until each wiped member has joined.*\. 4 of 6 cells are fatal/);
+  expect(svg).toMatch(/<desc id="map-about">With 3s [^.]* wait of 20s or more/);
+  expect(heatMapSvg(wiped)).toMatch(/>FATAL<.*>in every run</);
+  expect(heatMapSvg(wiped)).toMatch(/Wait until each wiped member has rejoined.*\. 4 of 6 cells are fatal/);
 });
 
 test("the words are the same for a map that came through JSON, as that of the page does", () => {

@@ -49,12 +49,12 @@ const WRONG: readonly (readonly [string, string, string])[] = [
   [
     "an upgrade to what is no release",
     `${head}schedule:\n  - { at: 1s, upgrade: m1, profile: "9.9", down: 3s }\n`,
-    "schedule.0.profile: no release 9.9 is known",
+    "schedule.0.profile: unknown Open vSwitch version 9.9",
   ],
   [
     "two verbs",
     `${head}schedule:\n  - { at: 1s, stop: m1, start: m2 }\n`,
-    "plan.yaml:5:5: schedule.0: a step has one verb, and this one has stop and start",
+    "plan.yaml:5:5: schedule.0: a step can have only one verb, but this step has stop and start",
   ],
   ["no time", `${head}schedule:\n  - { stop: m1 }\n`, "a step needs either a time (at) or a condition (when)"],
   [
@@ -71,7 +71,7 @@ const WRONG: readonly (readonly [string, string, string])[] = [
   ],
   ["no YAML", "version: 1\n  name: : x\n", "plan.yaml:1:10: Nested mappings are not allowed in compact mappings"],
   ["a key twice", `${head}name: y\n`, "plan.yaml:4:1"],
-  ["another version", "version: 2\nname: x\n", "plan.yaml:1:1: version: write version: 1"],
+  ["another version", "version: 2\nname: x\n", "plan.yaml:1:1: version: unsupported"],
 ];
 
 describe("a mistake is told with its line:", () => {

@@ -26,7 +26,7 @@ test("the timeline has a line for each member, the writes and the scale", () => 
 test("the story tells the faults and the leaders in order, and no more lines than asked for", () => {
   const story = storyOf(run);
   expect(story.join("\n")).toMatch(
-    /m1 leads term 1[\s\S]*m1: is killed[\s\S]*m2: is killed[\s\S]*m3: is killed[\s\S]*leads term/,
+    /m1 becomes leader in term 1[\s\S]*m1: is killed[\s\S]*m2: is killed[\s\S]*m3: is killed[\s\S]*becomes leader in term/,
   );
   const short = storyOf(run, { limit: 5 });
   expect(short).toHaveLength(6);

@@ -1,7 +1,7 @@
 /** A verdict says no more than the run has shown. */
 import { expect, test } from "vitest";
 import { outageCauses } from "../src/core.ts";
-import { parseScenario, simulate, timeline } from "../src/index.ts";
+import { findScenario, parseScenario, simulate, timeline } from "../src/index.ts";
 
 const runOf = (text: string): ReturnType<typeof simulate> => simulate(parseScenario(`version: 1\nname: v\n${text}`));
 
@@ -15,7 +15,7 @@ run: { for: 1m }`;
 test("the deadlock of mixed releases is named", () => {
   const run = runOf(upgradeTo("3.5.0"));
   expect(run.verdict).toMatchObject({ word: "outage", text: expect.stringContaining("deadlock") });
-  expect(outageCauses(run).at(-1)?.text).toContain("a release before 3.3 (m2) rejects the pre-votes of m3");
+  expect(outageCauses(run).at(-1)?.text).toContain("before 3.3 (m2) rejects the pre-votes of m3");
   const same = runOf(upgradeTo("3.1.0"));
   expect(same.leader).toBe("m3");
   expect(JSON.stringify([same.verdict, outageCauses(same)])).not.toContain("deadlock");
@@ -24,7 +24,7 @@ test("the deadlock of mixed releases is named", () => {
 test("without a writer, a lost quorum is not judged, and no writes are drawn", () => {
   const schedule = "schedule: [{ at: 5s, restart: m1, down: 60s }, { at: 5s, restart: m2, down: 60s }]";
   const run = runOf(`clients: []\n${schedule}\nrun: { for: 2m }`);
-  expect(run.verdict).toMatchObject({ isJudged: false, text: expect.stringContaining("no writer") });
+  expect(run.verdict).toMatchObject({ isJudged: false, text: expect.stringContaining("no writes") });
   expect(timeline(run)).toContain("writes none");
 });
 
@@ -32,7 +32,7 @@ test("verbs agree with the number of members", () => {
   const wipes = "{ at: 2s, wipe: m1 }, { at: 2s, wipe: m2 }";
   const { verdict, outages } = runOf(`schedule: [{ at: 1s, stop: all, how: powerloss }]`);
   expect([verdict.word, outages[0]?.cause]).toEqual(["outage", "each of m1, m2, m3 loses power"]);
-  expect(runOf(`schedule: [{ at: 1s, stop: all }, ${wipes}]`).verdict.text).toContain("1 has a disk");
+  expect(runOf(`schedule: [{ at: 1s, stop: all }, ${wipes}]`).verdict.text).toContain("only 1 still has");
 });
 
 test("a fixed wait after a wipe is marked as a guess, unless the scenario says how long a join takes", () => {
@@ -41,4 +41,10 @@ test("a fixed wait after a wipe is marked as a guess, unless the scenario says h
   const text = `schedule: [${step("5s", "m2")}, ${step("15s", "m3")}]\nrun: { for: 30s }`;
   expect(runOf(text).verdict.guessesJoin).toBe(true);
   expect(runOf(`${text}\nmodels: { database: 30MB, bandwidth: 100MB/s }`).verdict.guessesJoin).toBeUndefined();
+});
+
+test("after lost writes, the advice names a database file to rebuild from", () => {
+  const { ackedLost, verdict } = simulate(findScenario("s7"), { trace: "none" });
+  expect(ackedLost).toBeGreaterThan(0);
+  expect(verdict.recovery).toMatch(/file of m\d .*cluster-to-standalone/);
 });

@@ -23,49 +23,49 @@ test("a scenario that real servers cannot run is refused, also where there are n
 });
 
 test.each([
-  [["replay", "s1"], "s1 holds no saved failure; write one with: ovnha sim replay s1 --shrink --save FILE"],
-  [["replay", "nothing.yaml"], 'no file and no shipped scenario "nothing.yaml"'],
-  [["replay", "s5", "--shrink", "--save", "/proc/x.yaml"], "--save /proc/x.yaml: this user cannot write it"],
-  [["replay", "s5", "--shrink", "--towards", "glory"], "--towards glory: there is no such outcome"],
-  [["sweep", "s1", "--faults", "3"], "--faults is for random faults, and s1 has its own schedule"],
-  [["sweep", "s1", "--identity-faults"], "--identity-faults is for random faults"],
-  [["sweep", "--save", "no-such-folder/a.yaml"], "there is no folder no-such-folder"],
+  [["replay", "s1"], "`ovnha sim replay s1 --shrink --save FILE`"],
+  [["replay", "nothing.yaml"], 'scenario is named "nothing.yaml"'],
+  [["replay", "s5", "--shrink", "--save", "/proc/x.yaml"], "--save /proc/x.yaml: cannot write"],
+  [["replay", "s5", "--shrink", "--towards", "glory"], "--towards glory: unknown outcome"],
+  [["sweep", "s1", "--faults", "3"], "either --faults or s1"],
+  [["sweep", "s1", "--identity-faults"], "either --identity-faults or s1"],
+  [["sweep", "--save", "no-such-folder/a.yaml"], "no-such-folder does not exist"],
   [["sweep", "--every-state", "--members", "9"], "--every-state needs 2 to 5 members"],
-  [["sweep", "--every-state", "colour=1"], 'there is no limit "colour"'],
-  [["sweep", "--every-state", "wipes=9"], "wipes is a whole number from 0 to 3"],
+  [["sweep", "--every-state", "colour=1"], 'unknown limit "colour"'],
+  [["sweep", "--every-state", "wipes=9"], "wipes must be an integer from 0 to 3"],
   [["run", "s5-wipe-roling"], "did you mean s5-wipe-rolling?"],
   [["run", "mixed-versions"], "did you mean s20-mixed-versions?"],
-  [["run", "s1", "--write", "/proc/x.html"], "--write /proc/x.html: this user cannot write it"],
-  [["run", "s1", "--write", "no-such-folder/a.html"], "there is no folder no-such-folder"],
+  [["run", "s1", "--write", "/proc/x.html"], "--write /proc/x.html: cannot write"],
+  [["run", "s1", "--write", "no-such-folder/a.html"], "no-such-folder does not exist"],
   [["run", "s1", "--write", "a.pdf"], "--write a.pdf: the name must end in .html, .mmd or .ndjson"],
   [["run", "s1", "--write", folder], "the name must end in"],
   [["page", "--write", "package.json"], "--write package.json: the name must end in .html"],
-  [["page", "--write", "no-such-folder/a.html"], "there is no folder no-such-folder"],
-  [["page", "nothing.yaml", "--write", join(folder, "none.html")], 'no file and no shipped scenario "nothing.yaml"'],
-  [["run", "nothing.yaml"], 'no file and no shipped scenario "nothing.yaml"'],
-  [["run", "s1", "--seed", "x"], "Not a whole number"],
+  [["page", "--write", "no-such-folder/a.html"], "no-such-folder does not exist"],
+  [["page", "nothing.yaml", "--write", join(folder, "none.html")], 'scenario is named "nothing.yaml"'],
+  [["run", "nothing.yaml"], 'scenario is named "nothing.yaml"'],
+  [["run", "s1", "--seed", "x"], "whole number"],
   [["run", "s1@1.0"], "1.0"],
-  [["run", "s1@3.8.0"], "no release 3.8.0 is known"],
+  [["run", "s1@3.8.0"], "unknown Open vSwitch version 3.8.0"],
   [["run", "s1", "--compare", "colour=red"], '"colour=red"'],
   [["run", "s5", "--compare", "members=2"], "members=2: "],
   [["twin", "s18"], "s18-power-loss cannot run on real servers here"],
-  [["odds", "--zones", "2,x"], "Not a whole number"],
-  [["odds", "--zones", "3,2", "--members", "3"], "--members 3: --zones has 5 members"],
-  [["odds", "--zone-availability", "140%"], "Not a share"],
+  [["odds", "--zones", "2,x"], "whole number"],
+  [["odds", "--zones", "3,2", "--members", "3"], "--members 3 conflicts with --zones, which adds up to 5"],
+  [["odds", "--zone-availability", "140%"], "Expected a percentage"],
   [["timer", "--stall", "2s", "--stall-p99", "1s"], "--stall-p99 is shorter than --stall"],
-  [["timer", "--stall", "0s"], "stalls: p50 must be above 0"],
+  [["timer", "--stall", "0s"], "median must be above 0"],
   [["plan", "m9"], 'there is no member "m9"'],
   [["plan", "m2", "m2"], "the plan restarts m2 twice"],
   [["plan", "m1,m2,m1"], "the plan restarts m1 twice"],
-  [["plan", "--down", "40"], "Not a time"],
-  [["plan", "--down", "5s,healthy"], '"healthy": Not a time'],
+  [["plan", "--down", "40"], "Expected a duration"],
+  [["plan", "--down", "5s,healthy"], '"healthy": Expected a duration'],
   [["plan", "--down", "2h,5s"], "2h"],
-  [["plan", "--wait", "5s,soon"], '"soon": Not a time'],
-  [["plan", "--wait", "helthy"], "neither healthy nor joined"],
-  [["plan", "--how", "shout"], '"shout" is not a way to stop a server'],
-  [["plan", "--kick"], "use it together with wipe"],
-  [["plan", "--ovs", "9.9"], "no release 9.9 is known: profiles are 2.13 to 2.17, 3.0 to 3.7, 4.0, main, kube-ovn"],
-  [["plan", "--write", "/proc/x.svg"], "--write /proc/x.svg: this user cannot write it"],
+  [["plan", "--wait", "5s,soon"], '"soon": Expected a duration'],
+  [["plan", "--wait", "helthy"], '"healthy" or "joined"'],
+  [["plan", "--how", "shout"], 'stop method "shout"'],
+  [["plan", "--kick"], 'add "wipe"'],
+  [["plan", "--ovs", "9.9"], "9.9; use one of 2.13 to 2.17, 3.0 to 3.7, 4.0, main, kube-ovn"],
+  [["plan", "--write", "/proc/x.svg"], "--write /proc/x.svg: cannot write"],
   [["plan", "--status", "package.json"], "--status package.json: "],
 ])("sim %j is wrong usage", async (args, complaint) => {
   const { code, err } = await sim(...args);
@@ -95,10 +95,10 @@ describe("run", () => {
     const files = ["a.html", "a.mmd", "a.ndjson"].map(file);
     const { code, out } = await sim("run", "s5", "--story", "--write", ...files);
     expect(code).toBe(0);
-    expect(out).toMatch(/^PERMANENT {2}no leader, and none can come/);
+    expect(out).toMatch(/^PERMANENT {2}the quorum is permanently lost/);
     expect(out).toContain("as expected");
     expect(out).toMatch(
-      /cause +2 voters are reachable and 3 are needed, because 3 old ids of m1, m2 and m3 still count/,
+      /cause +2 voters are reachable and 3 are needed, because 3 stale server IDs of m1, m2 and m3 still count/,
     );
     const [html = "", mermaid = "", events = ""] = files.map((path) => readFileSync(path, "utf8"));
     expect(html).toMatch(/id="opening">\{"scenario":.*"s5-wipe-rolling".*"seed":1\}/);
@@ -108,22 +108,20 @@ describe("run", () => {
 
   test("does not call a run without a writer safe", async () => {
     writeFileSync(file("idle.yaml"), "version: 1\nname: idle\nclients: []\nschedule: [{ at: 1s, stop: m2 }]\n");
-    expect((await sim("run", file("idle.yaml"))).out).toMatch(/^not judged {2}no writer/);
+    expect((await sim("run", file("idle.yaml"))).out).toMatch(/^not evaluated .*no writes/);
   });
 
   test("accepts a name in capitals, and says if it ends before the first step", async () => {
     const { code, err } = await sim("run", "S1", "--until", "5s", "--write", file("early.html"));
     expect(code).toBe(0);
-    expect(err).toMatch(
-      /ends after 5\.0 s, before the first step of s1-consecutive-restarts at \d+ s: nothing was done/,
-    );
+    expect(err).toMatch(/after 5\.0 s, before the first step of s1-consecutive-restarts at \d+ s.*--until/);
     expect((await sim("run", "S4")).err).toBe("");
   });
 
   test("compares a scenario with itself under other settings", async () => {
     const { code, out } = await sim("run", "s14", "--compare", "3.1.0", "--seeds", "5");
     expect(code).toBe(0);
-    expect(out).toMatch(/longest time without writes, p50 .*\n[\s\S]*With 3\.1\.0, the longest time without writes is/);
+    expect(out).toMatch(/^With 3\.1\.0, .* of 5 runs[\s\S]*outage, p50/);
   });
 });
 
@@ -133,9 +131,11 @@ describe("plan", () => {
     const axes = ["--wait", "joined,2s", "--down", "10s,3s", "--seeds", "3"];
     const { code, out } = await sim("plan", "m1", "m2", "m3", ...axes, "--wipe", "--write", picture);
     expect(code).toBe(0);
-    expect(out).toMatch(/\nm1, m2, m3 of 3 restarted by terminate, disks wiped; election timer 1s, OVS 3.7.1\n/);
-    expect(out).toMatch(/wait \\ down +3s +10s\n2s +FATAL +FATAL\njoined +FATAL +FATAL\nsmallest wait +- +-\n/);
-    expect(out).toMatch(/^Wait until each wiped member has joined and its old id is kicked: no fixed/);
+    expect(out).toMatch(
+      /\nRestart m1, m2, m3 in a 3-member .*terminate\), disks wiped; election timer 1s, OVS 3.7.1\n/,
+    );
+    expect(out).toMatch(/wait \\ down +3s +10s\n2s +FATAL +FATAL\njoined +FATAL +FATAL\nminimum wait +- +-\n/);
+    expect(out).toMatch(/^Wait until each wiped member has rejoined .* removed\. No fixed/);
     expect(readFileSync(picture, "utf8")).toMatch(/^<svg/);
   });
 
@@ -151,25 +151,25 @@ describe("plan", () => {
 
   test("one question has one number, in the first sentence of a plan and of a table", async () => {
     const question = ["plan", "--members", "5", "--down", "9s", "--seeds", "1", "--how", "exit"];
-    const sentence = "ait at least 10 s from stop to stop if each member is down for 9 s: then only one member is down";
-    expect(await sim(...question)).toMatchObject({ code: 0, out: expect.stringMatching(`^W${sentence}`) });
+    const sentence = "Wait at least 10 s .* down for 9 s.* only one member is down";
+    expect(await sim(...question)).toMatchObject({ code: 0, out: expect.stringMatching(`^${sentence}`) });
     const table = await sim(...question, "--wait", "6s,20s");
-    expect(table.out).toMatch(new RegExp(`^W${sentence}[^]*\\nsmallest wait +10s\\n`));
+    expect(table.out).toMatch(new RegExp(`^${sentence}[^]*\\nminimum wait +10s\\n`));
     // Five members take writes while two are down, but the rule allows only one.
     const tooSoon = await sim(...question, "--wait", "6s");
-    expect(tooSoon).toMatchObject({ code: 1, out: expect.stringMatching(`^Do not follow this plan; w${sentence}`) });
+    expect(tooSoon).toMatchObject({ code: 1, out: expect.stringMatching(`^Do not follow this plan\\. ${sentence}`) });
   });
 
   test("a plan that leaves a ghost is not called safe", async () => {
     const { code, out } = await sim("plan", "m3", "--members", "5", "--down", "3s", "--wipe", "--seeds", "1");
     expect(code).toBe(1);
-    expect(out).toMatch(/Result +not good: .*members that may fail: 2 before the plan, 1 after it/);
+    expect(out).toMatch(/Result +not recommended: .*2 failures before .* 1 afterwards/);
     expect(out).toContain("cluster/kick");
   });
 
   test("the cost of a wipe is named even if nothing is lost", async () => {
     const wiped = ["plan", "m2", "--wipe", "--kick", "--down", "3s", "--seeds", "5"];
-    expect((await sim(...wiped)).out).toContain("4 ids are configured, 3 are needed and 3 servers run: none may fail");
+    expect((await sim(...wiped)).out).toMatch(/3 of 4 with 3 servers .* no failures/);
   });
 
   test("writes the plan as a scenario that run accepts", async () => {
@@ -188,26 +188,26 @@ describe("replay", () => {
   test("if there is nothing to make smaller, it says what to ask for", async () => {
     const { code, err } = await sim("replay", "s5", "--shrink");
     expect(code).toBe(1);
-    expect(err).toContain('Seed 1 of s5-wipe-rolling ends as "permanent"');
+    expect(err).toContain('Seed 1 of s5 ends as "permanent"');
     expect(err).toContain("as the scenario expects");
-    expect(err).toContain("\n  ovnha sim replay s5-wipe-rolling --shrink --towards permanent\n");
+    expect(err).toContain("\n  ovnha sim replay s5 --shrink --seed 1 --towards permanent\n");
     const path = file("small.yaml");
     expect((await sim("replay", "s5", "--shrink", "--towards", "permanent", "--save", path)).code).toBe(2);
     expect(readFileSync(path, "utf8")).toContain("verdict-permanent");
-    expect((await sim("replay", "s5", "--shrink", "--towards", "lost-writes")).err).toContain("not as lost-writes");
+    expect((await sim("replay", "s5", "--shrink", "--towards", "lost-writes")).err).toContain('not as "lost-writes"');
     const again = await sim("replay", path, "--tries", "1");
-    expect(again).toMatchObject({ code: 2, out: expect.stringContaining("The same trace as when it was saved") });
+    expect(again).toMatchObject({ code: 2, out: expect.stringContaining("saved failure exactly") });
   });
 });
 
 test("odds explains its columns, and what zones mean", async () => {
   const never = await sim("odds", "--zones", "3,2");
-  expect(never.out).toContain("zones never fail in this calculation; --zone-availability 99.9%");
-  expect(never.out).toContain("there is no quorum while zone 1 (3 of 5) is down");
+  expect(never.out).toMatch(/zones never fail.*--zone-availability 99\.9%/);
+  expect(never.out).toContain("there is no quorum while zone 1 (3 of 5 members) is down");
   const failing = await sim("odds", "--zones", "2,1", "--members", "3", "--zone-availability", "99.9%");
   expect(failing.out).toMatch(/2\+1 .* 2\.\d+ +\d+\.\d × /);
-  expect(failing.out).toMatch(/losses: how often the quorum is lost/);
-  expect(failing.out).toMatch(/fail-overs: how often only the leader fails/);
+  expect(failing.out).toMatch(/losses: .*quorum loss/);
+  expect(failing.out).toMatch(/failovers: .*only the leader fails/);
   expect(failing.out).not.toContain("never fail");
   expect((await sim("odds", "--zones", "1,1,1", "--zone-availability", "99.9%")).out).toContain(
     "survives the outage of any",
@@ -216,19 +216,19 @@ test("odds explains its columns, and what zones mean", async () => {
 
 test("timer names its assumptions, keeps a timer that is long enough, and bounds what is rare", async () => {
   const guessed = (await sim("timer", "--rtt", "8ms", "--stall", "2s")).out;
-  expect(guessed).toMatch(/^67200 ms is the smallest election timer that is long enough\n/);
-  expect(guessed).toContain("one in 100 longer than 20s (10 × --stall; measure it and give --stall-p99)");
+  expect(guessed).toMatch(/^Raise .* 67200 ms/);
+  expect(guessed).toContain("20s (10 × --stall; measure it and pass --stall-p99)");
   expect(guessed).toContain("grep -E 'Unreasonably long|compaction took' ");
-  expect(guessed).toContain("Assumed: 24 stalls a day");
-  expect(guessed).toContain("Acceptable needless elections: one in 100 days");
+  expect(guessed).toContain("24 leader stalls a day");
+  expect(guessed).toContain("Acceptable spurious elections: one in 100 days");
   expect(guessed).toContain("If no stall is longer than 2s, 3000 ms is enough");
-  expect(guessed).toMatch(/To change it:\n {2}ovnha timer nb 67200ms\n$/);
+  expect(guessed).toMatch(/\n {2}ovnha timer nb 67200ms\n$/);
   const good = (await sim("timer", "--stall", "100ms", "--now", "5s")).out;
-  expect(good).toMatch(/^Keep 5s: 3\d00 ms is the smallest election timer that is long enough\n/);
-  expect(good).not.toContain("To change it");
+  expect(good).toMatch(/^Keep .* 5s\. .* 3\d00 ms/);
+  expect(good).not.toContain("ovnha timer nb");
   expect(parsed((await sim("timer", "--stall", "100ms", "--now", "5s", "--json")).out)["ladderMs"]).toEqual([]);
   const still = (await sim("timer", "--stall", "2s", "--stall-p99", "2s")).out;
-  expect(still).toMatch(/needless elections +fewer than one in 2738 years/);
+  expect(still).toMatch(/spurious elections +fewer than one in 2738 years/);
   expect(still).not.toContain("measure it");
 });
 
@@ -236,7 +236,7 @@ test("random faults with reused ids: broken, made small, saved", async () => {
   const path = file("random.yaml");
   const { code, out } = await sim("sweep", "--seeds", "3000", "--identity-faults", "--save", path);
   expect(code).toBe(2);
-  expect(out).toContain("The smallest schedule that fails");
+  expect(out).toContain("Smallest failing schedule");
   expect(readFileSync(path, "utf8")).toMatch(/^version: 1\nname: random-faults/);
 });
 
@@ -269,4 +269,27 @@ test.each<[row: string, ...args: string[]]>([
       .split("\n")
       .find((line) => line.startsWith(`| ${name} |`)) ?? "";
   expect(Object.keys(printed).filter((key) => key !== "version" && !row.includes(`\`${key}`))).toEqual([]);
+});
+
+test("the command that replay suggests keeps the file, its settings and the seed", async () => {
+  const path = file("my file.yaml");
+  writeFileSync(path, "version: 1\nname: mine\nschedule: [{ at: 1s, stop: m1, how: kill }]\nrun: { for: 60s }\n");
+  const { err } = await sim("replay", `${path}@timer=5s`, "--shrink", "--seed", "7");
+  expect(err).toContain(`ovnha sim replay '${path}@timer=5s' --shrink --seed 7 --towards `);
+});
+
+test.each([
+  ["mine.yaml", "mine", "@timer=5s"],
+  ["copy.yaml", "s5-wipe-rolling", ""],
+  ["me@home.yaml", "mine", ""],
+])("list prints the text of the file %s", async (base, name, settings) => {
+  const text = `version: 1\nname: ${name}\nschedule: [{ at: 1s, mark: my own }]\n`;
+  writeFileSync(file(base), text);
+  expect(await sim("list", `${file(base)}${settings}`)).toMatchObject({ code: 0, out: expect.stringContaining(text) });
+});
+
+test("run wraps its warning on a narrow terminal", async () => {
+  const { err } = await runWith({ isTerminal: true, columns: 60 }, "sim", "run", "s1", "--until", "1s");
+  expect(err).toContain("--until");
+  expect(err.split("\n").filter((line) => line.length > 60)).toEqual([]);
 });

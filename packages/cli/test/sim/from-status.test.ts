@@ -56,10 +56,10 @@ const plan = (...args: readonly string[]): Promise<Ran> => run("sim", "plan", "-
 test("the leader goes last though only a follower was asked, and steps name ids and addresses", async () => {
   const { code, out } = await plan("--status", status("bbbb"));
   expect(code).toBe(0);
-  expect(out).toContain("aaaa, bbbb, cccc; leader aaaa; 0 silent ids; timer 2000 ms");
-  expect(out).toContain("bbbb, cccc, aaaa by terminate");
+  expect(out).toContain("aaaa, bbbb, cccc; leader aaaa; 0 unresponsive servers; election timer 2000 ms");
+  expect(out).toContain("bbbb, cccc, aaaa with SIGTERM");
   expect(out).toContain("1. ovnha restart NAME-OF-bbbb\n");
-  expect(out).toContain("1. on bbbb at tcp:10.0.0.2:6643:\n     kill -TERM");
+  expect(out).toMatch(/steps on bbbb at tcp:10\.0\.0\.2:6643, then on cccc .* on aaaa .*\n {5}kill -TERM/s);
   expect(out).not.toMatch(/\bm\d\b/);
   const json = JSON.parse((await plan("--json", "--status", status("bbbb"))).out) as { live: { labels: object } };
   expect(json.live.labels).toMatchObject({ m2: "m2 (bbbb at tcp:10.0.0.2:6643)" });
@@ -69,13 +69,13 @@ test("while a member is inactive, no other member is restarted", async () => {
   const files = [status("aaaa"), status("bbbb"), status("cccc", { role: "candidate", leader: "unknown" })];
   const { code, out } = await plan("--status", ...files);
   expect(code).toBe(1);
-  expect(out).toContain("cccc at tcp:10.0.0.3:6643 does not take part: ");
-  expect(out).toContain("2 of 3 configured members are active, and 2 are needed: if one more stops, writes stop");
+  expect(out).toContain("cccc at tcp:10.0.0.3:6643 is not participating");
+  expect(out).toMatch(/2 of 3 .* quorum is 2.* one more failure/);
   expect(out).not.toContain("kill -TERM");
   const json = JSON.parse((await plan("--json", "--status", ...files)).out) as Record<string, unknown>;
   expect(json).toMatchObject({
     ...{ version: 1, live: { inactive: [{ member: "m3", id: "cccc" }] }, meetsTarget: false, steps: [] },
-    why: expect.stringContaining("2 of 3 configured members are active, and 2 are needed"),
+    why: expect.stringMatching(/2 of 3 .* quorum is 2/),
   });
 });
 
@@ -84,25 +84,25 @@ test("a leader of an older term is inactive, though it does not know", async () 
   const { code, out } = await plan("bbbb,aaaa,cccc", "--status", ...files);
   expect(code).toBe(1);
   expect(out).toContain(
-    "aaaa at tcp:10.0.0.1:6643 does not take part: it still acts as the leader of term 5, but cccc leads term 6",
+    "aaaa at tcp:10.0.0.1:6643 is not participating in the cluster: it still acts as the leader of term 5, but cccc is the leader of term 6",
   );
   expect(out).not.toContain("kill -TERM");
   const behind = await plan("--status", status("cccc", { term: 5 }), status("aaaa"));
-  expect(behind.out).toContain("it is in term 5, and other members are in term 7");
+  expect(behind.out).toMatch(/in term 5, .* in term 7/);
 });
 
 test("without a majority, writes have stopped", async () => {
   const alone = { role: "candidate", leader: "unknown" };
   const { out } = await plan("--status", status("aaaa", alone), status("bbbb", alone), status("cccc", alone));
-  expect(out).toContain("0 of 3 configured members are active, and 2 are needed: writes have stopped");
+  expect(out).toMatch(/0 of 3 .* quorum is 2.* writes have stopped/);
 });
 
 test("a ghost is kicked by its id, in a step of its own that no gate for whole clusters holds up", async () => {
   const files = (["aaaa", "bbbb", "cccc"] as const).map((id) => status(id, { ghost: true }));
   const { code, out } = await plan("--status", ...files);
   expect(code).toBe(1);
-  const [before, kick] = [out.indexOf("before step 1:"), out.indexOf("cluster/kick OVN_Northbound 9f9f")];
-  const [each, first] = [out.indexOf("before each:"), out.indexOf("  2. on bbbb")];
+  const [before, kick] = [out.indexOf("1. Verify that:"), out.indexOf("cluster/kick OVN_Northbound 9f9f")];
+  const [each, first] = [out.indexOf("1. Wait until:"), out.indexOf("kill -TERM")];
   expect([before, kick, each, first].every((at) => at > 0)).toBe(true);
   expect([before, kick, each, first]).toEqual([before, kick, each, first].toSorted((a, b) => a - b));
 });
@@ -110,7 +110,7 @@ test("a ghost is kicked by its id, in a step of its own that no gate for whole c
 test("without the leader's own answer no id is named for a kick", async () => {
   const files = (["bbbb", "cccc"] as const).map((id) => status(id, { ghost: true }));
   const { out } = await plan("--status", ...files);
-  expect(out).toMatch(/# for every id that no server has\n.*cluster\/kick OVN_Northbound ID\n/);
+  expect(out).toMatch(/# .*each stale server ID\n.*cluster\/kick OVN_Northbound ID\n/);
   expect(out).not.toContain("cluster/kick OVN_Northbound 9f9f");
 });
 
@@ -126,7 +126,7 @@ test("commands are those of the database that was asked; of two, the first or th
   expect(out.split("\n").filter((line) => /^ +(ovs-appctl|kill) /.test(line) && line.length > 80)).toEqual([]);
   const first = await plan("--status", ...files, status("aaaa"));
   expect(first.out).toBe(out);
-  expect(first.err).toContain("only for OVN_Southbound; the text also has OVN_Northbound");
+  expect(first.err).toMatch(/only OVN_Southbound.*OVN_Northbound.*--db/);
   expect(await plan("--db", "sb", "--status", status("aaaa"), ...files)).toMatchObject({ out, err: "" });
   expect(await plan("--db", "nb", "--status", ...files)).toMatchObject({ code: 64 });
   expect(await plan("--db", "nb")).toMatchObject({ code: 64 });
@@ -135,7 +135,7 @@ test("commands are those of the database that was asked; of two, the first or th
 test("members may be named by their ids; what contradicts the answers is refused, another timer is told", async () => {
   const files = [status("aaaa"), status("bbbb"), status("cccc")];
   const named = await plan("cccc,bbbb,aaaa", "--timer", "1s", "--status", ...files);
-  expect(named.out).toContain("cccc, bbbb, aaaa by terminate");
+  expect(named.out).toContain("cccc, bbbb, aaaa with SIGTERM");
   expect(named.out).toContain("timer 2000 ms, changed to 1000 ms by --timer");
   for (const [option, value, said] of [
     ["--members", "5", "3"],
@@ -143,30 +143,39 @@ test("members may be named by their ids; what contradicts the answers is refused
   ] as const) {
     const { code, err } = await plan(option, value, "--status", ...files);
     expect(code).toBe(64);
-    expect(err).toContain(`${option} ${value}: the members report ${said}`);
+    expect(err).toContain(`${option} ${value} conflicts with cluster/status, which shows ${said}`);
   }
 });
 
 test("a file that is not there is named", async () => {
   const { code, err } = await plan("--status", "nope.txt");
   expect(code).toBe(64);
-  expect(err).toContain("--status nope.txt: there is no such file");
+  expect(err).toContain("--status nope.txt: no such file");
 });
 
 test("a wipe that goes well is still told what it costs, and one restart needs no wait", async () => {
   const wiped = await plan("--wipe", "--kick", "--how", "exit");
-  expect(wiped.out).toContain("keep the disks");
-  expect(wiped.out).toContain("4 ids are configured, 3 are needed and 3 servers run: none may fail");
+  expect(wiped.out).toContain("Keep the disks");
+  expect(wiped.out).toMatch(/3 of 4 with 3 servers .* no failures/);
   const one = await plan("m1");
-  expect(one.out).toMatch(/^Follow this plan: /);
-  expect(one.out).toContain("1. on m1:\n");
+  expect(one.out).toMatch(/^Follow this plan\. /);
+  expect(one.out).toContain("steps on m1:\n");
 });
 
 test("the advice to kick a server that may only be down has its warning, also if no plan was found", async () => {
   const file = status("aaaa");
   writeFileSync(file, readFileSync(file, "utf8").replace("->cccc <-cccc", "(->cccc)"));
-  expect((await plan("--status", file)).out).toMatch(/Do this instead.*\nIf a silent server is only down/);
+  expect((await plan("--status", file)).out).toMatch(/Do this instead.*\n\nIf .* only down/);
   const { out } = await plan("--down", "20s", "--status", file);
   expect(out).not.toContain("Do this");
-  expect(out).toMatch(/gone for good, kick it first\n\nIf a silent server is only down or cut off, bring it back/);
+  expect(out).toMatch(/permanently gone, remove .*\n\nIf .* only down.* bring it back/);
+});
+
+test("a table has that warning too, unless the IDs are known to be stale", async () => {
+  const file = status("aaaa");
+  writeFileSync(file, readFileSync(file, "utf8").replace("->cccc <-cccc", "(->cccc)"));
+  const table = async (...args: string[]): Promise<string> => (await plan("--wait", "10s,20s", ...args)).out;
+  expect(await table("--status", file)).toContain("permanently gone");
+  expect(JSON.parse(await table("--json", "--status", file)).answer).toContain("permanently gone");
+  expect(JSON.parse(await table("--json", "--ghosts", "1")).answer).not.toContain("permanently gone");
 });

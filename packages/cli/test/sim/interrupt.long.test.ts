@@ -6,12 +6,12 @@ test.each(["process", "group"] as const)("a table of plans: SIGINT to the %s", a
   const args = ["sim", "plan", "--wait", "5s,10s,20s", "--down", "2s,5s", "--seeds", "10000"];
   const { status, out, err } = await signalled(args, receiver);
   expect({ status, err }).toEqual({ status: 130, err: "" });
-  expect(out).toMatch(/interrupted: this is the result of \d+ of 60000 runs/);
+  expect(out).toMatch(/Interrupted: .* \d+ of 60000 runs/);
 });
 
 test("a terminal sends SIGINT to the whole group of processes, workers among them", async () => {
   const args = ["sim", "sweep", "s1", "--seeds", "1000000", "--workers", "2"];
   const { status, out, err } = await signalled(args, "group");
   expect({ status, err }).toEqual({ status: 130, err: "" });
-  expect(out).toMatch(/interrupted: this is the result of \d+ seeds/);
+  expect(out).toMatch(/Interrupted: .* \d+ runs?/);
 });

@@ -10,16 +10,16 @@ function interrupted(...args: readonly string[]): Promise<Ran> {
 test.each([
   [
     ["sweep", "s1", "--workers", "1", "--seeds", "1000000"],
-    /outage \d+ {3}of \d+ seeds[\s\S]*interrupted: this is the result of \d+ seeds/,
+    /outage \d+ {3}of \d+ runs?[\s\S]*Interrupted: .* \d+ runs?/,
   ],
-  [["sweep", "--seeds", "1000000"], /nothing broke.* in \d+ random schedules/],
-  [["run", "s1", "--compare", "3.1.0"], /pairs/],
+  [["sweep", "--seeds", "1000000"], /No Raft violation in \d+ random/],
+  [["run", "s1", "--compare", "3.1.0"], /shorter in \d+ of \d+ run/],
   [
     // So few runs start no workers; the long test interrupts those.
     ["plan", "--wait", "5s,9s", "--down", "2s", "--seeds", "15"],
-    /\nsmallest wait[\s\S]*interrupted: this is the result of \d of 30/,
+    /\nminimum wait[\s\S]*Interrupted: .* \d of 30/,
   ],
-  [["sweep", "--every-state", "states=20000000,depth=100"], /\d+ states.*interrupted/],
+  [["sweep", "--every-state", "states=20000000,depth=100"], /\d+ state.*interrupted/],
 ])("sim %s", async (args, text) => {
   const { code, out } = await interrupted(...args);
   expect(code).toBe(130);

@@ -15,7 +15,8 @@ test("with few seeds, rows cannot be judged, and none is reported as different",
   const unsure = rows.filter(({ agrees }) => !agrees);
   expect(unsure.length).toBeGreaterThan(0);
   expect(unsure.every(({ isSure }) => !isSure)).toBe(true);
-  expect(out).toContain(`${unsure.length} of ${rows.length} rows cannot be judged`);
+  expect(out).toContain(`agrees with ${rows.length - unsure.length} of ${rows.length} `);
+  expect(out).toContain(`too few to evaluate ${unsure.length} row`);
   expect(out).not.toContain("differs");
   expect(code).toBe(1);
 });

@@ -34,12 +34,17 @@ test.each<[Question, string[]]>([
 
 test("without a majority during a restart, the plan says so", async () => {
   const { out } = await run("sim", "plan", "--members", "1", "--down", "1s", "--seeds", "1");
-  expect(out).toMatch(/Why +each restart stops all writes: 0 of 1 configured servers can vote/);
-  expect(out).toContain("ovnha restart and ovnha replace refuse this");
+  expect(out).toMatch(/Why +each restart stops all writes.*0 of 1/);
+  expect(out).toContain("`ovnha restart` and `ovnha replace` refuse");
   expect(out).not.toContain("ovnha restart m1");
 });
 
 test("the commands are for the Kubernetes cluster that was named", async () => {
   const { out } = await run("sim", "plan", "m2", "--down", "1s", "--seeds", "1", "--context", "lab 2", "--json");
   expect(parsed(out)).toMatchObject({ steps: [{ ovnha: ["ovnha restart m2 --context 'lab 2'"] }] });
+});
+
+test("after a fixed wait, the manual procedure requires the previous member, and does not give up early", async () => {
+  const { out } = await run("sim", "plan", "m2", "m3", "--wait", "10m", "--down", "1s", "--seeds", "1");
+  expect(out).toMatch(/at least 10m ago\n.*previous member is connected again\n.*within 10 min/);
 });

@@ -181,7 +181,7 @@ test("a file is locked while its member runs", async () => {
   expect((await lockState(file)).state).not.toBe("held");
   await using again = await startMember({ file });
   expect(again.address).toBe(cluster.member(1).address);
-  await expect(startCluster({ schema, folder })).rejects.toThrow("exists already");
+  await expect(startCluster({ schema, folder })).rejects.toThrow("already exists");
 });
 
 test("a member ignores a last record that is incomplete, and refuses damage before other records", async () => {
@@ -196,7 +196,7 @@ test("a member ignores a last record that is incomplete, and refuses damage befo
   await member.kill();
   expect(readFileSync(file, "utf8").slice(0, whole.length)).toBe(whole);
   writeFileSync(file, whole.replace('"vote"', '"veto"'));
-  await expect(member.start()).rejects.toThrow(/member1 cannot start: .* is damaged at byte \d+/);
+  await expect(member.start()).rejects.toThrow(/member1 cannot start: .* is corrupt at byte \d+/);
 });
 
 test("members whose clients have only Unix sockets open no port for each other", async () => {

@@ -186,7 +186,7 @@ for (const engine of ["embedded", "ovsdb-server"] as const)
 
 test("ovsdb-server is refused with a clock, and if it is not installed", async () => {
   const options = { engine: "ovsdb-server", schema: LAB } as const;
-  await expect(startCluster({ ...options, clock: new ManualClock() })).rejects.toThrow("has its own clock");
+  await expect(startCluster({ ...options, clock: new ManualClock() })).rejects.toThrow("clock and version");
   vi.stubEnv("PATH", "/bin/nowhere");
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(startCluster(options)).rejects.toThrow("it is not installed; run: apt-get install");

@@ -246,14 +246,16 @@ test("a wait ends at its limit, and reports the state of each member", async () 
   onTestFinished(() => void vi.useRealTimers());
   const waiting = cluster.untilLed({ not: first });
   vi.runAllTimers();
-  await expect(waiting).rejects.toThrow("waited 30 s for a leader other than member0 (member0 leads at index 2)");
+  await expect(waiting).rejects.toThrow(
+    "30 s waiting for a leader other than member0 (member0 is the leader at index 2)",
+  );
 });
 
 test.each([
   [{ members: 0 }, "members is 0; use a whole number from 1 to 15"],
   [{ electionTimerMs: 5 }, "electionTimerMs is 5"],
-  [{ listen: ["ptcp:0"] }, "listen has 1 addresses for 3 members"],
-  [{ folder: "x", clock: new ManualClock() }, "pass either clock or folder"],
+  [{ listen: ["ptcp:0"] }, "expected 3, got 1"],
+  [{ folder: "x", clock: new ManualClock() }, "clock and folder"],
 ])("the options %j are refused", async (options, message) => {
   await expect(startCluster({ schema: LAB, ...options })).rejects.toThrow(message);
 });

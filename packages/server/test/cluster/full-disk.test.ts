@@ -69,7 +69,7 @@ for (const engine of ["embedded", "ovsdb-server"] as const)
       // If its compaction thread ends at once, ovsdb-server replies before it writes, and logs the error instead.
       const logged = () => /\|ovsdb_server\|INFO\|.*No space left/.exec(readFileSync(log, "utf8"))?.[0];
       const said = refusal || (await waitFor(logged, { what: "the compaction to fail" }));
-      expect(said).toMatch(/disk refuses|No space left/);
+      expect(said).toMatch(/could not write the snapshot|No space left/);
       expect(content()).toContain("before");
       expect(content()).not.toContain("xxx");
       expect(readdirSync(disk)).not.toContain("db.tmp");

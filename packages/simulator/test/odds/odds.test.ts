@@ -307,11 +307,11 @@ describe("odds", () => {
   });
 
   test.each([
-    [{ members: 3, zones: [2, 2], mtbfHours: 1, mttrHours: 1 }, "hold 4 members"],
-    [{ members: 0, mtbfHours: 1, mttrHours: 1 }, "members: a whole number"],
-    [{ members: 3, mtbfHours: 0, mttrHours: 1 }, "greater than nothing"],
-    [{ members: 3, mtbfHours: 1, mttrHours: 1, zoneAvailability: 2 }, "share from 0 to 1"],
-    [{ members: 3, mtbfHours: 1, mttrHours: 1, zoneMttrHours: 0 }, "greater than nothing"],
+    [{ members: 3, zones: [2, 2], mtbfHours: 1, mttrHours: 1 }, "add up to 4"],
+    [{ members: 0, mtbfHours: 1, mttrHours: 1 }, "members must be an integer"],
+    [{ members: 3, mtbfHours: 0, mttrHours: 1 }, "greater than 0"],
+    [{ members: 3, mtbfHours: 1, mttrHours: 1, zoneAvailability: 2 }, "between 0 and 1"],
+    [{ members: 3, mtbfHours: 1, mttrHours: 1, zoneMttrHours: 0 }, "greater than 0"],
   ] as const)("refuses %j", (question, complaint) => {
     expect(() => odds(question)).toThrow(ScenarioError);
     expect(() => odds(question)).toThrow(complaint);

@@ -76,13 +76,13 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
 
   test("a malformed or oversized link gets a message, and the page stays usable", async () => {
     await tab.open(`scenario=${"x".repeat(1_000_000)}`);
-    expect(await tab.text("#problem")).toContain(`at most ${LINK_MAX} are read`);
+    expect(await tab.text("#problem")).toContain(`limit is ${LINK_MAX}`);
     const hash = await tab.text("#hash");
     for (const [fragment, message] of [
       ["members=99", "from 1 to 16"],
       ["%E0%A4%A=%", "is not one of"],
       ["ovs=banana", "banana"],
-      ['scenario={"version":', "cut short"],
+      ['scenario={"version":', "truncated"],
       [`scenario=${"[".repeat(15_000)}${"]".repeat(15_000)}`, "cannot be played"],
       [`how=${encodeURIComponent(MARKUP)}`, MARKUP],
     ] as const) {
@@ -123,10 +123,10 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
     expect(await tab.texts("#explanation > .note.bad:first-child h2")).toHaveLength(1);
     await tab.choose("#choice-wipe", "true");
     await tab.click("#from-paste-0");
-    // A status does not show whether a silent server has lost its disk, so the page draws it as down.
-    expect(await tab.text("#verdict")).toContain("This run takes cccc (here m4) for down");
-    expect(await tab.texts(".ring .ghost")).toEqual([]);
-    const choices = { ...FIRST_CHOICES, ghosts: 1, electionTimerMs: 5000, silentIds: ["cccc"] };
+    // Another server has the address of cccc, so that ID is stale.
+    expect(await tab.text("#verdict")).toContain("starts with 1 stale server ID");
+    expect(await tab.texts(".ring .ghost")).toEqual(["old m4"]);
+    const choices = { ...FIRST_CHOICES, ghosts: 1, electionTimerMs: 5000 };
     expect(await tab.text("#hash")).toBe(simulate(scenarioOf({ choices, clicks: [], seed: 1 })).traceHash);
   });
 

@@ -175,7 +175,7 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
       expect([await count(".vote.reachable"), await count(".ring .ghost")]).toEqual([reachable, ghosts]);
       expect(await tab.text("#votes b")).toContain(`needs ${needed} of`);
       expect(await tab.text("#now")).toContain(moment.cause.text);
-      const stopped = moment.cause.leader === undefined ? "Writes are stopped." : "A client waits.";
+      const stopped = moment.cause.leader === undefined ? "Writes are stopped." : "A client is waiting.";
       expect((await tab.text("#now b")) === stopped).toBe(areWritesStopped);
     }
   });

@@ -5,7 +5,7 @@ import { fragmentOf, LINK_MAX, placeOf } from "../../src/page/link.ts";
 import { explain } from "../../src/page/paste.ts";
 import { Player } from "../../src/page/player.ts";
 import { Service } from "../../src/page/service.ts";
-import { calmStory, FIRST_CHOICES, scenarioOf, type Story, withClick } from "../../src/page/story.ts";
+import { calmStory, FIRST_CHOICES, IF_ONLY_DOWN, scenarioOf, type Story, withClick } from "../../src/page/story.ts";
 import { TOUR } from "../../src/page/tour.ts";
 import { writeScenario } from "../../src/scenario/file.ts";
 import { STATUS_ONE_DOWN, STATUS_WITH_GHOST } from "./samples.ts";
@@ -81,7 +81,7 @@ test("a plan that leaves a ghost is not called good", () => {
   expect(answer.isGood).toBe(false);
   expect(playerOf("members=5&ghosts=1&how=exit&down=2s&wait=12s").overview.answer).toMatchObject({
     isGood: false,
-    headline: expect.stringContaining("a ghost remains"),
+    headline: expect.stringContaining("stale server ID remains"),
   });
 });
 
@@ -140,21 +140,21 @@ describe("a link", () => {
   });
 
   test.each([
-    ["x".repeat(LINK_MAX + 1), "at most 32000 are read"],
+    ["x".repeat(LINK_MAX + 1), "limit is 32000"],
     ["colour=red", '"colour" is not one of'],
     ["members=17", "a whole number from 1 to 16"],
     ["members=16&ghosts=1", "at most 16"],
-    ["silent=m3", "server ids such as"],
+    ["silent=m3", "server IDs such as"],
     ["seed=-1", "a whole number"],
     ["at=1e99", "must be seconds"],
     ["wait=soon", "a time such as 20s"],
     ["wipe=maybe", "yes or no"],
-    ["how=gently", "is not a way to stop"],
+    ["how=gently", 'stop method "gently"'],
     ["ovs=banana", "banana"],
     ["did=1-constructor-m1", "an action such as"],
     ["did=1-kill-m9", "m9"],
     ["did=1-cut-m1", "cut"],
-    ['scenario={"version":1', "cut short"],
+    ['scenario={"version":1', "truncated"],
     ["scenario=7", /./],
   ])("is refused with a reason: %.30s", (fragment, reason) => {
     const read = (): unknown => scenarioOf(placeOf(fragment).story);
@@ -165,16 +165,16 @@ describe("a link", () => {
 
 test("a pasted status is explained, and becomes choices", () => {
   const { lines, starts } = explain(STATUS_WITH_GHOST);
-  expect(lines[0]).toContain("3 of 4 voters are needed");
+  expect(lines[0]).toContain("quorum is 3 of 4");
   expect(starts).toMatchObject([{ story: { choices: { members: 3, ghosts: 1, electionTimerMs: 5000 } } }]);
-  expect(explain("hello")).toMatchObject({ lines: [expect.stringContaining("no status")], starts: [] });
+  expect(explain("hello")).toMatchObject({ lines: [expect.stringContaining("No cluster/status")], starts: [] });
   expect(() => explain("x".repeat(9_000_000))).toThrow("more than 8388608 characters");
 });
 
 test("a silent server keeps its real id, and may be only down", () => {
   const { headline, isGood, lines, starts } = explain(STATUS_ONE_DOWN);
   expect({ headline, isGood }).toEqual({ headline: "Warning", isGood: false });
-  expect(lines).toContainEqual(expect.stringMatching(/^Silent: 0996\. If a silent server is only down/));
+  expect(lines).toContainEqual(expect.stringMatching(/^Not responding: 0996\. If .* only down/));
   const story = starts[0]?.story as Story;
   expect(story.choices).toEqual({
     ...FIRST_CHOICES,
@@ -185,10 +185,10 @@ test("a silent server keeps its real id, and may be only down", () => {
   });
   const player = new Player(story);
   expect(player.momentAt(5e6).members[2]).toMatchObject({ name: "m3", state: "down" });
-  expect(player.overview.answer.lines[0]).toMatch(/^This run takes 0996 \(here m3\) for down.* bring it back/);
-  expect(player.overview.answer.lines.at(-1)).toBe("To repair it: start m3.");
+  expect(player.overview.answer.lines[0]).toMatch(/0996 \(here m3\) as down.* bring it back/);
+  expect(player.overview.answer.lines.at(-1)).toBe("To recover: start m3.");
   const kicked = new Player({ ...story, choices: { ...story.choices, kick: true } });
-  expect(kicked.overview.answer.lines[0]).toContain("for gone for good");
+  expect(kicked.overview.answer.lines[0]).toContain("as permanently gone");
   expect(kicked.run.quorum.configured).toBe(2);
 });
 
@@ -199,5 +199,28 @@ test("a log that decides the verdict of a paste is mentioned", () => {
 test("a status without its last line is called cut short, and is not simulated", () => {
   const { lines, starts, isGood } = explain(STATUS_WITH_GHOST.replace(/.*\n$/, ""));
   expect({ starts, isGood }).toEqual({ starts: [], isGood: false });
-  expect(lines[0]).toContain("cut short");
+  expect(lines[0]).toContain("truncated");
+});
+
+const wipedIn = (story: Story): string[] =>
+  scenarioOf(story).steps.flatMap(({ action }) => (action.do === "wipe" ? [action.target] : []));
+
+test("an ID at the address of a running member is stale, and its server is not to be started", () => {
+  const story = explain(STATUS_WITH_GHOST).starts[0]?.story as Story;
+  expect(story.choices.silentIds).toBeUndefined();
+  expect(wipedIn(story)).toEqual(["m4"]);
+  expect(new Player(story).overview.answer.lines.join("\n")).not.toContain("start m4");
+});
+
+test("of a stale ID and a server that is down, only the first is wiped, also through a link", () => {
+  const down = "    eeee (eeee at tcp:10.0.0.4:6643) next_index=12 match_index=11 last msg 3600000 ms ago\n";
+  const story = explain(STATUS_WITH_GHOST + down).starts[0]?.story as Story;
+  expect(story.choices).toMatchObject({ members: 3, ghosts: 2, silentIds: ["eeee"] });
+  expect(wipedIn(story)).toEqual(["m5"]);
+  expect(wipedIn(placeOf(fragmentOf({ story, atUs: 0 })).story)).toEqual(["m5"]);
+});
+
+test("the advised wait ends with a warning if a server may be only down", async () => {
+  const { text } = await new Service().advise({ ...FIRST_CHOICES, downMs: 2000, ghosts: 1, silentIds: ["0996"] });
+  expect(text.slice(-IF_ONLY_DOWN.length)).toBe(IF_ONLY_DOWN);
 });

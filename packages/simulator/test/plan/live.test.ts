@@ -53,7 +53,7 @@ describe("a member without a status", () => {
     ]);
     const linked = liveCluster([three([[/Connections: .*/, "Connections: ->aaaa <-aaaa ->cccc <-cccc"]])]);
     expect(linked).toMatchObject({ members: 3, ghosts: 0 });
-    expect(linked.withoutStatus).toContainEqual({ id: "cccc", isAlive: true, why: "it has a session to bbbb" });
+    expect(linked.withoutStatus).toContainEqual({ id: "cccc", isAlive: true, why: "it is connected to bbbb" });
   });
 
   test("is not alive because of an outgoing session or an old message", () => {
@@ -98,7 +98,7 @@ describe("a member that runs is inactive", () => {
       return liveCluster([leader, status("bbbb"), status("dddd")]).inactive.map(({ why }) => why);
     };
     expect(inactive(12_000)).toEqual([]);
-    expect(inactive(12_001)).toEqual(["the leader received its last message 12001 ms ago"]);
+    expect(inactive(12_001)).toEqual([expect.stringMatching(/leader .* 12(\.0)? s ago/)]);
   });
 
   test("and blocks every plan, without commands", async () => {
@@ -106,8 +106,10 @@ describe("a member that runs is inactive", () => {
     const advice = await planWait(liveCluster(statuses));
     expect(advice).toMatchObject({ asked: { word: "blocked" }, meetsTarget: false, instead: undefined, steps: [] });
     expect(advice.asked.outageMs.max).toBe(Number.POSITIVE_INFINITY);
-    expect(advice.why).toContain("m3 (dddd at tcp:10.0.0.3:6643) does not take part: it is a candidate");
-    expect(advice.why).toContain("2 of 4 configured members are active, and 3 are needed: writes have stopped");
+    expect(advice.why).toContain(
+      "m3 (dddd at tcp:10.0.0.3:6643) is not participating in the cluster: it is a candidate",
+    );
+    expect(advice.why).toMatch(/2 of 4 .* quorum is 3.* writes have stopped/);
   });
 });
 
@@ -136,13 +138,13 @@ Servers:
 
 test("statuses that do not belong together are refused", () => {
   const [one, other] = [status("aaaa"), status("bbbb", [[/d8b5/g, "e9c6"]])];
-  expect(() => liveCluster([one, one])).toThrow("two statuses come from server aaaa");
+  expect(() => liveCluster([one, one])).toThrow("aaaa appears twice");
   expect(() => liveCluster([one, other])).toThrow("different clusters (d8b5, e9c6)");
   const southbound = status("bbbb", [["OVN_Northbound", "OVN_Southbound"]]);
   expect(() => liveCluster([one, southbound])).toThrow("different databases (OVN_Northbound, OVN_Southbound)");
   expect(() => liveCluster([])).toThrow(ScenarioError);
   expect(() => liveCluster([status("aaaa", [[/Server ID: .*/, "Server ID: eeee (eeee0000)"]])])).toThrow(
-    "none of the statuses comes from a configured member",
+    "outside the Raft configuration",
   );
 });
 
@@ -178,7 +180,7 @@ describe("an observation", () => {
   test("is a question for the planner", async () => {
     const live = liveCluster(observation(true));
     expect(live).toMatchObject({ database: "OVN_Northbound", members: 3, ghosts: 0, inactive: [] });
-    expect(live.withoutStatus).toEqual([{ id: "dddd", isAlive: true, why: "it answers clients" }]);
+    expect(live.withoutStatus).toEqual([{ id: "dddd", isAlive: true, why: "it responds to clients" }]);
     const advice = await planWait({ ...live, seeds: 3, downMs: 1000, how: "exit", findsWait: false });
     expect(advice.meetsTarget).toBe(true);
     expect(advice.steps.map(({ member }) => member)).toEqual(["m2", "m3", "m1"]);

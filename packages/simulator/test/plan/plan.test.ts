@@ -34,7 +34,7 @@ describe("planWait", () => {
     const found = await planWait({ ...MASTERS, wipe: true, wait: "joined", findsWait: false });
     expect(found.asked).toMatchObject({ word: "fatal", fatalShare: 1 });
     expect(found.fatalStep).toBe(3);
-    expect(found.why).toContain("its old id stays configured");
+    expect(found.why).toContain("old ID still counts");
     expect(found.instead).toMatchObject({ wipe: true, kick: true, wait: "healthy" });
     expect(found.instead?.word).not.toBe("fatal");
     expect(found.steps.map(({ member }) => member)).toEqual(["m3", "m2", "m1"]);
@@ -57,7 +57,7 @@ describe("planWait", () => {
   test("a plan that leaves a ghost is not good, though writes never stop", async () => {
     const found = await planWait({ ...MASTERS, members: 5, order: ["m3"], wipe: true });
     expect(found).toMatchObject({ meetsTarget: false, asked: { word: "safe", end: { spare: 1, ghosts: 1 } } });
-    expect(found.answer).toMatch(/^Do not follow this plan; kick the old id of each wiped member: then /);
+    expect(found.answer).toMatch(/^Do not follow this plan\. Instead, remove each .* old server ID\. /);
     expect(found.instead).toMatchObject({ kick: true, end: { spare: 2, ghosts: 0 } });
     expect(found.steps[0]?.ovnha).toEqual(["ovnha replace m3 --accept still-alive"]);
   });
@@ -65,15 +65,15 @@ describe("planWait", () => {
   test.each([7000, 600_000])("names and approves no fixed wait between wiped members: %i ms", async (wait) => {
     const found = await planWait({ wipe: true, kick: true, down: "6s", wait, timer: "5s", profile: "3.5.0", seeds: 2 });
     expect(found).toMatchObject({ meetsTarget: false, smallestWaitMs: undefined, instead: { wait: "healthy" } });
-    expect(found.answer).toMatch(/^Do not follow this plan; wait until each wiped member has joined and its old id is/);
+    expect(found.answer).toMatch(/^Do not follow this plan\. .*until each wiped member has rejoined .* removed/);
     expect(found.why).toContain("no fixed wait is safe");
   });
 
   test("is refused with words", async () => {
-    await expect(planWait({ ...MASTERS, order: [] })).rejects.toThrow("restarts no member");
+    await expect(planWait({ ...MASTERS, order: [] })).rejects.toThrow("order is empty");
     await expect(planWait({ ...MASTERS, order: ["m9"] })).rejects.toThrow(ScenarioError);
     await expect(planWait({ ...MASTERS, order: ["m2", "m3", "m2"] })).rejects.toThrow("restarts m2 twice");
-    await expect(planWait({ ...MASTERS, kick: true })).rejects.toThrow("use it together with wipe");
+    await expect(planWait({ ...MASTERS, kick: true })).rejects.toThrow('add "wipe"');
   });
 });
 
@@ -135,7 +135,9 @@ describe("advise", () => {
   });
 
   test("what no timer helps against is said", async () => {
-    expect(() => advise({ stalls: { p50Ms: 400_000, p99Ms: 4_000_000, perDay: 24 } })).toThrow("shorten the stalls");
+    expect(() => advise({ stalls: { p50Ms: 400_000, p99Ms: 4_000_000, perDay: 24 } })).toThrow(
+      "reduce the leader's stalls",
+    );
     expect(advise({ members: 2, stalls }).notes.join()).toContain("fewer than three");
   });
 });

@@ -63,7 +63,7 @@ test("scenarios that processes cannot run say why", () => {
   const cut = parseScenario(
     "version: 1\nname: g\ncluster: { members: 3 }\ngroups: [{ name: nb }, { name: sb }]\nschedule: [{ at: 1s, cut: [m1, m2] }]\n",
   );
-  if (canNetns()) expect(whyNot(cut)).toContain("it has groups");
+  if (canNetns()) expect(whyNot(cut)).toContain("database groups");
   const slow = parseScenario(
     "version: 1\nname: g\ncluster: { members: 3 }\ngroups: [{ name: nb }, { name: sb, snapshot: 4s }]\nschedule: [{ at: 1s, compact: m1 }]\n",
   );

@@ -40,7 +40,7 @@ test("one of two cuts is healed by its name", () => {
 test("a step is left out unless its condition holds", () => {
   const r = run(["at: 5s, if: m2.leads, stop: m2, as: it", "at: 6s, if: m1.leads, stop: m1", "at: 7s, start: it"]);
   expect(r.members.map(({ up }) => up)).toEqual([false, true, true]);
-  expect(marks(r)).toContain("skipped stop: m2.leads does not hold");
+  expect(marks(r)).toContain("skipped stop: the condition m2.leads is not met");
 });
 
 test("a write through one member, and what came of it", () => {

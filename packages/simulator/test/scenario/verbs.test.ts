@@ -200,9 +200,9 @@ const VERBS: Readonly<Record<string, () => void>> = {
   expect: () => {
     const r = run("at: 10s, expect: { leader: false, configured: 7, connected: m2, clusters: 2 }");
     expect(r.checkpoints[0]?.failed).toEqual([
-      "there is a leader",
-      "3 servers are configured, not 7",
-      "there are 1 clusters, not 2",
+      "there is a leader, expected none",
+      "3 servers are configured, expected 7",
+      "found 1 cluster, expected 2",
     ]);
   },
 };

@@ -57,14 +57,17 @@ test("a server that was frozen reads what a peer sent before it died", () => {
 
 test("advice: members that are all leaving never elect a leader, and a restart heals that", () => {
   const { verdict } = run(["at: 5s, leave: all"]);
-  expect(verdict).toMatchObject({ word: "outage", recovery: expect.stringMatching(/^restart m1, m2, m3: /) });
+  expect(verdict).toMatchObject({
+    word: "outage",
+    recovery: expect.stringMatching(/^restart m1, m2, m3 .*cluster\/leave/),
+  });
   expect(run(["at: 5s, leave: all", "at: 20s, restart: all, down: 1s"], { forS: 60 }).leader).toBeDefined();
 });
 
 test("advice: without any file there is nothing to count", () => {
   expect(run(["at: 5s, wipe: all"]).verdict).toEqual({
     word: "permanent",
-    text: "no leader, and none can come: no member has a database file",
+    text: expect.stringContaining("no member has a database file"),
     recovery: "restore the database from a backup",
   });
 });

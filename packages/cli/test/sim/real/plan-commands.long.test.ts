@@ -73,8 +73,8 @@ describe.skipIf(realOvs() === "skip")("the commands of a plan", () => {
       },
       { what: "a plan with a kick", pauseMs: () => 2000 },
     );
-    expect(out).toMatch(/only if it is gone for good.*\n +1\. ovnha kick/);
-    expect(await plan(lab, "m4")).toMatchObject({ code: 64, err: expect.stringContaining("no member that answers") });
+    expect(out).toMatch(/only if .* permanently gone(.*\n){1,4} +1\. ovnha kick/);
+    expect(await plan(lab, "m4")).toMatchObject({ code: 64, err: expect.stringContaining("m4 is not a member") });
     const [kick = ""] = commandsIn(out);
     // The command refuses until the member has been silent for long enough.
     const isReady = async (): Promise<boolean> => (await type(lab, ...kick.split(" "), "--dry-run")).code === 0;
