@@ -71,7 +71,7 @@ const passed = (...times: readonly number[]): DrillRecord[] =>
 
 test("a pause is slower if it is twice the median, and a second longer", () => {
   expect(whySlower([pause(1_301)], passed(20, 9_000, 300))).toBe(
-    `${SB} paused for 1301 ms in the hand-over, and usually for 300 ms`,
+    `${SB} paused for 1.3 s during the leadership transfer (usually 300 ms)`,
   );
   expect(whySlower([pause(1_300)], passed(20, 9_000, 300))).toBeUndefined();
   expect(whySlower([pause(6_000)], passed(3_000, 3_000, 3_000))).toBeUndefined();

@@ -16,7 +16,7 @@ test("a read that hangs is awaited once, is not started again, and ends the old 
   expect([await first, await source.get(hang, 2_000)]).toEqual([1, 1].map((value) => ({ isUp: true, value })));
   await vi.advanceTimersByTimeAsync(29_000);
   expect([await source.get(hang, 2_000), await source.get(hang, 2_000)]).toEqual([{ isUp: false }, { isUp: false }]);
-  expect(failures).toEqual(["no answer within 30 s"]);
+  expect(failures).toEqual([expect.stringContaining("within 30 s")]);
   answer(2);
   await vi.advanceTimersByTimeAsync(20_000);
   // The source rests as long as the read took.

@@ -119,7 +119,7 @@ test.each<[string, Partial<World>, string[], boolean?]>([
   ["it shares a pod with the other database", {}, [], true],
 ])("what is done to a dead joiner if %s", async (_name, changes, expected, isShared) => {
   const { done, run } = scene(changes, isShared);
-  const end = expected.includes("kick") ? "the join was taken back" : "it still counts for the majority";
+  const end = expected.includes("kick") ? "join was undone" : "still counts toward the quorum";
   await expect(forward(run, () => {})).rejects.toThrow(end);
   expect(done).toEqual(expected);
 });

@@ -49,9 +49,7 @@ describe("the journal", () => {
 
   test("damaged in its middle, it is refused by line", () => {
     const lines = TEXT.split("\n");
-    expect(() => parseJournal([lines[0], "{", ...lines.slice(2)].join("\n"), "/w/j")).toThrow(
-      /\/w\/j:2: a line in the middle is damaged/,
-    );
+    expect(() => parseJournal([lines[0], "{", ...lines.slice(2)].join("\n"), "/w/j")).toThrow(/\/w\/j:2: .*corrupt/);
     expect(() => parseJournal(TEXT.replace('"begun"', '"began"'), "j")).toThrow(/j:2/);
   });
 });

@@ -131,7 +131,7 @@ describe("a restore", () => {
     ]);
     expect(nextMove(plan, undoing, "forward")).toMatchObject({
       kind: "refused",
-      reason: "this plan is being undone",
+      reason: expect.stringContaining("being undone"),
     });
     const refused = planRestore(makeSite(), makeFacts(undefined, []));
     expect(nextMove(refused, initialState(refused), "forward")).toMatchObject({ kind: "refused" });

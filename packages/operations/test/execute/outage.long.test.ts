@@ -81,7 +81,7 @@ describe.skipIf(sshd === undefined).sequential("while ssh is lost", () => {
     const onProgress = (progress: Progress): void => {
       if (progress.type !== "note") return;
       notes.push(progress.text);
-      if (progress.text.includes("cannot be reached")) onWait?.();
+      if (progress.text.startsWith("cannot reach")) onWait?.();
     };
     const plan = makePlan(new SampleCluster().observation(), { kind: "recovery", title: "", databases: [], steps });
     return execute(plan, { site: siteOf(), workFolder: join(home, "work"), confirm, onProgress, ...options });
@@ -97,7 +97,7 @@ describe.skipIf(sshd === undefined).sequential("while ssh is lost", () => {
       reopen();
     };
     expect(await run([stop(), next()], { at: "move", onWait })).toMatchObject({ outcome: "done" });
-    expect(notes).toEqual([expect.stringMatching(/cannot be reached; waiting up to 300 s/)]);
+    expect(notes).toEqual([expect.stringMatching(/^cannot reach .* up to 5 min/)]);
     expect([logged("next"), claims()]).toEqual([NAMES, []]);
   });
 
@@ -125,7 +125,7 @@ describe.skipIf(sshd === undefined).sequential("while ssh is lost", () => {
         writeFileSync(join(home, "log"), "");
         for (const port of ports) void port.refuse();
       }
-      if (progress.type !== "note" || !progress.text.includes("cannot be reached")) return;
+      if (progress.type !== "note" || !progress.text.startsWith("cannot reach")) return;
       expireClaims();
       for (const file of claims()) rmSync(file);
       reopen();

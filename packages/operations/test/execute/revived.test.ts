@@ -91,8 +91,8 @@ test.each(["convert.nb", "stop"])(
 
     expect(await execute(plan, options)).toMatchObject({
       outcome: "stopped",
-      reason: expect.stringContaining("OVN_Northbound works: 3 of 3 members are connected"),
-      remedy: expect.stringMatching(/^leave the servers running, and undo this plan/),
+      reason: expect.stringContaining("OVN_Northbound is working (3 of 3 members are connected"),
+      remedy: expect.stringMatching(/^leave the servers running, and undo/),
     });
     expect([bytes(), world.running.size]).toEqual([before, 3]);
     expect(await execute(plan, { ...options, undo: true })).toMatchObject({ outcome: "undone" });

@@ -35,7 +35,7 @@ describe("contain", () => {
     // m3 had joined the accident, until its disk was mounted.
     const mounted = (state: State) => state.cluster(OTHER, [1, 2, 3]).set(3, new State(3, state.database).members[2]!);
     const unborn = both({ ...outgrown.clusters.nb, [OTHER]: { ...young, totalRows: 900, bornMs: undefined } });
-    expect(last(mounted, { ...outgrown, clusters: unborn }).text).toContain("as the site's own");
+    expect(last(mounted, { ...outgrown, clusters: unborn }).text).toContain("recorded as the original cluster");
     for (const more of [outgrown, { ...outgrown, history: undefined }])
       expect(last(mounted, more).state).toBe("needs-person");
   });
@@ -48,7 +48,7 @@ describe("contain", () => {
     const stopped = (state: State) => firstAlone(state).with("dead", 1);
     expect(last(stopped, rivals())).toMatchObject({ state: "acting", key: "rejoin m1" });
     expect(last(stopped, { ...rivals(), may: ["rejoin", "rebuild"] }).state).toBe("needs-person");
-    expect(last(stopped, { ...rivals(), m1: { ...DISK, isRoot: true } }).text).toContain("may not be mounted");
+    expect(last(stopped, { ...rivals(), m1: { ...DISK, isRoot: true } }).text).toContain("its disk is mounted");
   });
 
   test("alerts when it is needed again after three successes", () => {

@@ -152,29 +152,39 @@ describe("it leaves to a person", () => {
   };
   const shared = siteWith((member) => ({ start: [["up", member]], stop: [["down", member]] }));
   test.each<[string, Fault, Case, RegExp]>([
-    ["a rebuild", (one) => leaderless(wipe(one, 1, 2), 3), {}, /only a rebuild/],
+    ["a rebuild", (one) => leaderless(wipe(one, 1, 2), 3), {}, /only by rebuilding/],
     ["any repair while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot read .* node2/],
     ["a silent host that is not retired", down, { wanted: 2 }, new RegExp(addressOf(3))],
     [
       "a retired host that still runs",
       () => {},
       { wanted: 2, keeper: { ...ALL, retired: ["10.0.0.3"] } },
-      /is retired/,
+      /keeper\.retired/,
     ],
     [
       "a start beside a second cluster",
       (one) => leaderless(rival(one, 3).kill(2), 1),
       { rows: { sb: { [OTHER]: 0 } } },
-      /second cluster on node3/,
+      /second cluster is running on node3/,
     ],
-    ["a fourth member", (one) => wipe(unlist(one, 4), 4), { size: 4 }, /larger/],
-    ["a member that has left", (one) => withFile(one.kill(3), 3, { hasLeft: true }), {}, /file of node3/],
-    ["a damaged file", (one) => withFile(one.kill(3), 3, { damage: "bad hash" }), {}, /file of node3/],
+    ["a fourth member", (one) => wipe(unlist(one, 4), 4), { size: 4 }, /increase the quorum/],
+    [
+      "a member that has left",
+      (one) => withFile(one.kill(3), 3, { hasLeft: true }),
+      {},
+      /replace the database file on node3/,
+    ],
+    [
+      "a damaged file",
+      (one) => withFile(one.kill(3), 3, { damage: "bad hash" }),
+      {},
+      /replace the database file on node3/,
+    ],
     [
       "a server that votes, but has lost its file",
       (one) => one.disk(3, { process: "running", freeBytes: 2 ** 40 }),
       {},
-      /file of node3/,
+      /replace the database file on node3/,
     ],
     ["a command that also stops the other database", wiped, { site: shared }, /would stop OVN_Northbound on node3/],
     ["a start that has no command", down, { site: BY_HAND }, /no command/],

@@ -29,8 +29,8 @@ describe("a disk that may not be mounted", () => {
   test("keeps its id, also with a keeper that has never seen it", () => {
     expect(last(wiped)).toMatchObject({ state: "acting", key: "rejoin m1" });
     expect(last(wiped, { volumes: {} })).toMatchObject({ state: "acting", key: "rejoin m1" });
-    expect(last(wiped, { m1: ROOT }).text).toContain("than before, so its disk may not be mounted");
-    expect(last(wiped, { m1: ROOT, volumes: {} }).text).toContain("than that of other members");
+    expect(last(wiped, { m1: ROOT }).text).toContain("file system than before");
+    expect(last(wiped, { m1: ROOT, volumes: {} }).text).toContain("than on the other members");
   });
 
   test("is remembered for as long as its id is listed, whatever has joined from the empty folder", () => {
@@ -57,24 +57,24 @@ describe("rebuild", () => {
 
   test.each<[string, (state: State) => State, Case, string]>([
     ["a host is unreachable", (state) => state.with("wiped", 1).with("unreachable", 2), {}, "cannot read"],
-    ["the survivor is stale", twoWiped, { history: seen(LAST + 1) }, `seen entry ${LAST + 1} committed`],
-    ["the survivor's entries are of an older term", twoWiped, { history: seen(LAST, 8) }, "in term 8"],
-    ["the log was cut before", twoWiped, { history: seen(LAST, 7, { cutTo: 1 }) }, "lost committed entries before"],
-    ["the keeper has no memory", twoWiped, { history: undefined }, "never observed a working"],
-    ["it has never seen the disks", twoWiped, { volumes: {} }, "never seen the file of m1"],
-    ["a folder is on the root now", twoWiped, { m1: { ...DISK, isRoot: true } }, "may not be mounted"],
-    ["a folder's disk has another size", twoWiped, { m1: { ...DISK, sizeBytes: 2e9 } }, "may not be mounted"],
+    ["the survivor is stale", twoWiped, { history: seen(LAST + 1) }, `saw entry ${LAST + 1} committed`],
+    ["the survivor's entries are of an older term", twoWiped, { history: seen(LAST, 8) }, "term 8 or later"],
+    ["the log was cut before", twoWiped, { history: seen(LAST, 7, { cutTo: 1 }) }, "lost committed"],
+    ["the keeper has no memory", twoWiped, { history: undefined }, `never seen the ${NB} cluster`],
+    ["it has never seen the disks", twoWiped, { volumes: {} }, "never seen the database file on m1"],
+    ["a folder is on the root now", twoWiped, { m1: { ...DISK, isRoot: true } }, "its disk is mounted"],
+    ["a folder's disk has another size", twoWiped, { m1: { ...DISK, sizeBytes: 2e9 } }, "its disk is mounted"],
     ["a backup is ahead", twoWiped, { backups: spares({ index: LAST + 1 }) }, "only in a backup"],
     ["only a backup is left", (state) => state.with("wiped", 1, 2, 3), { backups: spares({}) }, "only in a backup"],
     [
       "a later backup has another id",
       twoWiped,
       { backups: spares({ cid: idOf(7), takenMs: 9 }) },
-      "another cluster ID",
+      "different cluster ID",
     ],
-    ["a file is damaged", (state) => state.with("wiped", 1).with("damaged", 2), {}, "m2 is damaged"],
+    ["a file is damaged", (state) => state.with("wiped", 1).with("damaged", 2), {}, "m2 is corrupt"],
     ["the plan needs --accept", founding, rivals(600), "cannot be merged"],
-    ["an operator's plan is open", twoWiped, { hosts: { records: [record("stopped")] } }, "of an operator"],
+    ["an operator's plan is open", twoWiped, { hosts: { records: [record("stopped")] } }, "will not take over"],
   ])("is refused if %s", (_about, fault, given, reason) => {
     expect(last(fault, given)).toMatchObject({ state: "needs-person", text: expect.stringContaining(reason) });
   });
@@ -135,6 +135,6 @@ describe("rebuild", () => {
       volumes: {},
     };
     expect(last(moved, { ...left, member: withFiles })).toMatchObject({ state: "acting", key: "rebuild" });
-    expect(last(moved, left).text).toContain("may not be mounted");
+    expect(last(moved, left).text).toContain("its disk is mounted");
   });
 });

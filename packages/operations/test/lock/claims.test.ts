@@ -167,7 +167,7 @@ describe.skipIf(process.platform !== "linux").sequential("the operation lock", (
 
   test.each([
     ["restore", "ovnha restore --resume /"],
-    ["recovery", "ovnha recover --resume;"],
+    ["recovery", "`ovnha recover --resume`"],
   ] as const)("names the command for a %s only if no other user could have written its plan", async (kind, command) => {
     const workFolder = join(home, "work");
     const plan: Plan = { ...planRestore(makeSite(), { ...makeFacts(), workFolder }), kind };
@@ -183,7 +183,7 @@ describe.skipIf(process.platform !== "linux").sequential("the operation lock", (
     await expect(take()).rejects.toThrow(command);
     chmodSync(join(workFolder, "plan.json"), 0o666);
     const message = await take().catch(String);
-    expect(message).toContain("finish it: ovnha recover;");
+    expect(message).toContain("`ovnha recover`");
     for (const text of [workFolder, "\u001b"]) expect(message).not.toContain(text);
   });
 });

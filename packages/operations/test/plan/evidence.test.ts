@@ -51,7 +51,7 @@ describe("a write error", () => {
     const ofWhat = (...looks: readonly SampleCluster[]): void => {
       const { finding, takes } = judged("write-errors", ...looks);
       expect(finding).toMatchObject({ severity: "critical", witnesses: [nameOf(3)], remedy: { kind: "inspect" } });
-      expect(finding?.remedy.text).toContain("Do not restart it by hand, because its file may have a gap");
+      expect(finding?.remedy.text).toContain("Do not restart the server manually");
       expect(takes).toEqual([]);
     };
     ofWhat(behind(100, old), behind(100, old), behind(100, old));

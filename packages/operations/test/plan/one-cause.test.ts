@@ -55,14 +55,14 @@ describe("a ghost", () => {
     const act = planKick(ghost, idOf(3), { database }).steps.find(({ kind }) => kind === "act");
     expect(act?.command?.args.at(-1)).toBe(idOf(3));
     const unknown = planKick(ghost, keyOf(3), { database }).steps.find(({ kind }) => kind === "act");
-    expect(unknown?.command?.args.at(-1)).toBe("<the full id of 3333>");
+    expect(unknown?.command?.args.at(-1)).toBe("<full server ID of 3333>");
 
     const logged = withGhost();
     const line = `2026-11-25T00:00:00.000Z|1|raft|WARN|misrouted message (addressed to ${idOf(3)} but we're ${idOf(4)})`;
     Object.assign(logged.at(1), { logText: `${line}\n${line}\n` });
     const plan = planKick(logged.observation(), keyOf(3), { database });
     expect(plan.steps.find(({ kind }) => kind === "act")?.command?.args.at(-1)).toBe(idOf(3));
-    expect(plan.warnings.join()).toContain("the full id comes from the log of node1");
+    expect(plan.warnings.join()).toContain("server log on node1");
     Object.assign(logged.at(2), { logText: `${line.replace(idOf(3), `${idOf(3).slice(0, -1)}9`)}\n` });
     expect(codes(keyOf(3), logged.observation())).toContain("FULL_ID_UNKNOWN");
   });
@@ -212,7 +212,7 @@ describe("a join that is under way", () => {
       previous: committing(3).observation(),
       expected: two,
     });
-    expect(reasons).toContainEqual({ code: "CHANGE_UNDER_WAY", database, text: "node1 is adding 4444" });
+    expect(reasons).toContainEqual({ code: "CHANGE_UNDER_WAY", database, text: "node1 is adding server 4444" });
     expect(planLeave(committing(3).observation(), nameOf(2), { database }).blockers).not.toEqual([]);
   });
 

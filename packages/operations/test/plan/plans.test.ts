@@ -109,7 +109,7 @@ describe("the gate", () => {
     const reasons = (first: Observation, second: Observation): GateReason[] => [
       ...gate(second, { previous: first, settleMs: 1_000 }).reasons,
     ];
-    const unknown = [{ code: "NOT_SETTLED", text: expect.stringContaining("is not known") }];
+    const unknown = [{ code: "NOT_SETTLED", text: expect.stringContaining("different machines") }];
     expect(reasons(textless(new SampleCluster(), AT_MS), textless(new SampleCluster(), AT_MS + HOUR))).toMatchObject(
       unknown,
     );
@@ -128,7 +128,10 @@ describe("the gate", () => {
     expect(at(won(60_000), won(60_999))).toMatchObject([{ code: "NOT_SETTLED", text: expect.stringContaining("999") }]);
     expect(at(won(60_000), won(20))).toMatchObject(unknown);
     expect(at(won(60_000), won(61_000, 8)).map(({ text }) => text)).toEqual(
-      expect.arrayContaining([expect.stringContaining("is not known"), expect.stringContaining("became the leader")]),
+      expect.arrayContaining([
+        expect.stringContaining("different machines"),
+        expect.stringContaining("just become the leader"),
+      ]),
     );
     // Without a settle time there is no wait.
     expect(

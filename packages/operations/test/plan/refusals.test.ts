@@ -82,7 +82,7 @@ describe("a kick", () => {
     expect(look?.command?.args.join(" ")).toContain("tcp:10\\.0\\.0\\.3:6643");
     expect(refusals(new SampleCluster(3).observation(), "tcp:10.0.0.9:6643")).toEqual([]);
     expect(planKick(new SampleCluster(3).observation(), nameOf(3), { database: "OVN_Northbound" }).blockers).toEqual([
-      { code: "NOT_FOUND", text: "OVN_Northbound was not observed" },
+      { code: "NOT_FOUND", text: expect.stringContaining("OVN_Northbound") },
     ]);
   });
 

@@ -133,7 +133,7 @@ describe("nothing is taken from anybody", () => {
     expect(takenBy(recoveryOf(split().observation(), { expected }))).toEqual([]);
     const told = recoveryOf(split().observation(), { expected, accept: ["SECOND_CLUSTER"] });
     expect(told.actions).toEqual([
-      expect.stringContaining("stop the other cluster"),
+      expect.stringContaining("stop the conflicting cluster"),
       expect.stringContaining("replace node1"),
     ]);
   });
@@ -150,9 +150,9 @@ describe("nothing is taken from anybody", () => {
         link.nickname === shortOf(3) ? { ...link, isConnected: true } : link,
       );
     });
-    expect(blockers(linked)).toEqual([expect.stringContaining("node2 has a link to 3333")]);
+    expect(blockers(linked)).toEqual([expect.stringContaining("node2 still has a connection to server 3333")]);
     const heard = new SampleCluster(3).kill(3).line(3, () => ({ lastMessageMs: 1_200 }), 2);
-    expect(blockers(heard)).toEqual([expect.stringContaining("node2 heard 3333 1200 ms ago")]);
+    expect(blockers(heard)).toEqual([expect.stringMatching(/node2 .* 3333 1\.2 s ago/)]);
   });
 
   it("which lives at a dead one's address, and merely can't be asked: it is the successor, not the ghost", () => {

@@ -104,7 +104,7 @@ describe.each(PLATFORMS)("$profile", (platform) => {
   if (pod !== undefined)
     test("reports a missing pod", async () => {
       mark(`gone.${pod}`);
-      expect((await ask()).error).toMatch(isOnVolumes ? /NotFound/ : /no pod with the labels .* runs on node node1/);
+      expect((await ask()).error).toMatch(isOnVolumes ? /NotFound/ : /no pod with the labels .* on node node1/);
     });
 
   if (!isOnVolumes)
@@ -136,7 +136,7 @@ describe.each(PLATFORMS)("$profile", (platform) => {
     });
 
     test("leaves a stop to the operator, with a warning", () => {
-      const text = expect.stringMatching(/deletes the volumes|leaves the cluster|Delete no pod/);
+      const text = expect.stringMatching(/deletes the volumes|leaves the cluster|Do not delete a pod/);
       expect(serviceActions(site, "stop", first, [NB])).toEqual([{ kind: "by hand", text }]);
     });
 
@@ -149,8 +149,8 @@ describe.each(PLATFORMS)("$profile", (platform) => {
     `"lifecycle":${JSON.stringify({ preStop: { exec: { command } } })},"volumeMounts"`;
   if (profile === "openstack-helm")
     test.each([
-      ["an emptyDir", "persistentVolumeClaim", "emptyDir", /^ovn-ovsdb-sb-1: the database file is on no volume claim/],
-      ["its volume in another folder", "/var/lib/ovn", "/var/lib/ov", /^ovn-ovsdb-sb-1: the database file is on no/],
+      ["an emptyDir", "persistentVolumeClaim", "emptyDir", /^ovn-ovsdb-sb-1: .*PersistentVolumeClaim/],
+      ["its volume in another folder", "/var/lib/ovn", "/var/lib/ov", /^ovn-ovsdb-sb-1: .*PersistentVolumeClaim/],
       ["an unknown hook", '"volumeMounts"', hook("leave.sh"), /^ovn-ovsdb-sb-1: .* unknown preStop hook/],
       ["the hook of older charts", '"volumeMounts"', hook("/tmp/ovsdb-server.sh", "stop"), /^$/],
       ["the node of another member", "node2", "node3", /^ovn-ovsdb-sb-1, ovn-ovsdb-sb-2: these pods share a node/],

@@ -82,7 +82,7 @@ describe("the units", () => {
 
   test("read a site file that the plan names, because a machine can have two", () => {
     const titles = planInstall(factsOf()).steps.map(({ title }) => title);
-    expect(titles).toContain("Start the keeper, which reads /etc/ovnha/other.yaml");
+    expect(titles).toContain("Start the keeper (automatic recovery) with /etc/ovnha/other.yaml");
   });
 
   test.each([
@@ -111,17 +111,17 @@ describe("the units", () => {
   ])("include no guard that would check nothing: %s", (_, facts) => {
     const plan = planInstall(facts);
     expect(commandsAt(plan, "node1")).toEqual([]);
-    expect(plan.warnings[0]).toContain("node1 gets no disk guard");
+    expect(plan.warnings[0]).toContain("Cannot install the disk guard on node1");
     expect(gist(plan)).toContain("here Start");
   });
 });
 
 describe("a plan is refused", () => {
   test.each([
-    [/node3: \S+ was written or edited/, changing(factsOf(), "node3", { foreign: [`${UNIT_FOLDER}/${GUARD}`] })],
-    [/cannot name "\/my backups"/, factsOf("backups: /my backups\n")],
-    [/names no folder for backups/, factsOf("...\n")],
-    [/node3 does not serve it/, factsOf(undefined, new SampleCluster().kill(3))],
+    [/node3: \S+ was created or edited/, changing(factsOf(), "node3", { foreign: [`${UNIT_FOLDER}/${GUARD}`] })],
+    [/Cannot use "\/my backups"/, factsOf("backups: /my backups\n")],
+    [/no backup directory/, factsOf("...\n")],
+    [/node3 is not connected/, factsOf(undefined, new SampleCluster().kill(3))],
   ])("with %s", (reason, facts) => {
     expect(planInstall(facts).blockers).toEqual([expect.stringMatching(reason)]);
   });
@@ -143,9 +143,9 @@ describe("a later run", () => {
   });
 
   test.each([
-    [["node2 Arm"], "node2", { identity: "" }],
-    [["node2 Arm"], "node2", { enabled: [] }],
-    [["node2 Copy"], "node2", { program: undefined }],
+    [["node2 Enable"], "node2", { identity: "" }],
+    [["node2 Enable"], "node2", { enabled: [] }],
+    [["node2 Install"], "node2", { program: undefined }],
     [["here Start"], "here", { active: ["ovnha-backup.timer", "ovnha-rehearse.timer", "ovnha-metrics.service"] }],
   ])("does only what is missing: %s", (steps, name, change) => {
     expect(gist(planInstall(changing(done, name, change)))).toEqual(steps);
@@ -159,7 +159,7 @@ describe("a later run", () => {
 
   test("runs an enabled guard of the operator once, and neither writes nor removes it", () => {
     const plan = planInstall(changing(done, "node1", { own: {}, foreign: [`${UNIT_FOLDER}/${GUARD}`], identity: "" }));
-    expect(gist(plan)).toEqual(["node1 Arm"]);
+    expect(gist(plan)).toEqual(["node1 Enable"]);
     expect(written(plan, "node1")).toEqual({});
     expect(plan.steps[0]?.onFailure).toBeUndefined();
   });
@@ -167,8 +167,8 @@ describe("a later run", () => {
 
 describe("a host without a recent Node.js", () => {
   test.each([
-    ["node2", undefined, /node2: systemd finds no Node.*: the disk guard\. Install/],
-    ["here", "v20.18.9", /here: systemd finds Node.js v20.18.9.*: the keeper, backups, restore tests, the exporter\./],
+    ["node2", undefined, /node2: found no Node.*: the disk guard\. Install/],
+    ["here", "v20.18.9", /here: found Node.js v20.18.9.*: the keeper, backups, restore tests, the exporter\./],
   ])("is skipped and named, and the others are protected: %s", (name, node, warning) => {
     expect(planInstall(changing(factsOf(""), name, { node }))).toEqual({
       blockers: [],
@@ -230,7 +230,7 @@ describe("the continuous backup", () => {
     const cluster = new SampleCluster();
     changeRow(cluster, 1, { model: "standalone" });
     const { blockers } = planInstall({ ...factsOf(undefined, cluster), continuous: true });
-    expect(blockers).toContainEqual(expect.stringContaining("Leave out --continuous"));
+    expect(blockers).toContainEqual(expect.stringContaining("Omit --continuous"));
   });
 
   test("is marked as stopped by the undo, so that its files raise no alert", () => {
@@ -255,12 +255,12 @@ describe("the undo", () => {
     const plan = planUndo(changing(done, "node1", { usingProgram: paths, usingIdentity: paths }));
     expect(commandsAt(plan, "node1").join()).not.toMatch(/identity\.json|ovnha\.mjs/);
     expect(commandsAt(plan, "node2").join()).toMatch(/identity\.json.*ovnha\.mjs/s);
-    expect(plan.warnings).toEqual([`node1: ${PROGRAM} stays, because other units run it.`]);
+    expect(plan.warnings).toEqual([expect.stringContaining(`node1: ${PROGRAM} will not be removed`)]);
   });
 
   test("warns if a guard may be keeping a server off, although ovn-northd runs", () => {
     expect(planUndo(changing(done, "node3", { active: ["ovn-northd.service"] })).warnings).toEqual([
-      expect.stringMatching(/^node3: a server does not run/),
+      expect.stringMatching(/^node3: .* is not running/),
     ]);
   });
 });

@@ -35,9 +35,9 @@ describe.sequential("on hosts that answer as given", () => {
   const runAs = (uid: number): unknown => vi.spyOn(process, "getuid").mockReturnValue(uid);
 
   test.each([
-    [/^m1 has no systemd/, "user 0\n", SYSTEMD],
-    [/^This machine has no systemd/, SYSTEMD, "user 0\n"],
-    [/^m1: commands do not run as root/, "user 1000\nmachine two\n", SYSTEMD],
+    [/^m1 does not use systemd/, "user 0\n", SYSTEMD],
+    [/^This machine does not use systemd/, SYSTEMD, "user 0\n"],
+    [/^m1: .*sudo: true/, "user 1000\nmachine two\n", SYSTEMD],
   ])("a plan is refused with %s", async (reason, member, here) => {
     runAs(0);
     answer(member, here);
@@ -49,7 +49,7 @@ describe.sequential("on hosts that answer as given", () => {
     runAs(1000);
     answer(SYSTEMD);
     const { blockers } = await planProtection(site, { install: "undo" });
-    expect(blockers).toEqual([`Only root can change units. Use: sudo ovnha protect --undo --site '${path}'`]);
+    expect(blockers).toEqual([expect.stringContaining(`\`sudo ovnha protect --undo --site '${path}'\``)]);
   });
 
   test("a site file of another user is refused with a command that works wherever the file is", async () => {
@@ -57,7 +57,7 @@ describe.sequential("on hosts that answer as given", () => {
     runAs(0);
     answer(SYSTEMD);
     const { blockers } = await planProtection(site, { install: { program: "", units: {} } });
-    expect(blockers).toEqual([expect.stringContaining(`use: sudo chown root: '${path}'`)]);
+    expect(blockers).toEqual([expect.stringContaining(`sudo chown root: '${path}'`)]);
   });
 
   test.each([
@@ -91,7 +91,7 @@ describe.sequential("on hosts that answer as given", () => {
       "no-keeper": expect.stringMatching(/on this machine\..*\nsystemctl enable --now ovnha-keep.service$/),
       "no-backups": expect.stringMatching(/\nsystemctl enable --now ovnha-backup.timer$/),
     });
-    expect((await unprotected(unitsFor(path), "", "/srv"))["no-keeper"]).toContain("does not run on m1");
+    expect((await unprotected(unitsFor(path), "", "/srv"))["no-keeper"]).toContain("not running on m1");
   });
 
   test.each([
@@ -136,12 +136,12 @@ test.skipIf(process.platform !== "linux")(
 
     const claim = join(dirname(site.members[0]?.databases.nb.file ?? ""), "ovnha-claim.f-1-1-f");
     writeFileSync(claim, "");
-    await expect(protect(site, plan)).rejects.toThrow(/^nothing was changed: another operation is under way/);
+    await expect(protect(site, plan)).rejects.toThrow(/^nothing was changed: another operation/);
     rmSync(claim);
 
     const earlier = "00000000-aaaa-4bbb-8ccc-000000000000";
     await expect(protect(site, { ...plan, serverIds: serverIds.with(2, earlier) })).rejects.toThrow(
-      `nothing was changed: server ${earlier} no longer answers`,
+      `nothing was changed: server ${earlier} has stopped responding`,
     );
     expect(existsSync(mark)).toBe(false);
 

@@ -129,7 +129,7 @@ describe.concurrent("the operation lock", () => {
       acquireOperationLock({ remotes: { [database]: remotes }, voters: { [database]: 3 } });
     await expect(acquire(one.remote, one.unix)).rejects.toMatchObject({
       code: "UNREACHABLE",
-      message: expect.stringContaining("leads to a server that another remote names"),
+      message: expect.stringContaining("already listed server"),
     });
     // Two of three are a majority, though four names were given and one of the servers is dead.
     await cluster.member(2).kill("SIGKILL");

@@ -82,9 +82,9 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
       using _ = how === far ? usePath(clientPath()) : undefined;
       const before = await indexOf("sb");
       expect((await runSteps(site, proofSteps(site, usual), how)).notes).toEqual([
-        "OVN_Northbound: one leader, 1 member in, a write was committed",
-        "OVN_Southbound: one leader, 1 member in, a write was committed",
-        "ovn-northd: not proved, because it has never written to these databases",
+        "OVN_Northbound: one leader, 1 member connected, test write committed",
+        "OVN_Southbound: one leader, 1 member connected, test write committed",
+        "ovn-northd: not tested, because it has never written to these databases",
       ]);
       expect(await indexOf("sb")).toBeGreaterThan(before);
       expect((await dumpRows(remote("nb"), DATABASE_NAMES.nb)).get("Address_Set")?.size ?? 0).toBe(0);
@@ -110,15 +110,15 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
       const guarded = siteWith({ sb: { remote: `tcp:127.0.0.1:${port}`, socket: inside(socket) } });
       return (await runSteps(guarded, proofSteps(guarded, { ...usual, members: { sb: ["a"] } }))).notes.join();
     };
-    expect(await notes("sb.sock")).toContain("a write was committed");
-    expect(await notes("none")).toContain("a write is not proved");
+    expect(await notes("sb.sock")).toContain("test write committed");
+    expect(await notes("none")).toContain("test write skipped");
   });
 
   it.skipIf(isBare)("sees ovn-northd translate, and raises nb_cfg once", async () => {
     await start("northd", "ovn-northd", `--ovnnb-db=${remote("nb")}`, `--ovnsb-db=${remote("sb")}`);
     for (let count = 0; count < 10; count++) await ctl("nb", "--wait=sb", "ls-add", `s${count}`);
     expect((await runSteps(site, proofSteps(site, usual), far)).notes.at(-1)).toBe(
-      "ovn-northd: translates (nb_cfg 11 arrived)",
+      "ovn-northd: working (nb_cfg 11 reached Southbound)",
     );
   });
 
@@ -128,13 +128,13 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
     const context = placesOf(site, undefined, undefined) as Context;
     const attempt = northdProof(serverRef(member, "nb"), serverRef(member, "sb"), context);
     await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "pause"]);
-    await expect(attempt()).rejects.toThrow("nb_cfg 12 has not arrived in OVN_Southbound (it has 11;");
+    await expect(attempt()).rejects.toThrow("nb_cfg 12 has not reached OVN_Southbound (Southbound has nb_cfg 11;");
     vi.spyOn(performance, "now").mockReturnValue(performance.now() + 3_600_000);
-    await expect(attempt().finally(() => vi.restoreAllMocks())).rejects.toThrow("nb_cfg 12 has not arrived");
-    await expect(attempt()).rejects.toThrow("OVN_Northbound has nb_cfg 12 and");
+    await expect(attempt().finally(() => vi.restoreAllMocks())).rejects.toThrow("nb_cfg 12 has not reached");
+    await expect(attempt()).rejects.toThrow("Northbound has nb_cfg 12 and");
     await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "resume"]);
     const note = await waitFor(() => attempt().catch(() => undefined), { what: "the proof" });
-    expect(note).toBe("ovn-northd: translates (nb_cfg 12 arrived)");
+    expect(note).toBe("ovn-northd: working (nb_cfg 12 reached Southbound)");
   });
 
   it.skipIf(isBare)(
@@ -150,13 +150,13 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
       });
       const steps = [...resetSteps(site, usual.members.nb, true), ...proofSteps(site, usual)];
       expect(await runSteps(site, hasty(steps, "prove.northd", 200), { workFolder: inside("work") })).toMatchObject({
-        reason: expect.stringContaining("ovn-northd does not translate"),
-        remedy: expect.stringMatching(/starts or resets ovn-northd, then resume the plan$/),
+        reason: expect.stringContaining("ovn-northd is not processing"),
+        remedy: expect.stringMatching(/reset ovn-northd, then resume the operation$/),
         canUndo: false,
       });
       expect((await runSteps(site, steps)).notes.filter((note) => note.startsWith("ovn-northd"))).toEqual([
         "ovn-northd: reset on a",
-        expect.stringContaining("translates"),
+        expect.stringContaining("ovn-northd: working"),
       ]);
     },
   );

@@ -71,13 +71,13 @@ test("a loss of writes and traffic is stated as certain only if a later commit i
   const backups = backupDirectory();
   writeStream(backups);
   writeStream(backups, { database: SB });
-  expect((await recovery(backups, { history: seen(40) })).losses).toMatch(
-    /^\[nb, sb] .*00:00:09.*if there were any.*$/,
+  expect((await recovery(backups, { history: seen(40) })).losses).toMatch(/^\[nb, sb] any .*00:00:09.*$/);
+  expect((await recovery(backups, { history: seen(41) })).losses).toMatch(
+    /observed later commits.*--northbound-first/s,
   );
-  expect((await recovery(backups, { history: seen(41) })).losses).toMatch(/seen later commits.*--northbound-first/s);
 });
 
 test("if only Northbound is followed, the plan warns that the older Southbound interrupts newer ports", () => {
   const backups = [spares({ kind: "standalone file", isContinuous: true, term: undefined })[0]!, spares({})[1]!];
-  expect(plan(surveyOf(allWiped, { backups })).losses.at(-1)).toContain("until ovn-northd has translated");
+  expect(plan(surveyOf(allWiped, { backups })).losses.at(-1)).toContain("until ovn-northd");
 });

@@ -51,7 +51,7 @@ describe("another cluster", () => {
     for (const known of [undefined, history, other])
       expect(codes(plan(split, {}, { history: known, rows }))).toEqual(["SECOND_CLUSTER"]);
     expect(plan(split, { accept: ["SECOND_CLUSTER"] }, { rows })).toMatchObject({
-      actions: ["stop the other cluster on m3", "[nb] replace m3"],
+      actions: ["stop the conflicting cluster on m3", "[nb] replace m3"],
       losses: [`[nb] 400 rows of cluster ${OTHER}`],
     });
   });
@@ -64,7 +64,10 @@ describe("another cluster", () => {
   it("gives way to the one old file if it is empty, although it has more members", () => {
     const wiped = new State().cluster(OTHER, [1, 2]);
     const { actions } = plan(wiped, {}, { rows: { nb: { [CLUSTER]: 500, [OTHER]: 0 } } });
-    expect(actions).toEqual(["stop the other cluster on m1, m2", "[nb] rebuild from the file of m3"]);
+    expect(actions).toEqual([
+      "stop the conflicting cluster on m1, m2",
+      "[nb] rebuild the cluster from the database file on m3",
+    ]);
   });
 });
 
@@ -112,7 +115,7 @@ describe("a start", () => {
   it("does not happen if the file has disappeared since the plan was made", () => {
     const planned = plan(new State().with("dead", 3));
     expect(objections(planned, "start.nb.m3", new State().with("dead", 3))).toEqual([]);
-    expect(objections(planned, "start.nb.m3", new State().with("wiped", 3))).toEqual(["m3: no file"]);
+    expect(objections(planned, "start.nb.m3", new State().with("wiped", 3))).toEqual(["m3: no database file"]);
   });
 });
 
@@ -121,7 +124,7 @@ describe("a member that is cut off", () => {
 
   it("is not kicked", () => {
     const { blockers } = planKick(siteOf(3), seen, idOf(3), { database: NB });
-    expect(blockers).toEqual([{ code: "NOT_SILENT", text: expect.stringContaining("m3 runs and answers") }]);
+    expect(blockers).toEqual([{ code: "NOT_SILENT", text: expect.stringContaining("m3 is running but cut off") }]);
   });
 
   it.each([
@@ -149,7 +152,7 @@ describe("a rebuild", () => {
       { remedy: expect.stringContaining("--stopped m3") },
     ]);
     const confirmed = plan(away, { stopped: ["m2", "m3"] });
-    expect(confirmed.actions).toEqual(["[nb] rebuild from the file of m1"]);
+    expect(confirmed.actions).toEqual(["[nb] rebuild the cluster from the database file on m1"]);
     expect(confirmed.losses).toEqual([expect.stringContaining("m2, m3")]);
   });
 
@@ -159,7 +162,7 @@ describe("a rebuild", () => {
     const refused = JSON.parse(JSON.stringify(observed(away)), (_key, value) => refuse(value)) as Observation;
     const { blockers } = plan(refused);
     expect(codes(plan(refused))).toEqual(["MEMBER_UNREACHABLE"]);
-    expect(JSON.stringify(blockers)).not.toMatch(/--stopped|host back/);
+    expect(JSON.stringify(blockers)).not.toMatch(/--stopped|bring it back/);
   });
 
   it("is not chosen for members that answer, whatever the operator confirms", () => {
@@ -170,26 +173,27 @@ describe("a rebuild", () => {
     const planned = plan(new State().with("old", 1).with("wiped", 2, 3));
     expect(objections(planned, "move", new State().with("old", 1).with("wiped", 2, 3))).toEqual([]);
     expect(objections(planned, "move", new State().with("old", 1).with("dead", 2).with("wiped", 3))).toHaveLength(1);
-    expect(objections(planned, "stop", new State())).toContain("m1 leads");
+    expect(objections(planned, "stop", new State())).toContain("m1 is the leader");
   });
 
   it("stops if a member that was confirmed as stopped answers again", () => {
     const planned = plan(away, { stopped: ["m2", "m3"] });
     const back = new State().with("isolated", 2).with("unreachable", 3);
-    for (const id of ["stop", "move"]) expect(objections(planned, id, back)).toEqual(["m2 is not stopped: it answers"]);
+    for (const id of ["stop", "move"])
+      expect(objections(planned, id, back)).toEqual([expect.stringContaining("m2 should be stopped")]);
   });
 
   it("does without a stopped member whose disk cannot be repaired, but never without the best file", () => {
     const state = new State().with("wiped", 2).with("dead", 1).with("old", 3).with("full", 3);
     expect(codes(plan(state))).toEqual(["SPACE"]);
     expect(plan(state, { stopped: ["m3", "m1"] })).toMatchObject({
-      actions: ["[nb] rebuild from the file of m1"],
-      losses: [expect.stringContaining("if a lost file had any")],
+      actions: ["[nb] rebuild the cluster from the database file on m1"],
+      losses: [expect.stringContaining("reached only other members")],
     });
   });
 
   it("does not promise that a damaged file has nothing newer", () => {
-    expect(plan(new State().with("damaged", 1).with("wiped", 2)).losses).toEqual([expect.stringContaining("damage")]);
+    expect(plan(new State().with("damaged", 1).with("wiped", 2)).losses).toEqual([expect.stringContaining("corrupt")]);
   });
 
   it("never stops the server that has the last copy in its memory", () => {
@@ -215,10 +219,7 @@ describe("a rebuild", () => {
     });
     expect(plan(none, {}, { history, backups })).toMatchObject({
       actions: ["[nb] restore nb.db"],
-      losses: [
-        expect.stringContaining("19:59:00 UTC (the backup has 2 rows)"),
-        expect.stringContaining("traffic of newer ports"),
-      ],
+      losses: [expect.stringContaining("19:59:00 UTC (the backup has 2 rows)"), expect.stringContaining("newer ports")],
     });
     expect(codes(plan(none, {}, { history, backups: [SOURCE] }))).toEqual(["NO_FILE"]);
     const handMade = [{ database: "nb", path: "/backups/by-hand.gz", modifiedMs: SOURCE.takenMs + 1 }] as const;
@@ -226,7 +227,7 @@ describe("a rebuild", () => {
     expect(withHandMade.actions).toEqual(["[nb] restore nb.db"]);
     expect(withHandMade.losses.join()).toContain("any newer writes in /backups/by-hand.gz");
     expect(plan(new State().with("wiped", 1, 2), {}, { backups }).actions).toEqual([
-      "[nb] rebuild from the file of m3",
+      "[nb] rebuild the cluster from the database file on m3",
     ]);
   });
 
@@ -248,6 +249,6 @@ describe("a rebuild", () => {
 
   it("of one database goes together with the repair of the other", () => {
     const { actions } = plan(observed(new State().with("wiped", 1, 2), new State(3, SB).with("hung", 3)));
-    expect(actions).toEqual(["[nb] rebuild from the file of m3", "[sb] restart m3"]);
+    expect(actions).toEqual(["[nb] rebuild the cluster from the database file on m3", "[sb] restart m3"]);
   });
 });

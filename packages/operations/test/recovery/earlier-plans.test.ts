@@ -88,7 +88,7 @@ describe("after an interrupted rebuild", () => {
     const survey = surveyOf((state) => state.cluster(NEXT, [1, 2, 3], 9e12), { member, hosts: { records: [stale] } });
     expect(planTakeBack(site, survey, stale, false).blockers.map(({ code }) => code)).toEqual(["STILL_ALIVE"]);
     const start = planTakeBack(site, survey, stale, true).steps.find(({ id }) => id === "start");
-    expect(start?.title).toMatch(/^Start OVN_Northbound on m1 again/);
+    expect(start?.title).toMatch(/^Start OVN_Northbound on m1 with the old/);
   });
 
   it("a prepared file counts as much as its source, whatever its own index is", () => {
@@ -172,7 +172,7 @@ describe("after a colleague's rebuild", () => {
     expect(after(undefined).steps).toEqual([]);
     expect([after(0).steps, after(0).questions[0]?.remedy]).toEqual([
       [],
-      expect.stringMatching(/^to keep the present/),
+      expect.stringMatching(/^to keep the current/),
     ]);
   });
 

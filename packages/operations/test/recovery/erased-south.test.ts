@@ -17,6 +17,6 @@ test.each([
     rows,
     clusters: { nb: counted("nb", 63), sb: counted("sb", datapaths) },
   });
-  const named = plan(survey).problems.filter((text) => /Southbound has lost its content.*traffic/.test(text));
+  const named = plan(survey).problems.filter((text) => /Southbound has lost data.*traffic/.test(text));
   expect(named).toHaveLength(isNamed ? 1 : 0);
 });

@@ -42,7 +42,7 @@ describe("a rebuild", () => {
 
   it("stops no server once there is a leader again", () => {
     const plan = recoveryOf(alone().observation());
-    expect(plan).toMatchObject({ actions: ["[sb] rebuild from the file of node1"], blockers: [] });
+    expect(plan).toMatchObject({ actions: ["[sb] rebuild the cluster from the database file on node1"], blockers: [] });
     const guards = guardsOf(plan, "stop");
     expect(allHold(guards, alone())).toBe(true);
     expect(allHold(guards, new SampleCluster(3).kill(1).kill(2).kill(3))).toBe(true);
@@ -93,7 +93,7 @@ describe("a rebuild", () => {
   ])("does not begin from %s", (_name, worse) => {
     const one = withFile(wipe(new SampleCluster(5), 1, 2, 3, 4, 5), 1, worse);
     withFile(one, 2, { term: 8, lastTerm: 8, lastIndex: 5_000, commitIndex: 5_000 });
-    expect(recoveryOf(one.observation()).actions).toEqual(["[sb] rebuild from the file of node2"]);
+    expect(recoveryOf(one.observation()).actions).toEqual(["[sb] rebuild the cluster from the database file on node2"]);
   });
 
   it("is not spoiled by advice to start members that have only join files", () => {
@@ -113,7 +113,7 @@ describe("a rebuild", () => {
     const lossesAt = (lastWriteMs: number): readonly string[] =>
       recoveryOf(withFile(alone(), 1, { modifiedMs: AT_MS, lastWriteMs }).observation()).losses;
     expect(lossesAt(86_400_000)).toEqual([
-      "[sb] writes after 1970-01-02 00:00:00 UTC, if a lost file had any (ports that they created go offline)",
+      expect.stringMatching(/^\[sb] any writes after 1970-01-02 00:00:00 UTC .*other members.*offline/),
     ]);
     expect(lossesAt(1e99)[0]).toContain("an unknown time");
   });

@@ -38,7 +38,9 @@ describe("the first stage", () => {
 
   it("is refused for Southbound alone, whose backup would cut the newer ports off", () => {
     const survey = { ...allWiped, hosts: { ...allWiped.hosts, databases: ["sb"] as const } };
-    expect(plan(survey, { northboundFirst: true }).blockers).toMatchObject([{ remedy: "leave out --db" }]);
+    expect(plan(survey, { northboundFirst: true }).blockers).toMatchObject([
+      { remedy: expect.stringContaining("without --db") },
+    ]);
   });
 
   it("is named to an operator who confirms too early, but only if Northbound comes from a backup", () => {

@@ -75,7 +75,7 @@ test("a rebuild of one database checks, declares and announces the restart of th
     expect(stop?.effects).toContainEqual({ type: "stop", database: NB, member });
     expect(start?.effects).toContainEqual({ type: "start", database: NB, member });
   }
-  expect(plan.actions.join()).toContain("[nb] all servers restart");
+  expect(plan.actions.join()).toContain("[nb] restart all servers");
 });
 
 test("a rebuild follows the renewal of a member of the other database", async () => {
@@ -113,7 +113,7 @@ test.each([
   const facts = { observation, hosts: hostsOf(helm, observation) };
   const { blockers } = planRecovery(helm, facts);
   expect(renderRunbook(runbook(helm, facts))).not.toContain("kubectl delete");
-  expect(blockers).toMatchObject([{ code: "NO_COMMANDS", remedy: expect.stringContaining("only observes") }]);
+  expect(blockers).toMatchObject([{ code: "NO_COMMANDS", remedy: expect.stringContaining("can only monitor") }]);
 });
 
 test("on openstack-helm, a restore and a replacement show their refusal, and nothing else", () => {
@@ -123,7 +123,7 @@ test("on openstack-helm, a restore and a replacement show their refusal, and not
   const hosts = hostsOf(helm, observation);
   const restore = planRestore(helm, { ...hosts, sources: spares({}).filter(({ database }) => database === "nb") });
   for (const plan of [restore, planReplace(helm, observation, hosts, "m2")]) {
-    expect(plan).toMatchObject({ blockers: [{ remedy: expect.stringContaining("only observes") }], steps: [] });
+    expect(plan).toMatchObject({ blockers: [{ remedy: expect.stringContaining("can only monitor") }], steps: [] });
     expect(renderPlan(plan)).not.toMatch(/--accept|ovnha replace|warning|loses/);
   }
 });
@@ -172,7 +172,7 @@ test("where a pod needs the DNS names of all others, no plan starts one beside a
     return blockers.map(({ text }) => text).join();
   };
   const lost = (database: string): State => off(database).with("unreachable", 1).with("wiped", 2);
-  expect(refusals([], lost(NB), lost(SB), ["m1"])).toContain("while m1 is kept away");
+  expect(refusals([], lost(NB), lost(SB), ["m1"])).toContain("blocked on m1");
   expect(refusals(["m2"], new State(3, NB), new State(3, SB))).toBe("");
   const wiped = (database: string): State => off(database).with("wiped", 1).with("wiped", 2);
   expect(refusals(["m1"], wiped(NB), wiped(SB))).toBe("");

@@ -78,7 +78,7 @@ describe("a cluster that was born from wiped disks", () => {
     const hosts = { ...hostsOf(site, observation), northd: RUNNING };
     expect(plan({ observation, hosts, ...rivals(400) }).steps).toEqual([]);
     const alone = plan({ observation, hosts: { ...hosts, databases: ["sb"] }, ...rivals() });
-    expect([alone.steps, alone.questions[0]?.remedy]).toEqual([[], "leave out --db"]);
+    expect([alone.steps, alone.questions[0]?.remedy]).toEqual([[], expect.stringContaining("without --db")]);
   });
 
   it("is not replaced by the old backup of an earlier installation, or because a clock is far behind", () => {

@@ -41,6 +41,6 @@ describe("an ovn-northd that cannot be asked", () => {
 
 it("an undo on hosts names Neutron among the clients that refuse the old cluster", () => {
   expect(staleAfterUndo(contextOf(debian, surveyWith().hosts, 1)).at(-1)).toMatchObject({
-    text: expect.stringContaining("restart Neutron's server and its OVN agents"),
+    text: expect.stringContaining("restart the Neutron server and its OVN agents"),
   });
 });

@@ -108,7 +108,10 @@ describe("a member that joins and has no address of a member", () => {
 
   it("joins through a member that is started, and then its former id is removed", () => {
     const plan = recovery((one) => joins(3, [addressOf(2)])(one.kill(2)), {}, 5);
-    expect(plan).toMatchObject({ questions: [], actions: [`[sb] start node2; remove ${shortOf(3)}; wait for node3`] });
+    expect(plan).toMatchObject({
+      questions: [],
+      actions: [`[sb] start node2; remove stale server ID ${shortOf(3)}; wait for node3`],
+    });
   });
 
   it("keeps its file while it is being added, unless that never ends", () => {
@@ -156,8 +159,8 @@ describe("a member that made a cluster of its own", () => {
     const taking = plan.steps.filter(({ isDestructive }) => isDestructive);
     expect(taking.map(({ undo }) => undo.kind)).toEqual(["actions", "nothing", "impossible", "actions"]);
     const text = renderPlan(plan);
-    expect(text).toMatch(/Stop .*node3.* {2}\(takes something away\)/);
-    expect(text).toMatch(/Remove the old id 3333.* {2}\(cannot be undone\)/);
+    expect(text).toMatch(/Stop .*node3.* {2}\(disruptive\)/);
+    expect(text).toMatch(/Remove stale server ID 3333.* {2}\(cannot be undone\)/);
     expect(renderPlan(plan, { format: "markdown" })).toContain("**(cannot be undone)**");
   });
 
@@ -261,23 +264,23 @@ describe("a member whose file is gone for good", () => {
 
 describe("a site from which no server can be started", () => {
   const site = BY_HAND;
-  const server =
-    "by hand: on node3, the server with the file /var/lib/ovn/ovnsb_db.db and the control socket /run/node3.ctl";
+  const manualStep = (verb: string): string =>
+    `manual step: on node3, ${verb} the server with database file /var/lib/ovn/ovnsb_db.db (control socket /run/node3.ctl)`;
 
   it("says what a person does, where, and with which file", () => {
     const text = renderPlan(recovery((one) => one.kill(3), { site }));
-    expect(text).toContain(server);
+    expect(text).toContain(manualStep("start"));
     expect(text).not.toContain("systemctl");
     const stuck = recovery((one) => one.at(3).change(() => ({ role: "candidate", leader: "unknown" })), { site });
-    expect(renderPlan(stuck)).toContain("it keeps its file");
+    expect(renderPlan(stuck)).toContain("files in place");
   });
 
   it("has a runbook for a replacement", () => {
     const text = renderRunbook(runbook(...surveyed(wipe(new SampleCluster(3), 3).observation(), site)));
     for (const line of [
-      `${server}: stop`,
+      manualStep("stop"),
       "ovs-appctl -t /run/node1.ctl cluster/kick OVN_Southbound",
-      `${server}: start`,
+      manualStep("start"),
     ])
       expect(text).toContain(line);
   });

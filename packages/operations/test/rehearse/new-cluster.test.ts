@@ -27,7 +27,7 @@ describe("finished files", () => {
   it("form one cluster with the entries of their source", async () => {
     const state = new State().with("dead", 1).with("old", 2).with("wiped", 3);
     expect(await outcome(state, rebuild([NB], "m1", []))).toBe("passed");
-    expect(await outcome(state, rebuild([NB], "m2", []))).toMatch(/loses acknowledged writes/);
+    expect(await outcome(state, rebuild([NB], "m2", []))).toMatch(/would lose acknowledged writes/);
   });
 
   it("work without a listed member, but not without most", async () => {
@@ -47,7 +47,7 @@ describe("finished files", () => {
     const state = new State().cluster(OTHER, ALL, 9).with("dead", 3);
     state.set(3, { file: new State().members[2]?.file });
     const parts = rebuild([NB], "m3", [1, 2]);
-    expect(await outcome(state, parts)).toMatch(/loses acknowledged writes/);
+    expect(await outcome(state, parts)).toMatch(/would lose acknowledged writes/);
     expect(await outcome(state, parts, { plan: { givesUp: { [NB]: [OTHER] } } })).toBe("passed");
   });
 });
@@ -72,9 +72,9 @@ describe("a restore", () => {
 
   it("gives up no member, and its undo no quorum", async () => {
     expect(await outcome(new State(), rebuild([NB], undefined, [1, 2], [1, 2]), { plan })).toMatch(
-      /loses its member m3/,
+      /would lose member m3/,
     );
-    expect(await outcome(new State(), rebuild([NB], undefined, []), { plan })).toMatch(/loses its quorum.*undone/);
+    expect(await outcome(new State(), rebuild([NB], undefined, []), { plan })).toMatch(/would lose its quorum.*undone/);
   });
 });
 
@@ -114,36 +114,37 @@ describe("what has changed since a plan was begun", () => {
       { ...act("start", [NB], [n]), after: majority([NB], CLUSTER) },
     ]);
     expect(await outcome(new State(), parts, { done: 2 })).toBe("passed");
-    expect(await outcome(new State().with("dead", 3), parts, { done: 2 })).toMatch(/loses its quorum in step 3/);
+    expect(await outcome(new State().with("dead", 3), parts, { done: 2 })).toMatch(/would lose its quorum in step 3/);
   });
 
   it("refuses an undo that would now cost the quorum", async () => {
     const parts = [act("start", [NB], [2], "stop")];
     expect(await outcome(new State(), parts, { done: 1, undo: true })).toBe("passed");
-    expect(await outcome(new State().with("dead", 3), parts, { done: 1, undo: true })).toMatch(/loses its quorum/);
+    expect(await outcome(new State().with("dead", 3), parts, { done: 1, undo: true })).toMatch(/would lose its quorum/);
   });
 
   it("refuses an undo that drops the writes of a new cluster which something else has started", async () => {
     const parts = [...rebuild([NB], undefined).slice(0, 3), { ...act("start", [NB], ALL, "stop"), effects: [] }];
     const state = new State().cluster(NEW, ALL);
     const more = { plan: { kind: "restore" }, done: 4 } as const;
-    expect(await outcome(state, parts, { ...more, undo: true })).toMatch(/loses acknowledged writes/);
+    expect(await outcome(state, parts, { ...more, undo: true })).toMatch(/would lose acknowledged writes/);
     expect(await outcome(state, parts, { ...more, undo: "lose writes" })).toBe("passed");
   });
 });
 
 it.each<[string, readonly Part[], RehearsePlanOptions]>([
   ["no step changes a server", [{ effects: [] }], {}],
-  ["no step that is left changes a server", [act("start", [NB], [1], "stop")], { undo: true }],
-  ["no server and no file of OVN_Southbound could be observed", [act("start", [SB], [1])], {}],
+  ["no remaining step changes a server", [act("start", [NB], [1], "stop")], { undo: true }],
+  ["no OVN_Southbound server or database file could be read", [act("start", [SB], [1])], {}],
   [
-    'simulated servers do not pass the checks of the step "part 1"',
+    'the simulation could not get past the step "part 1"',
     [{ ...act("start", [NB], [1]), before: majority([NB], NEW) }],
     {},
   ],
-  ["the time limit ended it after 1 of the 50 variations that it needs", [act("start", [NB], [1])], { budgetMs: 0 }],
+  ["the time limit was reached after 1 of 50 simulated runs", [act("start", [NB], [1])], { budgetMs: 0 }],
 ])("a plan that is not rehearsed says why: %s", async (reason, parts, options) => {
   const seen = observed(new State());
   const plan = await rehearsePlan(planOf(seen, parts), siteOf(3), seen, { variationsMax: 2, ...options });
-  expect(rehearsalText(plan)).toBe(`not rehearsed: ${reason}`);
+  const label = options.budgetMs === 0 ? "simulation incomplete" : "not checked by simulation";
+  expect(rehearsalText(plan)).toContain(`${label}: ${reason}`);
 });

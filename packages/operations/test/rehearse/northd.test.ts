@@ -5,7 +5,7 @@ import type { RehearsePlanOptions } from "../../src/rehearse/edge/rehearse-plan.
 import { ALL, act, BOTH, majority, type Part, planOf, rebuild } from "./parts.ts";
 import { CLUSTER, NB, observed, OTHER, outcomeOf, SB, siteOf, State } from "./states.ts";
 
-const ERASES = /ovn-northd on m. can erase OVN_Southbound with the rows of the emptier OVN_Northbound a0c8/;
+const ERASES = /ovn-northd on m. could erase OVN_Southbound .* OVN_Northbound cluster a0c8/;
 const givesUp = { [NB]: [OTHER], [SB]: [OTHER] };
 const counted = { [CLUSTER]: 200, [OTHER]: 1 };
 const all = (state: "active" | "stopped" | "unknown") => ({ m1: state, m2: state, m3: state });
@@ -43,7 +43,9 @@ describe("the first member was wiped and has its own clusters, and the others ar
 
   it("refuses to start or resume an instance while the emptier one is served", async () => {
     const started = [...onlySouthbound, act("start northd", [NB], [2])];
-    expect(await outcome(state, started, { plan, northd: all("stopped") })).toMatch(/on m2 can erase.* in step 3/);
+    expect(await outcome(state, started, { plan, northd: all("stopped") })).toMatch(
+      /during step 3.* on m2 could erase/,
+    );
     expect(await outcome(state, [pause, ...onlySouthbound, resume], { plan })).toMatch(ERASES);
   });
 
@@ -52,7 +54,7 @@ describe("the first member was wiped and has its own clusters, and the others ar
     expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(ERASES);
     expect(await outcome(state, [pause, ...parts, resume], { plan: { givesUp } })).toBe("passed");
     const forgotten = act("pause northd", [NB], [1, 2], "resume northd");
-    expect(await outcome(state, [forgotten, ...parts, resume], { plan: { givesUp } })).toMatch(/on m3 can erase/);
+    expect(await outcome(state, [forgotten, ...parts, resume], { plan: { givesUp } })).toMatch(/on m3 could erase/);
   });
 
   it("simulates the instances that the plan pauses, if the caller knows nothing of them", async () => {
@@ -64,7 +66,7 @@ describe("the first member was wiped and has its own clusters, and the others ar
 
   it("refuses an undo that brings the emptier Northbound back to a Southbound that the plan has started", async () => {
     const parts = [pause, act("stop", BOTH, [1], "start"), start(SB), start(NB), resume];
-    expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(/can erase .* in the undo/);
+    expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(/during the undo.* could erase/);
   });
 });
 

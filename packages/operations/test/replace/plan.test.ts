@@ -147,5 +147,5 @@ test("a join lists what remains: the expected size, ovn-northd and the disk guar
 
 test("does not add a member that the cluster has, or replace one that the site does not have", () => {
   expect(codes(planned([dead()], { isNew: true }))).toContain("refuse ADDRESS");
-  expect(() => planned([dead()], { name: "m9" })).toThrow(/no member "m9"; name one of m1, m2, m3/);
+  expect(() => planned([dead()], { name: "m9" })).toThrow(/"m9".* m1, m2, m3/);
 });

@@ -190,13 +190,18 @@ describe("the plan for a lost cluster", () => {
   test.each<[string, Record<string, number>, RowReference[], string | undefined]>([
     ["the same rows", { Logical_Switch: 300 }, rows({ Logical_Switch: 300 }), undefined],
     ["some fewer", { Logical_Switch: 200 }, rows({ Logical_Switch: 300 }), undefined],
-    ["none", {}, rows({ Logical_Switch: 300 }), "has 0 rows, and n1's file has 301"],
-    ["a small part", { Logical_Switch: 100 }, rows({ Logical_Switch: 300 }), "has 100 rows, and n1's file has 301"],
+    ["none", {}, rows({ Logical_Switch: 300 }), "has only 0 rows, but n1's file has 301"],
+    [
+      "a small part",
+      { Logical_Switch: 100 },
+      rows({ Logical_Switch: 300 }),
+      "has only 100 rows, but n1's file has 301",
+    ],
     [
       "none of one table",
       { Logical_Switch: 300 },
       rows({ Logical_Switch: 300, ACL: 40 }),
-      "has none of the 40 rows of ACL that n1's file has",
+      "has none of the 40 ACL rows that n1's file has",
     ],
   ])("a source with %s of what the members have", (_what, has, references, message) => {
     const facts = { ...makeFacts(undefined, changed({ rows: has })), references };
@@ -233,7 +238,7 @@ describe("the plan for a lost cluster", () => {
     // Six new files, twice as large in the end; and in the work folder six files for each database.
     expect(planRestore(makeSite(), free(24 * GIGA)).blockers).toEqual([]);
     const [full, ...others] = planRestore(makeSite(), free(24 * GIGA - 1)).blockers;
-    expect(full).toMatchObject({ code: "SPACE", text: expect.stringContaining("24000000000 are needed") });
+    expect(full).toMatchObject({ code: "SPACE", text: expect.stringContaining("22.3 GiB free, 22.4 GiB needed") });
     expect(others).toEqual([]);
   });
 
@@ -292,7 +297,7 @@ describe("a plan in print", () => {
     const steps = new Map(good.steps.map(({ id }) => [id, "done" as const]));
     const state = { ...initialState(good), steps, closed: "done" as const };
     const after = renderPlan(good, { state, brief: true });
-    expect(after).toMatch(/\[yours\] Reset the \d kinds of clients/);
+    expect(after).toMatch(/\[manual\] Reset .*\d kinds?/);
     expect(good.clients.length).toBeGreaterThan(0);
     expect(after.match(/^ +run {4}.*rollout restart.*#/gm)?.length).toBeGreaterThan(0);
     expect(after.match(/\[done\]/g)).toHaveLength(good.steps.length - 1);

@@ -48,7 +48,7 @@ test.each([
 test.each<[string, (text: string) => string, RegExp]>([
   ["lacks a whole record", (text) => text.slice(0, -switchRecord().length), /truncated/],
   ["ends inside a record", (text) => text.slice(0, -5), /truncated/],
-  ["has a changed byte", (text) => `${text.slice(0, -7)}X${text.slice(-6)}`, /damaged at offset/],
+  ["has a changed byte", (text) => `${text.slice(0, -7)}X${text.slice(-6)}`, /corrupt at offset/],
 ])("claims no index if its synced part %s", async (_about, change, problem) => {
   const path = writeStream(backupDirectory());
   writeFileSync(path, change(readFileSync(path, "utf8")));

@@ -45,6 +45,15 @@ describe("a keeper's record", () => {
     expect(after(saved, { site: SITE }).clusterId).toBe(expected);
   });
 
+  test("ends the remedy for lost data with the location of the backups", () => {
+    const site = { ...SITE, backups: { host: "admin", directory: "/srv/ovn" } };
+    const observation = withRecords(new State().with("wiped", 1, 2, 3), { site });
+    const { blockers } = plan({ ...surveyOf((state) => state.with("wiped", 1, 2, 3)), observation });
+    expect(blockers.find(({ code }) => code === "NO_FILE")?.remedy).toMatch(
+      /ovnha restore.*\/srv\/ovn on admin \(.*\)$/,
+    );
+  });
+
   test("expires when the members get a cluster that it does not list", () => {
     expect(after({}, { site: SITE }, new State().cluster(NEXT, [1, 2, 3])).clusterId).toBeUndefined();
   });

@@ -63,7 +63,7 @@ test("a route on another router is no conflict, and an earlier ECMP route is onl
   const apart = await planOf([route(1), router(1)], [router(), ...rooted(route(2))]);
   expect(apart).toMatchObject({ blockers: [], warnings: [] });
   const ecmp = await planOf([route(1), route(2), router(1, 2)], [route(2), router(2)]);
-  expect(ecmp).toMatchObject({ blockers: [], warnings: [expect.stringContaining("both existed")] });
+  expect(ecmp).toMatchObject({ blockers: [], warnings: [expect.stringContaining("before the deletion")] });
   const moved = await planOf([route(1), router(1), ...rooted(route(2))], [route(2), router(2)]);
   expect(codesOf(moved)).toEqual(["CONFLICT"]);
 });

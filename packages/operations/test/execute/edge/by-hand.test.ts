@@ -21,7 +21,7 @@ describe("a plan whose stop and start are for the operator", () => {
     expect(await carryOut(world, plan)).toMatchObject({
       outcome: "stopped",
       step: "start.sb.node3",
-      reason: expect.stringMatching(/^an operator has to do this: on node3, the server with the file/),
+      reason: expect.stringMatching(/manual action: on node3, \w+ the server with database file/),
     });
     world.down.delete(3);
     expect(await carryOut(world, plan)).toMatchObject({ outcome: "done" });

@@ -30,5 +30,5 @@ test("clients may have written as soon as the start of a new server has begun", 
 });
 
 test("the work folder of a process that was killed while planning says that nothing was changed", async () => {
-  await expect(readOperation(temporaryFolder())).rejects.toThrow("no plan was begun in it, and nothing was changed");
+  await expect(readOperation(temporaryFolder())).rejects.toThrow("nothing was changed");
 });

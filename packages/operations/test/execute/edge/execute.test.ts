@@ -99,7 +99,7 @@ describe("executing a plan", () => {
       step: "do.2",
       canResume: true,
       canUndo: true,
-      remedy: "solve the problem, then resume the plan, or undo it",
+      remedy: expect.stringContaining("resume or undo"),
     });
     const stored = await readOperation(workFolder);
     expect(stored.plan).toEqual(plan);
@@ -119,7 +119,7 @@ describe("executing a plan", () => {
       outcome: "stopped",
       canResume: false,
       canUndo: false,
-      remedy: "solve the problem, then make a new plan",
+      remedy: expect.stringContaining("run the command again"),
     });
   });
 
@@ -143,7 +143,7 @@ describe("executing a plan", () => {
     world.leader = 2;
     expect(await run(world, { ...plan, steps: [{ ...first, patienceMs: 20 }] })).toMatchObject({
       outcome: "stopped",
-      reason: expect.stringMatching(/^node2 leads, not node1/),
+      reason: expect.stringMatching(/^node1 .* leader \(node2 is\)/),
     });
     expect(world.commands).toEqual([]);
   });
@@ -155,7 +155,7 @@ describe("executing a plan", () => {
     expect(await run(world, planWith(back, act(2)))).toMatchObject({
       outcome: "stopped",
       step: "do.1",
-      reason: expect.stringMatching(/^do 1: node1 gave no status, after \d+ s$/),
+      reason: expect.stringMatching(/^do 1: node1 returned no .*timed out after \d/),
     });
     expect(world.commands).toEqual([`${A}: do 1`]);
   });
@@ -166,7 +166,7 @@ describe("executing a plan", () => {
     const hangs = act(1, { do: [runAt(A, ["do", "1"], { timeoutMs: 25 })] });
     expect(await run(world, planWith(hangs, act(2)))).toMatchObject({
       outcome: "stopped",
-      reason: expect.stringMatching(/^node1: do 1: the runner gave no result within 50 ms; it may have taken effect/),
+      reason: expect.stringMatching(/^node1: do 1: timed out after 50 ms\. .*may have taken effect/),
     });
     expect(world.commands).toHaveLength(1);
   });
@@ -179,15 +179,15 @@ describe("executing a plan", () => {
     [
       "that a signal ended",
       () => ({ exitCode: undefined, signal: "SIGTERM" }),
-      /ended by SIGTERM.*may have taken effect/,
+      /killed by SIGTERM.*may have taken effect/,
     ],
     [
       "that was killed because of its time",
       throws(new RunnerError("TIMED_OUT", "do had not ended after 1 ms and was killed")),
-      /killed; it may have taken effect/,
+      /killed\. .*may have taken effect/,
     ],
-    ["that cannot be started", throws(new RunnerError("NOT_FOUND", "there is no program do")), /nothing was done$/],
-    ["of a runner with a fault", throws(new TypeError("planted")), /planted; it may have taken effect/],
+    ["that cannot be started", throws(new RunnerError("NOT_FOUND", "there is no program do")), /not started$/],
+    ["of a runner with a fault", throws(new TypeError("planted")), /planted\. .*may have taken effect/],
   ])("stops at a command %s; one that may fail is reported", async (_what, onRun, reason) => {
     const world = new World();
     world.onRun = onRun;
@@ -209,7 +209,7 @@ describe("executing a plan", () => {
     const byHand = act(1, { do: [{ kind: "by hand", text: "copy the file" }] });
     expect(await run(world, planWith(byHand, act(2)))).toMatchObject({
       outcome: "stopped",
-      reason: "an operator has to do this: copy the file",
+      reason: expect.stringContaining("manual action: copy the file"),
     });
     for (const at of ["toString", "node77"])
       await expect(run(world, planWith(act(1), act(2, { do: [runAt(at, ["do"])] })))).rejects.toMatchObject({
@@ -259,7 +259,7 @@ describe("executing a plan", () => {
       };
       expect(await run(world, planWith(stop, act(2)))).toMatchObject({
         outcome: "stopped",
-        reason: expect.stringContaining("does not show that it is stopped"),
+        reason: expect.stringContaining("may still be running"),
       });
       expect(world.commands).toEqual([`${A}: do 1`]);
     }

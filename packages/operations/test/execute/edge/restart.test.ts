@@ -55,7 +55,7 @@ describe("a rolling restart", () => {
     expect(result).toMatchObject({
       outcome: "stopped",
       step: `restart.${B}`,
-      reason: expect.stringMatching(/^Restart node2: node2 gave no status/),
+      reason: expect.stringMatching(/^Restart node2: node2 returned no `cluster\/status`/),
     });
     expect(states(result)).toBe("waiting,begun,waiting");
     expect(restarts(world)).toEqual([B]);
@@ -65,7 +65,10 @@ describe("a rolling restart", () => {
   it("takes no other member down when another one fails meanwhile", async () => {
     const world = new World();
     world.onRun = () => world.down.add(3);
-    expect(await roll(world)).toMatchObject({ outcome: "stopped", reason: expect.stringContaining("silent: node3") });
+    expect(await roll(world)).toMatchObject({
+      outcome: "stopped",
+      reason: expect.stringContaining("not responding: node3"),
+    });
     expect(restarts(world)).toEqual([B]);
   });
 
@@ -75,7 +78,7 @@ describe("a rolling restart", () => {
     world.edit = (built) => built.line(3, () => ({ matchIndex: 1 }));
     expect(await roll(world, { settleMs: 1 }, plan)).toMatchObject({
       outcome: "stopped",
-      reason: expect.stringMatching(/^the gate is shut: OVN_Southbound: .*peer-not-replicating/),
+      reason: expect.stringMatching(/^it is not safe to take a member down: OVN_Southbound: .*peer-not-replicating/),
     });
     expect(world.commands).toEqual([]);
   });
@@ -89,21 +92,21 @@ describe("a rolling restart", () => {
     [
       "is ended by a signal, as by Ctrl-C",
       () => ({ exitCode: undefined, signal: "SIGINT" }),
-      /^node2: .* was ended by SIGINT: .* may have taken effect/,
+      /^node2: .* was killed by SIGINT: .* may have taken effect/,
     ],
     [
       "loses its connection",
       () => {
         throw new RunnerError("UNREACHABLE", "the pod is gone");
       },
-      /^node2: .*the pod is gone; it may have taken effect/,
+      /^node2: .*the pod is gone\. .*may have taken effect/,
     ],
     [
       "does not exist",
       () => {
         throw new RunnerError("NOT_FOUND", "there is no program restart");
       },
-      /^node2: .*there is no program restart; nothing was done/,
+      /^node2: .*there is no program restart\. .*not started/,
     ],
   ])("stops when the command %s", async (_what, run, why) => {
     const world = new World();
@@ -163,7 +166,10 @@ describe("a rolling restart", () => {
         return true;
       },
     });
-    expect(late).toMatchObject({ outcome: "stopped", reason: expect.stringMatching(/^the gate is shut: /) });
+    expect(late).toMatchObject({
+      outcome: "stopped",
+      reason: expect.stringMatching(/^it is not safe to take a member down: /),
+    });
     expect(shut.commands).toEqual([]);
 
     const moved = new World();
@@ -173,7 +179,7 @@ describe("a rolling restart", () => {
         return true;
       },
     });
-    expect(other).toMatchObject({ reason: "node2 leads a database now, so that node3 is next" });
+    expect(other).toMatchObject({ reason: expect.stringMatching(/^node2 .*leader.* node3 must go first/) });
     expect(moved.commands).toEqual([]);
   });
 

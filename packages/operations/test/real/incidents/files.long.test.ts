@@ -56,7 +56,7 @@ describe.sequential("incidents of files, seen before the server is started again
     const { finding } = await lab.until("state-went-backwards");
     expect(finding).toMatchObject({ members: [lab.name(index)], severity: "critical" });
     expect(finding.remedy).toMatchObject({ kind: "rejoin", isDestructive: true });
-    expect(finding.evidence[0]?.text).toMatch(/last entry \d+, had acknowledged \d+/);
+    expect(finding.evidence[0]?.text).toMatch(/last entry \d+, .*had acknowledged entry \d+/);
     await healed(index, former);
   }, 120_000);
 

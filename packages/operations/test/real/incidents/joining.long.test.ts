@@ -22,7 +22,7 @@ describe.concurrent("incidents of joining, seen and healed", () => {
     for (const database of [SB, NB]) {
       const { finding, verdict } = await lab.until("joining-stuck", database);
       expect(finding).toMatchObject({ members: [member], remedy: { isDestructive: false } });
-      expect(finding.remedy.text).toContain("gives the server a new join file");
+      expect(finding.remedy.text).toContain("retry the join");
       expect(verdict).toMatchObject({ health: "warning", quorum: { state: "yes", configured: 2, live: 2 } });
       const key = database === SB ? "sb" : "nb";
       const plan = await lab.recovery([`[${key}] replace ${member}`], { databases: [key] });

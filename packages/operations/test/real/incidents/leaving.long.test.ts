@@ -63,7 +63,7 @@ describe.sequential("incidents of leaving and removal, seen and healed", () => {
     await lab.cluster().member(leader).appctl("cluster/kick", SB, sid);
     const { finding } = await lab.until("removing");
     expect(finding).toMatchObject({ remedy: { kind: "wait", isDestructive: false } });
-    expect(finding.evidence[0]?.text).toContain("1 entries not committed");
+    expect(finding.evidence[0]?.text).toContain("1 entry not committed");
     for (const id of [sid, other]) {
       const again = planKick(await lab.look(), id, { database: SB, site: lab.site, history: lab.history });
       expect(again.blockers.map(({ code }) => code)).toContain("CHANGE_UNDER_WAY");
@@ -88,7 +88,7 @@ describe.sequential("incidents of leaving and removal, seen and healed", () => {
     expect(finding).toMatchObject({ members: [lab.name(frozen)], remedy: { kind: "repair", isDestructive: false } });
     expect(verdict).toMatchObject({ health: "warning", quorum: { state: "yes", live: 2 } });
     const behind = (text = ""): readonly number[] =>
-      (/match_index (\d+) of (\d+)/.exec(text) ?? []).slice(1).map(Number);
+      (/acknowledged entry (\d+) of (\d+)/.exec(text) ?? []).slice(1).map(Number);
     const [matched = 0, last = 0] = behind(finding.evidence[0]?.text);
     expect(last).toBeGreaterThanOrEqual(matched + 5);
     await lab.write();

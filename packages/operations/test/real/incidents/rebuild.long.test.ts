@@ -27,10 +27,10 @@ describe("a quorum that is lost for good", () => {
     for (const index of lost) renameSync(cluster.file(index), `${cluster.file(index)}.gone`);
     await lab.until("no-quorum");
     // Two can be had of the three that it takes, so that starting is no way out.
-    const plan = await lab.recovery([`[sb] rebuild from the file of ${lab.name(best)}`]);
+    const plan = await lab.recovery([`[sb] rebuild the cluster from the database file on ${lab.name(best)}`]);
     expect(plan).toMatchObject({
       rebuilt: [SB],
-      losses: [expect.stringContaining("behind the damage")],
+      losses: [expect.stringContaining("after the corrupt part")],
       questions: [],
     });
     await lab.recover(plan);

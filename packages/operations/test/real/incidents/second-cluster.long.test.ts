@@ -53,7 +53,7 @@ describe.sequential("members of five that lose their files and come back wrong",
     expect(finding.members.length).toBeLessThanOrEqual(2);
     expect(verdict).toMatchObject({ clusterId: cid, health: "critical", quorum: { state: "yes", configured: 5 } });
     const plan = await lab.recovery(
-      [`stop the other cluster on ${lab.names(first, second)}`, `[sb] replace ${lab.names(first, second)}`],
+      [`stop the conflicting cluster on ${lab.names(first, second)}`, `[sb] replace ${lab.names(first, second)}`],
       { countsRows: true },
     );
     await lab.recover(plan);

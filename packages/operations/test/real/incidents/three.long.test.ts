@@ -72,7 +72,7 @@ describe.sequential("incidents of a cluster of three, seen and healed", () => {
     const { finding, verdict } = await lab.untilGhosts(1);
     expect(finding.remedy).toMatchObject({ kind: "kick", isDestructive: true });
     expect(verdict.quorum).toMatchObject({ configured: 4, needed: 3, ghosts: 1, live: 3 });
-    const plan = await lab.recovery([`[sb] remove ${ghost.slice(0, 4)}`]);
+    const plan = await lab.recovery([`[sb] remove stale server ID ${ghost.slice(0, 4)}`]);
     expect(kickedBy(plan)).toEqual([ghost]);
     await lab.recover(plan);
     // The same plan again finds nothing left to do, once the links have settled.
@@ -95,7 +95,7 @@ describe.sequential("incidents of a cluster of three, seen and healed", () => {
     });
     expect(verdict.health).toBe("critical");
     const plan = await lab.recovery(
-      [`stop the other cluster on ${lab.name(index)}`, `[sb] replace ${lab.name(index)}`],
+      [`stop the conflicting cluster on ${lab.name(index)}`, `[sb] replace ${lab.name(index)}`],
       { countsRows: true },
     );
     await lab.recover(plan);

@@ -43,7 +43,7 @@ describe.sequential("a member whose folder is empty after a reboot, in both data
     for (const database of DATABASES) {
       const { finding } = await lab.until("peer-down", database);
       expect(finding).toMatchObject({ members: [name], remedy: { kind: "start", isDestructive: false } });
-      expect(finding.remedy.text).toContain("if the file is lost");
+      expect(finding.remedy.text).toContain("file is lost");
     }
     const plan = await lab.recovery([`[nb, sb] replace ${name}`], BOTH);
     expect(kickedBy(plan)).toEqual([former[NB], former[SB]]);
@@ -88,7 +88,7 @@ describe.sequential("a member whose folder is empty after a reboot, in both data
     expect(plan.blockers).toMatchObject([{ code: "NO_COMMANDS" }]);
     const text = renderPlan(plan);
     expect(text).toContain(`cluster/kick ${SB} ${former[SB]}`);
-    expect(text).toContain(`by hand: on ${name}, the server with the file ${lab.cluster().file(index)}`);
+    expect(text).toContain(`manual step: on ${name}, start the server with database file ${lab.cluster().file(index)}`);
     await expect(lab.recover(plan)).rejects.toMatchObject({ code: "REFUSED" });
     expect(existsSync(lab.cluster().file(index))).toBe(false);
     await lab.recover(await lab.recovery([`[nb, sb] replace ${name}`], BOTH));

@@ -138,7 +138,7 @@ describe.skipIf(!mayMount)("a disk that fills up during a restore", { timeout: 1
 
   test("the host's, while its server is started: the wait ends at once, with the reason", async () => {
     const told = await runAndFill(disk, "step", (id) => id === "start");
-    expect(told).toMatch(/has \d+ bytes free, and 1048576 are needed/);
+    expect(told).toMatch(/B free, 1 MiB needed/);
     expect(kept()).toEqual(before);
   });
 

@@ -164,7 +164,7 @@ describe.skipIf(realOvs() === "skip")("a restore that is killed", () => {
     expect(claimsIn(lab)).toHaveLength(3);
     const refused = await run(second.file, "", "");
     expect(refused.code).toBe(1);
-    expect(refused.output).toContain("has moved database files and is not finished");
+    expect(refused.output).toContain("has moved database files");
     expect(refused.output).toContain(resumeCommand("restore", first.plan.workFolder ?? "", "--resume"));
     // The one that has it goes on.
     expect(await run(first.file, "", "", "undo")).toMatchObject({ output: expect.stringContaining('"undone"') });

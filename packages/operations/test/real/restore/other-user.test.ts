@@ -75,7 +75,7 @@ describe.skipIf(!isRoot)("as root, in a folder of another user", () => {
       await host()
         .files(home, moves.slice(0, 1))
         .catch((error: Error) => error.message),
-    ).toContain("both");
+    ).toContain("already exists");
   });
 
   test.each<[string, (target: string) => void]>([
@@ -147,7 +147,7 @@ describe.skipIf(!isRoot)("as root, in a folder of another user", () => {
     chownSync(home, 0, USER);
     chmodSync(home, 0o775);
     await expect(host().isWritable(home)).rejects.toMatchObject({
-      message: expect.stringContaining(`can be written by group ${USER}`),
+      message: expect.stringContaining(`group ${USER} can write`),
       remedy: expect.stringContaining("chmod g-w"),
     });
   });
@@ -165,7 +165,7 @@ describe.skipIf(!isRoot)("as root, in a folder of another user", () => {
     expect(statSync(join(home, "new.db")).uid).toBe(USER);
     await expect(host(without("setpriv", "chroot")).isWritable(home)).rejects.toMatchObject({
       code: "UNSUPPORTED",
-      remedy: expect.stringContaining(`log in as user ${USER}`),
+      remedy: expect.stringContaining(`connect as user ${USER}`),
     });
   });
 

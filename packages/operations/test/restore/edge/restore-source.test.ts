@@ -66,7 +66,7 @@ test("a long log needs only the room of the rows that are left, and its size is 
 test("a file that ends within a record is refused, but can be accepted: a crash and an incomplete copy look alike", async () => {
   appendFileSync(path, record({ T: {} }).subarray(0, -5));
   const source = await readSource(path, { nowMs: 0 });
-  expect(source.problems).toEqual([expect.stringMatching(/last record, at offset \d+, is not complete.*crash.*copy/)]);
+  expect(source.problems).toEqual([expect.stringMatching(/last record, at offset \d+, is truncated.*crash.*copy/)]);
   await convert(source);
   expect((await replay(to)).content.size).toBe(1);
 });
@@ -79,7 +79,7 @@ test("of a member's file with damage in its middle, the rows before it can be re
   const note = Buffer.from(record({ commit_index: 1 }, "CLUSTER"));
   appendFileSync(path, Buffer.concat([Buffer.from(note).fill("x", note.length - 5), note]));
   const source = await readSource(path, { nowMs: 0 });
-  expect(source).toMatchObject({ rows: { T: 1 }, problems: [expect.stringContaining("what follows is lost")] });
+  expect(source).toMatchObject({ rows: { T: 1 }, problems: [expect.stringContaining("later records are lost")] });
   await convert(source);
   expect((await replay(to)).content.size).toBe(1);
 });
@@ -87,7 +87,10 @@ test("of a member's file with damage in its middle, the rows before it can be re
 test("a source that was exchanged after it was checked is refused, and leaves nothing", async () => {
   const source = await readSource(path, { nowMs: 0 });
   writeFileSync(path, "OVSDB JSON another file, which is longer than the first one was".repeat(20));
-  await expect(convert(source)).rejects.toMatchObject({ code: "INCONSISTENT", remedy: "make a new plan" });
+  await expect(convert(source)).rejects.toMatchObject({
+    code: "INCONSISTENT",
+    remedy: expect.stringContaining("new operation"),
+  });
   expect(readdirSync(folder)).toEqual(["nb.db"]);
 });
 
@@ -125,7 +128,7 @@ test("a compressed backup is never unpacked beyond the size in its manifest", as
   const source = { databaseName: SCHEMA.name, schemaVersion: "1.0.0" } as SourceFacts;
   await expect(convert(source, { sha256, sizeBytes: bomb.length, contentBytes: 1_000 })).rejects.toMatchObject({
     code: "DAMAGED",
-    message: expect.stringContaining("more than the 1000 bytes"),
+    message: expect.stringContaining("larger than the 1000 bytes"),
   });
   expect(readdirSync(folder).sort()).toEqual(["nb.db", "nb.db.gz"]);
 });

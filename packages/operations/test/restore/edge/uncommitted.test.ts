@@ -36,8 +36,8 @@ beforeAll(async () => {
 });
 
 test.each([
-  [false, 0, /leaves out 1 entries .*--accept uncommitted/],
-  [true, 1, /includes 1 entries .* up to index 3/],
+  [false, 0, /omits 1 .*--accept uncommitted/],
+  [true, 1, /includes 1 .* up to index 3/],
 ] as const)("a backup of the file, includeUncommitted: %s", async (includeUncommitted, rows, warning) => {
   const into = join(folder, `into ${includeUncommitted}`);
   mkdirSync(into);
