@@ -68,7 +68,7 @@ async function withServers(folder: string, megabytes: number, rounds: number): P
     await series.take("backup take", site);
     await series.measure("backup verify --live", [series.backups, ...site]);
     // The findings about this site do not matter, so neither does the exit code.
-    const isEqual = (output: string): boolean => output.includes("the content of the members is equal");
+    const isEqual = (output: string): boolean => output.includes("between members: equal");
     await series.measure("doctor --content", ["--samples", "1", ...site], isEqual);
   }
   await series.measure("backup rehearse", [series.backups]);

@@ -8,7 +8,7 @@ import type { KubernetesLab } from "./lab.ts";
 import type { Trial } from "./trial.ts";
 
 const HIDDEN = `${BACKUPS}-hidden`;
-const NETWORK_STEPS = ["Refill /etc/cni/net.d", "ovn-northd translates", "are ready", "reaches its gateway"];
+const NETWORK_STEPS = ["where /etc/cni/net.d is empty", "ovn-northd updates", "are ready", "can reach its gateway"];
 
 export const ALL_WIPED: Trial = {
   about: "all masters are wiped; recover on a new machine refuses the empty cluster, and restore brings the rows back",

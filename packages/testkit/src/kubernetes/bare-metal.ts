@@ -88,7 +88,7 @@ async function mustExplainFailedBackup(lab: KubernetesLab): Promise<void> {
   await lab.kubectl("wait", "job/closed-ports", "--for=condition=failed", "--timeout=3m");
   const log = await lab.kubectl("logs", "job/closed-ports", "--container=take");
   lab.note(log);
-  if (!log.includes("no server can be read") || log.includes("kubectl"))
+  if (!log.includes("from any server") || log.includes("kubectl"))
     throw new Error("the backup job hides the cause of its failure");
   await lab.kubectl("delete", "job", "closed-ports");
 }

@@ -149,7 +149,7 @@ async function mustBeLimited(lab: KubernetesLab): Promise<void> {
   ]) {
     const as = `--as=system:serviceaccount:${NAMESPACE}:ovnha`;
     const answer = await lab.kubectl(as, ...line.split(" ")).catch((error: Error) => error.message);
-    if (!/ovnha may (use|make) only/.test(answer)) throw new Error(`no policy has refused "${line}": ${answer}`);
+    if (!/ovnha may (use|create) only/.test(answer)) throw new Error(`no policy has refused "${line}": ${answer}`);
   }
 }
 

@@ -1,5 +1,5 @@
 /** What a colleague sees of a plan whose operator has died while no member has a file. */
-import { RECOVER } from "../lab/interruptions.ts";
+import { RECOVER, STEP_TITLES } from "../lab/interruptions.ts";
 import { waitFor } from "../wait-for.ts";
 import type { Trial } from "./trial.ts";
 
@@ -21,11 +21,11 @@ export const HELD: Trial = {
     const saved = new Set(lab.acknowledged());
     await operator.must("backup", "take", "--into", "backups");
     await operator.ovnha(["restore", "backups", "--yes", "--accept", "still-alive"], ({ title }) => {
-      if (title.startsWith("Move the old files")) killed ??= operator.machine.powerOff();
+      if (title.startsWith(STEP_TITLES.move)) killed ??= operator.machine.powerOff();
     });
     if (killed === undefined) throw new Error("ovnha restore ended before it moved the old files");
     await killed;
-    mustShow((await colleague.ovnha(["status"])).output, /under way: restore by "root@/);
+    mustShow((await colleague.ovnha(["status"])).output, /in progress \(restore, started by "root@/);
     const named = async (): Promise<string | undefined> => {
       const { output } = await colleague.ovnha(["status"]);
       return output.includes("plan-unfinished") ? output : undefined;
@@ -38,10 +38,10 @@ export const HELD: Trial = {
     for (const output of [status, (await colleague.ovnha(["doctor"])).output])
       mustShow(
         output,
-        /critical plan-unfinished: The restore [0-9a-f]{8} of \S+, by "root@/,
+        /critical plan-unfinished: The operation "restore [0-9a-f]{8}" from \S+, started by "root@/,
         /ovnha-hold-master1/,
         /ovnha-freeze-master1/,
-        /Do not delete these pods.*Command: ovnha recover/,
+        /Do not delete the ovnha-hold.*Command: ovnha recover/,
       );
     const hold = await lab.kubectl("get", "pod", "ovnha-hold-master1", "--output=jsonpath={.metadata.annotations}");
     mustShow(hold, /Do not delete it/, /"ovnha\/plan":"restore [0-9a-f]{8}"/, /"ovnha\/by":"root@/);

@@ -104,7 +104,7 @@ async function mustRefuse(lab: KubernetesLab, ...args: readonly string[]): Promi
   const state = async (): Promise<string> => [await podIds(lab), await serverIds(lab)].join();
   const before = await state();
   const { code, output, kubectlCalls } = await lab.operator.ovnha([...args, "--yes"]);
-  if (code === 0 || !/only\s+observes/.test(output)) throw new Error(`ovnha ${args[0]} is not refused with its reason`);
+  if (code === 0 || !/only\s+monitor/.test(output)) throw new Error(`ovnha ${args[0]} is not refused with its reason`);
   const hasActed = kubectlCalls.some((call) =>
     /(^| )(delete|scale|apply|create|patch) /.test(call.split(" -- ")[0] ?? ""),
   );

@@ -33,7 +33,7 @@ async function loseAllAndRestore(lab: KubernetesLab, oracle: Oracle, keeper: Kee
   await wipeTwo(lab);
   const first = await keeper.says(/^(rescued|needs-person|acting: .*rebuild)/);
   assert.equal(first.name, "rescued", "the keeper did not save the surviving file");
-  await keeper.says(/^done: .*stop the accidental/);
+  await keeper.says(/^done: .*stop the newly bootstrapped/);
   await lab.wipe("master3");
   const wipedMs = Date.now();
   await lab.node("master3").powerOn();

@@ -32,16 +32,22 @@ export const RIGHTS: Trial = {
     config.users[0].user.as = USER;
     writeFileSync(path, JSON.stringify(config));
 
-    await mustRefuse(lab, [...FIND, EXEC], ["status"], /user get pods/, /ovnha recover/);
+    await mustRefuse(lab, [...FIND, EXEC], ["status"], /permission to get pods/, /ovnha recover/);
     const restore = ["restore", "backups", "--yes", "--accept", "still-alive"];
     const noDelete = [...OBSERVE, JOBS, rule("", ["pods"], ["create"])];
-    await mustRefuse(lab, noDelete, restore, /no step was begun.*\[pods\], verbs: \[delete\]/s, /\[1\/\d+\]/);
+    await mustRefuse(lab, noDelete, restore, /No step was started.*\[pods\], verbs: \[delete\]/s, /\[1\/\d+\]/);
     const complaints = await oracle.judge();
     if (complaints.length > 0) throw new Error(`after the refused restore: ${complaints.join("; ")}`);
 
     await foundingStory(lab);
     oracle.before();
-    await mustRefuse(lab, OBSERVE, RECOVER, /resources: \[jobs\], verbs: \[create, delete\]/, /--stopped|host back/);
+    await mustRefuse(
+      lab,
+      OBSERVE,
+      RECOVER,
+      /resources: \[jobs\], verbs: \[create, delete\]/,
+      /--stopped|bring (it|the host) back/,
+    );
     await grant(lab, REPAIR);
     await lab.operator.must(...RECOVER);
   },

@@ -22,7 +22,7 @@ export const RUNBOOK: Trial = {
       if (!action.startsWith("$ ")) throw new Error(`this cannot be typed: ${action}`);
       const command = action.slice(2);
       // A person repeats a question while the probes restart a member, and a check until the network is back.
-      if (/^(Read|Check)/.test(section)) await lab.until(command, () => type(lab, command));
+      if (/^(Record|Check)/.test(section)) await lab.until(command, () => type(lab, command));
       else if (!(await type(lab, command))) throw new Error(`this has failed: ${command}`);
     }
   },

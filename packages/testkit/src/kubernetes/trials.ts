@@ -95,7 +95,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
     async act(lab, oracle) {
       const { code, output } = await lab.operator.ovnha([...RECOVER, "--stopped", "master2"]);
-      if (code !== 1 || !/Left for you:\n.*master2/.test(output))
+      if (code !== 1 || !/Needs manual action:\n.*master2/.test(output))
         throw new Error(`ovnha recover ended with exit code ${code}, and must leave master2 to the operator with 1`);
       await mustBeHealthy(oracle, "while master2 is off");
       await lab.node("master2").powerOn();
@@ -248,8 +248,8 @@ async function restoreWithoutApi(lab: KubernetesLab, oracle: Oracle): Promise<vo
   const { code, output } = await lab.operator.ovnha(restore, onStep, AWAY_LIMIT_S);
   await away;
   if (code !== 0) throw new Error(`ovnha restore ended with exit code ${code}`);
-  if (!output.includes("the API server cannot be reached")) throw new Error("ovnha has not said why it waits");
-  if (output.includes("the fresh backup failed")) throw new Error("ovnha has taken no fresh backup");
+  if (!output.includes("cannot reach the API server")) throw new Error("ovnha has not said why it waits");
+  if (output.includes("the new backup failed")) throw new Error("ovnha has taken no fresh backup");
   oracle.forgive(lab.acknowledged().filter((each) => !saved.has(each)));
 }
 

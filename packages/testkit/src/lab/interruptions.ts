@@ -7,8 +7,16 @@ import type { Operator } from "./operator.ts";
 
 export const RECOVER = ["recover", "--yes"] as const;
 
-/** The starts of the titles of the steps at which a rebuild is interrupted. */
-export const STEPS = ["Stop", "Move the old files", "Put the new files", "Start"] as const;
+/** The steps at which a rebuild is interrupted. These names are part of the case names, which seed each case's details. */
+export const STEPS = ["stop", "move", "put", "start"] as const;
+
+/** How the title of each step begins. */
+export const STEP_TITLES: Readonly<Record<(typeof STEPS)[number], string>> = {
+  stop: "Stop",
+  move: "Move the old database files",
+  put: "Install the new database files",
+  start: "Start",
+};
 
 type Interruption = {
   readonly about: string;
@@ -71,12 +79,12 @@ export async function recoverInterrupted(
   const { make, end }: Interruption = INTERRUPTIONS[name];
   const host = lab.member(member);
   const { isInterrupted } = await lab.operator.ovnha(RECOVER, {
-    at: ({ title }) => title.startsWith(at),
+    at: ({ title }) => title.startsWith(STEP_TITLES[at]),
     make() {
       lab.note(`fault: ${name}`);
       return make(host, lab);
     },
   });
-  if (!isInterrupted) throw new Error(`ovnha recover never came to a step "${at}"`);
+  if (!isInterrupted) throw new Error(`ovnha recover never came to a step "${STEP_TITLES[at]}"`);
   await (await end(host, lab)).must(...RECOVER);
 }

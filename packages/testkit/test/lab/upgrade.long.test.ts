@@ -71,7 +71,9 @@ test.skipIf(isSkipped)("an early conversion is announced, and afterwards the old
       },
     );
   const after = await said(lab, "doctor");
-  expect(after).toMatch(/^2: .*assertion txn_json.*Upgrade m[23] and m[23].*What to do: upgrade m[23] and m[23]/);
+  expect(after).toMatch(
+    /^2: .*assertion txn_json.*Upgrade Open vSwitch on m[23] and m[23].*What to do: upgrade m[23] and m[23]/,
+  );
   expect(after).not.toMatch(/start m[23], m[23]/);
   for (const host of others) await installNewer(host);
   await lab.operator.must("recover", "--yes");
@@ -84,7 +86,9 @@ test.skipIf(isSkipped)("recover does not start a member that would end the older
   const stopped = lab.servers("nb").find(({ host }) => host !== leader.host) as Server;
   await installNewer(stopped.host);
   await stopped.service("stop");
-  expect(await said(lab, "recover --yes")).toMatch(/^[13]: .*crashes on the schema conversions.*start it by hand/);
+  expect(await said(lab, "recover --yes")).toMatch(
+    /^[13]: .*crashes on schema conversions.*--db-cluster-schema-upgrade=no/,
+  );
   expect(stopped.pid()).toBeUndefined();
   await keepSchema(stopped.host);
   await stopped.service("start");

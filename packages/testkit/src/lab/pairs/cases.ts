@@ -33,7 +33,7 @@ export function nameOf(members: number, ...faults: readonly FaultName[]): string
 }
 
 export function interruptedName(name: InterruptionName, step: string): string {
-  return `3:${name}@${step.split(" ", 1)[0]?.toLowerCase()}`;
+  return `3:${name}@${step}`;
 }
 
 export function hashOf(text: string): number {

@@ -1,5 +1,5 @@
 /** The page with the results of a complete run. */
-import { INTERRUPTIONS, STEPS } from "../interruptions.ts";
+import { INTERRUPTIONS, STEP_TITLES, STEPS } from "../interruptions.ts";
 import { INTERRUPTION_NAMES, interruptedName, nameOf } from "./cases.ts";
 import { FAULT_NAMES, FAULTS } from "./faults.ts";
 import { type CaseResult, OUTCOMES } from "./run-case.ts";
@@ -67,7 +67,7 @@ export function pageOf(results: readonly CaseResult[], about: string): string {
     "## A fault in the middle of the plan",
     "Two of three members are wiped. While ovnha is rebuilding the cluster, the lab injects a fault at the step named in the column heading. A second `ovnha recover --yes` must then restore full health. The duration includes both runs.",
     table(
-      ["fault", "what the lab does", ...STEPS],
+      ["fault", "what the lab does", ...STEPS.map((step) => STEP_TITLES[step])],
       INTERRUPTION_NAMES.map((name) => [
         name,
         INTERRUPTIONS[name].about,

@@ -9,8 +9,8 @@ import { those } from "../oracle/measure.ts";
 import { keeperTrial, type RunningKeeper, SHORT_EVIDENCE_S } from "./running-keeper.ts";
 import type { Trial } from "./trial.ts";
 
-const CONTAINMENT_RESULT = /^(done|failed): .*stop the accidental/;
-const SET_ASIDE = /(\d+) rows .*?set aside.*?m1:(\/\S*[^\s.,;)])/;
+const CONTAINMENT_RESULT = /^(done|failed): .*stop the newly bootstrapped/;
+const SET_ASIDE = /(\d+) rows .*?saved in m1:(\/\S*[^\s.,;)])/;
 
 async function signalNorthd(host: Host, signal: "STOP" | "CONT"): Promise<void> {
   await host.run("sh", "-c", `kill -${signal} $(cat /run/ovn/ovn-northd.pid)`);
@@ -67,7 +67,7 @@ export const KEEPER_NORTHD_TRIALS: Readonly<Record<string, Trial>> = {
       await keeper.start();
       await mustContain(lab, keeper);
       // Stopping the other Southbound needs the pause, which fails until the frozen instance continues.
-      for (let attempt = 0; attempt < 3; attempt++) await keeper.says(/^refused: .*stop the accidental/);
+      for (let attempt = 0; attempt < 3; attempt++) await keeper.says(/^refused: .*stop the newly bootstrapped/);
       await keeper.says(/^needs-person: .*failed 3 times/);
       for (const host of lab.members.slice(1)) await signalNorthd(host, "CONT");
       await mustReportSetAside(lab, keeper, await keeper.says(/^done: .*nb.*replace m1/));

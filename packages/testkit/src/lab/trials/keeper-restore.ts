@@ -40,7 +40,11 @@ export const KEEPER_RESTORE: Trial = {
     } finally {
       lab.note(await journal(lab));
     }
-    assert.match(await journal(lab), /may be newly bootstrapped/, "the continuous backup never met the empty cluster");
+    assert.match(
+      await journal(lab),
+      /refusing to back up cluster/,
+      "the continuous backup never met the empty cluster",
+    );
 
     const select = { op: "select", table: "Address_Set", where: [], columns: ["name"] };
     const [rows = []] = await lab.server("m1", "nb").transact([select]);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { settle } from "../damage.ts";
 import type { Host } from "../host.ts";
+import { STEP_TITLES } from "../interruptions.ts";
 import type { Lab } from "../lab.ts";
 import { keeperTrial, RunningKeeper, SHORT_EVIDENCE_S } from "./running-keeper.ts";
 import type { Trial } from "./trial.ts";
@@ -24,7 +25,7 @@ function healing(...wiped: readonly string[]): Trial {
     async (lab, keeper) => {
       const startMs = performance.now();
       await keeper.start();
-      if (wiped.includes("m1")) await keeper.says(/done: .*stop the accidental/);
+      if (wiped.includes("m1")) await keeper.says(/done: .*stop the newly bootstrapped/);
       await keeper.says(/done: .*rebuild/);
       await lab.moreWrites();
       lab.note(`writes are back ${Math.round((performance.now() - startMs) / 1_000)} s after the keeper's start`);
@@ -61,7 +62,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async (_lab, keeper) => {
       await keeper.start();
-      await keeper.says(/done: .*stop the accidental/);
+      await keeper.says(/done: .*stop the newly bootstrapped/);
       await keeper.says(/done: .*replace m1/);
     },
   ),
@@ -71,7 +72,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     (lab) => powerCut(lab, (host) => host.unmountDisk(), ["m1", "m2"]),
     async (lab, keeper) => {
       await keeper.start();
-      await keeper.says(/needs-person: .*not be mounted/);
+      await keeper.says(/needs-person: .*disk is mounted/);
       for (const host of ["m1", "m2"].map((name) => lab.member(name))) {
         await host.powerOff();
         await host.mountDisk();
@@ -92,7 +93,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async (lab, keeper) => {
       await keeper.start();
-      await keeper.says(/needs-person: .*has seen entry/);
+      await keeper.says(/needs-person: .*saw entry/);
       neverRebuilt(keeper);
       await lab.operator.must("recover", "--yes");
     },
@@ -122,7 +123,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       const { siteText } = lab.colleague;
       lab.colleague.siteText = siteText.replace(/evidenceSeconds: \d+/, "evidenceSeconds: 900");
       await Promise.all([keeper.start(), second.start()]);
-      await keeper.says(/step: Put the new files/);
+      await keeper.says(new RegExp(`step: ${STEP_TITLES.put}`));
       await lab.operator.host.powerOff();
       assert.notDeepEqual(keeper.workDirectories, [], "the killed keeper left no database copies to clean up");
       lab.colleague.siteText = siteText;
@@ -145,7 +146,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       for (const one of both) for (const pattern of [/^no-quorum/, /^idle/]) await one.says(pattern);
       const rebuilds = both
         .flatMap(({ events }) => events)
-        .filter((event) => event.startsWith("step: Move the old files"));
+        .filter((event) => event.startsWith(`step: ${STEP_TITLES.move}`));
       if (rebuilds.length !== 1) throw new Error(`the old files were moved ${rebuilds.length} times`);
     },
   ),

@@ -83,7 +83,7 @@ async function recoverWithWrongPaths({ operator }: Lab): Promise<void> {
   const { siteText } = operator;
   operator.siteText = siteText.replaceAll(VOLUMES, "/var/tmp/volumes");
   const { code, output } = await operator.ovnha([...RECOVER, "--accept", "second-cluster", "--accept", "newer-file"]);
-  assert.match(`${code} ${output}`, /^1 .*Nothing was changed.*m1, m[23], m[23]: its server runs, but/s);
+  assert.match(`${code} ${output}`, /^1 .*Nothing was changed.*m1, m[23], m[23]: [^\n]*file \/var\/tmp\/volumes\//s);
   operator.siteText = siteText;
 }
 
@@ -113,7 +113,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       for (const key of KEYS) await waitFor(() => lab.server("m1", key).row(), { what: "m1 to answer", pauseMs });
       await recoverWithWrongPaths(lab);
       const ofWiped = await lab.operator.must("init", "--print", "--ssh", `root@${lab.member("m3").address}`);
-      assert.match(ofWiped, /m3 is alone in its cluster/);
+      assert.match(ofWiped, /m3 lists only itself/);
     },
   },
 };

@@ -26,7 +26,7 @@ export async function withOldNode(host: Host, work: () => Promise<void>): Promis
 async function installPartly(lab: Lab): Promise<void> {
   const { code, output } = await lab.operator.ovnha(["protect", "--yes"]);
   assert.equal(code, 3, `protect exited with ${code}`);
-  assert.match(output, /m2: systemd finds Node\.js v18\S+ Skipped on this host: the disk guard/);
+  assert.match(output, /m2: found Node\.js v18.* Skipped on this host: the disk guard/);
   assert.equal(await installedFiles(lab.member("m2")), "");
   await lab.member("m3").run("systemctl", "is-enabled", "ovnha-check-dirs@nb");
   for (const unit of SERVICES) await lab.operator.host.run("systemctl", "is-active", unit);

@@ -58,7 +58,7 @@ function healing(...wiped: readonly string[]): Trial {
 
 async function unprotected(lab: Lab): Promise<string[]> {
   const { output } = await lab.operator.ovnha(["doctor"]);
-  return [/No disk guard is armed on [\w, ]+/, /no key "backups"/, /No keeper/, /Without the rights/].flatMap(
+  return [/guard is not active on [\w, ]+/, /No backup directory/, /No keeper/, /contain and rebuild/].flatMap(
     (pattern) => pattern.exec(output)?.[0] ?? [],
   );
 }
@@ -103,12 +103,12 @@ async function breaking(host: Host, unit: string, work: () => Promise<void>): Pr
 async function refusals(lab: Lab): Promise<void> {
   const m3 = lab.member("m3");
   writeFileSync(m3.path(GUARD), "[Service]\nExecStart=/bin/true\n");
-  await ends(lab, PROTECT, 1, /m3: \S+ was written or edited by hand/s);
+  await ends(lab, PROTECT, 1, /m3: \S+ was created or edited/s);
   rmSync(m3.path(GUARD));
 
   const sudoers = readFileSync(m3.path("etc/sudoers"));
   writeFileSync(m3.path("etc/sudoers"), "");
-  await ends(lab, PROTECT, 1, /m3 cannot be read: .*sudo/);
+  await ends(lab, PROTECT, 1, /Cannot inspect m3: .*sudo/);
   writeFileSync(m3.path("etc/sudoers"), sudoers);
 
   // The guard would refuse a file whose member is remembered with another cluster.
@@ -118,16 +118,12 @@ async function refusals(lab: Lab): Promise<void> {
     "-c",
     `${remember}; sed -i -E 's/("cid": ")[0-9a-f]{8}/\\100000000/' /var/lib/ovnha/identity.json`,
   );
-  await ends(lab, PROTECT, 1, /m3: the disk guard objects: .*belongs to cluster/);
+  await ends(lab, PROTECT, 1, /m3: .*check failed: .*previously had 00000000/);
   await m3.run("rm", "-r", "/var/lib/ovnha");
 
   const shell = (script: string): Promise<string> => lab.operator.host.run("sh", "-c", `${script}; true`);
   const onlyInAgent = "ssh-add .ssh/id_ed25519; mv .ssh/id_ed25519 key; ovnha protect --yes; mv key .ssh/id_ed25519";
-  assert.match(
-    await shell(`ssh-agent sh -c '${onlyInAgent}'`),
-    /Refused.*without an ssh agent/s,
-    "an agent was trusted",
-  );
+  assert.match(await shell(`ssh-agent sh -c '${onlyInAgent}'`), /Refused.*ssh agent/s, "an agent was trusted");
   const asUser = "setpriv --reuid 1500 --regid 1500 --clear-groups ovnha protect --yes --site /tmp/site.yaml";
   assert.match(
     await shell(`install -m 644 ${SITE_FILE} /tmp; cd /tmp; ${asUser}`),
@@ -163,41 +159,41 @@ async function lifeCycle(lab: Lab): Promise<void> {
   await refusals(lab);
 
   const m2 = lab.member("m2");
-  await breaking(m2, "ovnha-check-dirs@sb.service", () => ends(lab, PROTECT, 3, /m2: "Arm the disk guard.* failed/));
+  await breaking(m2, "ovnha-check-dirs@sb.service", () => ends(lab, PROTECT, 3, /m2: "Enable the disk guard.* failed/));
   assert.equal(await m2.run("find", "/etc/systemd/system", "-name", "ovnha*"), "", "a guard that cannot run was left");
   // The plan follows the site file, in which init lists the members in the order of their random ids.
   const unarmed = site.indexOf("name: m2") < site.indexOf("name: m3") ? "m2, m3" : "m2";
-  assert.equal((await unprotected(lab))[0], `No disk guard is armed on ${unarmed}`);
+  assert.equal((await unprotected(lab))[0], `guard is not active on ${unarmed}`);
   const killed = await operator.ovnha(PROTECT, { at: ({ number }) => number === 2, make: () => operator.kill() });
   assert(killed.isInterrupted);
   await ends(lab, PROTECT, 0, /Done.*keeper: \{ may: .*contain, rebuild/s);
-  await ends(lab, PROTECT, 0, /^Nothing is left to do/m);
-  assert.deepEqual(await unprotected(lab), ["Without the rights"]);
+  await ends(lab, PROTECT, 0, /^Nothing to do/m);
+  assert.deepEqual(await unprotected(lab), ["contain and rebuild"]);
   await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
   await addContinuousBackup(lab);
 
   await withOldNode(m2, async () => {
     await m2.run("systemctl", "start", "ovn-ovsdb-server-nb");
-    assert.equal((await unprotected(lab))[0], "No disk guard is armed on m2");
+    assert.equal((await unprotected(lab))[0], "guard is not active on m2");
   });
 
   const written = readFileSync(m2.path(GUARD));
   appendFileSync(m2.path(GUARD), "# mine\n");
-  await ends(lab, PROTECT, 0, /m2: \S+ was written or edited by hand.*Nothing is left/s);
-  await ends(lab, UNDO, 0, /m2: \S+ was written or edited by hand/);
+  await ends(lab, PROTECT, 0, /m2: \S+ was created or edited.*Nothing to do/s);
+  await ends(lab, UNDO, 0, /m2: \S+ was created or edited/);
   await m2.run("systemctl", "start", "ovnha-check-dirs@nb");
   assert.match(await m2.run("systemctl", "show", "-P", "ConditionResult", "ovnha-check-dirs@nb"), /yes/);
   writeFileSync(m2.path(GUARD), written);
   const mine = m2.path("etc/systemd/system/mine.service");
   writeFileSync(mine, "[Unit]\nRequires=ovnha-check-dirs@nb.service\n");
-  await ends(lab, UNDO, 3, /mine\.service:Requires=.*Remove the line first/s);
+  await ends(lab, UNDO, 3, /mine\.service:Requires=.*Remove that line first/s);
   assert(existsSync(m2.path(GUARD)), "a guard that a unit of the operator requires was removed");
   rmSync(mine);
   await m2.service("stop", "ssh");
-  await ends(lab, UNDO, 3, /m2 cannot be read.*Not finished/s);
+  await ends(lab, UNDO, 3, /Cannot inspect m2.*Not finished/s);
   await m2.service("start", "ssh");
   await ends(lab, UNDO, 0, /Done/);
-  await ends(lab, UNDO, 0, /^Nothing is left to do/m);
+  await ends(lab, UNDO, 0, /^Nothing to do/m);
   await expectNothingInstalled(lab);
   assert.equal(operator.siteText, site);
   await operator.host.run("test", "-e", "/var/backups/ovn/continuous/stopped");
@@ -221,7 +217,7 @@ async function onMember(lab: Lab): Promise<void> {
   const keeper = (): Promise<string> => m1.run("systemctl", "show", "-P", "MainPID", "ovnha-keep");
   const first = await keeper();
   await m1.run("sh", "-c", "{ cat /usr/local/lib/ovnha/ovnha.mjs; echo // newer; } >newer.mjs");
-  assert.equal((await run("node", "newer.mjs", ...PROTECT)).match(/^ +\d+\. .*Copy the program/gm)?.length, 3);
+  assert.equal((await run("node", "newer.mjs", ...PROTECT)).match(/^ +\d+\. .*Install ovnha as/gm)?.length, 3);
   assert.notEqual(await keeper(), first);
   await run("node", "newer.mjs", ...UNDO);
   await expectNothingInstalled(lab);
@@ -247,7 +243,7 @@ export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async act(lab) {
       await lab.operator.must("recover", "--yes");
-      assert.deepEqual(await unprotected(lab), ["Without the rights"], "the guards have not learned the new servers");
+      assert.deepEqual(await unprotected(lab), ["contain and rebuild"], "the guards have not learned the new servers");
     },
   },
   "protect-and-undo": {

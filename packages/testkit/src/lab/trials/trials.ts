@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { waitFor } from "../../wait-for.ts";
 import { markerOf } from "../content.ts";
 import { freeze, loseQuorum, plantEntry, reinstall, settle } from "../damage.ts";
-import { INTERRUPTIONS, RECOVER, recoverInterrupted } from "../interruptions.ts";
+import { INTERRUPTIONS, RECOVER, recoverInterrupted, STEP_TITLES } from "../interruptions.ts";
 import { type Lab, NETWORK, pauseMs } from "../lab.ts";
 import type { Operator } from "../operator.ts";
 import { KEYS } from "../server.ts";
@@ -113,7 +113,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "laptop-dies": {
     about: "the operator's machine dies during a rebuild; a colleague with an older backup takes over",
     damage: loseQuorumAfterColleaguesBackup,
-    act: (lab) => recoverInterrupted(lab, "laptop-dies", "Put the new files", "m1"),
+    act: (lab) => recoverInterrupted(lab, "laptop-dies", "put", "m1"),
   },
   "colleague-undoes": {
     about: "the operator's machine dies during a rebuild; a colleague undoes it, and then recovers",
@@ -153,12 +153,12 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     async damage(lab) {
       await Promise.all(lab.members.slice(1).map((host) => host.wipe().then(() => host.powerOn())));
     },
-    act: (lab) => recoverInterrupted(lab, "host-reboots", "Put the new files", "m1"),
+    act: (lab) => recoverInterrupted(lab, "host-reboots", "put", "m1"),
   },
   "disk-fills": {
     about: "a disk fills up during a rebuild, and is freed",
     damage: loseQuorum,
-    act: (lab) => recoverInterrupted(lab, "disk-fills", "Move the old files", "m2"),
+    act: (lab) => recoverInterrupted(lab, "disk-fills", "move", "m2"),
   },
   "new-address": {
     about: "m3 has a new address, which the start options and the site file have too",
@@ -330,7 +330,7 @@ async function dieAfterMove(lab: Lab, args: readonly string[]): Promise<void> {
   const { make, end } = INTERRUPTIONS["laptop-dies"];
   const { host } = lab.operator;
   const { isInterrupted } = await lab.operator.ovnha(args, {
-    at: ({ title }) => title.startsWith("Put the new files"),
+    at: ({ title }) => title.startsWith(STEP_TITLES.put),
     make: () => make(host, lab),
   });
   if (!isInterrupted) throw new Error(`ovnha ${args[0]} never moved the old files`);
