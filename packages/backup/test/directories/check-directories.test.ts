@@ -91,7 +91,7 @@ describe("a check of the folders of a member", () => {
       false,
       ["IDENTITY_CHANGED", "IDENTITY_CHANGED"],
     ]);
-    expect((await check({ site }))[2].findings[0]?.remedy).toContain(`delete ${site.identity},`);
+    expect((await check({ site }))[2].findings[0]?.remedy).toContain(`delete ${site.identity} or`);
     expect((await check({ site, remember: true, replace: true }))[2].remembered).toBe(true);
     expect((await check({ site })).slice(0, 2)).toEqual([true, []]);
   });
@@ -217,6 +217,6 @@ describe("a check of the folders of a member", () => {
 
   test("a member that the site does not have is an error", async () => {
     const { site } = await scene();
-    await expect(checkDirectories({ site, member: "b" })).rejects.toThrow("site.yaml has no member b; use one of a");
+    await expect(checkDirectories({ site, member: "b" })).rejects.toThrow("site.yaml has no member b. Use one of a");
   });
 });

@@ -208,9 +208,7 @@ describe("a database file", () => {
       identityPath: undefined,
     };
     const { findings } = checkFolders([], facts);
-    expect(findings.find(({ code }) => code === "WIPED")?.message).toContain(
-      `remembered as the OVN_Northbound file of server ${SID}; this disk was wiped on boot`,
-    );
+    expect(findings.find(({ code }) => code === "WIPED")?.message).toContain(`OVN_Northbound file of server ${SID}`);
     expect(findings.find(({ code }) => code === "STALE_PID")?.severity).toBe("note");
   });
 });

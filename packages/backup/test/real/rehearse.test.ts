@@ -62,9 +62,9 @@ describe("a rehearsed restore", () => {
     const other = script("other", `cp "${before.path}" "$1" && exec ovsdb-server "$@"`);
     const mute = script("mute", "exec sleep 100");
     for (const [command, problem] of [
-      [dead, /did not start.*exited with 3/],
-      [other, /serves other rows.*"removed":7/],
-      [mute, /did not serve the backup within 300 ms/],
+      [dead, /failed to start.*code 3/],
+      [other, /rows differ.*"removed":7/],
+      [mute, /did not load .* within 300 ms/],
     ] as const) {
       const { ok, report } = await rehearse(path, {
         command,

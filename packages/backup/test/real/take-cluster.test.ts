@@ -146,12 +146,12 @@ describe("a backup of a cluster with faults", () => {
     for (const other of others) await cluster.member(other).kill("SIGKILL");
     await expect(take(cluster.remote, { into })).rejects.toMatchObject({
       code: "NO_SOURCE",
-      message: expect.stringMatching(/1 of 3 members answer|disconnected/),
+      message: expect.stringMatching(/1 of 3 members|disconnected/),
     });
     expect(namesIn(into)).toEqual([]);
     const { backups, warnings } = await take(cluster.remote, { into, accept: "any" });
     expect(await rowsOfFile(backups[0]!.path)).toEqual(expected);
-    expect(warnings.join("\n")).toMatch(/of 3 members answer/);
+    expect(warnings.join("\n")).toMatch(/only \d of 3 members/);
     for (const other of others) await cluster.member(other).start();
     await cluster.waitConnected();
   });

@@ -29,7 +29,7 @@ describe("free memory", () => {
       [`${slice}/memory.current`]: `${4 * GIB}\n`,
       [`${slice}/memory.stat`]: `file 7\ninactive_file ${GIB}\nactive_file ${2 * GIB}\n`,
     };
-    const group = { place: `the control group ${slice}`, freeBytes: 4 * GIB, reserveBytes: GIB / 2 };
+    const group = { place: `the cgroup ${slice}`, freeBytes: 4 * GIB, reserveBytes: GIB / 2 };
     expect(freeWith(files)).toEqual([HOST, group]);
   });
 
@@ -75,7 +75,7 @@ test("a server that does not fit is not started; if it is accepted, it is killed
 
   await expect(rehearse(path, { command })).rejects.toMatchObject({
     code: "REFUSED",
-    message: expect.stringMatching(/needs about \d+ MB of memory, and this host has 10 MB .*OVNHA_ACCEPT_LOW_MEMORY=1/),
+    message: expect.stringMatching(/needs about \d+ MB .*this host has 10 MB .*OVNHA_ACCEPT_LOW_MEMORY=1/),
   });
   expect(existsSync(started)).toBe(false);
 

@@ -51,7 +51,7 @@ describe("a manifest", () => {
     [
       "a path that leaves the folder",
       changed({ file: { ...manifest.file, name: "../../etc/passwd" } }),
-      /file\.name.*without a folder/,
+      /file\.name.*without a directory/,
     ],
     ["a folder as a name", changed({ file: { ...manifest.file, name: ".." } }), /file\.name/],
     ["a hash that is none", changed({ file: { ...manifest.file, sha256: "abc" } }), /file\.sha256/],

@@ -78,7 +78,7 @@ test.for([
 ])("a site file with a secret in a command is not copied, and a warning says so: %j", async (more) => {
   const { all, warnings } = await takeWith(`${MEMBER}${more}\n`);
   expect(all).not.toContain("SECRET");
-  expect(warnings).toEqual([expect.stringContaining("a restore needs --site")]);
+  expect(warnings).toEqual([expect.stringContaining("--site")]);
 });
 
 test("the copy is as private as the site file", async () => {

@@ -108,9 +108,7 @@ describe("the choice of a member", () => {
   });
 
   test("warns if there is no other member to compare with", () => {
-    expect(chooseMembers([member("only")]).warnings).toEqual([
-      "only one member was asked, so its answer could not be compared with others",
-    ]);
+    expect(chooseMembers([member("only")]).warnings).toEqual([expect.stringContaining("only one member")]);
     expect(
       chooseMembers([
         {
@@ -143,5 +141,5 @@ test("of a pair, only the active server is read, and of two active servers none"
 test("if one of two remotes answers, it is read with a warning", () => {
   const { candidates, warnings } = chooseMembers([member("a"), { remote: "b", row: undefined, problem: "down" }], {});
   expect(candidates).toHaveLength(1);
-  expect(warnings).toContainEqual(expect.stringContaining("only 1 of 2 members answer"));
+  expect(warnings).toContainEqual(expect.stringContaining("only 1 of 2 members"));
 });

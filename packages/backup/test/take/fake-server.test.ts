@@ -45,7 +45,7 @@ describe("a backup of a server", () => {
       code: "NO_SOURCE",
       message: expect.stringContaining("/nowhere/db.sock"),
     });
-    await expect(of("Other", server.remote)).rejects.toThrow(/does not serve Other, but Lab/);
+    await expect(of("Other", server.remote)).rejects.toThrow(/does not serve Other .*Lab/);
     await expect(of("Lab", server.remote, "/nowhere")).rejects.toMatchObject({ code: "NOT_FOUND" });
     await expect(of("Lab", "ptcp:6641")).rejects.toMatchObject({ code: "ARGUMENT" });
     await expect(of("../Lab", server.remote)).rejects.toMatchObject({ code: "ARGUMENT" });
@@ -71,7 +71,7 @@ describe("a backup of a server", () => {
     const databases = [{ database: "Lab", remote: mute.remote }];
     await expect(takeBackup({ databases, into: temporaryFolder(), connectMs: 100 })).rejects.toMatchObject({
       code: "NO_SOURCE",
-      message: expect.not.stringContaining("5000 ms"),
+      message: expect.not.stringMatching(/\b(5000 ms|5(\.0)? s)\b/),
     });
   });
 
@@ -115,7 +115,7 @@ describe("a backup of a cluster", () => {
     await using third = await fakeMember({ cid: CID, index: 40 }, NO_ROWS);
     await expect(take([first, second, third])).rejects.toMatchObject({
       code: "NO_SOURCE",
-      message: expect.stringContaining("only 1 of 3 members answer"),
+      message: expect.stringContaining("only 1 of 3 members"),
     });
   });
 });

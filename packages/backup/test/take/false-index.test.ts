@@ -20,6 +20,6 @@ test.each([Number.MAX_SAFE_INTEGER, 9_000])(
       catchUpMs: 50,
     });
     expect(backups[0]!.manifest.source).toMatchObject({ place: second.remote, asked: 3, answered: 2 });
-    expect(warnings.join("\n")).toContain(`${liar.remote} was left out: it reports log index ${index}`);
+    expect(warnings.join("\n")).toContain(`${liar.remote} was skipped: the server reports log index ${index}`);
   },
 );

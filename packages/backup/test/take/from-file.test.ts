@@ -49,7 +49,7 @@ describe("a backup from members' files", () => {
     truncateSync(path, (offsets.at(-1) as number) + 30);
     const { rows, source } = await take(path, { includeUncommitted: true });
     expect(rows).toBe(20);
-    expect(source.warnings.join("\n")).toMatch(/the last write to the file was interrupted/);
+    expect(source.warnings.join("\n")).toMatch(/last record is incomplete/);
   });
 
   test("leaves out an entry that the server skips, and says so", async () => {
@@ -66,7 +66,7 @@ describe("a backup from members' files", () => {
       );
     const { rows, source } = await take(path);
     expect(rows).toBe(4);
-    expect(source.warnings.join("\n")).toMatch(/leaves out entry 5, as ovsdb-server does: .*table T/);
+    expect(source.warnings.join("\n")).toMatch(/skips .*entry 5, .*table T/);
   });
 
   test("changes no text in silence, if a row is not valid UTF-8", async () => {
@@ -89,11 +89,11 @@ describe("a backup from members' files", () => {
     const [near, far] = [join(into, "new"), join(into, "disk", "new")];
     await expect(takeBackup({ databases, into: near })).rejects.toMatchObject({ code: "NOT_FOUND" });
     await expect(takeBackup({ databases, into: far, createFolder: true })).rejects.toThrow(
-      /disk does not exist; mount/,
+      /disk does not exist\. Mount/,
     );
     expect(existsSync(join(into, "disk"))).toBe(false);
     const warningsOf = async () => (await takeBackup({ databases, into: near, createFolder: true })).warnings.join();
-    expect(await warningsOf()).toContain(`created the folder ${near}`);
+    expect(await warningsOf()).toContain(`created the directory ${near}`);
     expect(namesIn(near)).toHaveLength(2);
   });
 

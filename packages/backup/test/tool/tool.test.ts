@@ -209,7 +209,7 @@ describe("ovsdb-tool", () => {
     copyFileSync(good, cut);
     truncateSync(cut, readFileSync(good).length - 5);
     const torn = await takeBackup({ databases: [{ database: "Lab", file: cut }], into: temporaryFolder() });
-    expect(torn.warnings.join("\n")).toMatch(/last write to the file was interrupted/);
+    expect(torn.warnings.join("\n")).toMatch(/last record is incomplete/);
   });
 
   test("keeps sets across a schema change in the log, which older programs would empty", async () => {

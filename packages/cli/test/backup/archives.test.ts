@@ -111,7 +111,7 @@ describe("a folder and its archives", { timeout: 120_000 }, () => {
     shell(`tar -czf ${folder}/by-hand nb.file`, own.home);
     const { restore, verify } = await alike(folder);
     expect(restore).toMatchObject({ code: 0, text: expect.stringContaining(newest(1)) });
-    expect(restore.text).not.toContain("origin");
+    expect(restore.text).not.toContain("is from this site");
     expect(verify).toMatchObject({ code: 0, text: expect.stringContaining("PLACE/by-hand/nb.file") });
   });
 
@@ -141,7 +141,7 @@ describe("a folder and its archives", { timeout: 120_000 }, () => {
     const { restore, rehearse, verify } = await alike(folder, [form]);
     expect([restore.code, rehearse.code, verify.code]).toEqual([0, 1, what.includes("kill") ? 0 : 1]);
     for (const { text } of [restore, rehearse]) {
-      expect(text).toContain(`passed over: PLACE/${newest(0)}: its set has no usable OVN_Southbound`);
+      expect(text).toContain(`PLACE/${newest(0)}: the OVN_Southbound backup`);
       expect(text).toContain(newest(1));
       for (const index of [0, 1]) expect(text).toContain(`"path": "PLACE/${older(index)}"`);
     }
@@ -160,7 +160,7 @@ describe("a folder and its archives", { timeout: 120_000 }, () => {
 
 test.for(FORMS)("the site file in a %s is used only if no other user could write it", async (form) => {
   const folder = copyOfBackups();
-  const refusal = { code: 64, text: expect.stringMatching(/written by other users.*can name commands/s) };
+  const refusal = { code: 64, text: expect.stringMatching(/written by other users.*runs commands/s) };
   const args = RESTORE;
   const archive = packed(folder, form);
   expect(await answer(archive, args)).toEqual({ ...(await answer(folder, args)), code: 0 });
@@ -187,21 +187,23 @@ test("of archives that were appended to one file, the newest set is chosen", asy
 test("a source of unknown origin gets a warning, and backups in two folders are not mixed", async () => {
   const folder = temporaryFolder();
   await createStandalone({ path: join(folder, "nb.db"), schema: schemaOf(NAMES.nb) });
-  expect((await answer(folder, restore())).text).toContain("the origin of PLACE/nb.db is unknown");
+  expect((await answer(folder, restore())).text).toContain("cannot verify that PLACE/nb.db is from this site");
   for (const [name, { backups }] of Object.entries({ own, other }))
     cpSync(backups, join(folder, name), { recursive: true });
-  await expect(chooseBackups([folder])).rejects.toThrow("has backups in 2 folders");
+  await expect(chooseBackups([folder])).rejects.toThrow("has backups in 2 directories");
 });
 
 test("an archive that is cut off is named, and nothing is removed from one", async () => {
   const archive = packed(own.backups, "tar");
-  expect((await run("backup", "rotate", archive, "--keep", "last=1", "--yes")).err).toContain("from the archive");
-  expect((await run("backup", "rotate", "--site", own.site, "--keep", "last=9")).out).toContain("0 of 2");
+  expect((await run("backup", "rotate", archive, "--keep", "last=1", "--yes")).err).toContain("inside the archive");
+  expect((await run("backup", "rotate", "--site", own.site, "--keep", "last=9")).out).toContain(
+    "No backups to delete, 2 to keep",
+  );
   truncateSync(archive, readFileSync(archive).lastIndexOf("ustar") - 200);
   for (const command of ["list", "verify", "rehearse"])
     expect(await answer(archive, ["backup", command, "PLACE"])).toEqual({
       code: 1,
-      text: expect.stringContaining("the archive is cut off"),
+      text: expect.stringContaining("archive is truncated"),
     });
 });
 
@@ -209,7 +211,7 @@ test("a mark that cannot be written is a warning, and leaves no draft", async ()
   const folder = copyOfBackups();
   mkdirSync(join(folder, `${newest(0)}.verified.json`));
   const { code, out } = await run("backup", "verify", join(folder, newest(0)));
-  expect([code, out]).toEqual([0, expect.stringMatching(/^whole.*no mark was written/s)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/^intact.*cannot save/s)]);
   expect(readdirSync(folder).filter((name) => name.startsWith("."))).toEqual([]);
 });
 
@@ -223,8 +225,8 @@ test("take warns of a mark that cannot be written", async () => {
   subscribe("ovnha:progress", block);
   onTestFinished(() => void unsubscribe("ovnha:progress", block));
   const args = ["backup", "take", "--site", own.site, "--file", join(own.home, "nb.file"), "--into", into];
-  expect(await run(...args)).toMatchObject({ code: 0, err: expect.stringMatching(/no\s+mark\s+was\s+written/) });
-  expect(JSON.parse((await run(...args, "--json")).out).warnings.join()).toContain("no mark was written");
+  expect(await run(...args)).toMatchObject({ code: 0, err: expect.stringMatching(/cannot\s+save/) });
+  expect(JSON.parse((await run(...args, "--json")).out).warnings.join()).toContain("cannot save");
 });
 
 test("many large entries are verified, also from the copy of the archive", async () => {
@@ -249,5 +251,5 @@ test("recover names the backups that it passes over", async () => {
   writeFileSync(south, readFileSync(south).fill(1, 50, 60));
   for (const key of Object.keys(NAMES)) rmSync(join(home, `${key}.file`));
   const { out } = await run("recover", "--site", site, "--dry-run", "--json");
-  for (const path of [north, south]) expect(out).toContain(`a newer backup is passed over: ${path}`);
+  for (const path of [north, south]) expect(out).toContain(`newer backup that is unusable (${path}`);
 }, 60_000);

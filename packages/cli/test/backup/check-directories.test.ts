@@ -34,7 +34,7 @@ describe("check-dirs", () => {
     );
     expect((await run(...args)).code).toBe(isUnfit ? 1 : 0);
     writeFileSync(identity, "{}");
-    expect((await run(...args)).out).toContain("is not a remembered identity");
+    expect((await run(...args)).out).toContain("not a valid identity file");
     rmSync(join(home, "lib"), { recursive: true });
     const missing = await run("backup", "check-dirs", "--profile", "debian", ...moved);
     expect(missing.code).toBe(1);

@@ -10,26 +10,22 @@ const site = join(temporaryFolder(), "site.yaml");
 writeFileSync(site, "members: [{ name: a, nb: tcp:127.0.0.1:1, sb: false }]", { mode: 0o600 });
 
 test.each([
-  [["backup", "verify", "/nowhere/x.db"], 3, /x\.db does not exist; check the path/],
-  [["backup", "list", "/nowhere"], 3, /\/nowhere does not exist; use the folder/],
-  [["backup", "rotate", "/nowhere", "--keep", "last=1"], 3, /does not exist; use the folder/],
-  [["backup", "rehearse", "/nowhere/x.db"], 3, /does not exist; check the path/],
-  [["backup", "take", "--into", "/nowhere/new", "--site", site], 3, /\/nowhere does not exist; mount its disk/],
-  [["backup", "take", "--site", site], 64, /--into is missing; name the folder/],
-  [
-    ["backup", "take", "--into", "/tmp", "--site", site, "--accept", "everything"],
-    64,
-    /no such risk; there are rows-lost,/,
-  ],
-  [["backup", "list"], 64, /no folder was given/],
+  [["backup", "verify", "/nowhere/x.db"], 3, /x\.db does not exist\. Check the path/],
+  [["backup", "list", "/nowhere"], 3, /\/nowhere does not exist\. Pass the directory/],
+  [["backup", "rotate", "/nowhere", "--keep", "last=1"], 3, /does not exist\. Pass the directory/],
+  [["backup", "rehearse", "/nowhere/x.db"], 3, /does not exist\. Check the path/],
+  [["backup", "take", "--into", "/nowhere/new", "--site", site], 3, /\/nowhere does not exist\. Mount/],
+  [["backup", "take", "--site", site], 64, /--into DIR/],
+  [["backup", "take", "--into", "/tmp", "--site", site, "--accept", "everything"], 64, /Unknown risk.* rows-lost,/],
+  [["backup", "list"], 64, /no backup directory/],
   [["backup", "rotate", "/tmp"], 64, /--keep is missing; give at least one rule/],
-  [["backup", "rotate", "/tmp", "--keep", "sometimes=1"], 64, /There is no rule "sometimes"; use last, hourly,/],
+  [["backup", "rotate", "/tmp", "--keep", "sometimes=1"], 64, /rule "sometimes".* last, hourly,/],
   [["backup", "check-dirs", "--profile", "nothing"], 64, /nothing.*debian/],
   [["backup", "check-dirs", "--moved", "a=b"], 64, /two absolute paths/],
-  [["restore", "/nowhere/x.db", "--site", site], 3, /\/nowhere\/x\.db does not exist; check the path/],
-  [["restore", "x.db", "--resume", "/tmp"], 64, /give either sources, or one of --resume, --undo and --status/],
-  [["restore", "--site", site], 64, /no folder was given/],
-  [["backup", "check-dirs", "--profile", "debian", "--remember"], 64, /--remember needs a file: add --identity FILE/],
+  [["restore", "/nowhere/x.db", "--site", site], 3, /\/nowhere\/x\.db does not exist\. Check the path/],
+  [["restore", "x.db", "--resume", "/tmp"], 64, /one of --resume, --undo and --status/],
+  [["restore", "--site", site], 64, /no backup directory/],
+  [["backup", "check-dirs", "--profile", "debian", "--remember"], 64, /--remember .*--identity FILE/],
   [["gate", "b", "--site", site, "--", "true"], 125, /b/],
   [["gate", "--wrong", "--", "true"], 125, /--wrong/],
   [["replace", "a", "--db", "sb", "--site", site], 64, /sb/],
@@ -51,13 +47,14 @@ test("rank says where to start; a file that cannot be compared has no number of 
   const [one, other, broken] = [await make("one.db"), await make("other.db"), join(folder, "broken.db")];
   writeFileSync(broken, "not a database");
   const { code, out } = await run("file", "rank", one, other, broken);
-  const line = (path: string): string => out.split("\n").find((text) => text.endsWith(path)) ?? "";
-  expect({ code, last: out.trimEnd().split("\n").at(-1) }).toMatchObject({
+  const [first, ...rest] = out.split("\n");
+  const line = (path: string): string => rest.find((text) => text.endsWith(path)) ?? "";
+  expect({ code, first }).toMatchObject({
     code: 0,
-    last: expect.stringMatching(/^Start from .*(one|other)\.db$/),
+    first: expect.stringMatching(/^Best file .*(one|other)\.db$/),
   });
   expect(line(broken)).toMatch(/ - +\S*broken\.db$/);
   expect([one, other].map((path) => / nothing +\S+$/.test(line(path))).sort()).toEqual([false, true]);
   const none = await run("file", "rank", broken);
-  expect(none).toMatchObject({ code: 1, out: expect.stringMatching(/Start from none of these files\.\n$/) });
+  expect(none).toMatchObject({ code: 1, out: expect.stringMatching(/^None of these files/) });
 });

@@ -32,7 +32,7 @@ test("list shows the reach and the gaps", async () => {
   const { code, out } = await run("backup", "list", prepare().backups);
   expect(code).toBe(0);
   expect(flat(out)).toContain(`covers ${iso(10)} to ${iso(17)} gap ${iso(12)} to ${iso(15)}`);
-  expect(out).not.toMatch(/no backup|Without a manifest/);
+  expect(out).not.toMatch(/no backup|manifest/i);
 });
 
 test.each([
@@ -56,12 +56,13 @@ test.each([
   const restore = await sourceAt(backups, at).then(() => "", String);
   const show = await run("file", "show", older, "--at", iso(at));
   expect(show.code).toBe(3);
+  expect(restore).toContain("\nAlternatives:\n  ");
   for (const text of [restore, show.err]) expect(flat(text).match(/(?<=backup is )\S+/g)).toEqual(nearest.map(iso));
 });
 
 test("a named file is never exchanged for the one that covers the moment", async () => {
   const { older, newer } = prepare();
-  await expect(sourceAt(newer, 11)).rejects.toThrow(`that moment is in ${older}`);
+  await expect(sourceAt(newer, 11)).rejects.toThrow(`covered by ${older}`);
 });
 
 test("of overlapping files, the highest index is the most recent", async () => {
@@ -100,9 +101,9 @@ test("a cut between two synced records is damage", async () => {
   ]) {
     const { code, out, err } = await run(...args);
     expect(code, args[1]).not.toBe(0);
-    expect(flat(out + err)).toContain("it is truncated");
+    expect(flat(out + err)).toContain("is truncated to");
   }
-  await expect(sourceAt(backups, 23)).rejects.toThrow("it is truncated");
+  await expect(sourceAt(backups, 23)).rejects.toThrow("is truncated to");
 });
 
 test("verify skips a file that expires while it runs", async () => {

@@ -29,10 +29,10 @@ const verdicts = (out: string): string[] => out.match(/^\S.*?(?= {2}\/)/gm) ?? [
 test("DAMAGED means damaged, and only a backup that was read is good", async () => {
   const good = readFileSync(lab);
   for (const [content, verdict, code, text] of [
-    [gzipSync(good), "whole", 0, "16 rows"],
-    [good.toString().replaceAll("\n", "\r\n"), "NOT OPENED", 3, "tr -d '\\r' < "],
-    [XZ, "NOT OPENED", 3, "xz -dc < "],
-    ["", "NO DATABASE", 1, "is empty"],
+    [gzipSync(good), "intact", 0, "16 rows"],
+    [good.toString().replaceAll("\n", "\r\n"), "CANNOT OPEN", 3, "tr -d '\\r' < "],
+    [XZ, "CANNOT OPEN", 3, "xz -dc < "],
+    ["", "NOT A DATABASE", 1, "is empty"],
     [gzipSync(good).subarray(0, 300), "DAMAGED", 1, "cannot be unpacked"],
   ] as const) {
     const folder = folderWith({ backup: content });
@@ -53,7 +53,7 @@ test("FOLDER/* checks each of our backups once, and file inspect reads a compres
   const all = namesIn(folder).map((name) => join(folder, name));
   expect(all).toHaveLength(4);
   const { code, out } = await run("backup", "verify", ...all);
-  expect([code, verdicts(out)]).toEqual([0, ["whole"]]);
+  expect([code, verdicts(out)]).toEqual([0, ["intact"]]);
   expect(parsed((await run("file", "inspect", ...all, "--json")).out)).toMatchObject({
     files: [{ path, name: "Lab", packing: ["gzip"] }],
   });
@@ -63,10 +63,10 @@ test("hand-made backups are listed, verified and rehearsed, and restore never ch
   const copy = readFileSync(writeMember(temporaryFolder(), 0, 5).path);
   const folder = folderWith({ [KUBE_OVN]: copy, older: gzipSync(copy), notes: "text" });
   const listed = await run("backup", "list", folder);
-  expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/give their paths.*Lab .*ovnnb_db/s) });
-  expect(listed.out).not.toMatch(/notes|has no backup/);
+  expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/no backup manifest.*Lab .*ovnnb_db/s) });
+  expect(listed.out).not.toMatch(/notes|No backups found/);
   const verified = await run("backup", "verify", folder);
-  expect([verified.code, verdicts(verified.out)]).toEqual([0, ["whole", "whole"]]);
+  expect([verified.code, verdicts(verified.out)]).toEqual([0, ["intact", "intact"]]);
   const site = join(folderWith({ site: `backups: ${folder}\nmembers: [{ name: a }]\n` }), "site");
   const rehearsed = await run("backup", "rehearse", "--site", site, "--json");
   expect(parsed(rehearsed.out)).toMatchObject({ ok: true, rehearsals: [{ report: { database: "Lab" } }] });
@@ -101,7 +101,7 @@ test("an archive with the files of members is ranked for each database, and each
     rankings: [{ database: "Lab", best: { path: `${archive}/node1/nb.db` } }, { database: "Other" }],
   });
   const verified = await run("backup", "verify", archive);
-  expect([verified.code, verdicts(verified.out)]).toEqual([0, ["whole", "whole", "whole"]]);
+  expect([verified.code, verdicts(verified.out)]).toEqual([0, ["intact", "intact", "intact"]]);
   const rehearsed = await run("backup", "rehearse", `${archive}/node1/nb.db`, "--json");
   expect(parsed(rehearsed.out)).toMatchObject({ ok: true });
   expect(await run("restore", archive)).toMatchObject({ code: 64, err: expect.stringContaining("ovnha file rank") });

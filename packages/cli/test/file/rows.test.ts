@@ -99,9 +99,9 @@ test.each(["show", "history"])("%s explains a name that does not fit", async (co
   expect((await ask("logical_swich", "twin")).err).toContain("did you mean Logical_Switch?");
   expect(await ask("Logical_Router", "core")).toMatchObject({
     code: 1,
-    out: expect.stringContaining("Its log begins at 2026-01-01T09:01:00.000Z"),
+    out: expect.stringContaining("begins at 2026-01-01T09:01:00.000Z"),
   });
-  expect((await ask("NAT", "snat")).out).toContain('NAT has no column "name"');
+  expect((await ask("NAT", "snat")).out).toContain('NAT has no "name" column');
 });
 
 test("an empty table is said to be empty", async () => {
@@ -118,7 +118,7 @@ test("a folder is answered with its last files, and live with the command that r
   for (const day of [1, 2, 3, 4]) writeFileSync(join(backups, `${day}.db`), readFileSync(late));
   expect(await run("file", "diff", backups, "live")).toMatchObject({
     code: 3,
-    err: expect.stringMatching(/name one of its files:\n.*4\.db\n.*3\.db\n.*2\.db\n {2}and 1 more/),
+    err: expect.stringMatching(/one of its files:\n.*4\.db\n.*3\.db\n.*2\.db\n {2}and 1 more/),
   });
   expect(await run("file", "history", "live", "Logical_Router", "edge")).toMatchObject({
     code: 3,
@@ -158,12 +158,12 @@ test("history keeps the newest changes, and says how many it left out", async ()
   const schema = { name: "D", tables: { T: { columns: { n: { type: "integer" } } } } };
   const path = put("long.db", [...changes, { T: { [id("1")]: null } }], schema);
   const { out } = await run("file", "history", path, "T", "1000");
-  expect(out.slice(0, 70)).toMatch(/^Left out: the oldest 11 changes.\n- {2}modify {2}entry 12\n/);
+  expect(out.slice(0, 70)).toMatch(/^11 older changes not shown.\n- {2}modify {2}entry 12\n/);
   expect(out.slice(-50)).toContain("delete  entry 100011\n    n: 100010\n");
 }, 60_000);
 
 test("diff names rows, and shows only the elements that differ", async () => {
-  expect(await run("file", "diff", late, late)).toEqual({ code: 0, out: "No row differs.\n", err: "" });
+  expect(await run("file", "diff", late, late)).toEqual({ code: 0, out: "No differences.\n", err: "" });
   const { code, out } = await run("file", "diff", early, late);
   expect(code).toBe(1);
   expect(out).toContain('~ Logical_Switch 51000000 (twin)\n    - other_config: b="2"\n    + other_config: b="3"\n');
@@ -182,7 +182,7 @@ test("diff names rows, and shows only the elements that differ", async () => {
 
 test("a damaged end is named", async () => {
   writeFileSync(join(folder, "cut.db"), readFileSync(late).subarray(0, -9));
-  expect((await run("file", "diff", early, join(folder, "cut.db"))).err).toMatch(/the end of .*cut\.db is left out/);
+  expect((await run("file", "diff", early, join(folder, "cut.db"))).err).toMatch(/unreadable end of .*cut\.db/);
 });
 
 test("diff compares a backup with the cluster, and leaves no copy", async () => {

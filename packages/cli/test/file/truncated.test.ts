@@ -93,9 +93,9 @@ test("a cut right after the schema shows no damage, but becomes a backup only on
   const take = ["backup", "take", "--file", put(SCHEMA), "--into", newPath()];
   expect(await run(...take)).toMatchObject({ code: 3, err: expect.stringContaining("incomplete") });
   expect(await run(...take, "--accept", "disconnected")).toMatchObject({ code: 0 });
-  expect((await run("backup", "verify", put(SCHEMA))).out).toContain("it has no rows");
+  expect((await run("backup", "verify", put(SCHEMA))).out).toContain("has no rows");
 });
 
 test("a restore reports a cut snapshot as a problem of its source", async () => {
-  expect((await readSource(put(SNAPSHOT.slice(0, -10)))).problems.join()).toContain("copy it again");
+  expect((await readSource(put(SNAPSHOT.slice(0, -10)))).problems.join()).toContain("Copy the file again");
 });

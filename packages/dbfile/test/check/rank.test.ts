@@ -82,7 +82,7 @@ describe("rank", () => {
       { from: 0, fromIndex: 8, entries: 1, committed: 1, rows: 2, exact: true },
       { from: 1, fromIndex: 8, entries: 2, committed: 1, rows: 3, exact: true },
     ]);
-    expect(reasons(2)).toContain("lacks entries through 8");
+    expect(reasons(2)).toContain("committed entries up to index 8");
   });
 
   test("of equal logs, the one that knows more to be committed, then the one without trouble", async () => {
@@ -140,16 +140,13 @@ describe("rank", () => {
     const schema = { name: "Lab", version: "1.0.0", tables: {} };
     await createStandalone({ path, schema });
     const { best, files } = await rank([path]);
-    expect([best, files[0]?.reasons]).toEqual([
-      undefined,
-      [expect.stringContaining("a standalone file, not a member's")],
-    ]);
+    expect([best, files[0]?.reasons]).toEqual([undefined, [expect.stringContaining("standalone file")]]);
   });
 
   test("as a last resort, the file of one that left", async () => {
     const { order, reasons, majority } = await ranked(behind(SECOND, { note: "left" }), joining(D));
     expect(order).toEqual([0, -1]);
-    expect(reasons(0)).toContain("no file of a present member");
+    expect(reasons(0)).toContain("no current member");
     expect(majority).toBe(false);
   });
 

@@ -245,7 +245,7 @@ test("keys that were made to share a shard are refused before it grows large", (
     for (let word = 0; word < 256 * 3_000; word++)
       if ((hashWords(key.fill(word), 0, 1) & 255) === 0) marks.mark(key, 1);
   };
-  expect(fill).toThrow(/made to slow down readers/);
+  expect(fill).toThrow(/same hash/);
 });
 
 test("rows that were proved once are only hashed again, and the proof holds for no other bytes", async () => {

@@ -102,11 +102,11 @@ describe("finished files for all members", () => {
   const [one, two] = [randomUUID(), randomUUID()];
   const servers = { [one]: "tcp:127.0.0.1:1", [two]: "tcp:127.0.0.1:2" };
   test.each<[Partial<CreateClusterOptions>, string]>([
-    [{ localAddress: "tcp:127.0.0.1:3" }, "lacks the local address"],
-    [{ serverId: two }, "leave serverId out"],
+    [{ localAddress: "tcp:127.0.0.1:3" }, "local address tcp:127.0.0.1:3"],
+    [{ serverId: two }, "Omit serverId"],
     [{ clusterId: undefined }, "clusterId is missing"],
     [{ entryId: undefined }, "entryId is missing"],
-    [{ entryId: "1" }, "entry id"],
+    [{ entryId: "1" }, "entry ID"],
     [{ servers: { ...servers, [two]: "tcp:127.0.0.1:1" } }, "twice"],
     [{ servers: { ...servers, [one.toUpperCase()]: "tcp:127.0.0.1:3" } }, "twice"],
     [{ servers: { ...servers, [two]: "ptcp:1" } }, "the address of server"],

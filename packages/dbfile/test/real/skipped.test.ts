@@ -67,7 +67,7 @@ describe("an entry that breaks a rule", () => {
     ["table Top would have the same name", { Top: { [row("2")]: { name: "one" } } }],
     ["column parts of table Top would refer", { Top: { [row("2")]: { name: "two", parts: ref("5") } } }],
     ["of table Part, which would not exist", { Part: { [row("4")]: null } }],
-    ["table Needs would lose a row of table Top", { Top: { [row("1")]: null } }],
+    ["table Needs would lose a required reference to table Top", { Top: { [row("1")]: null } }],
     ["table Needs would have 3 rows", { Needs: { [row("9")]: needs, [row("a")]: needs } }],
     ["table Part is deleted, but does not exist", { Top: { [row("2")]: { name: "two" } }, Part: { [row("5")]: null } }],
     ["of table Top", { Top: { [row("2")]: { name: 2 } } }],

@@ -48,7 +48,7 @@ test("the elements at the end of a long row are checked and counted", async () =
   };
   expect(await faultsOf(60_000)).toEqual([]);
   expect(await faultsOf(60_001)).toEqual([expect.stringContaining("has 60001 elements")]);
-  expect(await faultsOf(50_000, "tag-1")).toEqual([expect.stringContaining("twice")]);
+  expect(await faultsOf(50_000, "tag-1")).toEqual([expect.stringContaining("duplicate")]);
   expect(await faultsOf(50_000, 7)).toHaveLength(1);
 });
 

@@ -45,8 +45,8 @@ describe("on a server of 23.03", () => {
       code: "VALUE",
       table: "Mirror_Rule",
       message:
-        "Mirror_Rule: OVN 26.03 has it, 25.03 does not; the server has schema 7.0.0, that of OVN 23.03. " +
-        'Upgrade OVN, or ask has("Mirror_Rule") first',
+        "Mirror_Rule: OVN 26.03 has it, 25.03 does not; the server has schema 7.0.0 (OVN 23.03). " +
+        'Upgrade OVN, or check has("Mirror_Rule") first',
     });
     await expect(nb.replicate({ Sample: true })).rejects.toThrow("Sample: OVN 25.03 has it");
     await expect(nb.view("Sample", { metadata: true })).rejects.toThrow("Sample: OVN 25.03 has it");
@@ -98,7 +98,7 @@ describe("on a server of 23.03", () => {
 
   test("a newer value of an enumeration is refused with the releases", async () => {
     await expect(addAcl(nb, { ...ACL, action: "pass" })).rejects.toThrow(
-      /^ACL.action: "pass" is not one of .* differs between OVN 23.03 and 25.03; the server has schema 7.0.0/,
+      /^ACL.action: "pass" is not one of .* between OVN 23.03 and 25.03; the server has schema 7.0.0/,
     );
   });
 
@@ -119,7 +119,7 @@ describe("on a server of 23.03", () => {
     await expect(openNorthbound({ remote: server.remote, oldest: "25.03" })).rejects.toMatchObject({
       code: "SCHEMA",
       message: expect.stringContaining(
-        "needs OVN 25.03 or newer (schema 7.11.0), but the server has schema 7.0.0, that of OVN 23.03",
+        "needs OVN 25.03 or newer (schema 7.11.0), but the server has schema 7.0.0 (OVN 23.03)",
       ),
     });
   });
@@ -142,8 +142,8 @@ test("after an upgrade, the same database has and accepts what is new", async ()
 });
 
 test.each([
-  ["6.1.0", "23.03", "schema 6.1.0, older than that of OVN 23.03;"],
-  ["7.3.0", "25.03", "schema 7.3.0, newer than that of OVN 23.03 and older than that of OVN 25.03;"],
+  ["6.1.0", "23.03", "schema 6.1.0, older than OVN 23.03;"],
+  ["7.3.0", "25.03", "schema 7.3.0, newer than OVN 23.03 and older than OVN 25.03;"],
 ] as const)("schema %s is too old for %s, and is given no release", async (version, oldest, text) => {
   await using server = await startServer({ schema: { ...northbound2303(), version } });
   await expect(openNorthbound({ remote: server.remote, oldest })).rejects.toThrow(text);
@@ -170,7 +170,7 @@ test("the Southbound database has its own releases", async () => {
   await using sb = await openSouthbound({ remote: server.remote, oldest: "25.03" });
   expect([sb.has("Learned_Route"), sb.has("Port_Binding", "mirror_port")]).toEqual([true, false]);
   await expect(sb.select("Advertised_MAC_Binding")).rejects.toThrow("OVN 26.03 has it, 25.03 does not");
-  await expect(openSouthbound({ remote: server.remote, oldest: "26.03" })).rejects.toThrow("that of OVN 25.03");
+  await expect(openSouthbound({ remote: server.remote, oldest: "26.03" })).rejects.toThrow("(OVN 25.03)");
   // OVN 26.03 has removed this value, which older servers still send.
   expect(Southbound.parsed.tables.get("Encap")?.columns.get("type")?.type.key.enum).toContain("stt");
 });

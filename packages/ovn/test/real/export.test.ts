@@ -92,7 +92,7 @@ describe.skipIf(realOvs() === "skip")("an export", () => {
     await ovn.nbctl(..."ls-add b -- add Logical_Switch b acls".split(" "), uuid);
     expect((await expectExport(ovn, "me")).Logical_Switch).toEqual([a, { name: "b", $existing: true }]);
     const adoption = { owner: "me", Logical_Switch: [a, { name: "b", $adopt: true }] } as const;
-    expect(String(await nb.apply(adoption))).toContain("leaves Logical_Switch b");
+    expect(String(await nb.apply(adoption))).toContain("removed from Logical_Switch b");
     expect((await nb.plan(adoption)).isEmpty).toBe(true);
     await ovn.nbctl(..."add Logical_Switch b acls".split(" "), uuid);
     await expect(nb.export("me")).rejects.toThrow(new RegExp(`${uuid} .* in Logical_Switch a and in Logical_Switch b`));

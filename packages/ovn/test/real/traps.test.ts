@@ -55,7 +55,7 @@ describe("garbage collection", () => {
     expect(String(await nb.apply({ owner })).split("\n")).toEqual([
       "! Logical_Switch old is kept: 1 of its ports must stay for another owner",
       "- Logical_Switch web",
-      "- Logical_Switch web / ports vm1 (also leaves Port_Group pg)",
+      "- Logical_Switch web / ports vm1 (is also removed from Port_Group pg)",
       "* the owner guest: changes Port_Group pg",
       "    through Logical_Switch web / ports vm1",
     ]);
@@ -88,7 +88,7 @@ describe("garbage collection", () => {
     await nb.apply({ ...web("vm1"), Load_Balancer: [{ name: "www" }] });
     const load_balancer = (await nb.select("Load_Balancer")).map((row) => row._uuid);
     await nb.transact((tx) => tx.where("Logical_Switch", true).update({ load_balancer }));
-    expect(String(await nb.apply(web()))).toContain("- Load_Balancer www (also leaves Logical_Switch web)");
+    expect(String(await nb.apply(web()))).toContain("- Load_Balancer www (is also removed from Logical_Switch web)");
     expect((await nb.select("Logical_Switch"))[0]?.load_balancer.size).toBe(0);
   });
 
@@ -135,7 +135,7 @@ describe("names", () => {
     await nb.apply(web("vm1"));
     const before = await nb.select("Logical_Switch_Port");
     const done = await nb.apply({ owner, Logical_Switch: [{ name: "web" }, { name: "db", ports: [{ name: "vm1" }] }] });
-    expect(String(done)).toContain("~ Logical_Switch db / ports vm1 (leaves Logical_Switch web)");
+    expect(String(done)).toContain("~ Logical_Switch db / ports vm1 (is removed from Logical_Switch web)");
     expect(await nb.select("Logical_Switch_Port", { columns: ["_uuid" as "name"] })).toEqual([
       { _uuid: before[0]?._uuid },
     ]);

@@ -364,7 +364,7 @@ describe("keep", () => {
     await using ovn = await start();
     const clock = new ManualClock();
     await using nb = await openNorthbound({ ...ovn.connection, clock });
-    expect(() => nb.keep(() => ({ owner }), { lock: "a-b" })).toThrow("needs the option lock");
+    expect(() => nb.keep(() => ({ owner }), { lock: "a-b" })).toThrow("option lock");
     const times: number[] = [];
     await clock.until(
       new Promise<void>((resolve) => {

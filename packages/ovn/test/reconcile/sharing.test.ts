@@ -20,7 +20,9 @@ test.each([
   const acls = (await nb.select("ACL")).map((row) => row._uuid);
   await nb.transact((tx) => void tx.insert("Port_Group", { name: "theirs", acls }));
   expect((await nb.apply(web({ acls: [rule] }))).changes).toEqual([]);
-  expect(String(await nb.apply(next))).toContain("Port_Group theirs holds it; leaves Logical_Switch web");
+  expect(String(await nb.apply(next))).toContain(
+    "Port_Group theirs still contains it; is removed from Logical_Switch web",
+  );
   expect((await nb.apply(next)).isEmpty).toBe(true);
   expect((await factsOf(nb)).filter((fact) => fact.endsWith(":ip4"))).toEqual(["Port_Group:theirs/acls:ip4"]);
 });

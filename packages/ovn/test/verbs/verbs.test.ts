@@ -76,8 +76,8 @@ test("connect does not take the port of another router or switch whose names giv
   const connect = (router: string, name: string) =>
     ovn.nb.change("me", (verbs) => [verbs.switch(name).ensure(), verbs.router(router).ensure().connect(name, link)]);
   await connect("gw", "a-web");
-  await expect(connect("gw-a", "web")).rejects.toThrow("gw has a port of this name");
-  await expect(connect("web-gw", "a")).rejects.toThrow("a-web has a port of this name");
+  await expect(connect("gw-a", "web")).rejects.toThrow("gw already has a port");
+  await expect(connect("web-gw", "a")).rejects.toThrow("a-web already has a port");
 });
 
 test("a missing name, and a row that another owner has or needs, are errors", async () => {

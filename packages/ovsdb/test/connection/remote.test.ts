@@ -55,8 +55,8 @@ describe("one remote", () => {
     ["tcp:10.0.0:6641", "not an IPv4 address"],
     ["tcp:host:0", "not a port from 1"],
     ["tcp:host:65536", "not a port"],
-    ["tcp:host:6641,host2:6641", "must start with its kind"],
-    ["tcp:host:6641,", "must start with its kind"],
+    ["tcp:host:6641,host2:6641", "after a comma"],
+    ["tcp:host:6641,", "after a comma"],
     ["tcp:[::1:6641", "needs brackets"],
     ["tcp:[10.0.0.1:6641]", "not an IPv6 address"],
     ["tcp:a b:1", "not a host name"],
@@ -93,9 +93,9 @@ describe("lists", () => {
   test.each([
     ["", "names no server"],
     [`cid:${UUID}`, "names no server"],
-    ["tcp:a:1,cid:7a1b", "not a cluster id"],
-    [undefined as unknown as string, "must be text, not undefined"],
-    [`tcp:a:1,cid:${UUID},cid:7a1b2c3d-0000-4000-8000-000000000002`, "another cluster id"],
+    ["tcp:a:1,cid:7a1b", "not a cluster ID"],
+    [undefined as unknown as string, "a string, not undefined"],
+    [`tcp:a:1,cid:${UUID},cid:7a1b2c3d-0000-4000-8000-000000000002`, "another cluster ID"],
     ["tcp:a:1,10.0.0.2:6641", 'remote "tcp:a:1,10.0.0.2:6641"'],
     ["tcp:a:1,udp:b:1", 'remote "udp:b:1"'],
   ])("%j is refused: %s", (text, reason) => {

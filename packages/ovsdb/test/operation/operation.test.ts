@@ -91,11 +91,11 @@ describe("operations on the wire", () => {
     ["column without an allowed default left out", () => encoder.insert("T", {}), /^T\.kind: must be given/],
     ["strong reference left out", () => encoder.insert("P", {}), /^P\.owner: must be given/],
     ["bad uuid", () => encoder.insert("T", { kind: "a" }, { uuid: "x" }), /^T\._uuid: "x" is not a UUID/],
-    ["bad uuid-name", () => encoder.insert("T", { kind: "a" }, { uuidName: "1x" }), /is not an <id>/],
+    ["bad uuid-name", () => encoder.insert("T", { kind: "a" }, { uuidName: "1x" }), /uuid-name "1x"/],
     [
       "writing _version",
       () => encoder.update("T", { where: true, row: { _version: U1 } }),
-      /^T\._version: cannot be written/,
+      /^T\._version: is read-only/,
     ],
     ["immutable column", () => encoder.update("T", { where: true, row: { fixed: "x" } }), /^T\.fixed: is immutable/],
     ["column twice", () => encoder.select("T", { where: true, columns: ["n", "n"] }), /names a column twice/],
@@ -113,14 +113,10 @@ describe("operations on the wire", () => {
     [
       "no timeout",
       () => encoder.wait("T", { where: true, until: "==", rows: [], timeout: undefined as unknown as number }),
-      /timeout of a wait/,
+      /wait timeout/,
     ],
-    [
-      "negative timeout",
-      () => encoder.wait("T", { where: true, until: "==", rows: [], timeout: -1 }),
-      /timeout of a wait/,
-    ],
-    ["until", () => encoder.wait("T", { where: true, until: "<" as "==", rows: [], timeout: 0 }), /until is/],
+    ["negative timeout", () => encoder.wait("T", { where: true, until: "==", rows: [], timeout: -1 }), /wait timeout/],
+    ["until", () => encoder.wait("T", { where: true, until: "<" as "==", rows: [], timeout: 0 }), /until .*not "<"/],
     ["lock name", () => encoder.assert("a b"), /lock name "a b"/],
     ["comment with NUL", () => encoder.comment("\u0000"), /^comment: .*NUL/],
   ])("refused at the call: %s", (_title, encode, message) => {
@@ -167,11 +163,11 @@ describe("conditions", () => {
   });
 
   test.each<[unknown, RegExp]>([
-    [[["name", "<", "a"]], /^T\.name: "<" does not apply to a string; orderings compare integers and reals/],
+    [[["name", "<", "a"]], /^T\.name: "<" does not apply to a string; .*integer or real/],
     [[["two", "<", 1]], /does not apply to a set of 1 to 2 integers/],
     [[["maybe", "<", undefined]], /undefined clears only/],
     [[["n", "==", 10]], /10 is too big/],
-    [[["n", "~", 1]], /"~" is not a function/],
+    [[["n", "~", 1]], /"~" is not a condition function/],
     [[["nn", "==", 1]], /^T\.nn: is not a column/],
     [[["n", "=="]], /is not a clause/],
     [[["two", "==", []]], /too few/],

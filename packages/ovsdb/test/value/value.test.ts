@@ -194,8 +194,8 @@ describe("encode refuses at the call, with place, value, reason and remedy", () 
     [{ key: { type: "integer", minInteger: 1, maxInteger: 5 } }, 6, /6 is too big; the column takes 1 to 5/],
     [{ key: { type: "integer", minInteger: 1 } }, 0n, /0 is too small; the column takes at least 1/],
     [{ key: { type: "real", maxReal: 1 } }, 1.5, /1\.5 is too big; the column takes at most 1/],
-    [{ key: { type: "string", minLength: 2 } }, "😀", /too short \(1 characters\); use at least 2/],
-    [{ key: { type: "string", maxLength: 1 } }, "ab", /too long \(2 characters\); use at most 1/],
+    [{ key: { type: "string", minLength: 2 } }, "😀", /too short \(length 1\).* 2/],
+    [{ key: { type: "string", maxLength: 1 } }, "ab", /too long \(length 2\).* 1/],
     [
       { key: { type: "string", enum: ["set", ["a", "b"]] } },
       "c",
@@ -319,7 +319,7 @@ describe("applyDiff", () => {
     expect(codecOf(STRINGS).applyDiff(new Set(["a"]), "a")).toBe(EMPTY_SET);
     expect(() => codecOf({ key: "string", max: 2 }).applyDiff(new Set(["a"]), "a")).toThrow(ProtocolError);
     expect(() => codecOf({ key: "string", max: 2 }).applyDiff(new Set(["a"]), ["set", ["b", "c"]])).toThrow(
-      /leaves 3 elements/,
+      /count of 3/,
     );
   });
 });

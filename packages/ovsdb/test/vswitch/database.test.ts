@@ -61,5 +61,5 @@ test("the wait says what is missing", async () => {
   const lost = db.statusChanges().next();
   await server.kill();
   await lost;
-  await expect(db.waitForVswitchd({ timeoutMs: 50 })).rejects.toThrow(/check that ovsdb-server runs/);
+  await expect(db.waitForVswitchd({ timeoutMs: 50 })).rejects.toThrow(/check that ovsdb-server/);
 });

@@ -42,6 +42,7 @@ describe("a hostile peer is stopped by a limit that names its option", () => {
       const error = flood(start, piece, 4096, { ...limits, splitBytes });
       expect(error).toBeInstanceOf(LimitError);
       expect(error).toMatchObject({ limit, code: "LIMIT", message: expect.stringContaining(limit) });
+      if (limit === "memoryMax") expect(String(error)).toMatch(/\d (B|[KMG]iB);/);
     }
   });
 

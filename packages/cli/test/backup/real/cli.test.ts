@@ -43,7 +43,7 @@ describe("ovnha backup", () => {
     expect(listed.out).toMatch(/^taken +database .*\n\S+ \S+ +Lab +16 .* verified +Lab-\d{8}T\d{6}\.\d{3}Z\.db\.gz\n$/);
 
     const verifying = await run("backup", "verify", folder, "--live", ...site);
-    expect(verifying).toMatchObject({ code: 0, out: expect.stringMatching(/^whole .*now: 16 rows, 16 of them/s) });
+    expect(verifying).toMatchObject({ code: 0, out: expect.stringMatching(/^intact .*has 16 rows \(16 unchanged/s) });
 
     const rehearsed = await run("backup", "rehearse", folder, "--json");
     expect(rehearsed.code).toBe(0);
@@ -54,7 +54,11 @@ describe("ovnha backup", () => {
     expect((await run("backup", "list", folder)).out).toContain("rehearsed");
 
     const rotated = await run("backup", "rotate", folder, "--keep", "last=1");
-    expect(rotated).toMatchObject({ code: 0, err: "", out: expect.stringContaining("0 of 1 backups are not needed") });
+    expect(rotated).toMatchObject({
+      code: 0,
+      err: "",
+      out: expect.stringContaining("No backups to delete, 1 to keep"),
+    });
     const bad = join(folder, "copy.db.gz");
     copyFileSync(path, bad);
     truncateSync(bad, 500);
@@ -68,10 +72,13 @@ describe("ovnha backup", () => {
     for (const _ of [1, 2]) expect((await run("backup", "take", "--into", into, ...site)).code).toBe(0);
     const before = namesIn(into);
     const rotate = ["backup", "rotate", into, "--keep", "last=1"];
-    expect(await run(...rotate)).toMatchObject({ code: 1, err: expect.stringContaining("add --yes") });
+    expect(await run(...rotate)).toMatchObject({ code: 1, err: expect.stringContaining("--yes") });
     expect(await run(...rotate, "--dry-run")).toMatchObject({ code: 0, err: "" });
     expect(namesIn(into)).toEqual(before);
-    expect(await run(...rotate, "--yes")).toMatchObject({ code: 0, out: expect.stringContaining("Removed 1 backups") });
+    expect(await run(...rotate, "--yes")).toMatchObject({
+      code: 0,
+      out: expect.stringContaining("Deleted 1 backup and"),
+    });
     expect(namesIn(into).filter((name) => name.endsWith(".db"))).toHaveLength(1);
   });
 
@@ -88,7 +95,7 @@ describe("ovnha backup", () => {
       backups: { path: string; manifest: Record<string, unknown> }[];
       warnings: string[];
     };
-    expect(warnings.join("\n")).toMatch(/no server can be read/);
+    expect(warnings.join("\n")).toMatch(/falling back to a database file/);
     const [{ path, manifest }] = backups as [(typeof backups)[0]];
     expect(manifest).toMatchObject({
       source: { kind: "file", place: copy, model: "clustered" },
@@ -128,15 +135,15 @@ describe("ovnha backup", () => {
     expect((await run("backup", "take", "--into", into, ...all)).code).toBe(0);
     const { code, out, err } = await run("backup", "verify", into, "--live", ...site);
     expect({ code, err }).toEqual({ code: 0, err: "" });
-    expect(out.match(/^whole /gm)).toHaveLength(2);
-    expect(out).toMatch(/not compared: .*Other/);
+    expect(out.match(/^intact /gm)).toHaveLength(2);
+    expect(out).toMatch(/not compared .*Other/);
     const compared = await run("backup", "verify", into, "--live", ...all);
     expect(compared).toMatchObject({ code: 0, err: "" });
-    expect(compared.out.match(/now: \d+ rows/g)).toHaveLength(2);
+    expect(compared.out.match(/\(\d+ unchanged/g)).toHaveLength(2);
     const other = ["--site", writeSiteOf(join(into, "other.json"), { Other: [server.unix] })];
     const lab = join(into, namesIn(into).find((name) => /^Lab-.*db$/.test(name)) ?? "");
     const apart = await run("backup", "verify", lab, "--live", ...other);
-    expect(apart).toMatchObject({ code: 3, out: expect.stringMatching(/^whole .*not compared/s) });
+    expect(apart).toMatchObject({ code: 3, out: expect.stringMatching(/^intact .*not compared/s) });
   });
 
   test("an error with --json is JSON too", async () => {
@@ -174,7 +181,7 @@ describe("ovnha backup", () => {
     writeFileSync(join(folder, "x.manifest.json"), "{");
     expect(await run("backup", "list", folder)).toMatchObject({
       code: 1,
-      err: expect.stringContaining("x.manifest.json"),
+      err: expect.stringMatching(/^warning: .*x\.manifest\.json/),
     });
   });
 });

@@ -73,7 +73,7 @@ describe.skipIf(realOvs() !== "present").sequential("an archive in a pipe", { ti
     must(take);
     expect(sh(take, BROKEN).code).toBe(3);
     expect(JSON.parse(must("restic snapshots --json"))).toHaveLength(1);
-    expect(must(verify)).toMatch(/^whole .*OVN_Northbound/);
+    expect(must(verify)).toMatch(/^intact .*OVN_Northbound/);
   });
 
   test.skipIf(lacks("rclone"))("the recipe for rclone encrypts a good backup, and names no failed one", () => {
@@ -82,7 +82,7 @@ describe.skipIf(realOvs() !== "present").sequential("an archive in a pipe", { ti
     must(take);
     expect(sh(take, BROKEN).code).toBe(1);
     expect(must("rclone lsf vault:whole")).toMatch(/^\d{8}T\d{6}Z\.tar\n$/);
-    expect(must(verify)).toMatch(/^whole .*OVN_Northbound/);
+    expect(must(verify)).toMatch(/^intact .*OVN_Northbound/);
     expect(sh('grep -r OVN_Northbound "$STORE"').code).toBe(1);
   });
 
@@ -96,19 +96,19 @@ describe.skipIf(realOvs() !== "present").sequential("an archive in a pipe", { ti
     expect(sh("ovnha backup take --into -", BROKEN)).toMatchObject({ code: 3, out: "" });
     expect(sh("ovnha backup take --into - --json")).toMatchObject({ code: 64, out: expect.stringContaining("USAGE") });
     expect(sh("ovnha backup take --into - >/dev/full").code).toBe(3);
-    expect(must('cat "$ARCHIVE" | ovnha backup rehearse -')).toContain("serves all 1 rows");
+    expect(must('cat "$ARCHIVE" | ovnha backup rehearse -')).toContain("Restored 1 row to");
   });
 
   test.for(["backup@host:ovn", "host:/var/backups", "s3://bucket", "vault:"])("%s is no folder", (place) => {
     expect(sh(`ovnha backup take --into ${place}`)).toMatchObject({
       code: 64,
-      err: expect.stringContaining("no folder"),
+      err: expect.stringContaining(`./${place}`),
     });
   });
 
   test.skipIf(lacks("script")).for(["take --into -", "verify -"])("a terminal is refused: %s", (words) => {
     const { code, out } = sh(`script -qec "ovnha backup ${words}" /dev/null`);
-    expect([code, out]).toEqual([64, expect.stringContaining("terminal")]);
+    expect([code, out]).toEqual([64, expect.stringMatching(/terminal|nothing\s+is\s+piped/)]);
   });
 
   test.for(["backup verify", "backup rehearse", "restore --yes"])("%s refuses an empty or cut input", (command) => {

@@ -24,7 +24,7 @@ test.skipIf(realOvs() === "skip")(
     expect(resumed.code, resumed.output).toBe(0);
     live.restored();
     expect(statSync(join(work, "nb.standalone.db")).size).toBeGreaterThan(10_000_000);
-    expect(resumed.output).toMatch(/OVN_Northbound (differs from the source: Address_Set|: all)/);
+    expect(resumed.output).toMatch(/OVN_Northbound: the new backup (differs [\sa-z]+Address_Set|matches)/);
     expect(await live.unexplained(backup)).toEqual([]);
   },
 );

@@ -102,7 +102,7 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     writeFileSync(withBackups, JSON.stringify({ ...JSON.parse(readFileSync(site[1] ?? "", "utf8")), backups: byHand }));
     const recovered = await run("recover", "--site", withBackups, "--yes");
     expect(recovered.code).not.toBe(0);
-    expect(recovered.out + recovered.err).toContain(`age and origin are not known: ${archive}/nb.bak`);
+    expect(recovered.out + recovered.err).toContain(`without a backup manifest (${archive}/nb.bak`);
     expect(lab.folders.filter((home) => existsSync(join(home, "db.db")))).toEqual([]);
 
     const work = join(folder, "work by hand");
@@ -122,7 +122,7 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     writeFileSync(torn, readFileSync(source).subarray(0, -10));
     const damaged = await run("restore", torn, ...site, "--yes");
     expect(damaged.code).toBe(1);
-    expect(damaged.out).toMatch(/REFUSED SOURCE_DAMAGED: .*last record, at offset \d+, is not complete/);
+    expect(damaged.out).toMatch(/REFUSED SOURCE_DAMAGED: .*last record, at offset \d+, is truncated/);
     expect(damaged.out).not.toContain("SOURCE_UNVERIFIED");
     expect(await run("restore", join(folder, "nothing.db"), ...site)).toMatchObject({ code: 3 });
   });
@@ -132,7 +132,7 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     const name = lab.site.members[victim]?.name ?? "";
     const refused = await run("replace", name, ...site, "--yes");
     expect(refused.code).toBe(1);
-    expect(refused.out).toContain("is connected to its cluster");
+    expect(refused.out).toContain("does not need to be replaced");
     const before = await serverRow(lab.remotes[victim] ?? "", DATABASE);
     await lab.service("stop", victim);
     rmSync(join(lab.folders[victim] ?? "", "db.db"));
@@ -145,8 +145,8 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     const work = join(folder, "work member");
     const done = await run("replace", name, ...site, "--work", work, "--yes");
     expect(done.code, done.out + done.err).toBe(0);
-    expect(done.out).toContain("a write was committed");
-    expect(done.err).not.toContain("a write was committed");
+    expect(done.out).toContain("test write committed");
+    expect(done.err).not.toContain("test write committed");
     // The cluster is the same one, and this member had no file to keep.
     expect(done.out).not.toMatch(/new cluster|old files of \S+ are kept/);
     await lab.connected();
@@ -170,7 +170,7 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     expect(stopped.out).toContain(`\n  ovnha restore --resume '${work}'\n`);
     expect(await run("restore", "--status", work)).toMatchObject({
       code: 3,
-      out: expect.stringContaining("[begun] OVN_Northbound: all 3 members"),
+      out: expect.stringContaining("[begun] Verify that OVN_Northbound has one leader"),
     });
     // One of several servers may have served clients.
     expect(stopped.out).toContain(`\n  ovnha restore --undo '${work}' --accept lose-writes\n`);

@@ -100,6 +100,26 @@ describe("a folder of backups", () => {
     expect(await seen()).toEqual([false, "verified", "verified"]);
   });
 
+  test("the table rewords a safeguard, and --json keeps its released value", async () => {
+    const folder = temporaryFolder();
+    const [verified] = (await taken(folder, [5, 1])) as [string, string];
+    await verifyBackup(verified, { record: true });
+    const args = ["backup", "rotate", folder, "--keep", "last=1", "--dry-run"];
+    expect((await run(...args)).out).toContain("keep (last verified Lab backup)");
+    expect((await run(...args, "--json")).out).toContain('"last verified of Lab"');
+  });
+
+  test("list notes a leftover file, and rotate reports deleting it", async () => {
+    const folder = temporaryFolder();
+    const leftover = join(folder, ".Lab-1.db.partial-0123abcd");
+    writeFileSync(leftover, "half");
+    utimesSync(leftover, 1, 1);
+    expect((await run("backup", "list", folder)).err).toContain(`note: ${leftover}`);
+    expect((await run("backup", "rotate", folder, "--keep", "last=1", "--yes")).out).toMatch(
+      /Deleted 1 leftover file\.\n$/,
+    );
+  });
+
   test("loses what a killed program left behind after a day, and never before", async () => {
     const folder = temporaryFolder();
     const [path] = (await taken(folder, [1])) as [string];

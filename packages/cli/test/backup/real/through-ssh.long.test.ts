@@ -60,7 +60,7 @@ describe.skipIf(sshd === undefined || realOvs() !== "present")("servers behind s
     const taken = await run("backup", "take", ...site);
     expect(taken, taken.err).toMatchObject({ code: 0 });
     expect(await run("backup", "verify", "--live", ...site)).toMatchObject({ code: 0 });
-    expect((await run("doctor", "--probe", ...site)).out).toContain("a write was committed");
+    expect((await run("doctor", "--probe", ...site)).out).toContain("test write committed");
   });
 
   test.for([
@@ -88,7 +88,7 @@ describe.skipIf(sshd === undefined || realOvs() !== "present")("servers behind s
     const site = siteOf(files(), { socket: "/nonexistent/db.sock" });
     const { code, err } = await run("backup", "take", ...site);
     expect(code).toBe(3);
-    expect(err).toMatch(/verifyHost.*through\s+its\s+socket.*\/nonexistent\/db.sock/s);
+    expect(err).toMatch(/verifyHost.*Unix\s+socket.*\/nonexistent\/db.sock/s);
     expect(readdirSync(join(site[1] ?? "", ".."))).toEqual(["site.json"]);
   });
 

@@ -130,11 +130,7 @@ describe("a connection", () => {
   test.each([
     [{ kind: "tcp", host: "127.0.0.1", port: 1 } as const, "ECONNREFUSED", "no server is listening"],
     [{ kind: "unix", path: "/nonexistent/db.sock" } as const, "ENOENT", "this socket does not exist"],
-    [
-      { kind: "tcp", host: "no-such-host.invalid", port: 1 } as const,
-      /ENOTFOUND|EAI_AGAIN/,
-      /not known|does not answer/,
-    ],
+    [{ kind: "tcp", host: "no-such-host.invalid", port: 1 } as const, /ENOTFOUND|EAI_AGAIN/, /not known|DNS server/],
   ])("an attempt that fails says why: %j", async (nowhere, reason, text) => {
     const { watched } = dialWatched(socketDialer(), nowhere);
     const error = await watched.closing;

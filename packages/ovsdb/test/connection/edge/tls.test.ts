@@ -256,7 +256,7 @@ describe("files", () => {
       expect(second.cert).toBe(readFileSync(next.cert, "utf8"));
       writeFileSync(paths.cert, readFileSync(next.cert, "utf8").slice(0, 200));
       expect(await source.load()).toBe(second);
-      expect(warnings.at(-1)).toContain("in the middle of a certificate");
+      expect(warnings.at(-1)).toContain("truncated PEM");
       rmSync(paths.cert);
       expect(await source.load()).toBe(second);
       expect(warnings.at(-1)).toContain("ENOENT");

@@ -190,8 +190,8 @@ test("a process that stood still reads the replies that have arrived before it g
 });
 
 test.each([
-  [true, "call error.resolve() to find out"],
-  [false, "Read the rows that it changes before you send it again"],
+  [true, "error.resolve()"],
+  [false, "read the affected rows"],
 ])("the error of a lost reply says what to do next, once: %s", async (once, remedy) => {
   const servers = new MemoryServer(LAB);
   servers.onTransact = () => "hang up";

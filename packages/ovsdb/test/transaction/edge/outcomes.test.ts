@@ -81,7 +81,7 @@ describe("finding out", () => {
     await using db = await whenInserted(() => "hang up");
     const error = await lost(db);
     const told = await error.resolve?.({ timeoutMs: 1 });
-    expect(told).toMatchObject({ committed: "unknown", why: expect.stringContaining("ask again later") });
+    expect(told).toMatchObject({ committed: "unknown", why: expect.stringContaining("resolve() again") });
     const stop = new AbortController();
     const asking = error.resolve?.({ signal: stop.signal });
     stop.abort(new Error("enough"));
