@@ -82,7 +82,7 @@ describe("ovnha", () => {
     [["inspect", "x.db"], "(Did you mean ovnha file inspect?)"],
     [["backup", "history"], "(Did you mean ovnha file history?)"],
     [["sim", "run"], "missing required argument 'scenario'"],
-    [["timer", "nb", "soon"], "Not a time"],
+    [["timer", "nb", "soon"], "Expected a duration"],
   ])("%j is wrong usage", async (args, message) => {
     const { code, err } = await run(...args);
     expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining(message) });

@@ -9,11 +9,11 @@ For Kubernetes, every command also takes \`--context\`, \`--namespace\` (\`-n\`)
 
 | exit code | |
 |---|---|
-| 0 | good |
-| 1 | a warning, a bad answer, or a refusal |
+| 0 | success |
+| 1 | warning, failed check or refusal |
 | 2 | critical |
-| 3 | the answer is not known, or the work is not finished |
-| 64 | wrong usage |
+| 3 | the result is unknown, or the operation is unfinished |
+| 64 | usage error |
 | 125 | \`gate -- COMMAND\` did not start the command |
 | 130 | interrupted |
 

@@ -42,7 +42,7 @@ it("two wiped members are one finding, which keeps the remedy of the lost quorum
   expect(page.match(/<article class="\w+"/g)).toEqual(['<article class="critical"']);
   for (const shown of [text, page]) {
     for (const { code } of findings) expect(shown).toContain(code);
-    expect(shown).toContain("finds a safe order");
+    expect(shown).toContain("in a safe order");
   }
 });
 

@@ -21,8 +21,19 @@ function words(...observations: readonly Observation[]): string[][] {
 
 test("begins with one line for each database", () => {
   expect(words(new SampleCluster(3).observation())[0]).toEqual([
-    expect.stringMatching(/^ok, node\d leads, 3 of 3 members live$/),
+    expect.stringMatching(/^ok, leader node\d, 3 of 3 members up$/),
   ]);
+});
+
+test("the first line of a standalone database mentions no leader or members", () => {
+  const observation = new SampleCluster(1).observation();
+  const verdict = assess(observation);
+  const databases = verdict.databases.map((each) => ({
+    ...each,
+    health: "not-applicable" as const,
+    quorum: { ...each.quorum, configured: 0 },
+  }));
+  expect(nextEvents({}, observation, { ...verdict, databases })[1].map(eventText)[0]).toBe("not clustered");
 });
 
 test("names the old and the new leader, and how long there was none", () => {
@@ -50,7 +61,7 @@ test("names the old and the new leader, and how long there was none", () => {
     return events.map(eventText);
   });
   expect(told.slice(1)).toEqual([
-    ["no leader since m1 stopped leading: writes wait"],
+    [expect.stringMatching(/^no leader \(was m1\)/)],
     [],
     ["leader m1 → m3, 1.1 s without writes"],
     ["leader m3 → m2"],
@@ -65,11 +76,11 @@ test("a member that goes and returns, and a finding when it is certain and when 
     at(2_000, new SampleCluster(3).kill(3)),
     at(13_000, new SampleCluster(3)),
   );
-  expect(told[1]?.[0]).toBe("node3 member → no answer");
+  expect(told[1]?.[0]).toBe("node3 state: member → no answer");
   expect(told[1]?.join()).not.toContain("peer-down");
   expect(told[2]).toEqual([expect.stringMatching(/^warning peer-down: .* \(node3\)$/)]);
   expect(told[3]).toContain("node3 is back after 12 s");
-  expect(told[3]).toContainEqual(expect.stringMatching(/^warning peer-down: .*, over after 11 s$/));
+  expect(told[3]).toContainEqual(expect.stringMatching(/^warning peer-down: .*, resolved after 11 s$/));
 });
 
 test("nothing happens twice: the same observation again gives no event", () => {

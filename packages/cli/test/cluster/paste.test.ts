@@ -30,19 +30,19 @@ function onStandardInput(content: string | Uint8Array): void {
 }
 
 test.each([
-  ["healthy", session("healthy"), 0, /^No fault shows in the pasted status of OVN_Northbound/],
-  ["lost quorum", session("lost-quorum"), 2, /^CRITICAL .*reach no majority/],
+  ["healthy", session("healthy"), 0, /^No fault .* OVN_Northbound/],
+  ["lost quorum", session("lost-quorum"), 2, /^CRITICAL .*cannot reach a quorum/],
   ["second cluster", session("second-cluster"), 2, /^CRITICAL .*different clusters/],
-  ["a follower", follower, 3, /^Unknown: the text is not enough/],
+  ["a follower", follower, 3, /^Unknown: .*not enough/],
   ["a crash", `${leader}panic: no memory\n`, 3, /^Unknown: a log shows a crash or a failed start: panic: no memory/],
-  ["a new error", `${leader}ovn-nbctl: no flux\n`, 0, /^No fault .* Read the 1 error line that no rule knows/],
-  ["prose", "It does not work.\n", 3, /^Unknown: the text has no output/],
-])("%s: the last line agrees with the exit code, in 80 columns", async (_name, text, code, last) => {
+  ["a new error", `${leader}ovn-nbctl: no flux\n`, 0, /^No fault .* 1 unrecognized error line/],
+  ["prose", "It does not work.\n", 3, /^Unknown: .*no cluster\/status output/],
+])("%s: the first line agrees with the exit code, in 80 columns", async (_name, text, code, last) => {
   const state = mkdtempSync(join(folder, "state-"));
   onStandardInput(text);
   const ran = await runWith({ environment: { XDG_STATE_HOME: state } }, "doctor", "-");
   expect(ran).toMatchObject({ code, err: "" });
-  expect(ran.out.split("\n\n").at(-1)?.replace(/\s+/g, " ")).toMatch(last);
+  expect(ran.out.split("\n\n")[0]?.replace(/\s+/g, " ")).toMatch(last);
   expect(ran.out.split("\n").filter((line) => line.length > 80)).toEqual([]);
   expect(ran.out).toContain("    ovs-appctl -t /var/run/ovn/ovnsb_db.ctl cluster/status OVN_Southbound\n");
   expect(readdirSync(state)).toEqual([]);
@@ -53,7 +53,7 @@ test("long names of pods do not break the table, and a common line is explained 
   const line = "2021-03-01T10:00:00.000Z|00007|timeval|WARN|Unreasonably long 1500ms poll interval\n";
   const { out } = await run("doctor", saved(pods), saved(line), saved(line));
   expect(out.match(/^ {2}db-\d +not pasted/gm)).toHaveLength(2);
-  expect(out.match(/did not answer for/g)).toHaveLength(1);
+  expect(out.match(/was\s+unresponsive/g)).toHaveLength(1);
 });
 
 test("files in UTF-16 and Latin-1 are judged together, also as JSON", async () => {
@@ -79,7 +79,7 @@ test("input that cannot be read is named with the reason", async () => {
     [join(folder, "none"), "does not exist"],
     [saved(gzipSync(leader).subarray(0, 99)), "cannot be unpacked"],
     [saved(Buffer.from("\xfd7zXZ\0", "latin1")), "xz -dc"],
-    [huge, "has more than 512 MiB"],
+    [huge, "512 MiB"],
   ] as const)
     expect(await run("doctor", file)).toMatchObject({ code: 64, err: expect.stringContaining(why) });
 });
@@ -106,8 +106,8 @@ test("compressed text, a folder and its archive are searched", async () => {
   expect(await run("doctor", "-")).toMatchObject({ code: 0, err: "" });
   for (const path of [site, `${site}.tgz`]) {
     const { code, out, err } = await run("doctor", "--json", path);
-    expect([code, err]).toEqual([0, expect.stringMatching(/not read: .*old\.xz is compressed with xz/)]);
-    expect(err).toMatch(/not read: .*cut\.gz cannot be unpacked/);
+    expect([code, err]).toEqual([0, expect.stringMatching(/skipped: .*old\.xz is compressed with xz/)]);
+    expect(err).toMatch(/skipped: .*cut\.gz cannot be unpacked/);
     expect(parsed(out)).toMatchObject({ statuses: [{ source: `${path}/var/status.2.gz` }], logs: [] });
   }
   expect(await run("doctor", mkdtempSync(join(folder, "empty-")))).toMatchObject({ code: 3, err: "" });
@@ -132,7 +132,7 @@ test("a long text keeps an early status and an early crash, with the numbers of 
   expect(parsed(out)).toMatchObject({
     verdict: { health: "ok" },
     logs: [{ line: 10_000 + leader.split("\n").length, failure: "panic: early" }],
-    unknowns: expect.arrayContaining([expect.stringContaining("only its last statuses and errors")]),
+    unknowns: expect.arrayContaining([expect.stringContaining("before line")]),
   });
 });
 
@@ -143,7 +143,7 @@ test("sim plan reads all statuses of a text, and an indented one", async () => {
   onStandardInput(leader + follower + third);
   const all = await plan("-");
   expect(all.out).toMatch(THREE_IDS);
-  expect(all.out).not.toContain("no status");
+  expect(all.out).not.toContain("No cluster/status output from");
   expect(await plan(saved(leader.replace(/^/gm, "    ")))).toEqual(await plan(saved(leader)));
 });
 
@@ -155,7 +155,7 @@ test("sim plan does not plan for a list that lacks its last line", async () => {
       1,
     )
     .join("\n")}\n`;
-  const why = expect.stringMatching(/incomplete: "Connections:" has a link to \w{4} that/);
+  const why = expect.stringMatching(/incomplete: "Connections:" includes \w{4},/);
   expect(await plan(saved(cut))).toMatchObject({ code: 64, err: why });
   expect(await plan(saved(cut + follower))).toMatchObject({ out: expect.stringMatching(THREE_IDS), err: why });
 });

@@ -28,7 +28,9 @@ describe("the table of status", () => {
   it("shows every sample of the laboratory, and what the leader knows about the others", () => {
     for (const { name } of LAB_SAMPLES) expect(shown(name)).toMatch(/^OVN_Northbound {2}\S/);
     const lines = shown("lab-three-one-down-leader").split("\n");
-    expect(lines.find((line) => line.includes("silent"))).toMatch(/\(unnamed\) +silent +ee69 +1 +4\.1 s/);
+    expect(lines.find((line) => line.includes("(unnamed)") && line.includes("ee69"))).toMatch(
+      /\(unnamed\) +no contact +ee69 +1 +4\.1 s/,
+    );
     expect(shown("lab-joining-remotes-down")).toContain("joining");
     expect(shown("lab-kicked-member")).toContain("not in the cluster");
     expect(shown("lab-not-clustered")).toContain("not clustered");
@@ -60,9 +62,9 @@ describe("the table of status", () => {
         .split(/\s+/);
     expect(words(narrow)).toEqual(words(render({})));
     expect(narrow.split("\n").filter((line) => stripVTControlCharacters(line).length > 80)).toEqual([]);
-    expect(narrow).not.toContain("answers");
+    expect(narrow).not.toContain("reached via");
     expect(narrow).toContain("behind");
-    expect(render({ columns: 40 })).toContain("answers");
+    expect(render({ columns: 40 })).toContain("reached via");
   });
 
   it("shows control characters and line breaks of a server's text", () => {
@@ -79,8 +81,8 @@ describe("the table of status", () => {
     const text = "head\n0123456789 ABCDEF\nthree\nfour\n";
     const on = (rows: number, columns = 80): string =>
       screenText(fakeTerminal({ isTerminal: true, rows, columns, environment: { NO_COLOR: "1" } }), atMs, text);
-    expect(on(7)).toBe(`${text}\n03:04:05 UTC, press q to end`);
-    expect(on(6)).toBe("head\n0123456789 ABCDEF\n… 2 more lines: ovnha status\n\n03:04:05 UTC, press q to end");
+    expect(on(7)).toBe(`${text}\n03:04:05 UTC, press q to quit`);
+    expect(on(6)).toBe("head\n0123456789 ABCDEF\n… 2 more lines (see ovnha status)\n\n03:04:05 UTC, press q to quit");
     expect(on(7, 12)).toContain("head\n0123456789\n  ABCDEF\n… 2 more lines");
     expect(on(1)).toContain("head\n… 3 more lines");
   });

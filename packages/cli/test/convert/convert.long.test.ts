@@ -51,8 +51,8 @@ test.skipIf(realOvs() === "skip")("convert refuses all that can do harm, and the
   });
   await unchanged(["--yes"], /^1 .*DATA_LOST.* in DNS, Logical_Switch.other_config remedy/);
   install("99.0.0", (tables) => delete tables["Logical_Switch"]?.columns["dns_records"]);
-  await unchanged(["--dry-run"], /^0 .* to 99.0.0 These are empty, and are removed: Logical_Switch.dns_records/);
-  await unchanged([], /^1 .*add --yes/);
+  await unchanged(["--dry-run"], /^0 .* to 99.0.0 Empty .* removed: Logical_Switch.dns_records/);
+  await unchanged([], /^1 .*Add --yes/);
 
   const { notices } = await site.judge("doctor");
   expect(notices.find(({ code }) => code === "schema-mismatch")?.command).toMatch(/^ovnha convert --site/);

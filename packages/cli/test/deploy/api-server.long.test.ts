@@ -111,7 +111,7 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
   });
 
   test("at first, ovnha can run commands in the database pods, and nothing else", async () => {
-    await soon(() => kubectl(`${AS_OVNHA} exec etcd-master-1 -- true`), /only the pods of ovn-central/);
+    await soon(() => kubectl(`${AS_OVNHA} exec etcd-master-1 -- true`), /may use only .* ovn-central pods/);
     // The request was allowed, and went as far as it can without a kubelet.
     expect(kubectl(`${AS_OVNHA} exec ovn-central-master-1 -- true`)).toMatch(/no preferred addresses/);
     must(`${AS_OVNHA} get pods --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);
@@ -126,9 +126,9 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     must("apply --filename keeper-rights.yaml");
     // No controller makes it here, and a pod without an account is refused before the policy is asked.
     must("create serviceaccount default");
-    await soon(() => kubectl(`${AS_OVNHA} run other --image=none --dry-run=server`), /may make only/);
-    expect(kubectl(`${AS_OVNHA} create job other --image=none`)).toMatch(/may make only/);
-    expect(kubectl(`${AS_OVNHA} delete pod etcd-master-1`)).toMatch(/only the pods of ovn-central/);
+    await soon(() => kubectl(`${AS_OVNHA} run other --image=none --dry-run=server`), /may create only/);
+    expect(kubectl(`${AS_OVNHA} create job other --image=none`)).toMatch(/may create only/);
+    expect(kubectl(`${AS_OVNHA} delete pod etcd-master-1`)).toMatch(/may use only .* ovn-central pods/);
     for (const line of ["label node master-1 a-", "scale deployment ovnha --replicas=0", "get deployment ovnha"])
       expect(kubectl(`${AS_OVNHA} ${line}`)).toMatch(/is forbidden/);
     must(`${AS_OVNHA} run ovnha-hold-dry-run --image=none --dry-run=server`);
@@ -247,7 +247,9 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
       addVolume("small", "10G", { nfs: { server: "nfs.invalid", path: "/small" } });
       expect(install()).toMatch(/^1 .*ovnha-state would stay Pending/);
       expect(install("state.claim=false")).toMatch(WITHOUT_WARNING);
-      expect(install("state.size=9Gi")).toMatch(/^0 .*WARNING: The claim ovnha-state uses the PersistentVolume small/);
+      expect(install("state.size=9Gi")).toMatch(
+        /^0 .*WARNING: The PersistentVolumeClaim ovnha-state uses the PersistentVolume small/,
+      );
     });
 
     test("a storage class that is not local causes a warning", () => {
@@ -255,7 +257,7 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
       const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
       must("create -f -", { ...type, metadata: { name: "longhorn", annotations }, provisioner: "driver.longhorn.io" });
       must("create -f -", { ...type, metadata: { name: "disk" }, provisioner: "rancher.io/local-path" });
-      expect(install()).toMatch(/^0 .*WARNING: The claim ovn-backups uses the storage class longhorn/);
+      expect(install()).toMatch(/^0 .*WARNING: The PersistentVolumeClaim ovn-backups uses the storage class longhorn/);
       expect(install("backups.storageClass=disk", "state.storageClass=disk")).toMatch(WITHOUT_WARNING);
     });
 

@@ -166,7 +166,7 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
     };
     try {
       const first = await check();
-      expect(first).toMatch(/^0 .*was remembered\.\n$/s);
+      expect(first).toMatch(/^0 .*identity was saved\.\n$/s);
       rmSync(join(disk, "ovnnb_db.db"));
       expect(await check()).toMatch(name === PATCH ? /^0 .*warning WIPED/s : /^1 REFUSED WIPED/);
       rmSync(join(disk, "ovnsb_db.db"));

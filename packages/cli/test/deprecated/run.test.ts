@@ -35,9 +35,9 @@ test("a command that only printed starts no pods", async () => {
   for (const command of ["runbook", "plan recovery nb"])
     expect(await runOld(`ovn-ha ${command} -m ${path}`)).toMatchObject({
       code: 3,
-      err: expect.stringContaining("now starts pods"),
+      err: expect.stringContaining("requires helper pods"),
     });
-  expect((await runOld(`ovn-ha plan restart -m ${path} --execute --yes`)).err).toContain("now deletes the pods");
+  expect((await runOld(`ovn-ha plan restart -m ${path} --execute --yes`)).err).toContain("deletes the database pods");
 });
 
 test.each([

@@ -94,7 +94,7 @@ describe("all that abe56ec offered", () => {
     if (!isGroup) expect(await complaint(translated(`${command} ${NEEDS[command] ?? ""}`.trim()))).toBeUndefined();
     for (const line of usesOf(command)) {
       const now = translated(line);
-      if (now.startsWith("refused: ")) expect(now, line).toMatch(/ cannot be translated; \S+ \S/);
+      if (now.startsWith("refused: ")) expect(now, line).toMatch(/ is not supported; \S+ \S/);
       else expect(await complaint(now), `${line} => ${now}`).toBeUndefined();
     }
   });
@@ -102,7 +102,7 @@ describe("all that abe56ec offered", () => {
   test("the checks find what is wrong", async () => {
     expect(await complaint("backup rotate b --keep-daily 7")).toMatch(/unknown option/);
     expect(await complaint(translated("ovn-backup rotate b --dry-run"))).toBeDefined();
-    expect(translated("ovn-backup rotate b --dry-run")).not.toContain("cannot be translated");
+    expect(translated("ovn-backup rotate b --dry-run")).not.toContain("is not supported");
   });
 
   test("without --execute, no flag makes a command act", () => {
@@ -157,16 +157,16 @@ describe("the meaning stays", () => {
   test.each([
     ["ovn-backup rotate --keep-last 1 -- --yes", "write ./--yes"],
     ["ovn-backup rotate b --keep-last 1 --yes", "there is no option --yes"],
-    ["ovn-backup rotate --keep-last 1 --execute", "write ovn-backup rotate [options] <folder>"],
+    ["ovn-backup rotate --keep-last 1 --execute", "ovn-backup rotate [options] <directory>"],
     ["ovn-backup restore --cluster c --execute", "either --source or --member"],
-    ["ovn-backup restore --cluster c --source . --execute", "name files"],
+    ["ovn-backup restore --cluster c --source . --execute", "specify files"],
     ["ovn-backup take --into b --nb-file f", "ovnha backup take --file"],
-    ["ovn-ha gate m1 -- reboot", "write ovn-ha gate [options] [member]"],
+    ["ovn-ha gate m1 -- reboot", "ovn-ha gate [options] [member]"],
     ["ovn-ha plan restart --execute --yes", "without --members"],
     ["ovn-ha plan restart --runner kubectl --execute --yes", "without --members"],
     ["ovn-ha plan restart -m f --yes", "--yes without --execute"],
     ["ovn-ha plan restart -m f --execute", "without a terminal"],
-    ["ovn-ha plan kick all m1 -m f --execute --yes", "name nb or sb"],
+    ["ovn-ha plan kick all m1 -m f --execute --yes", "nb or sb"],
     ["ovn-ha plan recovery nb -m f --execute --yes", "ovnha recover"],
     ["quorum-sim diff s1@timer=5s s1@3.1.0", "--compare"],
   ])("%s is refused", (old, reason) => {

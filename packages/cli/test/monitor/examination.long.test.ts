@@ -73,7 +73,7 @@ describe.skipIf(realOvs() === "skip")("one examination", { timeout: 240_000 }, (
       { code: "northd-down", text: expect.stringContaining("/nonexistent/northd.pid") },
     ]);
     await expect(start()).rejects.toThrow();
-    expect(await allReport(site, "northd-crashes")).toContain("has ended");
+    expect(await allReport(site, "northd-crashes")).toContain("has exited");
   });
 
   test("of an ovn-northd that works on another host", async () => {

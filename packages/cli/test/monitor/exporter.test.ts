@@ -44,7 +44,7 @@ test("it is ready, and serves metrics, while the cluster is down, one source han
   for (const source of ["certificates", "backups"]) expect(text).toContain(`_source_up{source="${source}"} 0`);
   // What is unknown has no series.
   expect(text.match(/^ovn_(northd_up|keeper|drill|backup|chassis).*/gm)).toBeNull();
-  await waitFor(() => /no metrics about backups: .*missing/.test(terminal.errors()), { what: "the reason" });
+  await waitFor(() => /metrics for backups: .*missing/.test(terminal.errors()), { what: "the reason" });
 
   siteFile(folder, { name: "b", nb: "tcp:127.0.0.1:1" });
   const hasNewMember = async (): Promise<boolean> =>

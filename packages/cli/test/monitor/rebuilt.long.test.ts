@@ -21,7 +21,7 @@ describe.skipIf(realOvs() === "skip")("ovn-northd refuses a rebuilt cluster", { 
     const site = await OvnSite.start(3);
     await rebuild(site, "sb", true);
     const { code, out } = await site.ovnha("doctor");
-    expect(out.replaceAll(/\s+/g, " ")).toContain("northd-stale: ovn-northd on m1 refuses Southbound as stale");
+    expect(out.replaceAll(/\s+/g, " ")).toContain("northd-stale: ovn-northd on m1 is rejecting Southbound");
     expect(out).not.toMatch(/Nothing is wrong/);
     expect(out.match(/→/g)).toBeNull();
     expect(code).toBe(2);

@@ -40,14 +40,14 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
   test("but ovn-northd is frozen, or another client has its lock", async () => {
     const site = await OvnSite.start(1);
     (await site.startNorthd("m1")).kill("SIGSTOP");
-    await site.follow(await only(site, "status", "northd-hung", "critical", "A signal has stopped"));
+    await site.follow(await only(site, "status", "northd-hung", "critical", "by a signal"));
     await site.works();
 
     site.run("thief", ["ovsdb-client", "steal", site.sockets("sb"), "ovn_northd"]);
     await waitFor(() => readFileSync(join(site.folder, "thief.out"), "utf8").includes("locked"), { what: "the lock" });
-    await only(site, "status", "northd-standby", "warning", "A person must");
+    await only(site, "status", "northd-standby", "warning", "lock holder");
     await site.nbctl("set", "NB_Global", ".", "nb_cfg=100");
-    await only(site, "status", "northd-standby", "critical", "A change waits");
+    await only(site, "status", "northd-standby", "critical", "pending change");
     await site.stop("thief");
     await site.works();
   });
@@ -56,9 +56,9 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
     const site = await OvnSite.start(3);
     (await site.startNorthd("m1")).kill("SIGSTOP");
     const { code, out } = await site.ovnha("recover", "--yes");
-    expect(out).toMatch(/No step of a recovery\s+repairs that.*critical northd-hung.*\n {2}kill -CONT \d+\n$/s);
+    expect(out).toMatch(/cannot\s+fix.*critical northd-hung.*\n {2}kill -CONT \d+\n$/s);
     expect(code).toBe(1);
-    await site.follow(await only(site, "status", "northd-hung", "critical", "A signal has stopped"));
+    await site.follow(await only(site, "status", "northd-hung", "critical", "by a signal"));
     await site.works();
     expect((await site.ovnha("recover", "--yes")).code).toBe(0);
   });
@@ -67,8 +67,8 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
     const site = await OvnSite.start(1);
     const missing = `unix:${site.at("m1", "missing.sock")}`;
     for (const [addresses, words] of [
-      [{ nb: missing }, "The one on m1 has the lock"],
-      [{ sb: site.sockets("nb") }, "Its addresses lead to the other database"],
+      [{ nb: missing }, "m1 holds the Southbound lock"],
+      [{ sb: site.sockets("nb") }, "wrong database"],
     ] as const) {
       await site.startNorthd("m1", addresses);
       await only(site, "status", "northd-cut-off", "critical", words);
@@ -85,7 +85,7 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
     await waitFor(hasFailed, { what: "the error" });
     await only(site, "status", "northd-commit-fails", "warning", "web_ip4");
     await site.nbctl("set", "NB_Global", ".", "nb_cfg=100");
-    await only(site, "doctor", "northd-commit-fails", "critical", "A person must decide");
+    await only(site, "doctor", "northd-commit-fails", "critical", "rename or delete");
     await site.nbctl("destroy", "Address_Set", "web_ip4");
     await site.nbctl("--wait=sb", "sync");
     // The error is still the last one in the log.
@@ -99,7 +99,7 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
     writeFileSync(old, JSON.stringify({ ...schema, version: "20.1.0" }));
     await runCommand("ovsdb-client", ["convert", site.sockets("sb"), old]);
     await site.works();
-    await site.follow(await only(site, "doctor", "schema-mismatch", "warning", "has the schema 20.1.0"));
+    await site.follow(await only(site, "doctor", "schema-mismatch", "warning", "schema version 20.1.0"));
     await site.works();
     expect(await site.judge("doctor")).toEqual({ code: 0, notices: [] });
   });
@@ -108,7 +108,7 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
     const site = await OvnSite.start(1);
     await site.nbctl("set", "Logical_Switch", "first", "other_config:subnet=10.0.0.0/30");
     await site.nbctl("--wait=sb", "lsp-add", "first", "p", "--", "lsp-set-addresses", "p", "dynamic");
-    await only(site, "doctor", "pool-nearly-full", "warning", "switch first: 1 needed, 1 exist");
+    await only(site, "doctor", "pool-nearly-full", "warning", "switch first: 1 needed, capacity 1");
     await site.nbctl("--wait=sb", "set", "Logical_Switch", "first", "other_config:subnet=10.0.0.0/24");
 
     const pid = readFileSync(site.at("m1", "sb.pid"), "utf8").trim();

@@ -63,7 +63,7 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 120_000 }, () => {
     await browser.open(await servedBy(terminal));
     await shows(BANNER, /no banner/);
     sample = () => Promise.reject(new Error("no ssh"));
-    await shows(BANNER, /^Out of date: this is the state of 2023-11-14 22:13:20 UTC. The last sample failed: no ssh$/);
+    await shows(BANNER, /^Out of date: .* 2023-11-14 22:13:20 UTC.* failed: no ssh$/);
     sample = healthy;
     await shows(BANNER, /no banner/);
     terminal.abort();
@@ -73,7 +73,7 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 120_000 }, () => {
     const stuck = fakeTerminal();
     void serveHttp("a page", { "/": () => ({ text, headers: { "content-type": "text/html" } }) }, ":0", stuck);
     await browser.open(await servedBy(stuck));
-    await shows(BANNER, /^Out of date.* No new sample has arrived/);
+    await shows(BANNER, /^Out of date.* No newer data/);
     await shows("document.title", /^OUT OF DATE/);
   });
 
@@ -82,9 +82,9 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 120_000 }, () => {
     const terminal = fakeTerminal({ environment: lab.environment });
     const ended = runOvnha(["status", "--site", lab.path, "--listen", ":0"], terminal);
     await browser.open(await servedBy(terminal));
-    await shows("document.body.innerText", /3 of 3 members live/);
+    await shows("document.body.innerText", /3 of 3 members up/);
     await fault(lab, "dead", "m2");
-    await shows("document.body.innerText", /WARNING[\s\S]*2 of 3 members live[\s\S]*ovnha doctor --site/);
+    await shows("document.body.innerText", /WARNING[\s\S]*2 of 3 members up[\s\S]*ovnha doctor --site/);
     if (realOvs() === "present") {
       await shows('document.querySelector("details").open = true', /true/);
       const time = 'document.querySelector("time").textContent';
@@ -96,7 +96,7 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 120_000 }, () => {
     expect(once.code).not.toBe(0);
     terminal.abort();
     expect(await ended).toBe(0);
-    await shows(BANNER, /The server of this page does not answer/);
+    await shows(BANNER, /web server is not responding/);
   });
 });
 

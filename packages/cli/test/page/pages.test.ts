@@ -42,7 +42,7 @@ describe("the status page", () => {
     const observation = cluster.observation();
     const verdict = assess(observation, { expected: { clusterIds: { OVN_Southbound: CLUSTER_ID } } });
     const page = statusPage({ ...snapshotOf(observation), verdict });
-    expect(page).not.toContain("node1 leads");
+    expect(page).not.toContain("leader node1");
     expect(page).toMatch(/<th scope="row">node1<small>[^<]*<\/small><\/th><td[^>]*><span[^>]*>other cluster/);
     expect(linksOf(page).join()).not.toContain("node1");
   });
@@ -55,7 +55,7 @@ describe("the status page", () => {
     expect(commandsOf(statusPage(snapshot))).toEqual(["ovnha doctor", "ovnha backup take"]);
     const operations = [{ state: "running", text: "a restore runs", remedy: "wait until it ends" }] as const;
     const page = statusPage({ ...snapshot, ...diagnose(snapshot.verdict, [], true), operations });
-    expect(page).toContain("Change nothing now");
+    expect(page).toContain("Do not change");
     expect(page.match(/→[^<]*|<code>/g)).toEqual(["→ wait until it ends"]);
   });
 

@@ -30,7 +30,7 @@ describe.skipIf(realOvs() === "skip")("reports about limits", { timeout: 240_000
 
     const { code, said } = await doctor(lab);
     expect(code).not.toBe(0);
-    expect(said).toMatch(/pool-nearly-full.*switch pods: 2050 needed, 2047 exist.*remove VXLAN/);
+    expect(said).toMatch(/pool-nearly-full.*switch pods: 2050 needed, capacity 2047.*replace VXLAN/);
 
     await ctl(lab, "sb", "chassis-del", "hv1");
     await ctl(lab, "nb", "--wait=sb", "sync");

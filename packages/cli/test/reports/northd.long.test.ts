@@ -20,7 +20,7 @@ describe.skipIf(realOvs() === "skip")("reports about ovn-northd", { timeout: 240
 
     const { code, said } = await doctor(lab);
     expect(code).not.toBe(0);
-    expect(said).toMatch(/northd-hung: ovn-northd hangs on m1/);
+    expect(said).toMatch(/northd-hung: [^.]* on m1/);
     expect(said).toContain(`kill -CONT ${holder.child.pid}`);
 
     holder.child.kill("SIGCONT");

@@ -25,7 +25,7 @@ describe.skipIf(realOvs() === "skip")("reports about what happens over time", { 
     writeFileSync(hook, SLOW_SPAWN);
     Object.assign(lab.environment, { NODE_OPTIONS: `--require ${hook}` });
     const { said } = await doctor(lab);
-    expect(said).toContain("3 of 3 members live");
+    expect(said).toContain("3 of 3 members up");
     expect(said).not.toMatch(/no-answer|TIMEOUT|UNREACHABLE/);
     expect((await recover(lab, "--dry-run")).said).toContain("Nothing to recover");
   });
@@ -38,9 +38,11 @@ describe.skipIf(realOvs() === "skip")("reports about what happens over time", { 
       appendFileSync(lab.server(name).log, String(recorded).replaceAll(/^\d{4}/gm, "2020"));
     }
     expect((await doctor(lab)).said).toMatch(
-      /server-crashed.*assertion txn_json.*Upgrade m2 and m3.*What to do: upgrade m2 and m3/,
+      /server-crashed.*assertion txn_json.*Upgrade Open vSwitch on m2 and m3.*What to do: upgrade m2 and m3/,
     );
-    expect((await recover(lab, "--dry-run")).said).toMatch(/assertion txn_json.*a start fails.*Upgrade m2 and m3/);
+    expect((await recover(lab, "--dry-run")).said).toMatch(
+      /assertion txn_json.*crash again.*Upgrade Open vSwitch on m2 and m3/,
+    );
     expect((await recover(lab, "--yes")).code).toBe(0);
     expect((await doctor(lab)).said).not.toMatch(/server-crashed|crash-loop/);
   });
@@ -58,7 +60,7 @@ describe.skipIf(realOvs() === "skip")("reports about what happens over time", { 
       await logs(server.log, started, before + number);
       if (number < 3) process.kill(await waitFor(() => server.pid(), { what: "the pid of m3" }), "SIGSEGV");
     }
-    expect((await doctor(lab)).said).toMatch(/crash-loop: a server crashes again and again \(m3\).*Segmentation fault/);
+    expect((await doctor(lab)).said).toMatch(/crash-loop: [^(]*\(m3\).*Segmentation fault/);
   });
 
   test.each(["accept", "restore"])("a single member whose log was cut has lost content: %s", async (wayOut) => {
@@ -80,12 +82,12 @@ describe.skipIf(realOvs() === "skip")("reports about what happens over time", { 
     for (let number = 0; number < 20; number++) await ctl(lab, "nb", "ls-add", `later${number}`);
 
     const { code, said } = await doctor(lab);
-    expect({ code, said }).toEqual({ code: 2, said: expect.stringMatching(/content-lost.*the log went back/) });
+    expect({ code, said }).toEqual({ code: 2, said: expect.stringMatching(/content-lost.*truncated to entry/) });
     expect(said).toContain(copy);
     const refused = await recover(lab, "--yes");
     expect(refused.code).not.toBe(0);
-    expect(refused.said).toMatch(/the log went back.*backup-.*ovnha restore \S+\/m1\/log\//);
-    const [, offered = ""] = /lost: ovnha (restore \S+ --accept \S+)/.exec(refused.said) ?? [];
+    expect(refused.said).toMatch(/truncated to entry.*backup-.*ovnha restore \S+\/m1\/log\//);
+    const [, offered = ""] = /restore it, run: ovnha (restore \S+ --accept \S+)/.exec(refused.said) ?? [];
     const way = wayOut === "restore" ? [...offered.split(" "), "--yes"] : ["doctor", "--accept", "content-lost"];
     const { output } = await ovnha(lab, way);
     expect((await doctor(lab)).said, output).not.toContain("content-lost");

@@ -29,7 +29,7 @@ test("recover removes the old id of a wiped member", async () => {
   await act(box, "wipe", "member2");
   await act(box, "start", "member2");
   await succeeds(box, "recover", "--yes");
-  expect((await run("status", "--site", box.site)).out).toContain("3 of 3 members live");
+  expect((await run("status", "--site", box.site)).out).toContain("3 of 3 members up");
 });
 
 test("restore refuses a cluster that works, and brings back one that is lost", async () => {

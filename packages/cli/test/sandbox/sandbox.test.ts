@@ -45,11 +45,11 @@ test("keys act on the chosen member; q ends with 0 and removes the files", async
     for (const key of keys) terminal.press(key);
     await waitFor(() => shown.test(terminal.screens.at(-1) ?? ""), { what: `${shown} after the keys "${keys}"` });
   };
-  await press("", /^Lab {2}member\d leads/);
+  await press("", /^Lab {2}leader: member\d/);
   await press("1k", /> member1 +stopped/);
   await press("2c", /> member2 +\w+, cut off/);
-  await press("0p", /no member leads[\s\S]*> member0 +paused/);
-  await press("h", /member\d leads.*\n.*(\n. member\d +(leader|follower) .*){3}/);
+  await press("0p", /no leader[\s\S]*> member0 +paused/);
+  await press("h", /leader: member\d.*\n.*(\n. member\d +(leader|follower) .*){3}/);
   const lines = terminal.screens.flatMap((screen) => screen.split("\n"));
   expect(lines.filter((line) => line.length > 80 || line.includes("\u001B"))).toEqual([]);
 
@@ -66,7 +66,7 @@ test("in a pipe it prints a line for each change, and its control socket takes t
   const control = unixctl(join(dirname(site), "ctl"), { timeoutMs: 30_000 });
   await control.call("stop", ["member0"]);
   await waitFor(() => /Z member0 leader\n.*Z member0 stopped\n$/.test(running.terminal.text()), { what: "two lines" });
-  await expect(control.call("stop", ["member1"])).rejects.toThrow("stop needs one of member0");
+  await expect(control.call("stop", ["member1"])).rejects.toThrow("one of member0");
   await expect(control.call("constructor")).rejects.toThrow("is not a command; use kill, stop");
   await expect(control.call("wipe", ["member0"])).rejects.toThrow("no other member");
 });
@@ -81,8 +81,8 @@ test("a backup of one sandbox starts the next", async () => {
 
 test.each([
   [["--members", "10"], 64, "from 1 to 9"],
-  [["--listen", "tcp:127.0.0.1:6641"], 64, "write ptcp:6641"],
-  [["--listen", "ptcp:6641"], 64, "1 of 3 addresses"],
+  [["--listen", "tcp:127.0.0.1:6641"], 64, "such as ptcp:6641"],
+  [["--listen", "ptcp:6641"], 64, "3 members, but got 1"],
   [["--schema", "nothing"], 64, "nothing does not exist"],
   [["--schema", fileWith("wrong.ovsschema", { name: "Lab" })], 64, "is not a valid schema"],
   [["--schema", lab, "--from", lab], 64, "cannot be used with"],

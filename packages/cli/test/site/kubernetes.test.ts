@@ -102,7 +102,7 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     const { code, err } = await ovnha("status");
     expect([code, err.replace(/\s+/g, " ")]).toEqual([
       64,
-      expect.stringContaining("prod has no ovn-central in kube-system"),
+      expect.stringContaining("prod has no ovn-central in namespace kube-system"),
     ]);
   });
 
@@ -120,7 +120,7 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     );
     writeFileSync(inside("rights"), "false\ntrue\ntrue\n");
     const out = (await ovnha("status")).out.replace(/\s+/g, " ");
-    expect(out).toContain("does not let this user get pods in kube-system");
+    expect(out).toContain("permission to get pods in namespace kube-system");
     expect(out).not.toContain("ovnha recover");
   });
 
@@ -133,7 +133,7 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
   it("does not ask Kubernetes where something else names a cluster, or without a kubeconfig", async () => {
     const variables = { ...environment, OVN_NB_DB: "unix:/nonexistent" };
     expect((await resolveSite({}, fakeTerminal({ environment: variables }))).source).toBe("the client addresses");
-    await expect(resolveSite({}, fakeTerminal())).rejects.toThrow(/no OVN database server runs/);
+    await expect(resolveSite({}, fakeTerminal())).rejects.toThrow(/no running OVN database server/);
     await ovnha("backup", "check-dirs");
     expect(calls()).toEqual([]);
   });
@@ -165,7 +165,7 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
         proof: { cni: { file: "/etc/cni/net.d/10-kube-ovn.conflist" } },
       });
       expect(profile.proof?.ping).toEqual(expect.arrayContaining(["ping6", "fd00:100:64::1"]));
-      for (const fact of ["control-plane=", "Configuration network", "our-keys", "the name of the node fd00::9"])
+      for (const fact of ["control-plane=", "Configuration network", "our-keys", "node name for fd00::9"])
         expect(text).toContain(fact);
     },
   );

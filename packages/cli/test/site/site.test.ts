@@ -90,13 +90,10 @@ describe("the site", () => {
 describe("a command that asks a cluster", () => {
   test.each(COMMANDS.map((words) => [words]))("%j says what is wrong with the site file", async (words) => {
     const binary = put("binary.yaml", Uint8Array.of(0x1f, 0x8b, 0x08, 0x00));
-    await refused(
-      [...words, "--site", join(folder, "absent.yaml")],
-      "absent.yaml does not exist; write one with: ovnha init",
-    );
-    await refused([...words, "--site", folder], `${folder} is a folder`);
+    await refused([...words, "--site", join(folder, "absent.yaml")], "absent.yaml does not exist", "ovnha init");
+    await refused([...words, "--site", folder], `${folder} is a directory`);
     await refused([...words, "--site", binary], "binary.yaml is not valid UTF-8");
-    await refused([...words, "--site", put("empty.yaml", "members: []")], "empty.yaml:1:10: ", "name at least one");
+    await refused([...words, "--site", put("empty.yaml", "members: []")], "empty.yaml:1:10: ", "at least one member");
   });
 
   test("refuses a site file that another user could have written, because it can name commands", async () => {
@@ -113,42 +110,39 @@ describe("a command that asks a cluster", () => {
   });
 
   test.each([
-    [["status", "--site", GOOD, "--nb", "tcp:10.0.0.1:6641"], "--site and --nb or --sb both name the members"],
+    [["status", "--site", GOOD, "--nb", "tcp:10.0.0.1:6641"], "--site cannot be combined with --nb"],
     [["status", "--nb", "10.0.0.1"], "10.0.0.1"],
     [["status", "--site", GOOD, "--db", "sb"], "OVN_Southbound"],
-    [["watch", "--site", GOOD, "--interval", "x"], "Not a time"],
-    [["gate", "b", "--site", GOOD], "no member is named b; "],
-    [["gate", "a", "--site", GOOD, "--settle", "0"], "Not a time"],
+    [["watch", "--site", GOOD, "--interval", "x"], "Expected a duration"],
+    [["gate", "b", "--site", GOOD], "no member is named b in "],
+    [["gate", "a", "--site", GOOD, "--settle", "0"], "Expected a duration"],
     [["gate", "a", "ls", "--site", GOOD], "put -- before the command: ovnha gate a -- ls"],
-    [["restart", "b", "--site", GOOD], "no member is named b; "],
-    [["kick", "sb", "a", "--site", GOOD], "serves sb; there are OVN_Northbound"],
+    [["restart", "b", "--site", GOOD], "no member is named b in "],
+    [["kick", "sb", "a", "--site", GOOD], "database sb. Choose from: OVN_Northbound"],
     [["leave", "nb", "status", "--site", GOOD], "no member is named status"],
-    [["timer", "nb", "2000", "--site", GOOD], "Not a time"],
+    [["timer", "nb", "2000", "--site", GOOD], "Expected a duration"],
     [["recover", "--stopped", "b", "--site", GOOD], "no member is named b"],
     [["runbook", "--stopped", "b", "--site", GOOD], "no member is named b"],
-    [["doctor", "--samples", "0", "--site", GOOD], "Not a whole number"],
-    [["metrics", "--listen", "9476", "--site", GOOD], "--listen 9476: write it as :9476 or 0.0.0.0:9476"],
-    [["metrics", "--listen", ":99999", "--site", GOOD], "--listen :99999: write it as"],
-    [["metrics", "--listen", "192.0.2.1:0", "--site", GOOD], "this machine does not have the address"],
+    [["doctor", "--samples", "0", "--site", GOOD], "Expected a whole number"],
+    [["metrics", "--listen", "9476", "--site", GOOD], "--listen 9476: expected [HOST]:PORT"],
+    [["metrics", "--listen", ":99999", "--site", GOOD], "--listen :99999: expected [HOST]:PORT"],
+    [["metrics", "--listen", "192.0.2.1:0", "--site", GOOD], "not an address of this machine"],
   ])("%j is wrong usage", (args, words) => refused(args, words));
 
   test("reports what is wrong with the file of --history", async () => {
     const doctor = ["doctor", "--samples", "1", "--site", GOOD];
     const history = (name: string, text: string): string[] => [...doctor, "--history", put(name, text)];
-    await refused(history("h1.json", ""), "h1.json is not valid JSON", "move this one away");
-    await refused(
-      history("h2.json", '{"version":1,"databases":null}'),
-      "is not a history, or it is damaged (databases)",
-    );
-    await refused(history("h3.json", '{"version":1,"databases":{"OVN_Northbound":{}}}'), "(databases.OVN_Northbound");
-    await refused(history("h4.json", '{"version":2}'), "was written by a newer ovnha (version 2)");
-    await refused([...doctor, "--history", folder], `${folder} is a folder`);
+    await refused(history("h1.json", ""), "h1.json is not valid JSON", "another file to --history");
+    await refused(history("h2.json", '{"version":1,"databases":null}'), "history file (invalid value at databases)");
+    await refused(history("h3.json", '{"version":1,"databases":{"OVN_Northbound":{}}}'), "at databases.OVN_Northbound");
+    await refused(history("h4.json", '{"version":2}'), "was written by a newer ovnha (format version 2)");
+    await refused([...doctor, "--history", folder], `${folder} is a directory`);
   });
 
   test("does not know the answer if no member answers, and says what to do", async () => {
     const { code, out } = await run("status", "--site", GOOD);
     expect(code).toBe(3);
-    expect(out).toMatch(/^OVN_Northbound {2}unknown/);
+    expect(out).toMatch(/^Unknown: .*\n\nOVN_Northbound {2}unknown/);
     expect(out).toMatch(/\nWhat to do:\n {2}ovnha doctor --site \S+good\.yaml\n$/);
   });
 });
@@ -159,12 +153,12 @@ describe("ovnha init", () => {
     const init = ["init", path, "--nb", "tcp:127.0.0.1:1"];
     const { code, out } = await run(...init);
     expect({ code, out }).toMatchObject({ code: 0, out: expect.stringContaining(`ovnha status --site ${path}`) });
-    expect(out).toContain("a client address does not reveal them");
+    expect(out).toContain("Add any other members");
     expect(statSync(path).mode & 0o777).toBe(0o640);
     expect((await run("status", "--site", path)).code).toBe(3);
     expect(await run(...init)).toMatchObject({
       code: 64,
-      err: expect.stringContaining("exists; replace it with --force"),
+      err: expect.stringContaining("Add --force"),
     });
     const printed = await run(...init, "--print", "--json");
     expect(parsed(printed.out)).toMatchObject({ version: 1, site: readFileSync(path, "utf8") });

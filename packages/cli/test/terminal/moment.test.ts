@@ -35,4 +35,4 @@ test.each([
   "2026-12-27 09:01 CET",
   "Fri Dec 11 09:01:39 CST 2026",
   "Fri Dez 11 09:01:39 UTC 2026",
-])("%j is refused", (text) => expect(() => moment(text)).toThrow("Not a moment"));
+])("%j is refused", (text) => expect(() => moment(text)).toThrow("Expected a time"));

@@ -16,7 +16,7 @@ const TARGET = "--nb tcp:127.0.0.1:1";
 
 it.skipIf(!existsSync("/dev/full"))("reports a full disk in one line, and ends with 3", () => {
   const { status, stderr } = spawnSync(`${OVNHA} metrics ${TARGET} >/dev/full`, { encoding: "utf8", shell: true });
-  expect(stderr).toMatch(/^ovnha: standard output cannot be written: ENOSPC.*\n$/);
+  expect(stderr).toMatch(/^ovnha: .*standard output: ENOSPC.*\n$/);
   expect(status).toBe(3);
 });
 
@@ -39,16 +39,16 @@ it("gate -- COMMAND does not start the command while no member answers", () => {
   const line = `${OVNHA} gate ${TARGET} --settle 1s -- sh -c 'echo started'`;
   const { status, stdout, stderr } = spawnSync(line, { encoding: "utf8", shell: true });
   expect({ status, stdout }).toEqual({ status: 125, stdout: "" });
-  expect(stderr).toContain("shut: one member must not go down");
+  expect(stderr).toMatch(/shut: .*any member/);
 });
 
 it.skipIf(spawnSync("script", ["--version"]).status !== 0)("watch ends with the key q", async () => {
   const child = spawn("script", ["-qec", `stty cols 100 rows 30; exec ${OVNHA} watch ${TARGET}`, "/dev/null"]);
   let shown = "";
   child.stdout.on("data", (text) => {
-    const wasReady = shown.includes("q to end");
+    const wasReady = shown.includes("q to quit");
     shown += text;
-    if (!wasReady && shown.includes("q to end")) child.stdin.write("q");
+    if (!wasReady && shown.includes("q to quit")) child.stdin.write("q");
   });
   const [status] = await once(child, "close");
   // No server answers, so the health is unknown.
@@ -70,6 +70,6 @@ it("a command that waits prints a line of progress into a pipe, and none into it
   child.kill("SIGKILL");
   await once(child, "close");
   server.close();
-  expect(String(line)).toMatch(/^progress: asking the members.*: \d+ s so far\n/);
+  expect(String(line)).toMatch(/^progress: querying the members.*: \d+ s so far\n/);
   expect(out).toBe("");
 });

@@ -36,6 +36,15 @@ describe("wrap", () => {
     );
   });
 
+  test.each(["`ovnha doctor --site /etc/ovnha/site.yaml`", "(`ovn-appctl -t ovn-northd pause`)"])(
+    "%s stays whole in a sentence",
+    (command) => {
+      const text = wrap({ isTerminal: true, columns: 30 }, `If the problem persists, run ${command} on each host.`);
+      expect(text).toContain("\n");
+      expect(text).toContain(command);
+    },
+  );
+
   test("commands and output that is not a terminal stay in one piece", () => {
     const long =
       "ovnha backup verify /a/very/long/path --accept rows-lost --and --so --on --until --the --line --is --long";

@@ -63,7 +63,7 @@ describe("the printed literal", () => {
     expect(printed).toContain('/** One string, one of "a", "b * / c". */');
     expect(printed).toContain("/** Set: strong reference to Port. */");
     expect(printed).toContain(
-      "/** Root table; at most 7 row(s); unique by name; unique by kind and n; referred to by Port. */",
+      "/** Root table; at most 7 rows; unique by name; unique by kind and n; referred to by Port. */",
     );
     expect(printed).toContain("maxInteger: 9223372036854775806n");
   });
@@ -105,9 +105,9 @@ describe("ovnha types", () => {
     ["no argument", [], 64, /missing required argument/],
     ["unknown policy", [lab, "--integers", "big"], 64, /bigint, auto, checked/],
     ["unknown option", [lab, "--dbs"], 64, /unknown option/],
-    ["another schema in the file", [lab, "--db", "Other"], 64, /holds the schema Lab, not Other/],
+    ["another schema in the file", [lab, "--db", "Other"], 64, /schema Lab, not Other/],
     ["a damaged database file", [put("x.db", "OVSDB JSON 5 abc\n{}")], 64, /x\.db/],
-    ["missing file", ["nope"], 64, /nope does not exist; give a file, or a server that begins with tcp:/],
+    ["missing file", ["nope"], 64, /nope does not exist; .* tcp:/],
     ["broken JSON", [put("broken", "{")], 64, /broken is not valid JSON: JSON text is not valid at character 1/],
     ["bad schema", [put("bad", "{}")], 64, /schema, name: /],
     ["server down", ["tcp:127.0.0.1:1"], 3, /^ovnha: .*127\.0\.0\.1:1/],

@@ -42,7 +42,8 @@ async function start({ asProcesses = false } = {}) {
   // It is refused during an election.
   const accept = () =>
     waitFor(
-      async () => !(await ovnha("doctor", "--samples", "1", "--accept", "content-lost")).err.includes("not accepted"),
+      async () =>
+        !(await ovnha("doctor", "--samples", "1", "--accept", "content-lost")).err.includes("content-lost failed"),
       { what: "the acceptance" },
     );
   const remotes = ALL.map((index) => cluster.member(index).remote).join(",");

@@ -63,7 +63,10 @@ describe.sequential("the gate", { timeout: 180_000 }, () => {
 
     test("judges both databases before a reboot, whatever --db says", async () => {
       const ran = await run("gate", "m2", "--db", "nb", "--site", lab.path, "--", "true");
-      expect([ran.code, flat(ran)]).toEqual([125, expect.stringContaining("a reboot takes OVN_Southbound down too")]);
+      expect([ran.code, flat(ran)]).toEqual([
+        125,
+        expect.stringContaining("reboot would take OVN_Southbound down too"),
+      ]);
     });
 
     test("needs control sockets, and both databases of a host", async () => {
@@ -87,7 +90,7 @@ describe.sequential("the gate", { timeout: 180_000 }, () => {
         ...(await gate(lab, name, "--hold", "--wait")),
       }));
       const { name } = await Promise.race(racing);
-      const held = `the gate is held for "${name}"`;
+      const held = `"${name}" is reserved`;
       await expect(execute(await restartOf(lab, "m1"), { site: lab.site })).rejects.toMatchObject({ code: "LOCKED" });
       await lab.server(name, "nb").service("restart");
       await lab.writeToAll("nb");
@@ -95,9 +98,10 @@ describe.sequential("the gate", { timeout: 180_000 }, () => {
       expect((await gate(lab, "m1", "--", "true")).code).toBe(125);
       await lab.server(name, "sb").service("restart");
       expect(await Promise.all(racing)).toMatchObject([{ code: 0 }, { code: 0 }]);
-      expect(flat(await gate(lab, name, "--release"))).toContain("is not held for");
+      expect(flat(await gate(lab, name, "--release"))).toContain("Nothing was released");
       expect([(await gate(lab, "--release")).code, claims(lab).length]).toEqual([1, 3]);
       expect([(await gate(lab, "--release", "--yes")).code, claims(lab)]).toEqual([0, []]);
+      expect(flat(await gate(lab, "--release"))).toContain("no lock");
     });
   });
 
@@ -112,7 +116,7 @@ describe.sequential("the gate", { timeout: 180_000 }, () => {
     test("stays held after a command that has not stopped the member yet, until the time is over", async () => {
       const ran = await gate(lab, "m2", "--wait", "--", "sh", "-c", "exit 7");
       expect(ran).toMatchObject({ code: 7, out: "", err: expect.stringContaining("ovnha gate m2 --release") });
-      await shutBy(lab, "m3", 'held for "m2"');
+      await shutBy(lab, "m3", '"m2" is reserved');
       for (const file of claims(lab)) utimesSync(file, 0, Date.now() / 1_000 - 1_000);
       expect(flat(await gate(lab, "m3", "--wait", "--", "/no/such/program"))).toContain("was not started");
       expect(claims(lab)).toEqual([]);
@@ -123,7 +127,7 @@ describe.sequential("the gate", { timeout: 180_000 }, () => {
       const untilReleased = `while ls "${folder}"/ovnha-claim* >/dev/null 2>&1; do sleep 0.1; done`;
       const pass = async (): Promise<string> =>
         flat(await gate(lab, "m2", "--limit", "1s", "--", "sh", "-c", untilReleased));
-      await expect.poll(pass, { timeout: 60_000 }).toContain("the gate is no longer held");
+      await expect.poll(pass, { timeout: 60_000 }).toContain("no longer blocked");
       expect(claims(lab)).toEqual([]);
     });
 

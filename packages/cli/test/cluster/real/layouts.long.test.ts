@@ -107,7 +107,7 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     const before = readFileSync(inFolder(active, ".db"));
     const site = siteOf({ m1: standby, m2: active });
     const { code, out } = await run("status", ...site);
-    expect(out).toMatch(/active\/standby, m2 active.*m1 +standby +follows.*m2 +active +takes writes.*not judged/s);
+    expect(out).toMatch(/active\/standby, m2 active.*m1 +standby +replicating.*m2 +active +read-write.*not-judged/s);
     expect(code).toBe(0);
     expect((await run("status", "--html", ...site)).out).toContain("active/standby, m2 active");
     // A second address of the active server, as a virtual one is, is no second server.
@@ -131,7 +131,7 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     expect(await judged(addresses(standby, active))).toBe("warning standby-behind");
     for (const where of [site, addresses(standby, active)]) expect((await backup(...where)).text).toContain('"late"');
     expect(await backup(...addresses(standby))).toMatchObject({ text: "", err: expect.stringContaining("standby") });
-    expect((await backup(...addresses(standby), "--accept", "disconnected")).out).toContain("may be old");
+    expect((await backup(...addresses(standby), "--accept", "disconnected")).out).toContain("may be stale");
     await follow(standby, active.remote);
     await becomesWell(site);
   });
@@ -161,7 +161,10 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     await second.appctl("ovsdb-server/disconnect-active-ovsdb-server");
     for (const where of [site, addresses(first, second)]) {
       expect(await judged(where)).toBe("critical two-active-servers");
-      expect(await backup(...where)).toMatchObject({ text: "", err: expect.stringContaining("cannot be told") });
+      expect(await backup(...where)).toMatchObject({
+        text: "",
+        err: expect.stringContaining("which server is active"),
+      });
     }
     expect((await run("recover", "--yes", ...site)).code).not.toBe(0);
     expect((await backup(...addresses(second))).code).toBe(0);
@@ -207,7 +210,7 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     await rotate({ folder: into, policy: { bytesMax: 1 }, dryRun: false });
     expect(names()).toEqual([good, last]);
     expect((await run("restore", into, "--dry-run", ...siteOf({ m1: active }))).err).toMatch(
-      /may\s+have\s+newer\s+rows/,
+      /may\s+have\s+newer\s+data/,
     );
   });
 
@@ -217,10 +220,10 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     const { path } = await backup(...site);
     for (const command of [["restart"], ["replace", "m1"], ["restore", path], ["kick", "nb", "m1"]]) {
       const { code, out, err } = await run(...command, "--yes", ...site);
-      expect(out + err, command[0]).toMatch(/not\s+a\s+cluster/);
+      expect(out + err, command[0]).toMatch(/not\s+a\s+(Raft\s+)?cluster/);
       expect(code, command[0]).toBe(1);
     }
-    expect((await run("recover", "--yes", ...site)).out).toMatch(/not\s+a\s+cluster/);
+    expect((await run("recover", "--yes", ...site)).out).toMatch(/not\s+a\s+(Raft\s+)?cluster/);
     expect(await run("gate", "m2", ...site)).toMatchObject({ code: 1, out: expect.stringContaining("NOT_CLUSTERED") });
     expect((await run("gate", "m2", "--accept", "not-clustered", ...site)).code).toBe(0);
     expect((await run("gate", "m1", ...site)).code).toBe(0);
@@ -236,7 +239,7 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     const [one, two, lost] = [await relay(members), await relay(members), await relay(source.remote)];
     const all = ["--nb", [one.remote, two.remote, members].join()];
     await waitFor(async () => (await judged(all)) === "ok", { what: "connected relays" });
-    expect((await run("status", ...all)).out).toMatch(/relay +connected.*not judged/s);
+    expect((await run("status", ...all)).out).toMatch(/relay +connected.*not-judged/s);
     expect((await backup("--nb", `${all[1]},${lost.remote}`)).code).toBe(0);
     expect(await judged(["--nb", `${members},${lost.remote}`])).toBe("warning relay-disconnected");
     for (const server of [one, lost]) expect((await backup(...addresses(server))).err).toContain("relay");

@@ -139,7 +139,7 @@ describe.sequential("commands over time", () => {
     ]);
     expect(gate.code).toBe(1);
     expect(gate.out).toMatch(
-      /^shut: node1 must not go down\n[\s\S]*OVN_Northbound QUORUM_AFTER: without node1, 1 members are live/,
+      /^shut: node1 must not go down\n[\s\S]*OVN_Northbound QUORUM_AFTER: .*node1.* 1 live member/,
     );
     const guarded = await runAny("gate", "node1", "--settle", "1s", "--site", file, "--", "sh", "-c", "exit 7");
     expect(guarded).toMatchObject({ code: 125, err: expect.stringContaining("shut: node1 must not go down") });
@@ -166,14 +166,18 @@ describe.sequential("commands over time", () => {
 
     const before = readFileSync(kept, "utf8").slice(0, -20);
     writeFileSync(kept, before);
-    expect(await doctor(kept)).toMatchObject({ code: 64, out: "", err: expect.stringContaining("move this one away") });
+    expect(await doctor(kept)).toMatchObject({
+      code: 64,
+      out: "",
+      err: expect.stringContaining("another file to --history"),
+    });
     expect(readFileSync(kept, "utf8")).toBe(before);
 
     const nowhere = await doctor(join(dir, "no-such-folder", "history.json"));
     expect(nowhere.out).toContain("Nothing is wrong");
     expect(nowhere).toMatchObject({
       code: 1,
-      err: expect.stringContaining("history.json could not be written"),
+      err: expect.stringMatching(/cannot write \S+history\.json/),
     });
   });
 
@@ -191,7 +195,7 @@ describe.sequential("commands over time", () => {
     for (const seen of Object.values(remembered.databases[NB].findings) as { firstMs: number }[])
       seen.firstMs -= 60_000;
     writeFileSync(history, JSON.stringify(remembered));
-    expect((await runWithFiles(...doctor, "--json")).out).toMatch(/"joining-stuck"[\s\S]*for 6\d s, in 2 observations/);
+    expect((await runWithFiles(...doctor, "--json")).out).toMatch(/"joining-stuck"[\s\S]*for 6\d s \(2 checks\)/);
     expect((await runWithFiles(...doctor)).out).toMatch(/remotes-unreachable: [\s\S]*leads to warning joining-stuck: /);
 
     await both.nb.member(1).kill("SIGKILL");
@@ -205,6 +209,6 @@ describe.sequential("commands over time", () => {
     ]);
     expect(critical.code).toBe(2);
     expect(unknown).toBe(3);
-    expect(gone.text()).toMatch(/^shut: one member must not go down\n/);
+    expect(gone.text()).toMatch(/^shut: .*any member/);
   }, 30_000);
 });

@@ -79,10 +79,10 @@ describe.sequential("real clusters", () => {
     ]);
     expect(doctor).toMatchObject({ code: 0, err: "" });
     expect(doctor.out).toContain("Nothing is wrong in 3 samples.");
-    expect(doctor.out).toContain("the content of the members is equal");
+    expect(doctor.out).toContain("between members: equal");
     expect(metrics.code).toBe(0);
     expect(metrics.out).toContain('ovn_cluster_quorum{database="OVN_Northbound"} 1');
-    expect(runbook).toMatchObject({ code: 0, out: expect.stringContaining("# Nothing is wrong") });
+    expect(runbook).toMatchObject({ code: 0, out: expect.stringContaining("# No problems found") });
     expect(restart).toMatchObject({ code: 0, out: expect.stringContaining("systemctl") });
   }, 40_000);
 
@@ -98,7 +98,7 @@ describe.sequential("real clusters", () => {
     const next = await both.sb.waitForLeader({ not: leader });
     const event = new RegExp(`OVN_Southbound leader node${leader} → node${next}`);
     await waitFor(() => event.test(lines.text()) && json.text().includes(`"to":"node${next}"`), { what: "the event" });
-    await waitFor(() => live.screens.at(-1)?.includes(`node${next} leads`), { what: "the screen to show it" });
+    await waitFor(() => live.screens.at(-1)?.includes(`leader node${next}`), { what: "the screen to show it" });
     for (const terminal of [live, lines, json]) terminal.abort();
     for (const code of await Promise.all(ends)) expect([0, 1]).toContain(code);
     expect([live.isClosed(), live.text()]).toEqual([true, ""]);
@@ -148,7 +148,7 @@ describe.sequential("real clusters", () => {
     ]);
     expect(doctor.code).toBe(1);
     expect(doctor.out).toMatch(/\n {2}ovnha recover --site \S+\n$/);
-    expect(gate).toMatchObject({ code: 1, out: expect.stringContaining("must not go down") });
+    expect(gate).toMatchObject({ code: 1, out: expect.stringMatching(/^shut: /) });
     expect(metrics).toMatchObject({
       code: 0,
       out: expect.stringContaining('ovn_cluster_health{database="OVN_Northbound"} 1'),

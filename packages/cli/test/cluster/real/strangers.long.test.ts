@@ -40,9 +40,9 @@ describe.skipIf(realOvs() === "skip")("the logs of real servers", () => {
     const opened = await ovnha(lab, ...OPEN, "--accept", "slow-poll");
     expect([opened.code, opened.out]).toEqual([0, expect.stringContaining("accepted: slow-poll (m2)")]);
     const other = await ovnha(lab, "gate", "m3", "--no-reboot", "--accept", "slow-poll");
-    expect([other.code, other.out]).toEqual([1, expect.stringContaining("A warning is not accepted")]);
+    expect([other.code, other.out]).toEqual([1, expect.stringContaining("--accept does not apply")]);
     const misspelt = await ovnha(lab, "restart", "m2", "--accept", "slow-pol");
-    expect([misspelt.code, misspelt.err]).toEqual([64, expect.stringMatching(/did\s+you\s+mean\s+slow-poll/)]);
+    expect([misspelt.code, misspelt.err]).toEqual([64, expect.stringMatching(/Did\s+you\s+mean\s+slow-poll/)]);
     const before = lab.server("m2").pid();
     const restarted = await ovnha(lab, "restart", "m2", "--yes", "--accept", "slow-poll");
     expect(restarted.code, restarted.out + restarted.err).toBe(0);

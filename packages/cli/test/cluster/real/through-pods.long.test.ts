@@ -80,9 +80,7 @@ describe.skipIf(process.platform !== "linux" || whereIs("perl") === "").sequenti
       const into = join(both.nb.dir, name);
       const doctor = await run("doctor", "--probe", "--content", ...site);
       expect(doctor.code, doctor.out).toBe(0);
-      expect(doctor.out.match(/a write was committed|the content of the members is equal/g), doctor.out).toHaveLength(
-        4,
-      );
+      expect(doctor.out.match(/test write committed|between members: equal/g), doctor.out).toHaveLength(4);
       mkdirSync(into);
       expect(await run("backup", "take", "--into", into, ...site)).toMatchObject({ code: 0 });
       const backups = readdirSync(into).filter((file) => file.endsWith(".db"));

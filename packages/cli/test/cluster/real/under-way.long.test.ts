@@ -11,7 +11,7 @@ test("status, doctor and recover name a running restore, and give no advice agai
   for (const command of [["status"], ["doctor", "--samples", "1"], ["recover", "--dry-run"]]) {
     const { out, err } = await run(...command, "--site", lab.path);
     const text = `${out}${err}`.replace(/\s+/g, " ");
-    expect(text).toContain('under way: restore by "ann@elsewhere');
+    expect(text).toContain('in progress (restore, started by "ann@elsewhere');
     expect(text).not.toMatch(/ovnha recover|→ [A-Z]/);
   }
 });

@@ -47,7 +47,7 @@ test.skipIf(realOvs() === "skip")(
     const running = ovnha(lab, restore("killed"), kill.signal);
     await waitFor(() => existsSync(stopped), { what: "the stop of ovn-northd", deadlineMs: 200_000 });
     const during = await shown("status");
-    expect(during).toMatch(/under way: restore by .* exit 0$/);
+    expect(during).toMatch(/in progress \(restore, started by .* exit 0$/);
     expect(during).not.toContain("plan-unfinished");
     kill.abort();
     await running;
@@ -55,7 +55,7 @@ test.skipIf(realOvs() === "skip")(
 
     for (const command of [["status"], ["doctor", "--samples", "1"]])
       expect(await shown(...command)).toMatch(
-        /critical plan-unfinished: The restore [0-9a-f]{8} of \S+, by "\S+@.* stopped ovn-northd.* Command: ovnha recover --site .* exit 2$/,
+        /critical plan-unfinished: .*"restore [0-9a-f]{8}" from \S+, started by "\S+@.* stopped ovn-northd.* Command: ovnha recover --site .* exit 2$/,
       );
     expect(await shown("recover", "--yes")).toMatch(/exit 0$/);
     expect(existsSync(stopped)).toBe(false);

@@ -1,0 +1,69 @@
+/** Snapshots of typical output at 80 columns. After a wording change, run vitest with --update and review the diff. */
+import { readFileSync } from "node:fs";
+import { Readable } from "node:stream";
+import { assess } from "@ovnha/cluster/core";
+import { planRecovery } from "@ovnha/operations";
+import { temporaryFolder } from "@ovnha/testkit";
+import { SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { afterEach, expect, test, vi } from "vitest";
+import { CLUSTER, hostsOf, observed, State, siteOf } from "../../operations/test/rehearse/states.ts";
+import { printSummary } from "../src/change/recover-text.ts";
+import { printHeadline } from "../src/report/headline.ts";
+import { printStatus } from "../src/report/render.ts";
+import { writeStream } from "./support/database-text.ts";
+import { fakeTerminal, run, runWith } from "./support/terminal.ts";
+
+const SCREEN = { isTerminal: true, columns: 80, environment: { NO_COLOR: "1" } };
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.useRealTimers();
+});
+
+async function outputOf(...args: readonly string[]): Promise<string> {
+  const { code, out, err } = await runWith(SCREEN, ...args);
+  return `${out}${err}[exit code ${code}]\n`;
+}
+
+test.each([
+  ["help", "--help"],
+  ["usage-error", "backup rotate /backup"],
+  ["sim-plan", "sim plan --wipe --wait 10s --seeds 3"],
+])("%s", async (name, line) => {
+  await expect(await outputOf(...line.split(" "))).toMatchFileSnapshot(`wording/${name}.txt`);
+});
+
+test.each(["lost-quorum", "second-cluster"])("doctor on pasted output: %s", async (name) => {
+  const paste = readFileSync(new URL(`../../cluster/test/fixtures/paste/${name}.txt`, import.meta.url));
+  vi.spyOn(process, "stdin", "get").mockReturnValue(Readable.from([paste]) as typeof process.stdin);
+  await expect(await outputOf("doctor", "-")).toMatchFileSnapshot(`wording/doctor-${name}.txt`);
+});
+
+test("status with a member down", async () => {
+  const terminal = fakeTerminal(SCREEN);
+  const observation = new SampleCluster(3).kill(3).observation();
+  const verdict = assess(observation);
+  printHeadline(terminal, { health: verdict.health, verdict, notices: [], operations: [] });
+  printStatus(terminal, observation, verdict);
+  await expect(terminal.text()).toMatchFileSnapshot("wording/status.txt");
+});
+
+test("the recovery plan for a wiped member", async () => {
+  const terminal = fakeTerminal(SCREEN);
+  const site = siteOf(3);
+  const observation = observed(new State(3).cluster(CLUSTER, [1, 2, 3]).with("wiped", 3));
+  const plan = planRecovery(site, { observation, hosts: hostsOf(site, observation) });
+  printSummary(terminal, plan, { causes: [], notices: [] }, {});
+  await expect(terminal.text()).toMatchFileSnapshot("wording/recovery-plan.txt");
+});
+
+test("backup rotate", async () => {
+  const directory = temporaryFolder();
+  for (const day of [2, 3, 4]) {
+    vi.setSystemTime(Date.UTC(2026, 0, day));
+    const file = writeStream(temporaryFolder(), [day]);
+    expect(await run("backup", "take", "--file", file, "--into", directory)).toMatchObject({ code: 0 });
+  }
+  const output = await outputOf("backup", "rotate", directory, "--keep", "last=2", "--yes");
+  await expect(output).toMatchFileSnapshot("wording/backup-rotate.txt");
+});
