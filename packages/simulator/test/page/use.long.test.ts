@@ -41,7 +41,7 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
 
   test("the tour plays to each of its moments, and can be taken with one key", async () => {
     await tab.open();
-    expect(await tab.text("h1")).toBe("Three masters: what if I restart them like this?");
+    expect(await tab.text("h1")).toBe("Three members: what if I restart them like this?");
     await tab.key("Enter", "#tour-begin");
     const votes: string[] = [];
     for (const { text, atUs } of TOUR) {
@@ -147,7 +147,7 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
       const { traceHash, answer } = new Player(placeOf(`${new URLSearchParams(chosen)}`).story).overview;
       expect(await tab.texts("#hash, #verdict p"), id).toEqual([...answer.lines, traceHash]);
     }
-    expect(await tab.text("h1")).toContain("Five masters");
+    expect(await tab.text("h1")).toContain("Five members");
   });
 
   test.each([11, 12])("at any moment, what is drawn equals the trace: story %i", async (seed) => {
