@@ -33,7 +33,7 @@ spec:
     - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:kube-system:ovnha'" }
   validations:
     - expression: "request.name.startsWith(request.resource.resource == 'jobs' ? 'ovnha-files-' : 'ovnha-hold-')"
-      message: ovnha may make only the pods ovnha-hold and the Jobs ovnha-files
+      message: ovnha may create only ovnha-hold pods and ovnha-files Jobs
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -52,7 +52,7 @@ spec:
     - { name: ovnha, expression: "request.userInfo.username == 'system:serviceaccount:kube-system:ovnha'" }
   validations:
     - expression: "['ovn-central-', 'ovnha-files-', 'ovnha-hold-'].exists(prefix, request.name.startsWith(prefix))"
-      message: ovnha may use only the pods of ovn-central, and those that it starts
+      message: ovnha may use only its own helper pods and the ovn-central pods
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -7,9 +7,12 @@ const COMMAND =
   /^\s*(?:\[[^\]]*\] )?(?:run +(?:[^ :]+: )?)?(?:\$ |ovnha |sudo |ovs-appctl |ovn-appctl |kubectl |systemctl )/;
 /** A sentence can start with the name of this tool too. */
 const SENTENCE = /^\s*ovnha .*[\w`)]\.$/;
-/** A word with its leading spaces. A command counts as one word if it is quoted, or follows a label such as "run:". */
+/**
+ * A word with its leading spaces. A number and its unit count as one word. So does a command that is quoted, or follows a label
+ * such as "run:".
+ */
 const WORD =
-  / *(?:\(?`[a-z][\w-]* [^`]+`[^ ]*|"ovnha [^"]+"[^ ]*|(?<=(?:[Rr]un|Example): )ovnha(?:(?<![.,;]) [^ ]+)+|"?ovnha [a-z]+(?: --[a-z-]+)*[^ ]*|[^ ]+)/g;
+  / *(?:\(?\d[\d.]* (?:ms|s|min|h|B|[KMGT]iB)\b[^ ]*|\(?`[a-z][\w-]* [^`]+`[^ ]*|"ovnha [^"]+"[^ ]*|(?<=(?:[Rr]un|Example): )ovnha(?:(?<![.,;]) [^ ]+)+|"?ovnha [a-z]+(?: --[a-z-]+)*[^ ]*|[^ ]+)/g;
 
 /** On a terminal, breaks long lines between words. */
 export function wrap({ isTerminal, columns }: Pick<Terminal, "isTerminal" | "columns">, text: string): string {

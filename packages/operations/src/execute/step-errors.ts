@@ -24,12 +24,9 @@ export class JournalWriteError extends PlanError {
   }
 }
 
-/** Appends the next step to a remedy. It gets its own line after a command or after several sentences. */
-export function withNextStep(remedy: string, next: string): string {
-  if (/run: [^\n]*$/.test(remedy)) return `${remedy}\nWhen the problem is fixed, ${next}`;
-  return remedy.includes(". ")
-    ? `${remedy.replace(/\.$/, "")}.\nWhen the problem is fixed, ${next}`
-    : `${remedy}, then ${next}`;
+/** Appends the next step to a remedy. It gets its own line, because the remedy may end with a command. */
+export function withNextStep(remedy: string | undefined, next: string): string {
+  return remedy === undefined ? `fix the cause, then ${next}` : `${remedy}\nWhen the problem is fixed, ${next}`;
 }
 
 /** Puts the title of a step before the reason for its failure. */

@@ -51,7 +51,7 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
       await tab.key("Enter");
     }
     expect(votes[1]).toBe("m1 down down a write needs 2 of 3");
-    expect(votes[5]).toBe("m2 m3 ghost ghost ghost a write needs 3 of 5");
+    expect(votes[5]).toBe("m2 m3 stale stale stale a write needs 3 of 5");
     expect(await tab.texts("#tour")).toEqual([]);
     expect(await tab.read("document.activeElement.id")).toBe("play");
     expect(await tab.text("#verdict h2")).toContain("Writes pause briefly");

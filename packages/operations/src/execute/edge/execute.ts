@@ -237,7 +237,7 @@ async function moveOn(run: Run, { direction, workFolder, links, afterOutage }: C
     if (move.kind === "close" && move.outcome === "done" && workFolder !== undefined)
       notes.push(...(await tidyCopies(plan, workFolder, run.context)));
     if (move.kind === "close" && failure?.outcome === "stopped") {
-      const { repair = "fix the cause" } = failure;
+      const { repair } = failure;
       const remedy = failure.remedy === repair ? repair : withNextStep(repair, "run the command again");
       return { ...failure, remedy, canResume: false, canUndo: false, isTakenBack: true, state: state(), notes };
     }
@@ -385,13 +385,12 @@ function waysOn(
   const canUndo = move.step.phase === "prove" ? false : undoOf(plan, state(), workFolder);
   if (error instanceof AliveError) return { remedy: LEAVE_ALONE, repair: LEAVE_ALONE, canResume: false, canUndo };
   const repair = error instanceof JournalWriteError ? error.repair : own;
-  const solve = repair ?? "fix the cause";
   if (error instanceof WithdrawnError)
-    return { remedy: solve, repair, canResume: false, canUndo, withdrawn: error.withdrawn };
+    return { remedy: repair ?? "fix the cause", repair, canResume: false, canUndo, withdrawn: error.withdrawn };
   if (move.kind === "undo")
-    return { remedy: withNextStep(solve, "continue the undo"), repair, canResume: false, canUndo };
+    return { remedy: withNextStep(repair, "continue the undo"), repair, canResume: false, canUndo };
   const canResume = workFolder !== undefined;
   if (error instanceof UnusablePlanError && own !== undefined) return { remedy: own, repair, canResume, canUndo };
   const next = canResume ? `resume ${canUndo !== false ? "or undo " : ""}the operation` : "run the command again";
-  return { remedy: withNextStep(solve, next), repair, canResume, canUndo };
+  return { remedy: withNextStep(repair, next), repair, canResume, canUndo };
 }

@@ -77,8 +77,9 @@ function votesView({ cause: { voters, reachable, needed } }: Moment): VNode {
   const rank = (state: string): number => (state === "reachable" ? 0 : state === "ghost" ? 2 : 1);
   const sorted = voters.toSorted((a, b) => rank(a.state) - rank(b.state) || a.member.localeCompare(b.member));
   const boxes = sorted.slice(0, VOTES_SHOWN).map(({ member, state }) => {
-    const text = state === "reachable" ? member : state;
-    return h("i", { class: `vote ${state}`, title: `${member}: ${state}` }, voters.length <= VOTES_NAMED && text);
+    const label = state === "ghost" ? "stale" : state;
+    const text = state === "reachable" ? member : label;
+    return h("i", { class: `vote ${state}`, title: `${member}: ${label}` }, voters.length <= VOTES_NAMED && text);
   });
   const columns = { gridTemplateColumns: `repeat(${boxes.length},minmax(0,64px))` };
   const bracket = { gridColumn: `1 / span ${Math.min(needed, boxes.length)}` };
