@@ -31,7 +31,7 @@ export async function runGuarded(
   let expired: Promise<void> | undefined;
   const limit = setTimeout(() => {
     terminal.err(
-      `ovnha: ${command[0]} is still running, but --limit (${duration(flags.limit)}) has expired. Other ovnha operations are no longer blocked.\n`,
+      `ovnha: ${command[0]} is still running, but --limit (${duration(flags.limit)}) has expired. Other ovnha operations are no longer blocked. ovnha keeps waiting for the command to finish.\n`,
     );
     expired = Promise.resolve(hold.release().finally(() => hold[Symbol.asyncDispose]())).catch(() => {});
   }, flags.limit);

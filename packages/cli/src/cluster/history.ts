@@ -39,7 +39,7 @@ export async function keepHistory(
     return code;
   } catch (error) {
     terminal.err(
-      `ovnha: cannot write ${path}: ${(error as Error).message}. Pass --history a file in a writable directory.\n`,
+      `ovnha: cannot write ${path}: ${(error as Error).message}. This run's result is still valid, but was not saved. Pass --history a file in a writable directory.\n`,
     );
     return Math.max(code, EXIT.warning);
   }

@@ -106,7 +106,9 @@ class Exporter implements Disposable {
         history: this.#history,
         probe: this.#flags.probe,
         onUnreadable: (source, reason) =>
-          this.#terminal.err(`ovnha: cannot collect metrics for ${source}: ${reason}\n`),
+          this.#terminal.err(
+            `ovnha: cannot collect metrics for ${source}: ${reason}. Continuing with the other metrics.\n`,
+          ),
       }),
     );
   }

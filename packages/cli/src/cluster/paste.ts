@@ -64,7 +64,7 @@ function printReport(terminal: Terminal, report: PasteReport, names: readonly st
       : `${bold("Cannot be determined from this input")}\n${unknowns.map((text) => `  - ${text}\n`).join("")}`,
     next.length === 0
       ? ""
-      : `${bold("Paste next")}: the output of these commands (run as root, or in the database pod)\n`,
+      : `${bold("Paste next")}: the output of these commands (run them as root, or in the database pod)\n`,
   ];
   print(terminal, parts.filter((part) => part !== "").join("\n"));
   let before: string | undefined;

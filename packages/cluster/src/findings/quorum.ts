@@ -54,10 +54,10 @@ export const partialView: FindingDefinition<"partial-view"> = {
   severity: "info",
   title: "ovnha can see only part of the cluster",
   explanation:
-    "A client address does not reveal the other members, so ovnha reports the health as unknown. This does not mean that the cluster has a problem.",
+    "Querying a member's database port does not reveal the other members, so ovnha reports the health as unknown. This does not mean that the cluster has a problem.",
   remedy: {
     kind: "inspect",
-    text: "Give ovnha the client addresses of all members, or create a site file with `ovnha init --ssh USER@HOST`.",
+    text: "Give ovnha the address and database port of every member, or create a site file with `ovnha init --ssh USER@HOST`.",
   },
   sources: ["server"],
   sightings: 1,

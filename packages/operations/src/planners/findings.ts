@@ -168,7 +168,7 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
       includeUncommitted
         ? "check whether another member's database file has more entries (`ovnha file rank`). " +
             "To leave out uncommitted entries, add --committed-only"
-        : "make sure that no client was told that these writes succeeded (compare the members' files with `ovnha file rank`)",
+        : "make sure that no client was told that these writes succeeded. To check, compare the members' files with `ovnha file rank`",
     );
 }
 

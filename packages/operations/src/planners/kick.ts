@@ -65,7 +65,7 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   if (logged !== undefined)
     warnings.push({
       code: "ID_FROM_LOG",
-      text: `the full server ID was taken from the server log on ${logged.member}`,
+      text: `the full server ID was taken from the server log on ${logged.member}. No action is needed`,
     });
   const plan = makePlan(seen, {
     ...base,

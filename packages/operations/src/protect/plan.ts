@@ -261,7 +261,9 @@ function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes
   );
   if (standalone !== undefined) {
     const text = `A continuous backup needs clustered databases, but ${standalone.database} is standalone.`;
-    return facts.continuous === true ? { blockers: [`${text} Omit --continuous.`] } : { warnings: [text] };
+    return facts.continuous === true
+      ? { blockers: [`${text} Omit --continuous.`] }
+      : { warnings: [`${text} The continuous backup is skipped.`] };
   }
   const backups = site.backups ?? BACKUPS;
   const directory = streamDirectoryIn(backups);

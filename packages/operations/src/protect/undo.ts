@@ -74,7 +74,7 @@ function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): P
   const isDown = host.member !== undefined && guardOf(site, host.member, host.active) === undefined;
   if (isDown && removed.some((set) => GUARDS.includes(set)))
     warnings.push(
-      `${at}: a database server is not running. If its disk is empty, starting it without the disk guard may bootstrap a second cluster.`,
+      `${at}: a database server is not running. If its disk is empty, starting it without the disk guard may bootstrap a second cluster. Check that its database file exists before you start it.`,
     );
   return { blockers: [], warnings, steps };
 }

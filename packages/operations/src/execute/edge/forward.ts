@@ -187,7 +187,7 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
       "TOOL_FAILED",
       withTitle(step, "the restart command finished, but the old server process is still running"),
       {
-        remedy: "correct the restart command in the site file (another unit may have started this server)",
+        remedy: "correct the restart command in the site file. The server may belong to a different unit",
       },
     );
   for (const action of step.do) if (action.kind === "move") run.placed.add(`${action.at} ${action.to}`);

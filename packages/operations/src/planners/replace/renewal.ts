@@ -82,7 +82,7 @@ export function decideRenewal(
     findings.refuse(
       "STILL_ALIVE",
       `${database}: ${name} is connected to the cluster and does not need to be replaced`,
-      `to replace only the member's other database, add --db ${key === "nb" ? "sb" : "nb"}`,
+      `if only the member's other database needs to be replaced, select it with --db ${key === "nb" ? "sb" : "nb"}`,
     );
   const isOther = found.clusterId !== undefined && found.clusterId !== clusterId && !found.isJoining;
   return {

@@ -51,7 +51,10 @@ export async function cutAt(
 
   const warnings: string[] = [];
   if (mayEndEarly)
-    warnings.push("the file ends before the requested time. If it was copied before that time, writes may be missing");
+    warnings.push(
+      "the file ends before the requested time. If it was copied before that time, writes may be missing. " +
+        "If you have a later copy, restore from that copy instead",
+    );
   if (misdated > 0)
     warnings.push(
       `the restore also loses ${plural(misdated, "write")} dated before the requested time. ` +
