@@ -93,9 +93,12 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
     const problem = `only ${answered} of ${size} members ${answered === 1 ? "is" : "are"} reachable and connected to the cluster, so another member may have newer data`;
     // Two remotes can be those of one server.
     if (accept === "current" && size > 2) return none(problem);
-    warnings.push(problem);
+    warnings.push(`${problem}. Take another backup when more members are connected`);
   }
-  if (isClustered && size === 1) warnings.push("only one member was queried, so other members may have newer data");
+  if (isClustered && size === 1)
+    warnings.push(
+      "only one member was queried, so other members may have newer data. If the cluster has other members, add their addresses",
+    );
   for (const { member, row } of answers)
     if (!row.connected)
       warnings.push(
@@ -153,7 +156,10 @@ function standaloneWarnings(members: readonly MemberAnswer[], servers: readonly 
   return [
     ...silent.map(({ remote }) => `${remote} did not respond. If it is an active server, it may have newer data`),
     ...servers.flatMap(({ member: { remote, role } }) => {
-      if (role === "unknown") return [`cannot tell whether ${remote} is active or a standby`];
+      if (role === "unknown")
+        return [
+          `cannot tell whether ${remote} is active or a standby. If it is a standby, take another backup from the active server`,
+        ];
       return role === "standby" && !hasActive ? [staleWarning(remote, "is a standby")] : [];
     }),
   ];

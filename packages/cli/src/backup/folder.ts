@@ -58,7 +58,9 @@ export async function chooseIn(
   const say = (text: string): void => terminal.err(`ovnha: ${text}\n`);
   for (const newer of passedOver) say(`skipping a newer backup: ${newer}`);
   for (const path of wanted === "certain" ? mayBeOld : [])
-    say(`${path} was taken from a standby, a relay or a disconnected member, so an earlier backup may have newer data`);
+    say(
+      `${path} was taken from a standby, a relay or a disconnected member, so an earlier backup may have newer data. Continuing with this backup. To use another one, find it with \`ovnha backup list\` and pass its path`,
+    );
   if (leftOut.length > 0) say(`skipping files without a backup manifest. To use one, pass its path:${listed(leftOut)}`);
   if (undecided.length > 0) {
     const isMembers = undecided.filter(({ format }) => format === "clustered").length > 1;

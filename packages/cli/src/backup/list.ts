@@ -49,7 +49,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       else if (rows.length === 0 && found.continuous === undefined)
         print(terminal, `No backups found in ${folder}. To take one, run: ${take}\n`);
       for (const { path, problem } of found.broken) terminal.err(`warning: unusable backup: ${path}: ${problem}\n`);
-      for (const { path } of found.debris) terminal.err(`note: ${path} is left over from an interrupted backup\n`);
+      for (const { path } of found.debris)
+        terminal.err(
+          `note: ${path} is left over from an interrupted backup. \`ovnha backup rotate\` deletes such files once they are a day old\n`,
+        );
     });
 }
 

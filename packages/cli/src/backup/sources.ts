@@ -50,7 +50,7 @@ async function filesByDatabase(paths: readonly string[], terminal: Terminal): Pr
     const found = await onFile(path, () => inspect(path)).catch((error: unknown) => {
       // The old command opened a file only if no server could be used.
       if (terminal.isDeprecated !== true || !(error instanceof Error)) throw error;
-      terminal.err(`warning: ${error.message}\n`);
+      terminal.err(`warning: ${error.message.replace(/\.$/, "")}. Continuing without this file\n`);
     });
     if (found !== undefined) files.set(found.name, [...(files.get(found.name) ?? []), path]);
   }

@@ -97,7 +97,10 @@ export async function chooseRow(
   if (second !== undefined)
     throw new UsageError(`${row} matches several ${wanted.table} rows. Pass one of these UUIDs:${listed(found)}`);
   const others = found.filter((other) => other !== chosen);
-  if (others.length > 0) terminal.err(`note: ${row} also matches deleted rows:${listed(others)}\n`);
+  if (others.length > 0)
+    terminal.err(
+      `note: ${row} also matches deleted rows. Using the existing row. To select a deleted row, pass its UUID:${listed(others)}\n`,
+    );
   return chosen;
 }
 

@@ -146,7 +146,8 @@ function describe({ order, how, wait, wipe, kick, kickGhosts }: PlanVariant, liv
       : wait === "healthy"
         ? "waiting for a healthy cluster before each restart"
         : "waiting for each member to reconnect";
-  const disk = wipe ? (kick ? " (disks wiped, old server IDs removed)" : " (disks wiped)") : "";
+  const oldId = kick ? "and remove its old server ID after it has rejoined" : "without removing its old server ID";
+  const disk = wipe ? `. Wipe each member's disk during its restart, ${oldId}` : "";
   return `${kickGhosts ? "Remove the stale server IDs, then restart " : "Restart "}${order.map((member) => nameIn(live, member)).join(", ")} with ${STOP_METHODS[how]}, ${gate}${disk}`;
 }
 

@@ -20,13 +20,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("[members...]", "members in restart order (default: all, leader last)")
     .option("--members <n>", "cluster size (default: 3)", integer(1, 9))
     .option("--timer <time>", "election timer (default: 1s)", time)
-    .option("--how <way>", "stop method: kill, terminate, exit or powerloss", "terminate")
-    .addOption(
-      option("--down <times>", "downtime per member, including catch-up; a list prints a table", list(time), "40s"),
-    )
-    .addOption(
-      option("--wait <times>", "interval between stops: a duration, healthy or joined", list(readWait), "healthy"),
-    )
+    .option("--how <way>", "kill, terminate, exit or powerloss", "terminate")
+    .addOption(option("--down <times>", "downtime plus catch-up; lists give a table", list(time), "40s"))
+    .addOption(option("--wait <times>", "between stops: TIME, healthy or joined", list(readWait), "healthy"))
     .option("--wipe", "each member loses its disk and rejoins")
     .option("--kick", "with --wipe: remove the old server IDs")
     .option("--ghosts <n>", "number of stale server IDs", integer(0, 9))

@@ -77,7 +77,7 @@ function printTimer(terminal: Terminal, found: TimerAdvice, options: Options, is
       ? `${bold(`Keep the election timer at ${exact(now)}.`)} The shortest adequate value is ${found.electionTimerMs} ms.`
       : `${bold(`Raise the election timer to ${found.electionTimerMs} ms`)}, the shortest adequate value.`,
   );
-  const guess = stallP99 === undefined ? " (10 × --stall; measure it and pass --stall-p99)" : "";
+  const guess = stallP99 === undefined ? " (estimated as 10 × --stall, because --stall-p99 was not given)" : "";
   say(
     dim(
       `This assumes ${count(options.stallsPerDay, "leader stall")} a day, with a median of ${exact(stall)} and a 99th percentile of ${exact(p99Ms)}${guess}. Acceptable spurious elections: ${often(options.falsePerDay)}.`,

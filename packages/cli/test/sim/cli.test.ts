@@ -217,7 +217,7 @@ test("odds explains its columns, and what zones mean", async () => {
 test("timer names its assumptions, keeps a timer that is long enough, and bounds what is rare", async () => {
   const guessed = (await sim("timer", "--rtt", "8ms", "--stall", "2s")).out;
   expect(guessed).toMatch(/^Raise .* 67200 ms/);
-  expect(guessed).toContain("20s (10 × --stall; measure it and pass --stall-p99)");
+  expect(guessed).toContain("20s (estimated as 10 × --stall, because --stall-p99 was not given)");
   expect(guessed).toContain("grep -E 'Unreasonably long|compaction took' ");
   expect(guessed).toContain("24 leader stalls a day");
   expect(guessed).toContain("Acceptable spurious elections: one in 100 days");

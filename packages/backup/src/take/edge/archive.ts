@@ -143,6 +143,7 @@ function freeBytes(path: string): number {
 }
 
 function noRoom(folder: string): BackupError {
-  const remedy = "free space there, or choose another directory with TMPDIR (for a restore, with --work)";
+  const remedy =
+    "free space there, or choose another directory with TMPDIR. If you are running `ovnha restore`, use --work instead of TMPDIR";
   return new BackupError("LIMIT", `not enough free space for the archive in ${folder}`, { remedy });
 }

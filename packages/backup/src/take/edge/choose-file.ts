@@ -46,16 +46,20 @@ export async function chooseFile(
     place !== undefined && (accept === "any" || fitness === "good" || fitness === "torn");
   const usable = ranking.files.filter(isUsable);
   const [best] = usable;
+  // `any` admits only files that have a rank.
+  const alternative = ranking.best === undefined ? "" : ", or pass --accept disconnected to back up the readable part";
   if (best === undefined)
     throw new BackupError(
       "NO_SOURCE",
       `none of the database files is usable:\n  ${ranking.files.map(({ path, fitness, reasons }) => `${path}: ${fitness}: ${reasons.join("; ")}`).join("\n  ")}`,
-      { remedy: "add the other members' files, or pass --accept disconnected to back up the readable part" },
+      { remedy: `add the other members' files${alternative}` },
     );
   const warnings = [`the backup was read from ${best.path}, the most recent usable file of the ${files.length} given`];
   const lost = Math.max(0, ...best.loses.map(({ committed }) => committed));
   if (lost > 0)
-    warnings.push(`the backup is missing ${entryCount(lost)} that another member's file shows as committed`);
+    warnings.push(
+      `the backup is missing ${entryCount(lost)} that another member's file shows as committed. Keep all of the files, and compare them with \`ovnha file rank\``,
+    );
   if (!ranking.majority)
     warnings.push(
       `the backup may be missing recent writes. If possible, take it again and include usable database files from ${ranking.missing.length === 1 ? "server" : "servers"} ${ranking.missing.join(", ")}`,
@@ -80,7 +84,7 @@ export function warningsAbout(
     if (accept === "any") return;
     throw new BackupError("NO_SOURCE", `${path}: ${problem}`, {
       path,
-      remedy: "use another member's file, or pass --accept disconnected to back up the readable part",
+      remedy: `use ${about.format === "clustered" ? "another member's file" : "another copy of the database"}, or pass --accept disconnected to back up the readable part`,
     });
   };
   const warnings: string[] = [];

@@ -102,7 +102,8 @@ function acceptGarbled(row: string, path: string, { accept }: FromFileOptions): 
   if (accept === "any") return `${fault}. The backup replaces the invalid bytes with U+FFFD`;
   throw new BackupError("DAMAGED", fault, {
     path,
-    remedy: "use another member's file, or pass --accept disconnected to back up the readable part",
+    remedy:
+      "use another member's file if there is one, or pass --accept disconnected to replace the invalid bytes in the backup",
   });
 }
 
@@ -153,7 +154,7 @@ function refuseEmpty(about: Inspection, accept: FromFileOptions["accept"]): void
   if (damage !== undefined)
     throw new BackupError("DAMAGED", `the readable part of ${path} has no rows: ${damage.message}`, {
       path,
-      remedy: "copy the file again, or use another member's file",
+      remedy: `copy the file again, or use ${about.format === "clustered" ? "another member's file" : "an earlier backup"}`,
     });
   if (about.format === "standalone" && about.transactions === 0 && accept !== "any")
     throw new BackupError("NO_SOURCE", `${path} has only a schema, so it may be an incomplete copy`, {
