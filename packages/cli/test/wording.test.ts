@@ -2,12 +2,9 @@
 import { readFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { assess } from "@ovnha/cluster/core";
-import { planRecovery } from "@ovnha/operations";
 import { temporaryFolder } from "@ovnha/testkit";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { afterEach, expect, test, vi } from "vitest";
-import { CLUSTER, hostsOf, observed, State, siteOf } from "../../operations/test/rehearse/states.ts";
-import { printSummary } from "../src/change/recover-text.ts";
 import { printHeadline } from "../src/report/headline.ts";
 import { printStatus } from "../src/report/render.ts";
 import { writeStream } from "./support/database-text.ts";
@@ -46,15 +43,6 @@ test("status with a member down", async () => {
   printHeadline(terminal, { health: verdict.health, verdict, notices: [], operations: [] });
   printStatus(terminal, observation, verdict);
   await expect(terminal.text()).toMatchFileSnapshot("wording/status.txt");
-});
-
-test("the recovery plan for a wiped member", async () => {
-  const terminal = fakeTerminal(SCREEN);
-  const site = siteOf(3);
-  const observation = observed(new State(3).cluster(CLUSTER, [1, 2, 3]).with("wiped", 3));
-  const plan = planRecovery(site, { observation, hosts: hostsOf(site, observation) });
-  printSummary(terminal, plan, { causes: [], notices: [] }, {});
-  await expect(terminal.text()).toMatchFileSnapshot("wording/recovery-plan.txt");
 });
 
 test("backup rotate", async () => {

@@ -129,19 +129,8 @@ function spanOf({ from, to }: PasteReport["logs"][number]): string {
   return `, ${from} to ${from?.startsWith(day) === true ? to.slice(day.length) : to}`;
 }
 
-const HEAD = [
-  "member",
-  "role",
-  "state",
-  "id",
-  "cluster",
-  "term",
-  "last contact",
-  "behind",
-  "links",
-  "last entry",
-] as const;
-const DISPENSABLE = ["last entry", "behind", "links", "last contact", "cluster", "term"] as const;
+const HEAD = ["member", "role", "state", "id", "cluster", "term", "last msg", "behind", "links", "last entry"] as const;
+const DISPENSABLE = ["last entry", "behind", "links", "last msg", "cluster", "term"] as const;
 
 function renderDatabase(
   terminal: Terminal,

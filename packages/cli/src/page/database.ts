@@ -53,7 +53,7 @@ function causeCard(cause: FindingCause): Markup {
 ${remedy.kind !== "none" && markup`<p>→ ${remedy.text}</p>`}${following}<ul class="faint">${lines}${more > 0 && markup`<li>and ${more} more</li>`}</ul></article>`;
 }
 
-const HEAD = ["member", "state", "last entry", "behind", "last contact", "file"];
+const HEAD = ["member", "state", "last entry", "behind", "last msg", "file"];
 
 function membersTable(seen: DatabaseObservation, rows: readonly MemberRow[]): Markup {
   const lines = rows.map(({ name, role, state, isWell, id, address, index, behind, heard }) => {

@@ -83,14 +83,14 @@ const HEAD = [
   "state",
   "id",
   "behind",
-  "last contact",
+  "last msg",
   "links",
   "last entry",
   "address",
   "reached via",
 ] as const;
 /** What a narrow terminal can do without; the first one is left out first. */
-const DISPENSABLE = ["reached via", "address", "last entry", "links", "last contact", "id", "behind"] as const;
+const DISPENSABLE = ["reached via", "address", "last entry", "links", "last msg", "id", "behind"] as const;
 /** A rebuild numbers the entries from the time in ms. No cluster writes that many. */
 const REBUILT_INDEX_MIN = 1e12;
 const REBUILT = { column: "last entry", text: "a very high log index is normal after a rebuild" } as const;

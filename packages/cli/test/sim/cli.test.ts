@@ -87,7 +87,7 @@ test("sim page prints the page to a pipe, and not to a terminal", async () => {
   const { code, out } = await sim("page");
   expect({ code, isPage: /^<!doctype html>.*<\/html>\n$/s.test(out) }).toEqual({ code: 0, isPage: true });
   const refused = await runWith({ isTerminal: true }, "sim", "page");
-  expect(refused).toMatchObject({ code: 64, err: expect.stringContaining("--write simulator.html") });
+  expect(refused).toMatchObject({ code: 64, err: expect.stringMatching(/--write\s+simulator.html/) });
 });
 
 describe("run", () => {

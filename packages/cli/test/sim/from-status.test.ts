@@ -165,7 +165,7 @@ test("a wipe that goes well is still told what it costs, and one restart needs n
 test("the advice to kick a server that may only be down has its warning, also if no plan was found", async () => {
   const file = status("aaaa");
   writeFileSync(file, readFileSync(file, "utf8").replace("->cccc <-cccc", "(->cccc)"));
-  expect((await plan("--status", file)).out).toMatch(/Do this instead.*\n\nIf .* only down/);
+  expect((await plan("--status", file)).out).toMatch(/Do this instead.* only down.*cluster\/kick/s);
   const { out } = await plan("--down", "20s", "--status", file);
   expect(out).not.toContain("Do this");
   expect(out).toMatch(/permanently gone, remove .*\n\nIf .* only down.* bring it back/);

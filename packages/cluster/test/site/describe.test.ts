@@ -32,13 +32,13 @@ describe("the new site file", () => {
 
 profile: debian
 
-# The names are for people, except in Kubernetes: there they are the names of the nodes.
+# You can choose any member names, except in Kubernetes, where they must be the node names.
 members:
   - { name: ovn1, ssh: root@10.0.0.1, address: 10.0.0.1 }
   - { name: ovn2, ssh: root@10.0.0.2, address: 10.0.0.2 }
   - { name: 10.0.0.3, address: 10.0.0.3 }
 
-# A cluster of another size is reported.
+# ovnha reports a cluster whose size differs from this.
 expected: { members: 3 }
 `);
   });

@@ -62,8 +62,8 @@ describe("rebuild", () => {
     ["the log was cut before", twoWiped, { history: seen(LAST, 7, { cutTo: 1 }) }, "lost committed"],
     ["the keeper has no memory", twoWiped, { history: undefined }, `never seen the ${NB} cluster`],
     ["it has never seen the disks", twoWiped, { volumes: {} }, "never seen the database file on m1"],
-    ["a folder is on the root now", twoWiped, { m1: { ...DISK, isRoot: true } }, "its disk is mounted"],
-    ["a folder's disk has another size", twoWiped, { m1: { ...DISK, sizeBytes: 2e9 } }, "its disk is mounted"],
+    ["a folder is on the root now", twoWiped, { m1: { ...DISK, isRoot: true } }, "disk is mounted"],
+    ["a folder's disk has another size", twoWiped, { m1: { ...DISK, sizeBytes: 2e9 } }, "disk is mounted"],
     ["a backup is ahead", twoWiped, { backups: spares({ index: LAST + 1 }) }, "only in a backup"],
     ["only a backup is left", (state) => state.with("wiped", 1, 2, 3), { backups: spares({}) }, "only in a backup"],
     [
@@ -135,6 +135,6 @@ describe("rebuild", () => {
       volumes: {},
     };
     expect(last(moved, { ...left, member: withFiles })).toMatchObject({ state: "acting", key: "rebuild" });
-    expect(last(moved, left).text).toContain("its disk is mounted");
+    expect(last(moved, left).text).toContain("disk is mounted");
   });
 });

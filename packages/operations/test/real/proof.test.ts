@@ -151,7 +151,7 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
       const steps = [...resetSteps(site, usual.members.nb, true), ...proofSteps(site, usual)];
       expect(await runSteps(site, hasty(steps, "prove.northd", 200), { workFolder: inside("work") })).toMatchObject({
         reason: expect.stringContaining("ovn-northd is not processing"),
-        remedy: expect.stringMatching(/reset ovn-northd, then resume the operation$/),
+        remedy: expect.stringMatching(/reset ovn-northd\n.* resume the operation$/),
         canUndo: false,
       });
       expect((await runSteps(site, steps)).notes.filter((note) => note.startsWith("ovn-northd"))).toEqual([

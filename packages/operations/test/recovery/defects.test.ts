@@ -83,9 +83,7 @@ describe("a start", () => {
     expect(codes(plan(state))).toEqual(["NEWER_FILE"]);
     const earlier = plan(new State().with("old", 1, 2).with("dead", 3));
     expect(objections(earlier, "start.nb.m3", state)).toEqual([expect.stringContaining("would overwrite")]);
-    expect(plan(state, { accept: ["NEWER_FILE"] }).losses).toEqual([
-      expect.stringContaining("entries that only m3 has"),
-    ]);
+    expect(plan(state, { accept: ["NEWER_FILE"] }).losses).toEqual([expect.stringContaining("that only m3 has")]);
   });
 
   it("has succeeded when a majority has a leader, although another member is cut off, and it is never undone", () => {

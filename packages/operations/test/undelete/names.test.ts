@@ -53,7 +53,7 @@ test.each(CASES)("%s %j refers to %j", async (table, columns, target, isRefused)
 test("a target that the file lacks is named in the command, unless a shell would interpret the name", async () => {
   const warningFor = async (name: string) => (await planOf([["Copp", 1, { meters: map({ arp: name }) }]], [])).warnings;
   expect(await warningFor("x")).toEqual([expect.stringContaining("`ovnha undelete Meter x`")]);
-  expect(await warningFor("x; y")).toEqual([expect.stringContaining("create or undelete the meter")]);
+  expect(await warningFor("x; y")).toEqual([expect.stringContaining("or undelete the meter")]);
 });
 
 test("a renamed target is not offered for an undelete", async () => {

@@ -104,7 +104,7 @@ describe("a folder of backups", () => {
     const folder = temporaryFolder();
     const [verified] = (await taken(folder, [5, 1])) as [string, string];
     await verifyBackup(verified, { record: true });
-    const args = ["backup", "rotate", folder, "--keep", "last=1", "--dry-run"];
+    const args = ["backup", "rotate", folder, "--keep", "size=1K", "--dry-run"];
     expect((await run(...args)).out).toContain("keep (last verified Lab backup)");
     expect((await run(...args, "--json")).out).toContain('"last verified of Lab"');
   });
