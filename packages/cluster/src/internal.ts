@@ -34,6 +34,7 @@ export { CHART_BACKUPS_PREFIX, parseChartDeployment } from "./reach/kubernetes/c
 export { reachChartVolumes } from "./reach/kubernetes/edge/chart-volumes.ts";
 export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
 export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";
+export { NOTICES } from "./notices/notices.ts";
 export { REJECTION_REMEDY } from "./notices/kubernetes.ts";
 export {
   centralPodRejection,

@@ -32,7 +32,7 @@ test("verbs agree with the number of members", () => {
   const wipes = "{ at: 2s, wipe: m1 }, { at: 2s, wipe: m2 }";
   const { verdict, outages } = runOf(`schedule: [{ at: 1s, stop: all, how: powerloss }]`);
   expect([verdict.word, outages[0]?.cause]).toEqual(["outage", "each of m1, m2, m3 loses power"]);
-  expect(runOf(`schedule: [{ at: 1s, stop: all }, ${wipes}]`).verdict.text).toContain("only 1 still has");
+  expect(runOf(`schedule: [{ at: 1s, stop: all }, ${wipes}]`).verdict.text).toContain("only 1 still exists");
 });
 
 test("a fixed wait after a wipe is marked as a guess, unless the scenario says how long a join takes", () => {

@@ -242,4 +242,5 @@ function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site,
       terminal,
       `If you need to return to the old files (this discards all new writes):\n  ${undoCommand(workFolder, canUndo)}\n`,
     );
+  else if (kind === "restore") printStatusCommand(terminal, flags);
 }

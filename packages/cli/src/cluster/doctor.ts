@@ -90,7 +90,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     for (const { database, type } of contents)
       print(terminal, `${database}: data comparison between members: ${type}\n`);
     const others = notices.filter((notice) => notice !== rejected);
-    printConclusion(terminal, { ...report, notices: others }, conclusion, `in ${count(samples, "sample")}.`);
+    printConclusion(terminal, { ...report, notices: others }, conclusion, `(checked ${count(samples, "time")}).`);
     printUnprotected(terminal, unprotected ?? []);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
@@ -120,7 +120,7 @@ function recoveryStep({ databases }: Verdict, recovery: RecoverySummary, flags: 
     .map(({ text, remedy }) => `${text}: ${remedy}`);
   const obstacles = START_OBSTACLES.filter((obstacle) => wrong.some(({ code }) => code === obstacle));
   const planned =
-    recovery.actions.length === 0 ? [] : [`run the command below. Planned repair: ${recovery.actions.join("; ")}`];
+    recovery.actions.length === 0 ? [] : [`run the command below for this repair: ${recovery.actions.join("; ")}`];
   const known = [...obstacles.map((code) => `first follow the advice under ${code}`), ...first, ...planned];
   const old = [...new Set(wrong.flatMap(({ remedy, members }) => (remedy.kind === "upgrade" ? members : [])))];
   const steps = old.length === 0 ? known : [`upgrade ${old.join(" and ")}, and only then run this command`, ...first];

@@ -6,6 +6,7 @@ import {
   type PasteReport,
   weightOf,
 } from "@ovnha/cluster/core";
+import { NOTICES } from "@ovnha/cluster/internal";
 import type { Command } from "commander";
 import { quoted } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -62,9 +63,7 @@ function printReport(terminal: Terminal, report: PasteReport, names: readonly st
     isEmpty(report)
       ? ""
       : `${bold("Cannot be determined from this input")}\n${unknowns.map((text) => `  - ${text}\n`).join("")}`,
-    next.length === 0
-      ? ""
-      : `${bold("Paste next")}: the output of these commands (run them as root, or in the database pod)\n`,
+    next.length === 0 ? "" : `${bold("Paste next")}: the output of these commands (as root, or in the database pod)\n`,
   ];
   print(terminal, parts.filter((part) => part !== "").join("\n"));
   let before: string | undefined;
@@ -247,5 +246,6 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
   });
   const word = bold(health === "critical" ? "CRITICAL" : "Warning");
   const notice = logs.flatMap(({ notices = [] }) => notices).find(({ severity }) => severity === health);
-  return `${word} at the time of capture: ${worst[0] ?? `${notice?.code} (in a log)`}.`;
+  const title = NOTICES.find(({ code }) => code === notice?.code)?.title;
+  return `${word} at the time of capture: ${worst[0] ?? `${title} (in a log)`}.`;
 }

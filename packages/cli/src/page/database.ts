@@ -15,7 +15,7 @@ import { type MemberRow, memberRows } from "../report/member-rows.ts";
 import { evidenceLabel, factsOf, sightingsOf } from "../report/render.ts";
 import { count, size } from "../terminal/text.ts";
 import { linksPicture } from "./links.ts";
-import { type Markup, markup } from "./markup.ts";
+import { type Markup, markup, prose } from "./markup.ts";
 
 const EVIDENCE_MAX = 5;
 const LOG_LINES_MAX = 12;
@@ -44,13 +44,13 @@ function causeCard(cause: FindingCause): Markup {
   const urgent = urgentRemedy(cause);
   const following = consequences.map(
     (each, index) =>
-      markup`<p>Leads to: ${titleOf(each)} <span class="faint">${codeOf(each)}</span>${index === 0 && urgent !== undefined && markup`<br>→ ${urgent}`}</p>`,
+      markup`<p>Leads to: ${titleOf(each)} <span class="faint">${codeOf(each)}</span>${index === 0 && urgent !== undefined && markup`<br>→ ${prose(urgent)}`}</p>`,
   );
   const lines = evidence.slice(0, EVIDENCE_MAX).map((each) => markup`<li>${evidenceLabel(each)}: ${each.text}</li>`);
   const more = evidence.length - EVIDENCE_MAX;
   return markup`<article class="${weight}"><h3>${titleOf(finding)}</h3>
 <p class="faint">${codeOf(finding)}</p>
-${remedy.kind !== "none" && markup`<p>→ ${remedy.text}</p>`}${following}<ul class="faint">${lines}${more > 0 && markup`<li>and ${more} more</li>`}</ul></article>`;
+${remedy.kind !== "none" && markup`<p>→ ${prose(remedy.text)}</p>`}${following}<ul class="faint">${lines}${more > 0 && markup`<li>and ${more} more</li>`}</ul></article>`;
 }
 
 const HEAD = ["member", "state", "last entry", "behind", "last msg", "file"];

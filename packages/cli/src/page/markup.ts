@@ -27,6 +27,11 @@ function textOf(value: Value): string {
   return escaped(visibleLine(shortened(String(value), CHARACTERS_MAX)));
 }
 
+/** Escapes a text, and shows the commands that it has between backticks in a monospace font. */
+export function prose(text: string): Markup {
+  return new Markup(textOf(text).replace(/`([^`]+)`/g, "<kbd>$1</kbd>"));
+}
+
 /** Cuts a text that is longer than `most` characters, and ends it with an ellipsis. */
 export function shortened(text: string, most: number): string {
   return text.length <= most ? text : `${text.slice(0, most - 1)}…`;

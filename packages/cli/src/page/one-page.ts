@@ -77,7 +77,7 @@ function situations({ backups }: Site): (readonly [when: string, command: string
     ["A lost host blocks recovery. Power the host off, and keep it off.", "ovnha recover --stopped MEMBER"],
     ["A member has a new host or disk. Correct the site file first.", "ovnha replace MEMBER"],
     [
-      "Rows were deleted. A restore loses all changes since the backup.",
+      "Rows were deleted. Try ovnha undelete first: a restore loses newer changes.",
       `ovnha restore ${quoted(backups ?? "BACKUPS")}`,
     ],
     ["A host must reboot. Reboot only after this command succeeds.", "ovnha gate MEMBER --wait --hold"],

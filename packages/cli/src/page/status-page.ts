@@ -7,7 +7,7 @@ import { shownNotices } from "../report/conclusion.ts";
 import type { Notice } from "../report/notices.ts";
 import { databaseSection } from "./database.ts";
 import { LIVE_SCRIPT } from "./live-script.ts";
-import { type Markup, markup, timeOf } from "./markup.ts";
+import { type Markup, markup, prose, timeOf } from "./markup.ts";
 import { STATUS_STYLE } from "./status-style.ts";
 
 export type Snapshot = {
@@ -56,12 +56,12 @@ function verdictLine(judged: DatabaseVerdict): Markup {
 }
 
 function noticeCard({ severity, text, remedy, command }: Notice): Markup {
-  return markup`<article class="${severity}"><h3>${text}</h3><p>→ ${remedy}</p><code>${command}</code></article>`;
+  return markup`<article class="${severity}"><h3>${text}</h3><p>→ ${prose(remedy)}</p><code>${command}</code></article>`;
 }
 
 function nextStep({ operations, commands }: Snapshot): Markup {
   if (operations.length > 0)
-    return markup`<div class="next"><h2>Do not change the cluster now</h2>${operations.map(({ text, remedy }) => markup`<p>${text}</p><p>→ ${remedy}</p>`)}</div>`;
+    return markup`<div class="next"><h2>Do not change the cluster now</h2>${operations.map(({ text, remedy }) => markup`<p>${prose(text)}</p><p>→ ${prose(remedy)}</p>`)}</div>`;
   if (commands.length === 0) return markup``;
   return markup`<div class="next"><h2>What to do</h2>${commands.map((command) => markup`<code>${command}</code>`)}
 <p class="faint">The doctor command diagnoses the problem and recommends a repair. It does not change the cluster.</p></div>`;

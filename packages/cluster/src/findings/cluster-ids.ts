@@ -9,7 +9,7 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   code: "cluster-id-mismatch",
   area: "identity",
   severity: "critical",
-  title: "members belong to different clusters (split brain)",
+  title: "a split brain has left members in different clusters",
   explanation:
     "A server lost its database file and bootstrapped a new cluster. Clients are now divided between two clusters, and writes to one never reach the other.",
   remedy: {
@@ -61,7 +61,7 @@ export const splitSuspect: FindingDefinition<"split-suspect"> = {
   code: "split-suspect",
   area: "identity",
   severity: "critical",
-  title: "a server may have bootstrapped a second cluster (split brain)",
+  title: "a server may have bootstrapped a second cluster, causing a split brain",
   explanation:
     "The server is alone in its cluster although more members are expected, and unknown servers are connecting to it. This can happen when a server starts without its database file.",
   remedy: {

@@ -48,7 +48,7 @@ export const fileMissing: FindingDefinition<"file-missing"> = {
     "The member's disk was wiped or is not mounted, so its database file is missing or contains no data. Starting the member could bootstrap a second, empty cluster (split brain).",
   remedy: {
     kind: "inspect",
-    text: "Do not start this member. If its disk is not mounted, mount it. If the path in the site file is wrong, correct it. If the data is really gone, run `ovnha recover`.",
+    text: "Do not start a member that has no data. If its disk is not mounted, mount it. If the path in the site file is wrong, correct it. If the data is really gone, run `ovnha recover`.",
   },
   sources: ["file"],
   sightings: 1,

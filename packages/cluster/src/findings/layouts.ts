@@ -9,7 +9,7 @@ export const twoActiveServers: FindingDefinition<"two-active-servers"> = {
   code: "two-active-servers",
   area: "leader",
   severity: "critical",
-  title: "more than one standalone server is accepting writes (split brain)",
+  title: "more than one standalone server is accepting writes, causing a split brain",
   explanation:
     "A standby was promoted while the active server was still running, or became active after a replication error. Writes to one server do not reach the other.",
   remedy: {
@@ -205,7 +205,8 @@ export const notJudged: FindingDefinition<"not-judged"> = {
             ),
           ];
         if (hasNoActive(view) || isCutOff(server) || behindOf(server).length > 0) return [];
-        const text = "automatic failover, and replication while no switch, router or port is being added or removed";
+        const text =
+          "automatic failover. Stalled replication is detected only after a switch, router or port is added or removed";
         return [about(server, rows?.behind === undefined ? "whether this standby has the active server's data" : text)];
       }),
       ...(isUnseen ? serversWith(view, "unknown") : []).map((server) =>

@@ -1,8 +1,8 @@
 /** Plans for people: plain text for a terminal, Markdown for a ticket; or JSON for other programs. */
-import { type ClientReset, DATABASE_NAMES } from "@ovnha/cluster/core";
+import { type ClientReset, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
 import type { Plan, PlanFinding, RestorePlan } from "./plan.ts";
 import { isByHand, type Step } from "./step.ts";
-import { actionText, checkText, commandText, placeText, visible } from "./text.ts";
+import { actionText, checkText, commandText, visible } from "./text.ts";
 
 export type RenderFormat = "text" | "markdown" | "json";
 
@@ -102,7 +102,7 @@ function restoreFacts(plan: Plan & Partial<RestorePlan>): string[] {
     ),
     ...sources.map(
       ({ database, path, at, what, sha256 }) =>
-        `source of ${DATABASE_NAMES[database]}: ${path} ${placeText(at)} (${what}, SHA-256 ${sha256})`,
+        `source of ${DATABASE_NAMES[database]}: ${path} on ${at === HERE ? "this machine" : at} (${what}, SHA-256 ${sha256})`,
     ),
     ...losses.map((loss) => `loses ${loss}`),
   ];

@@ -222,18 +222,18 @@ export function judgeMembers(
     if (only !== undefined && member.name !== only) continue;
     judgeMember(member, findings, options);
   }
-  const bare = facts.members.flatMap((member) =>
-    member.reachable && (only === undefined || member.name === only)
-      ? options.databases.flatMap((key) => {
-          const found = member.databases[key];
-          return found !== undefined && found.file === undefined ? [`${member.name}'s ${DATABASE_NAMES[key]}`] : [];
-        })
-      : [],
-  );
+  const bare = options.databases.flatMap((key) => {
+    const names = facts.members.flatMap((member) => {
+      if (!member.reachable || (only !== undefined && member.name !== only)) return [];
+      const found = member.databases[key];
+      return found !== undefined && found.file === undefined ? [member.name] : [];
+    });
+    return names.length === 0 ? [] : [`${DATABASE_NAMES[key]} on ${names.join(", ")}`];
+  });
   if (bare.length > 0)
     findings.warn(
       "OWNER_UNKNOWN",
-      `no database file exists for ${bare.join(", ")}, ` +
+      `no database file exists for ${bare.join(" or for ")}, ` +
         `so the new files get the default owner and mode of the ${site.profile.name} profile`,
       "if the servers run as another user, set layout.owner in the site file",
     );

@@ -141,8 +141,8 @@ export function backupStep(
     id: "backup",
     phase: "after",
     title:
-      `Take a new backup of ${databases.map((key) => DATABASE_NAMES[key]).join(" and ")}, ` +
-      "and compare it with the restored data",
+      `Take a new backup of ${databases.map((key) => DATABASE_NAMES[key]).join(" and ")}` +
+      (Object.keys(sources).length === 0 ? "" : ", and compare it with the restored data"),
     do: [{ kind: "backup", databases, remotes, sources }],
     acts: false,
   });

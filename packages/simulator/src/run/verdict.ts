@@ -71,7 +71,7 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
   if (lead === undefined && returning < needed)
     return {
       word: "permanent",
-      text: `the quorum is permanently lost: it needs ${needed} of ${counted(configured, "configured server")}, but ${returning === 0 ? "none has" : `only ${counted(returning, "still has", "still have")}`} the original database file`,
+      text: `the quorum is permanently lost: it needs ${needed} of ${counted(configured, "configured server")}, but ${returning === 0 ? "none still exists" : `only ${counted(returning, "still exists", "still exist")}`}`,
       recovery: rebuildAdvice(world),
     };
   if (lead === undefined)

@@ -47,7 +47,7 @@ describe.skipIf(realOvs() === "skip")("members that were left out of a rebuild",
     await lab.server("m1").service("start");
     await waitFor(async () => (await lab.server("m3").status()).includes("<-"), { what: "a link from m1" });
     const { code, said } = await doctor(lab);
-    expect(said, said).toContain("members belong to different clusters (split brain) (m1");
+    expect(said, said).toContain("a split brain has left members in different clusters (m1");
     expect(code).toBe(2);
     expect(said).not.toMatch(/split-suspect|Keep clients away/);
     expect(await expectRun(lab, "recover --yes", 0)).toMatch(/m1, m2: database file predates .* Loses nothing/);

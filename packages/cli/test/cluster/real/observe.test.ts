@@ -78,7 +78,7 @@ describe.sequential("real clusters", () => {
       run("restart", "--dry-run", ...site),
     ]);
     expect(doctor).toMatchObject({ code: 0, err: "" });
-    expect(doctor.out).toContain("Nothing is wrong in 3 samples.");
+    expect(doctor.out).toContain("Nothing is wrong (checked 3 times).");
     expect(doctor.out).toContain("between members: equal");
     expect(metrics.code).toBe(0);
     expect(metrics.out).toContain('ovn_cluster_quorum{database="OVN_Northbound"} 1');

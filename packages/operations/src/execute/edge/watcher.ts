@@ -141,10 +141,11 @@ export class Watcher {
     const own = verdict.reasons.filter(counts);
     const reasons = own.length === 0 ? ((await atHosts?.(observation, member)) ?? []).filter(counts) : own;
     const texts = reasons.map((one) => (one.database === "" ? one.text : `${one.database}: ${withOption(one)}`));
-    const why =
-      texts.length === 0
-        ? undefined
-        : `it is not safe to ${staysUp === true ? "continue" : "take a member down"}: ${texts.join("; ")}`;
+    const summary =
+      previous === undefined && reasons.every(({ code }) => code === "NOT_SETTLED")
+        ? "routine safety check"
+        : `it is not safe to ${staysUp === true ? "continue" : "take a member down"}`;
+    const why = texts.length === 0 ? undefined : `${summary}: ${texts.join("; ")}`;
     const isUnhealthy = own.some(({ code }) => !PROGRESS.includes(code));
     return { why, settleMs, hasSettled: previous !== undefined, isUnhealthy };
   }

@@ -205,7 +205,7 @@ function checkWarnings(judged: Judged, nowMs: number, { member }: GateOptions, a
   const crashing = loops.map(({ name }) => name);
   // A crash loop is reported below, under a name of its own.
   for (const finding of objectionsOf(judged).filter(({ code }) => code !== "crash-loop")) {
-    const text = `${finding.code}${finding.members.length > 0 ? ` (${finding.members.join(", ")})` : ""}`;
+    const text = `${finding.code}${finding.members.length > 0 ? ` (${finding.members.join(", ")})` : ""}: ${finding.title}`;
     const accept = mayAccept(finding, judged, member, crashing) ? finding.code : undefined;
     // A finding that is not confirmed yet delays the restart until the next observation.
     add(finding.isConfirmed ? "FINDING" : "NOT_SETTLED", text, accept, finding.code);

@@ -111,7 +111,7 @@ function adviceView(session: Session): VNode {
   const offer = (id: string, text: string, better: Choices["wait"]): VNode => {
     const choose = (): void => session.choose({ wait: better, kick: needsKick });
     const more = { "aria-pressed": wait === better && !lacksKick };
-    return button(id, `${text}${needsKick ? " and remove old IDs" : ""}`, choose, undefined, more);
+    return button(id, `${text}${needsKick ? " and kick stale IDs" : ""}`, choose, undefined, more);
   };
   return h(
     "div",

@@ -10,7 +10,7 @@ const HEIGHT = 100;
 const TICKS_MAX = 5;
 const SPEEDS: readonly Option<number>[] = [0.001, 0.1, 1, 4, 16, 64].map((speed) => [speed, `${speed}×`]);
 const KEY = [
-  ["leader", "leads"],
+  ["leader", "leader"],
   ["follower", "follower, reachable, or writes succeed"],
   ["candidate", "candidate or joining"],
   ["frozen", "frozen, muted or failed"],

@@ -22,7 +22,7 @@ export async function findWaysIn(
     for (const remote of remotesForClients(site, server)) {
       const probe = await probeWrite(remote, { database, target, tls: tlsOf(site), transport: dialerOf(site), signal });
       if (probe.type === "impossible")
-        return `${probe.why}, so no test write is possible. To test only the other database, select it with --db`;
+        return `${probe.why}, so no test write is possible. If the site has another database, you can test that one alone with --db`;
       if (probe.type === "failed") why = probe.why;
       else {
         target = probe.target;
