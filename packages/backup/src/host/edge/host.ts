@@ -79,7 +79,12 @@ export class Host {
     if (exitCode === 0) return stdout.replace(/\n$/, "").split("\n");
     const reason = stderr.trim() || `exit code ${exitCode ?? result.signal}`;
     if (exitCode === IN_THE_WAY)
-      throw this.error("EXISTS", folder, reason, "check which file you need, and move the other one elsewhere");
+      throw this.error(
+        "EXISTS",
+        folder,
+        reason,
+        "ovnha does not overwrite files. Inspect the existing file. If no server uses it, move it elsewhere and keep it",
+      );
     if (exitCode === NOT_THE_SAME) throw this.error("DAMAGED", folder, reason, "try again");
     const remedy = /No space left|quota/i.test(reason) ? `free space on ${this.name}` : undefined;
     throw this.error("IO", folder, `a file operation failed in ${folder}: ${reason}`, remedy);
