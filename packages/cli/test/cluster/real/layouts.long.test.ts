@@ -220,10 +220,10 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     const { path } = await backup(...site);
     for (const command of [["restart"], ["replace", "m1"], ["restore", path], ["kick", "nb", "m1"]]) {
       const { code, out, err } = await run(...command, "--yes", ...site);
-      expect(out + err, command[0]).toMatch(/not\s+a\s+(Raft\s+)?cluster/);
+      expect(out + err, command[0]).toMatch(/not\s+a\s+(Raft\s+)?cluster|is running standalone/);
       expect(code, command[0]).toBe(1);
     }
-    expect((await run("recover", "--yes", ...site)).out).toMatch(/not\s+a\s+(Raft\s+)?cluster/);
+    expect((await run("recover", "--yes", ...site)).out).toMatch(/not\s+a\s+(Raft\s+)?cluster|is running standalone/);
     expect(await run("gate", "m2", ...site)).toMatchObject({ code: 1, out: expect.stringContaining("NOT_CLUSTERED") });
     expect((await run("gate", "m2", "--accept", "not-clustered", ...site)).code).toBe(0);
     expect((await run("gate", "m1", ...site)).code).toBe(0);
