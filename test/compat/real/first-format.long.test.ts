@@ -49,7 +49,7 @@ async function expectOldCluster(folder: string): Promise<void> {
 describe.skipIf(realOvs() === "skip")("a restore of abe56ec", { timeout: 180_000 }, () => {
   test("before the first move, it is taken back, and a new restore takes its place", async () => {
     const { folder, work, ovnha, site } = await interrupted("restore-keep.nb.m2");
-    await expect(ovnha("restore", "--resume", work)).rejects.toThrow(/no file has been moved yet.*restore --undo/s);
+    await expect(ovnha("restore", "--resume", work)).rejects.toThrow(/moved no files.*restore --undo/s);
     await ovnha("restore", "--undo", work);
     const { sources } = JSON.parse(readFileSync(join(work, "plan.json"), "utf8"));
     const paths = sources.map(({ path }: { path: string }) => path);
@@ -87,7 +87,7 @@ describe.skipIf(realOvs() === "skip")("a restore of abe56ec", { timeout: 180_000
   test("after the removal of the member, a new plan finishes the replacement", async () => {
     const { folder, work, ovnha, site } = await interrupted("member-move.nb.m3");
     for (const flag of ["--undo", "--resume"])
-      await expect(ovnha("restore", flag, work)).rejects.toThrow(/finish it with a new plan: ovnha replace m3/);
+      await expect(ovnha("restore", flag, work)).rejects.toThrow(/`ovnha replace m3/);
     await ovnha("replace", "m3", ...site, "--work", join(folder, "again"));
     await expectWorking(folder, ["early", "late"]);
   });

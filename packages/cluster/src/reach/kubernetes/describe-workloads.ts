@@ -109,7 +109,7 @@ function factsOf({ central, hostFolder, user, tls, cni }: Workloads): string[] {
     `The database files are ${files}, and are owned by user ${user.user}.`,
     ...(tls === undefined
       ? []
-      : [`The servers use TLS with the Secret ${tls.secret}. ovnha connects through the pods, so it needs no key.`]),
+      : [`The servers use TLS with the Secret ${tls.secret}. Commands that connect through the pods need no key.`]),
     ...(cni === undefined
       ? []
       : [
