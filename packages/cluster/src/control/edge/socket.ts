@@ -161,7 +161,7 @@ const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
 
 const REMEDY: Readonly<Record<string, string>> = {
   ENOENT: "the socket does not exist; check that the server is running with this --unixctl path",
-  ECONNREFUSED: "no server is listening on this socket; start the server",
+  ECONNREFUSED: "no server is listening on this socket",
   EACCES: 'permission denied; run as root or as the server\'s user, or set "sudo: true" in the site file',
   ENOTSOCK: "this is not a socket; check the control socket path",
 };
