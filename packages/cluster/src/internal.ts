@@ -17,6 +17,7 @@ export {
 } from "./observe/releases.ts";
 export { pollClientPorts } from "./observe/edge/poll-ports.ts";
 export { describeSetAside, type SetAsideWrites } from "./observe/surroundings/set-aside.ts";
+export { REBUILT_INDEX_MIN } from "./quorum/quorum.ts";
 export { keyErrorOf } from "./observe/key-error.ts";
 export { readCertificates } from "./observe/surroundings/edge/certificates.ts";
 export { askChassis } from "./observe/surroundings/edge/chassis.ts";

@@ -10,6 +10,7 @@ import {
   type Severity,
   type Verdict,
 } from "@ovnha/cluster/core";
+import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print, table } from "../terminal/text.ts";
@@ -91,8 +92,6 @@ const HEAD = [
 ] as const;
 /** What a narrow terminal can do without; the first one is left out first. */
 const DISPENSABLE = ["reached via", "address", "last entry", "links", "last msg", "id", "behind"] as const;
-/** A rebuild numbers the entries from the time in ms. No cluster writes that many. */
-const REBUILT_INDEX_MIN = 1e12;
 const REBUILT = { column: "last entry", text: "a very high log index is normal after a rebuild" } as const;
 
 function renderMembers(terminal: Terminal, seen: DatabaseObservation, judged: DatabaseVerdict | undefined): string {

@@ -228,7 +228,7 @@ function stateWithoutVoices(view: DatabaseView, expectedMembers: number | undefi
 }
 
 /** A rebuild numbers the entries from the time. No cluster writes that many. */
-const REBUILT_INDEX_MIN = 1e12;
+export const REBUILT_INDEX_MIN = 1e12;
 
 /** Whether a server has created a cluster of its own: it is the only member, more are expected, and others connect to it. */
 function looksLikeSecondCluster({ leader, configured }: DatabaseView, expectedMembers?: number): boolean {

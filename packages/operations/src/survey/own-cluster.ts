@@ -1,5 +1,6 @@
 /** Which of the clusters in the members' files and in the backups is the site's own, and which were born by accident. */
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import { unfinishedRecords } from "../plan/record.ts";
 import { clustersOf, likeliestCluster } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";
@@ -127,6 +128,8 @@ function wasBootstrappedOver(id: string, real: string, candidates: Candidates): 
   const facts = evidence.clusters?.[key]?.[id];
   if (id === real || facts?.bornMs === undefined || facts.began === "with rows") return false;
   if (lineage.wasChosen(id) || evidence.accepted?.includes(id) === true) return false;
+  // A rebuild from the runbook leaves no record, but its log index shows it.
+  if (servers.some(({ clusterId, log }) => clusterId === id && log.index >= REBUILT_INDEX_MIN)) return false;
   const isYoung = Math.abs(nowMs - facts.bornMs) < YOUNG_MS || (hasLeader(real, servers) && facts.began === "empty");
   if (!isYoung || !hasTakenPlaces(id, real, candidates)) return false;
   // An old backup may be of an earlier installation on the same hosts.

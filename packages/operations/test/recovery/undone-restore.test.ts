@@ -15,6 +15,7 @@ function identified(ownRows: number) {
     address,
     listed: listed.map((each) => ({ address: each })),
     view: {},
+    log: { index: 50 },
   });
   const young = (totalRows: number) => ({ bornMs: NOW_MS - 600_000, began: "empty", totalRows });
   const candidates = {
