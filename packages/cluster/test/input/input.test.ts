@@ -20,10 +20,10 @@ describe("bytes", () => {
 
   test("that are not text are refused with the line, or replaced", () => {
     const latin = Buffer.from("a\nb\u00E9\n", "latin1");
-    expect(() => textOfBytes(latin, refuse)).toThrow("is not valid UTF-8 in line 2; save it as UTF-8");
+    expect(() => textOfBytes(latin, refuse)).toThrow(/UTF-8.*line 2\b/);
     expect(textOfBytes(latin)).toBe("a\nb\uFFFD\n");
     expect(textOfBytes(Buffer.from("a\uFFFD"), refuse)).toBe("a\uFFFD");
-    expect(() => textOfBytes(Buffer.from("ab\n\0"), refuse)).toThrow("line 2 has a NUL character");
+    expect(() => textOfBytes(Buffer.from("ab\n\0"), refuse)).toThrow(/line 2\b.*NUL/);
   });
 });
 

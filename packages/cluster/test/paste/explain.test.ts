@@ -122,7 +122,7 @@ test("large and repetitive text ends, or is refused", () => {
   for (const unit of [" ", "a", "> ", "Role: ", "a (abcd at ", "&amp;", "{code:", "1:", "|00001|a|INFO|", "logs "])
     expect(explainPaste(`${unit.repeat(8_000 / unit.length)}\n`.repeat(10)).health).toBe("unknown");
   for (const text of ["x".repeat(9 << 20), "\n".repeat(200_001), leader.repeat(2_001)])
-    expect(() => explainPaste(text)).toThrow(/more than .* pass only the part/);
+    expect(() => explainPaste(text)).toThrow(expect.objectContaining({ code: "LIMIT" }));
 });
 
 test("panes side by side are read one by one", () => {

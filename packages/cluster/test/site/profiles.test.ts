@@ -56,7 +56,7 @@ test("a value is one argument, whatever it holds", () => {
 
 test("a value that is missing, and a layout that there is not, are named", () => {
   expect(() => fillCommand(["kubectl", "{toString}"], {})).toThrow(ClusterError);
-  expect(() => findProfile("ubuntu")).toThrow(/there is no layout profile "ubuntu"; choose one of debian, rpm/);
+  expect(() => findProfile("ubuntu")).toThrow(/"ubuntu".*debian, rpm/);
 });
 
 test("a platform starts as many pods as the site has members", () => {

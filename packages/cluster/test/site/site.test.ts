@@ -151,7 +151,7 @@ members:
     const { far, near } = hostRunners(site);
     await expect(far?.run("true", [])).rejects.toMatchObject({
       code: "NOT_STARTED",
-      message: expect.stringMatching(/^member far: cannot run true.*"ssh".*site file/),
+      message: expect.stringMatching(/\bfar\b.*\btrue\b.*"ssh"/),
     });
     expect(await near?.run("true", [])).toMatchObject({ exitCode: 0 });
   });
@@ -169,7 +169,7 @@ describe("a site of client addresses", () => {
 
   test("refuses what is no address of a server", () => {
     expect(() => siteOfRemotes("ptcp:6641", undefined)).toThrow(/^ptcp:6641 is a listener address/);
-    expect(() => siteOfRemotes(undefined, undefined)).toThrow(/no client address/);
+    expect(() => siteOfRemotes(undefined, undefined)).toThrow(expect.objectContaining({ code: "INVALID_CONFIG" }));
   });
 });
 
@@ -197,9 +197,7 @@ describe("on the disk", () => {
   });
 
   test("is refused if other users can write it", async () => {
-    await expect(readSite(write("open.yaml", 0o606))).rejects.toThrow(
-      /can be written by other users \(mode 0606\).*chmod go-w/,
-    );
+    await expect(readSite(write("open.yaml", 0o606))).rejects.toThrow(/0606.*chmod go-w/);
     await expect(readSite(folder)).rejects.toThrow(/is a directory/);
   });
 

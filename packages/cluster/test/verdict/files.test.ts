@@ -29,7 +29,10 @@ it("proposes a start only with a file that is fit", () => {
     { serverId: idOf(1) },
     { clusterId: idOf(9) },
   ])
-    expect(stopped(facts).get("peer-down")?.remedy.text).toContain("Do not start");
+    expect(stopped(facts).get("peer-down")?.remedy).toMatchObject({
+      kind: "inspect",
+      text: expect.stringMatching(/\(node3\).*`ovnha recover`/),
+    });
 });
 
 it("does not count a leader that misses a member as a witness of its file", () => {

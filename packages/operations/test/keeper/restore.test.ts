@@ -78,7 +78,7 @@ test.each<[string, Case]>([
   expect(decide(twoWiped, { backups: continuous({ index: LAST + 1 }), ...given })).toMatchObject({
     state: "acting",
     action: "rebuild",
-    losses: [expect.stringContaining(`/backup/continuous/file.db still has them, up to entry ${LAST + 1}`)],
+    losses: [expect.stringMatching(new RegExp(`/backup/continuous/file\\.db .* ${LAST + 1}\\b`))],
   });
 });
 

@@ -62,7 +62,9 @@ describe("a ghost", () => {
     Object.assign(logged.at(1), { logText: `${line}\n${line}\n` });
     const plan = planKick(logged.observation(), keyOf(3), { database });
     expect(plan.steps.find(({ kind }) => kind === "act")?.command?.args.at(-1)).toBe(idOf(3));
-    expect(plan.warnings.join()).toContain("server log on node1");
+    expect(plan.plan.warnings).toContainEqual(
+      expect.objectContaining({ code: "ID_FROM_LOG", text: expect.stringContaining("node1") }),
+    );
     Object.assign(logged.at(2), { logText: `${line.replace(idOf(3), `${idOf(3).slice(0, -1)}9`)}\n` });
     expect(codes(keyOf(3), logged.observation())).toContain("FULL_ID_UNKNOWN");
   });

@@ -204,7 +204,7 @@ describe("a warning that the operator accepts", () => {
   });
 
   it("must have a name that can be accepted", () => {
-    expect(() => ask(pausing(3), 1, "slow-pol")).toThrow("mean slow-poll?");
+    expect(() => ask(pausing(3), 1, "slow-pol")).toThrow("slow-poll");
     for (const name of ["peer-down", "write-errors", "no-fault-tolerance", "partial-capture"])
       expect(() => ask(pausing(3), 1, name)).toThrow("cannot be accepted");
   });

@@ -76,14 +76,14 @@ describe("the proof in Kube-OVN", () => {
 
   it("needs every pod, except those of absent nodes", async () => {
     const some = pods(["a", "True"], ["b", "False"], [undefined, "False"]);
-    expect(await scene().run(CENTRAL, some)).toMatchObject({ reason: expect.stringContaining("not ready: pod-b") });
+    expect(await scene().run(CENTRAL, some)).toMatchObject({ reason: expect.stringMatching(/: pod-b\b/) });
     expect(await scene().run(CENTRAL, pods())).toMatchObject({ outcome: "stopped" });
     expect((await scene(ONLY_A).run(CENTRAL, some)).notes).toEqual(["pods app=ovn-central: 1 ready"]);
   });
 
   it("fails with the ping", async () => {
     expect(await scene().run("prove.ping", { exitCode: 1, stdout: "100% packet loss\n" })).toMatchObject({
-      reason: expect.stringContaining("10.9.0.1 failed: 100% packet loss"),
+      reason: expect.stringMatching(/10\.9\.0\.1 .*100% packet loss/),
     });
   });
 

@@ -91,7 +91,7 @@ describe.sequential("on hosts that answer as given", () => {
       "no-keeper": expect.stringMatching(/on this machine\..*\nsystemctl enable --now ovnha-keep.service$/),
       "no-backups": expect.stringMatching(/\nsystemctl enable --now ovnha-backup.timer$/),
     });
-    expect((await unprotected(unitsFor(path), "", "/srv"))["no-keeper"]).toContain("not running on m1");
+    expect((await unprotected(unitsFor(path), "", "/srv"))["no-keeper"]).toMatch(/\bm1\b.*\nsystemctl enable --now/);
   });
 
   test.each([
@@ -140,9 +140,10 @@ test.skipIf(process.platform !== "linux")(
     rmSync(claim);
 
     const earlier = "00000000-aaaa-4bbb-8ccc-000000000000";
-    await expect(protect(site, { ...plan, serverIds: serverIds.with(2, earlier) })).rejects.toThrow(
-      `nothing was changed: server ${earlier} has stopped responding`,
-    );
+    await expect(protect(site, { ...plan, serverIds: serverIds.with(2, earlier) })).rejects.toMatchObject({
+      code: "REFUSED",
+      message: expect.stringContaining(earlier),
+    });
     expect(existsSync(mark)).toBe(false);
 
     await protect(site, plan);

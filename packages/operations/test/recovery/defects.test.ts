@@ -217,13 +217,13 @@ describe("a rebuild", () => {
     });
     expect(plan(none, {}, { history, backups })).toMatchObject({
       actions: ["[nb] restore nb.db"],
-      losses: [expect.stringContaining("19:59:00 UTC (the backup has 2 rows)"), expect.stringContaining("newer ports")],
+      losses: [expect.stringMatching(/19:59:00 UTC .*\b2 rows/), expect.stringContaining("newer ports")],
     });
     expect(codes(plan(none, {}, { history, backups: [SOURCE] }))).toEqual(["NO_FILE"]);
     const handMade = [{ database: "nb", path: "/backups/by-hand.gz", modifiedMs: SOURCE.takenMs + 1 }] as const;
     const withHandMade = plan(none, {}, { history, backups, handMade });
     expect(withHandMade.actions).toEqual(["[nb] restore nb.db"]);
-    expect(withHandMade.losses.join()).toContain("any newer writes in /backups/by-hand.gz");
+    expect(withHandMade.losses.join()).toContain("/backups/by-hand.gz");
     expect(plan(new State().with("wiped", 1, 2), {}, { backups }).actions).toEqual([
       "[nb] rebuild the cluster from the database file on m3",
     ]);

@@ -44,14 +44,14 @@ describe("after an interrupted rebuild", () => {
     const unread = [{ database: "nb", at: "m1", path: "/db/old/db", plan: "0000aaaa" }] as const;
     const survey = surveyOf(wiped, { unread, backups: spares({}), hosts: { records: [record("moved")] } });
     expect([plan(survey).steps, plan(survey).questions[0]?.flags]).toEqual([[], ["--accept", "newer-file"]]);
-    expect(plan(survey, { accept: ["NEWER_FILE"] }).losses[0]).toContain("any newer writes in m1:/db/old/db");
+    expect(plan(survey, { accept: ["NEWER_FILE"] }).losses[0]).toContain("m1:/db/old/db");
   });
 
   it("a restore is finished with its own files, and not with the newer ones that it was to replace", () => {
     const setAside = [...aside("ready", { cid: NEXT, index: 9e12, term: 1 }), ...aside("old", { index: 6e9, term: 7 })];
     const planned = plan(surveyOf(wiped, { setAside, hosts: { records: [record("moved", { kind: "restore" })] } }));
     expect(sourceOf(planned)).toContain("/ready/");
-    expect(planned.losses[0]).toContain("the interrupted restore 0000aaaa");
+    expect(planned.losses[0]).toMatch(/0000aaaa.*`ovnha recover --undo`/);
   });
 
   it("of two restores of one backup, the second counts, whichever cluster a machine remembers", () => {

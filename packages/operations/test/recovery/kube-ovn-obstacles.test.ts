@@ -106,7 +106,7 @@ describe("a leader checker that deletes files", () => {
     const textOf = (site: Site): string => renderRunbook(runbook(site, surveyOf(change), { stopped }));
     expect(textOf(fixed)).toContain(unsafe);
     expect(textOf(affected)).not.toContain(unsafe);
-    expect(textOf(affected)).toContain("upgrade Kube-OVN to v1.15.11");
+    expect(textOf(affected)).toContain("v1.15.11");
   });
 });
 

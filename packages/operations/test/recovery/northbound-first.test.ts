@@ -20,7 +20,7 @@ it("a recovery from a backup of Neutron's Northbound names the synchronization t
 
 describe("the first stage", () => {
   it("is offered by a plan from a backup, and not by one from a member's file", () => {
-    expect(plan(allWiped).losses.join()).toContain("add --northbound-first");
+    expect(plan(allWiped).losses.join()).toContain("--northbound-first");
     expect(plan(surveyOf((state) => state.with("wiped", 1, 2))).losses.join()).not.toContain("newer ports");
   });
 

@@ -238,7 +238,7 @@ describe("the plan for a lost cluster", () => {
     // Six new files, twice as large in the end; and in the work folder six files for each database.
     expect(planRestore(makeSite(), free(24 * GIGA)).blockers).toEqual([]);
     const [full, ...others] = planRestore(makeSite(), free(24 * GIGA - 1)).blockers;
-    expect(full).toMatchObject({ code: "SPACE", text: expect.stringContaining("22.3 GiB free, 22.4 GiB needed") });
+    expect(full).toMatchObject({ code: "SPACE", text: expect.stringMatching(/22\.3 GiB.*22\.4 GiB/) });
     expect(others).toEqual([]);
   });
 

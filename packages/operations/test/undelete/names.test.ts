@@ -59,5 +59,5 @@ test("a target that the file lacks is named in the command, unless a shell would
 test("a renamed target is not offered for an undelete", async () => {
   const before = [...rooted(["ACL", 1, { match: "ip4.src == $x" }]).reverse(), SET];
   const { blockers } = await planOf(before, [["Address_Set", 2, { name: "y" }]]);
-  expect(blockers[0]?.remedy).toContain("restore the name x in Address_Set y");
+  expect(blockers[0]?.remedy).toMatch(/\bx\b.*Address_Set y\b/);
 });

@@ -123,7 +123,7 @@ test("what the site file sets itself is kept", () => {
 });
 
 test("the site file of another cluster is refused", () => {
-  expect(() => fitted({ addresses: ["10.9.0.1"] })).toThrow(/databases at 10.9.0.1; .*--context/);
+  expect(() => fitted({ addresses: ["10.9.0.1"] })).toThrow(/10\.9\.0\.1\b.*--context/);
 });
 
 test("what a plan with the commands of the profile took away is given back, but never a label of others", () => {

@@ -35,9 +35,11 @@ test("a signed hold names its plan, is no member's pod, and costs no kubectl of 
   const members = [1, 2].map((n) => ({ name: `m${n}`, address: `192.0.2.${n}`, pod: { kubectl } }));
   const site = parseSite(JSON.stringify({ profile: "kube-ovn", members }), "test");
 
-  const entered = site.members.map(({ tools }) => runnerOf(tools).run("true", []).catch(String));
+  const entered = site.members.map(({ tools }) => runnerOf(tools).run("true", []));
+  const results = Promise.allSettled(entered);
   const pods = await ownPodsOf(site, false);
-  for (const failure of await Promise.all(entered)) expect(failure).toContain("no pod with the labels app=ovn-central");
+  const error = { reason: "NO_POD", message: expect.stringContaining("app=ovn-central") };
+  for (const result of await results) expect(result).toMatchObject({ status: "rejected", reason: error });
   expect(readFileSync(calls, "utf8").trim().split("\n")).toEqual([
     expect.stringContaining("--selector=app in (ovn-central,ovnha-hold,ovnha-freeze,ovnha-files)"),
   ]);

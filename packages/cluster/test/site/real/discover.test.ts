@@ -55,9 +55,10 @@ describe.sequential("finding the members of real clusters", () => {
       expect(members[0]?.logText).toContain("raft");
     }
     const none = { ...here.databases.nb, controlSocket: join(folder, "none.ctl") };
-    await expect(siteHere([{ ...here, databases: { nb: none, sb: none } }])).rejects.toThrow(
-      /no running OVN database server .*none\.ctl.*ovnha init/,
-    );
+    await expect(siteHere([{ ...here, databases: { nb: none, sb: none } }])).rejects.toMatchObject({
+      code: "INVALID_CONFIG",
+      message: expect.stringMatching(/none\.ctl.*ovnha init/),
+    });
   });
 
   it("gives the servers of this machine commands only if something proves the platform", async () => {

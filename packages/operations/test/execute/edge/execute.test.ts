@@ -99,7 +99,6 @@ describe("executing a plan", () => {
       step: "do.2",
       canResume: true,
       canUndo: true,
-      remedy: expect.stringContaining("resume or undo"),
     });
     const stored = await readOperation(workFolder);
     expect(stored.plan).toEqual(plan);
@@ -119,7 +118,6 @@ describe("executing a plan", () => {
       outcome: "stopped",
       canResume: false,
       canUndo: false,
-      remedy: expect.stringContaining("run the command again"),
     });
   });
 

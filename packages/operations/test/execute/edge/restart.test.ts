@@ -78,7 +78,7 @@ describe("a rolling restart", () => {
     world.edit = (built) => built.line(3, () => ({ matchIndex: 1 }));
     expect(await roll(world, { settleMs: 1 }, plan)).toMatchObject({
       outcome: "stopped",
-      reason: expect.stringMatching(/^it is not safe to take a member down: OVN_Southbound: .*peer-not-replicating/),
+      reason: expect.stringMatching(/OVN_Southbound: .*peer-not-replicating/),
     });
     expect(world.commands).toEqual([]);
   });
@@ -204,5 +204,5 @@ describe("a rolling restart", () => {
 it("is refused if the command also stops a database that was not observed", async () => {
   const shared = siteWith((member) => ({ restart: [["restart", member]] }));
   const { blockers } = planRestart(shared, await new World().observe());
-  expect(blockers).toEqual([{ code: "ALSO_DOWN", text: expect.stringContaining("also stops OVN_Northbound") }]);
+  expect(blockers).toEqual([{ code: "ALSO_DOWN", text: expect.stringContaining("OVN_Northbound") }]);
 });

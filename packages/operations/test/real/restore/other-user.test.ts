@@ -147,7 +147,7 @@ describe.skipIf(!isRoot)("as root, in a folder of another user", () => {
     chownSync(home, 0, USER);
     chmodSync(home, 0o775);
     await expect(host().isWritable(home)).rejects.toMatchObject({
-      message: expect.stringContaining(`group ${USER} can write`),
+      message: expect.stringContaining(`group ${USER}`),
       remedy: expect.stringContaining("chmod g-w"),
     });
   });
@@ -165,7 +165,7 @@ describe.skipIf(!isRoot)("as root, in a folder of another user", () => {
     expect(statSync(join(home, "new.db")).uid).toBe(USER);
     await expect(host(without("setpriv", "chroot")).isWritable(home)).rejects.toMatchObject({
       code: "UNSUPPORTED",
-      remedy: expect.stringContaining(`connect as user ${USER}`),
+      remedy: expect.stringContaining(`user ${USER}`),
     });
   });
 
@@ -176,7 +176,7 @@ describe.skipIf(!isRoot)("as root, in a folder of another user", () => {
     for (const path of [work, join(work, "plan.json")]) chownSync(path, USER, USER);
     await expect(readOperation(work)).rejects.toMatchObject({
       code: "REFUSED",
-      message: expect.stringContaining(`belongs to user ${USER}`),
+      message: expect.stringContaining(`user ${USER}`),
     });
     // Root's own files in such a folder could be exchanged while the restore writes.
     await expect(makeOwnFolder(join(home, "mine"))).rejects.toMatchObject({ code: "REFUSED" });

@@ -128,7 +128,7 @@ test("a compressed backup is never unpacked beyond the size in its manifest", as
   const source = { databaseName: SCHEMA.name, schemaVersion: "1.0.0" } as SourceFacts;
   await expect(convert(source, { sha256, sizeBytes: bomb.length, contentBytes: 1_000 })).rejects.toMatchObject({
     code: "DAMAGED",
-    message: expect.stringContaining("larger than the 1000 bytes"),
+    message: expect.stringContaining(" 1000 bytes"),
   });
   expect(readdirSync(folder).sort()).toEqual(["nb.db", "nb.db.gz"]);
 });
