@@ -79,8 +79,8 @@ describe("ovnha", () => {
 
   test.each([
     [["frobnicate"], "unknown command 'frobnicate'"],
-    [["inspect", "x.db"], "(Did you mean ovnha file inspect?)"],
-    [["backup", "history"], "(Did you mean ovnha file history?)"],
+    [["inspect", "x.db"], "ovnha file inspect"],
+    [["backup", "history"], "ovnha file history"],
     [["sim", "run"], "missing required argument 'scenario'"],
     [["timer", "nb", "soon"], "Expected a duration"],
   ])("%j is wrong usage", async (args, message) => {

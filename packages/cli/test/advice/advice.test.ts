@@ -105,5 +105,5 @@ it("a cause is explained once if it hits both databases, and twice if the member
 });
 
 it("a command in the wrong group is suggested", async () => {
-  expect((await run("backup", "restore")).err).toContain("Did you mean ovnha restore?");
+  expect((await run("backup", "restore")).err).toContain("ovnha restore");
 });

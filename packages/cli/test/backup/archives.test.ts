@@ -111,7 +111,7 @@ describe("a folder and its archives", { timeout: 120_000 }, () => {
     shell(`tar -czf ${folder}/by-hand nb.file`, own.home);
     const { restore, verify } = await alike(folder);
     expect(restore).toMatchObject({ code: 0, text: expect.stringContaining(newest(1)) });
-    expect(restore.text).not.toContain("is from this site");
+    expect(restore.text).not.toContain("SOURCE_CLUSTER");
     expect(verify).toMatchObject({ code: 0, text: expect.stringContaining("PLACE/by-hand/nb.file") });
   });
 
@@ -120,7 +120,7 @@ describe("a folder and its archives", { timeout: 120_000 }, () => {
     mkdirSync(join(folder, "var"));
     cpSync(packed(other.backups, "tar.gz"), join(folder, "var/nightly"));
     const { restore } = await alike(folder);
-    expect(restore).toMatchObject({ code: 1, text: expect.stringContaining("is from another site") });
+    expect(restore).toMatchObject({ code: 1, text: expect.stringMatching(/"SOURCE_CLUSTER",\s+"text": .*nb\.raft/) });
   });
 
   test.for<[string, Form, (path: string) => unknown]>([
@@ -187,18 +187,22 @@ test("of archives that were appended to one file, the newest set is chosen", asy
 test("a source of unknown origin gets a warning, and backups in two folders are not mixed", async () => {
   const folder = temporaryFolder();
   await createStandalone({ path: join(folder, "nb.db"), schema: schemaOf(NAMES.nb) });
-  expect((await answer(folder, restore())).text).toContain("cannot verify that PLACE/nb.db is from this site");
+  const { text } = await answer(folder, restore());
+  expect(text).toMatch(/"warnings":[\s\S]*"SOURCE_CLUSTER",\s+"text": .*PLACE\/nb\.db/);
   for (const [name, { backups }] of Object.entries({ own, other }))
     cpSync(backups, join(folder, name), { recursive: true });
-  await expect(chooseBackups([folder])).rejects.toThrow("has backups in 2 directories");
+  await expect(chooseBackups([folder])).rejects.toMatchObject({
+    code: "ARGUMENT",
+    message: expect.stringMatching(/ 2 .*\/(own|other)\b/),
+  });
 });
 
 test("an archive that is cut off is named, and nothing is removed from one", async () => {
   const archive = packed(own.backups, "tar");
-  expect((await run("backup", "rotate", archive, "--keep", "last=1", "--yes")).err).toContain("inside the archive");
-  expect((await run("backup", "rotate", "--site", own.site, "--keep", "last=9")).out).toContain(
-    "No backups to delete, 2 to keep",
-  );
+  const refused = await run("backup", "rotate", archive, "--keep", "last=1", "--yes", "--json");
+  expect(JSON.parse(refused.out).error).toEqual({ code: "ARGUMENT", message: expect.stringContaining(archive) });
+  const rotated = await run("backup", "rotate", "--site", own.site, "--keep", "last=9", "--json");
+  expect(JSON.parse(rotated.out)).toMatchObject({ remove: [], keep: { length: 2 } });
   truncateSync(archive, readFileSync(archive).lastIndexOf("ustar") - 200);
   for (const command of ["list", "verify", "rehearse"])
     expect(await answer(archive, ["backup", command, "PLACE"])).toEqual({
@@ -251,5 +255,5 @@ test("recover names the backups that it passes over", async () => {
   writeFileSync(south, readFileSync(south).fill(1, 50, 60));
   for (const key of Object.keys(NAMES)) rmSync(join(home, `${key}.file`));
   const { out } = await run("recover", "--site", site, "--dry-run", "--json");
-  for (const path of [north, south]) expect(out).toContain(`newer backup that is unusable (${path}`);
+  for (const path of [north, south]) expect(JSON.parse(out).plan.losses.join()).toContain(`(${path}`);
 }, 60_000);

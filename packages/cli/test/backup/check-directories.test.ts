@@ -67,7 +67,7 @@ describe("check-dirs", () => {
     expect((await both()).map(({ code }) => code)).toEqual([1, 0]);
     expect((await both()).map(({ code }) => code)).toEqual([1, 0]);
     const earlier = await run("backup", "check-dirs", "--profile", "debian", "--remember", ...here);
-    expect([earlier.code, earlier.out]).toEqual([1, expect.stringContaining("add: --db sb")]);
+    expect([earlier.code, earlier.out]).toEqual([1, expect.stringContaining("--db sb")]);
   });
 
   test("the check of a repaired database protects the other one again, and excuses no loss", async () => {

@@ -80,7 +80,7 @@ test("beside our backups, rotation keeps hand-made ones, and one that is not ope
   const first = await take(folder);
   await take(folder);
   const verified = await run("backup", "verify", folder);
-  expect(verified).toMatchObject({ code: 0, err: expect.stringContaining("logs.xz is compressed with xz") });
+  expect(verified).toMatchObject({ code: 0, err: expect.stringMatching(/logs\.xz .* xz\b/) });
   expect(verdicts(verified.out)).toHaveLength(4);
   expect((await run("backup", "rotate", folder, "--keep", "last=1", "--yes")).code).toBe(0);
   expect(namesIn(folder)).toEqual(expect.arrayContaining([KUBE_OVN, ourName, "logs.xz"]));

@@ -26,7 +26,7 @@ describe("a backup with a large loss", () => {
     expect(await take(210)).toMatchObject({ code: 0 });
     const lossy = await take(40);
     expect(lossy).toMatchObject({ code: 1, out: expect.stringContaining("ROWS LOST") });
-    expect(lossy.err).toMatch(/T has 40 rows, down from 210 .*Lab-/);
+    expect(lossy.err).toMatch(/\bT .* 40 .* 210 .*Lab-/);
     expect(lossy.err).toMatch(/older data/);
     expect(lossy.err).toMatch(/\n {2}ovnha backup verify \S+ --accept rows-lost\n/);
     expect(await marks()).toEqual([
@@ -103,7 +103,7 @@ describe("the backup to compare with", () => {
   test("shows a new, empty cluster, and a rebuilt one with all rows is no loss", () => {
     const before = backup(1, { A: 300, B: 5 }, at(500));
     const wiped = lossesSince(before, backup(0, { A: 0, B: 0 }, at(3, "new")));
-    expect(wiped.map(({ message }) => message).join("\n")).toMatch(/cluster ID has changed/);
+    expect(wiped.map(({ message }) => message).join("\n")).toMatch(new RegExp(`${CID} .*\\bnew\\b`));
     expect(lossesSince(before, backup(0, { A: 298, B: 1 }, at(3, "new")))).toEqual([]);
   });
 

@@ -90,7 +90,7 @@ test("a database file, and zip or xz in a pipe, are not taken for text", async (
   onStandardInput(Buffer.from("PK\x03\x04 and more"));
   expect(await run("doctor", "-")).toMatchObject({ code: 64, err: expect.stringContaining("pass its path") });
   onStandardInput(Buffer.from("\xfd7zXZ\0", "latin1"));
-  expect((await run("doctor", "-")).err).toMatch(/standard input is compressed with xz; pass it through "xz -dc"\n$/);
+  expect((await run("doctor", "-")).err).toMatch(/standard input .*"xz -dc"\n$/);
 });
 
 test("compressed text, a folder and its archive are searched", async () => {
@@ -106,7 +106,7 @@ test("compressed text, a folder and its archive are searched", async () => {
   expect(await run("doctor", "-")).toMatchObject({ code: 0, err: "" });
   for (const path of [site, `${site}.tgz`]) {
     const { code, out, err } = await run("doctor", "--json", path);
-    expect([code, err]).toEqual([0, expect.stringMatching(/skipped: .*old\.xz is compressed with xz/)]);
+    expect([code, err]).toEqual([0, expect.stringMatching(/skipped: .*old\.xz .* xz\b/)]);
     expect(err).toMatch(/skipped: .*cut\.gz cannot be unpacked/);
     expect(parsed(out)).toMatchObject({ statuses: [{ source: `${path}/var/status.2.gz` }], logs: [] });
   }

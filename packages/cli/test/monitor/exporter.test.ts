@@ -76,9 +76,7 @@ test("the last good backup is reported, and doctor names the command when it is 
   takenIn(-3);
   const { code, out } = await run("doctor", "--site", site, "--samples", "1");
   expect(code).toBe(1);
-  expect(out).toMatch(
-    /backup-stale: The last good backup of OVN_Northbound is 3 h old.*\n {2}ovnha backup take --site/s,
-  );
+  expect(out).toMatch(/backup-stale: .*OVN_Northbound .*\b3 h\b[\s\S]*\n {2}ovnha backup take --site/);
   expect(out).not.toContain("Nothing is wrong");
 
   const none = [expect.objectContaining({ text: expect.stringContaining("has no good backup") })];

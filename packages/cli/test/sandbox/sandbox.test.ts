@@ -66,8 +66,8 @@ test("in a pipe it prints a line for each change, and its control socket takes t
   const control = unixctl(join(dirname(site), "ctl"), { timeoutMs: 30_000 });
   await control.call("stop", ["member0"]);
   await waitFor(() => /Z member0 leader\n.*Z member0 stopped\n$/.test(running.terminal.text()), { what: "two lines" });
-  await expect(control.call("stop", ["member1"])).rejects.toThrow("one of member0");
-  await expect(control.call("constructor")).rejects.toThrow("is not a command; use kill, stop");
+  await expect(control.call("stop", ["member1"])).rejects.toThrow("member0");
+  await expect(control.call("constructor")).rejects.toThrow("kill, stop");
   await expect(control.call("wipe", ["member0"])).rejects.toThrow("no other member");
 });
 
@@ -81,7 +81,7 @@ test("a backup of one sandbox starts the next", async () => {
 
 test.each([
   [["--members", "10"], 64, "from 1 to 9"],
-  [["--listen", "tcp:127.0.0.1:6641"], 64, "such as ptcp:6641"],
+  [["--listen", "tcp:127.0.0.1:6641"], 64, "ptcp:6641"],
   [["--listen", "ptcp:6641"], 64, "3 members, but got 1"],
   [["--schema", "nothing"], 64, "nothing does not exist"],
   [["--schema", fileWith("wrong.ovsschema", { name: "Lab" })], 64, "is not a valid schema"],

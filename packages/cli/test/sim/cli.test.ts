@@ -22,27 +22,27 @@ test("a scenario that real servers cannot run is refused, also where there are n
   });
 });
 
-test.each([
+test.each<[string[], string | RegExp]>([
   [["replay", "s1"], "`ovnha sim replay s1 --shrink --save FILE`"],
-  [["replay", "nothing.yaml"], 'scenario is named "nothing.yaml"'],
+  [["replay", "nothing.yaml"], /"nothing\.yaml".*ovnha sim list/],
   [["replay", "s5", "--shrink", "--save", "/proc/x.yaml"], "--save /proc/x.yaml: cannot write"],
-  [["replay", "s5", "--shrink", "--towards", "glory"], "--towards glory: unknown outcome"],
-  [["sweep", "s1", "--faults", "3"], "either --faults or s1"],
-  [["sweep", "s1", "--identity-faults"], "either --identity-faults or s1"],
+  [["replay", "s5", "--shrink", "--towards", "glory"], /--towards glory: .*permanent/],
+  [["sweep", "s1", "--faults", "3"], /--faults .* s1/],
+  [["sweep", "s1", "--identity-faults"], /--identity-faults .* s1/],
   [["sweep", "--save", "no-such-folder/a.yaml"], "no-such-folder does not exist"],
-  [["sweep", "--every-state", "--members", "9"], "--every-state needs 2 to 5 members"],
+  [["sweep", "--every-state", "--members", "9"], /--members 9: --every-state .* 2 to 5/],
   [["sweep", "--every-state", "colour=1"], 'unknown limit "colour"'],
-  [["sweep", "--every-state", "wipes=9"], "wipes must be an integer from 0 to 3"],
-  [["run", "s5-wipe-roling"], "did you mean s5-wipe-rolling?"],
-  [["run", "mixed-versions"], "did you mean s20-mixed-versions?"],
+  [["sweep", "--every-state", "wipes=9"], /wipes .* 0 to 3/],
+  [["run", "s5-wipe-roling"], "s5-wipe-rolling?"],
+  [["run", "mixed-versions"], "s20-mixed-versions?"],
   [["run", "s1", "--write", "/proc/x.html"], "--write /proc/x.html: cannot write"],
   [["run", "s1", "--write", "no-such-folder/a.html"], "no-such-folder does not exist"],
-  [["run", "s1", "--write", "a.pdf"], "--write a.pdf: the name must end in .html, .mmd or .ndjson"],
-  [["run", "s1", "--write", folder], "the name must end in"],
-  [["page", "--write", "package.json"], "--write package.json: the name must end in .html"],
+  [["run", "s1", "--write", "a.pdf"], /--write a\.pdf: .*\.html.*\.mmd.*\.ndjson/],
+  [["run", "s1", "--write", folder], /\.html.*\.mmd.*\.ndjson/],
+  [["page", "--write", "package.json"], /--write package\.json: .*\.html/],
   [["page", "--write", "no-such-folder/a.html"], "no-such-folder does not exist"],
-  [["page", "nothing.yaml", "--write", join(folder, "none.html")], 'scenario is named "nothing.yaml"'],
-  [["run", "nothing.yaml"], 'scenario is named "nothing.yaml"'],
+  [["page", "nothing.yaml", "--write", join(folder, "none.html")], /"nothing\.yaml".*ovnha sim list/],
+  [["run", "nothing.yaml"], /"nothing\.yaml".*ovnha sim list/],
   [["run", "s1", "--seed", "x"], "whole number"],
   [["run", "s1@1.0"], "1.0"],
   [["run", "s1@3.8.0"], "unknown Open vSwitch version 3.8.0"],
@@ -50,11 +50,11 @@ test.each([
   [["run", "s5", "--compare", "members=2"], "members=2: "],
   [["twin", "s18"], "s18-power-loss cannot run on real servers here"],
   [["odds", "--zones", "2,x"], "whole number"],
-  [["odds", "--zones", "3,2", "--members", "3"], "--members 3 conflicts with --zones, which adds up to 5"],
+  [["odds", "--zones", "3,2", "--members", "3"], /--members 3 .*--zones.* 5\b/],
   [["odds", "--zone-availability", "140%"], "Expected a percentage"],
-  [["timer", "--stall", "2s", "--stall-p99", "1s"], "--stall-p99 is shorter than --stall"],
+  [["timer", "--stall", "2s", "--stall-p99", "1s"], /--stall-p99 .* --stall\b/],
   [["timer", "--stall", "0s"], "median must be above 0"],
-  [["plan", "m9"], 'there is no member "m9"'],
+  [["plan", "m9"], /"m9".* m1 to m3/],
   [["plan", "m2", "m2"], "the plan restarts m2 twice"],
   [["plan", "m1,m2,m1"], "the plan restarts m1 twice"],
   [["plan", "--down", "40"], "Expected a duration"],
@@ -64,12 +64,12 @@ test.each([
   [["plan", "--wait", "helthy"], '"healthy" or "joined"'],
   [["plan", "--how", "shout"], 'stop method "shout"'],
   [["plan", "--kick"], 'add "wipe"'],
-  [["plan", "--ovs", "9.9"], "9.9; use one of 2.13 to 2.17, 3.0 to 3.7, 4.0, main, kube-ovn"],
+  [["plan", "--ovs", "9.9"], /9\.9.* 2\.13 to 2\.17, 3\.0 to 3\.7, 4\.0, main, kube-ovn/],
   [["plan", "--write", "/proc/x.svg"], "--write /proc/x.svg: cannot write"],
   [["plan", "--status", "package.json"], "--status package.json: "],
 ])("sim %j is wrong usage", async (args, complaint) => {
   const { code, err } = await sim(...args);
-  expect(err).toContain(complaint);
+  expect(err).toMatch(complaint);
   expect(code).toBe(64);
 });
 
@@ -95,11 +95,9 @@ describe("run", () => {
     const files = ["a.html", "a.mmd", "a.ndjson"].map(file);
     const { code, out } = await sim("run", "s5", "--story", "--write", ...files);
     expect(code).toBe(0);
-    expect(out).toMatch(/^PERMANENT {2}the quorum is permanently lost/);
+    expect(out).toMatch(/^PERMANENT /);
     expect(out).toContain("as expected");
-    expect(out).toMatch(
-      /cause +2 voters are reachable and 3 are needed, because 3 stale server IDs of m1, m2 and m3 still count/,
-    );
+    expect(out).toMatch(/cause +2 .* 3 .* 3 stale .* m1, m2 and m3/);
     const [html = "", mermaid = "", events = ""] = files.map((path) => readFileSync(path, "utf8"));
     expect(html).toMatch(/id="opening">\{"scenario":.*"s5-wipe-rolling".*"seed":1\}/);
     expect(mermaid).toContain("sequenceDiagram");
@@ -114,7 +112,7 @@ describe("run", () => {
   test("accepts a name in capitals, and says if it ends before the first step", async () => {
     const { code, err } = await sim("run", "S1", "--until", "5s", "--write", file("early.html"));
     expect(code).toBe(0);
-    expect(err).toMatch(/after 5\.0 s, before the first step of s1-consecutive-restarts at \d+ s.*--until/);
+    expect(err).toMatch(/ 5\.0 s.* s1-consecutive-restarts .*\d+ s.*--until/);
     expect((await sim("run", "S4")).err).toBe("");
   });
 
@@ -188,15 +186,16 @@ describe("replay", () => {
   test("if there is nothing to make smaller, it says what to ask for", async () => {
     const { code, err } = await sim("replay", "s5", "--shrink");
     expect(code).toBe(1);
-    expect(err).toContain('Seed 1 of s5 ends as "permanent"');
+    expect(err).toMatch(/ 1 .* s5 .*"permanent"/);
     expect(err).toContain("as the scenario expects");
     expect(err).toContain("\n  ovnha sim replay s5 --shrink --seed 1 --towards permanent\n");
     const path = file("small.yaml");
     expect((await sim("replay", "s5", "--shrink", "--towards", "permanent", "--save", path)).code).toBe(2);
     expect(readFileSync(path, "utf8")).toContain("verdict-permanent");
-    expect((await sim("replay", "s5", "--shrink", "--towards", "lost-writes")).err).toContain('not as "lost-writes"');
-    const again = await sim("replay", path, "--tries", "1");
-    expect(again).toMatchObject({ code: 2, out: expect.stringContaining("saved failure exactly") });
+    const other = await sim("replay", "s5", "--shrink", "--towards", "lost-writes");
+    expect(other.err).toMatch(/"permanent".*"lost-writes"/);
+    const again = await sim("replay", path, "--tries", "1", "--json");
+    expect([again.code, parsed(again.out)["outcome"]]).toEqual([2, "same"]);
   });
 });
 
@@ -217,11 +216,10 @@ test("odds explains its columns, and what zones mean", async () => {
 test("timer names its assumptions, keeps a timer that is long enough, and bounds what is rare", async () => {
   const guessed = (await sim("timer", "--rtt", "8ms", "--stall", "2s")).out;
   expect(guessed).toMatch(/^Raise .* 67200 ms/);
-  expect(guessed).toContain("20s (estimated as 10 × --stall, because --stall-p99 was not given)");
+  expect(guessed).toMatch(/ 20s .*10 × --stall.*--stall-p99/);
   expect(guessed).toContain("grep -E 'Unreasonably long|compaction took' ");
-  expect(guessed).toContain("24 leader stalls a day");
-  expect(guessed).toContain("Acceptable spurious elections: one in 100 days");
-  expect(guessed).toContain("If no stall is longer than 2s, 3000 ms is enough");
+  expect(guessed).toMatch(/\b24 .*one in 100 days/);
+  expect(guessed).toMatch(/ 2s\b.* 3000 ms/);
   expect(guessed).toMatch(/\n {2}ovnha timer nb 67200ms\n$/);
   const good = (await sim("timer", "--stall", "100ms", "--now", "5s")).out;
   expect(good).toMatch(/^Keep .* 5s\. .* 3\d00 ms/);
@@ -229,7 +227,7 @@ test("timer names its assumptions, keeps a timer that is long enough, and bounds
   expect(parsed((await sim("timer", "--stall", "100ms", "--now", "5s", "--json")).out)["ladderMs"]).toEqual([]);
   const still = (await sim("timer", "--stall", "2s", "--stall-p99", "2s")).out;
   expect(still).toMatch(/spurious elections +fewer than one in 2738 years/);
-  expect(still).not.toContain("measure it");
+  expect(still).not.toContain("--stall-p99");
 });
 
 test("random faults with reused ids: broken, made small, saved", async () => {

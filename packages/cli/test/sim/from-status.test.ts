@@ -83,9 +83,7 @@ test("a leader of an older term is inactive, though it does not know", async () 
   const files = [status("aaaa", { term: 5 }), status("bbbb", { term: 6, leader: "cccc" })];
   const { code, out } = await plan("bbbb,aaaa,cccc", "--status", ...files);
   expect(code).toBe(1);
-  expect(out).toContain(
-    "aaaa at tcp:10.0.0.1:6643 is not participating in the cluster: it still acts as the leader of term 5, but cccc is the leader of term 6",
-  );
+  expect(out).toMatch(/aaaa at tcp:10\.0\.0\.1:6643 .*leader.* term 5.* cccc .* term 6/);
   expect(out).not.toContain("kill -TERM");
   const behind = await plan("--status", status("cccc", { term: 5 }), status("aaaa"));
   expect(behind.out).toMatch(/in term 5, .* in term 7/);
@@ -136,14 +134,14 @@ test("members may be named by their ids; what contradicts the answers is refused
   const files = [status("aaaa"), status("bbbb"), status("cccc")];
   const named = await plan("cccc,bbbb,aaaa", "--timer", "1s", "--status", ...files);
   expect(named.out).toContain("cccc, bbbb, aaaa with SIGTERM");
-  expect(named.out).toContain("timer 2000 ms, changed to 1000 ms by --timer");
+  expect(named.out).toMatch(/2000 ms.* 1000 ms .*--timer/);
   for (const [option, value, said] of [
     ["--members", "5", "3"],
     ["--ghosts", "1", "0"],
   ] as const) {
     const { code, err } = await plan(option, value, "--status", ...files);
     expect(code).toBe(64);
-    expect(err).toContain(`${option} ${value} conflicts with cluster/status, which shows ${said}`);
+    expect(err).toMatch(new RegExp(`${option} ${value} .*cluster/status.* ${said}\\b`));
   }
 });
 

@@ -102,7 +102,7 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     const { code, err } = await ovnha("status");
     expect([code, err.replace(/\s+/g, " ")]).toEqual([
       64,
-      expect.stringContaining("prod has no ovn-central in namespace kube-system"),
+      expect.stringMatching(/prod .*ovn-central .*kube-system/),
     ]);
   });
 

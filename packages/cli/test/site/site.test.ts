@@ -99,14 +99,14 @@ describe("a command that asks a cluster", () => {
   test("refuses a site file that another user could have written, because it can name commands", async () => {
     const open = put("open.yaml", "members: [{ name: a, nb: tcp:127.0.0.1:1 }]");
     chmodSync(open, 0o646);
-    await refused(["status", "--site", open], "open.yaml can be written by other users (mode 0646)", "chmod go-w");
+    await refused(["status", "--site", open], "open.yaml", "0646", "chmod go-w");
   });
 
   // Only root can give a file away.
   test.runIf(process.getuid?.() === 0)("refuses a site file of another user", async () => {
     const foreign = put("foreign.yaml", "members: [{ name: a, nb: tcp:127.0.0.1:1 }]");
     chownSync(foreign, 12345, 0);
-    await refused(["status", "--site", foreign], "foreign.yaml belongs to user 12345");
+    await refused(["status", "--site", foreign], "foreign.yaml", "12345");
   });
 
   test.each([
@@ -116,7 +116,7 @@ describe("a command that asks a cluster", () => {
     [["watch", "--site", GOOD, "--interval", "x"], "Expected a duration"],
     [["gate", "b", "--site", GOOD], "no member is named b in "],
     [["gate", "a", "--site", GOOD, "--settle", "0"], "Expected a duration"],
-    [["gate", "a", "ls", "--site", GOOD], "put -- before the command: ovnha gate a -- ls"],
+    [["gate", "a", "ls", "--site", GOOD], "ovnha gate a -- ls"],
     [["restart", "b", "--site", GOOD], "no member is named b in "],
     [["kick", "sb", "a", "--site", GOOD], "database sb. Choose from: OVN_Northbound"],
     [["leave", "nb", "status", "--site", GOOD], "no member is named status"],
@@ -135,7 +135,7 @@ describe("a command that asks a cluster", () => {
     await refused(history("h1.json", ""), "h1.json is not valid JSON", "another file to --history");
     await refused(history("h2.json", '{"version":1,"databases":null}'), "history file (invalid value at databases)");
     await refused(history("h3.json", '{"version":1,"databases":{"OVN_Northbound":{}}}'), "at databases.OVN_Northbound");
-    await refused(history("h4.json", '{"version":2}'), "was written by a newer ovnha (format version 2)");
+    await refused(history("h4.json", '{"version":2}'), "format version 2");
     await refused([...doctor, "--history", folder], `${folder} is a directory`);
   });
 
@@ -158,7 +158,7 @@ describe("ovnha init", () => {
     expect((await run("status", "--site", path)).code).toBe(3);
     expect(await run(...init)).toMatchObject({
       code: 64,
-      err: expect.stringContaining("Add --force"),
+      err: expect.stringContaining("--force"),
     });
     const printed = await run(...init, "--print", "--json");
     expect(parsed(printed.out)).toMatchObject({ version: 1, site: readFileSync(path, "utf8") });

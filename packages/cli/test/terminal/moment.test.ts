@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from "commander";
 import { afterEach, expect, test, vi } from "vitest";
 import { moment } from "../../src/terminal/arguments.ts";
 
@@ -35,4 +36,4 @@ test.each([
   "2026-12-27 09:01 CET",
   "Fri Dec 11 09:01:39 CST 2026",
   "Fri Dez 11 09:01:39 UTC 2026",
-])("%j is refused", (text) => expect(() => moment(text)).toThrow("Expected a time"));
+])("%j is refused", (text) => expect(() => moment(text)).toThrow(InvalidArgumentError));

@@ -105,7 +105,7 @@ describe("ovnha types", () => {
     ["no argument", [], 64, /missing required argument/],
     ["unknown policy", [lab, "--integers", "big"], 64, /bigint, auto, checked/],
     ["unknown option", [lab, "--dbs"], 64, /unknown option/],
-    ["another schema in the file", [lab, "--db", "Other"], 64, /schema Lab, not Other/],
+    ["another schema in the file", [lab, "--db", "Other"], 64, /\bLab\b.* Other\b/],
     ["a damaged database file", [put("x.db", "OVSDB JSON 5 abc\n{}")], 64, /x\.db/],
     ["missing file", ["nope"], 64, /nope does not exist; .* tcp:/],
     ["broken JSON", [put("broken", "{")], 64, /broken is not valid JSON: JSON text is not valid at character 1/],
@@ -154,7 +154,7 @@ describe("ovnha types", () => {
     await using server = await startStandalone({ schemas, listen: "unix" });
     expect(await run("types", server.unix)).toMatchObject({
       code: 64,
-      err: expect.stringMatching(/serves (A, B|B, A); choose one with --db/),
+      err: expect.stringMatching(/(A, B|B, A).* --db/),
     });
     expect((await run("types", server.unix, "--db", "B")).out).toContain("export const B: B = schema;");
   });

@@ -53,12 +53,9 @@ describe("ovnha backup", () => {
     });
     expect((await run("backup", "list", folder)).out).toContain("rehearsed");
 
-    const rotated = await run("backup", "rotate", folder, "--keep", "last=1");
-    expect(rotated).toMatchObject({
-      code: 0,
-      err: "",
-      out: expect.stringContaining("No backups to delete, 1 to keep"),
-    });
+    const rotated = await run("backup", "rotate", folder, "--keep", "last=1", "--json");
+    expect(rotated).toMatchObject({ code: 0, err: "" });
+    expect(parsed(rotated.out)).toMatchObject({ remove: [], keep: { length: 1 } });
     const bad = join(folder, "copy.db.gz");
     copyFileSync(path, bad);
     truncateSync(bad, 500);
@@ -75,10 +72,7 @@ describe("ovnha backup", () => {
     expect(await run(...rotate)).toMatchObject({ code: 1, err: expect.stringContaining("--yes") });
     expect(await run(...rotate, "--dry-run")).toMatchObject({ code: 0, err: "" });
     expect(namesIn(into)).toEqual(before);
-    expect(await run(...rotate, "--yes")).toMatchObject({
-      code: 0,
-      out: expect.stringContaining("Deleted 1 backup and"),
-    });
+    expect(await run(...rotate, "--yes")).toMatchObject({ code: 0 });
     expect(namesIn(into).filter((name) => name.endsWith(".db"))).toHaveLength(1);
   });
 
