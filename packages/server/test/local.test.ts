@@ -57,7 +57,9 @@ test("a condition selects the same rows in a replica and on the server", async (
   }
   const some = await db.replicate({ Port: ["name"] });
   expect(some.Port.find({ name: "b" })?.name).toBe("b");
-  expect(() => some.Port.find({ tag: 5 })).toThrow(/Port.tag: is not replicated/);
+  expect(() => some.Port.find({ tag: 5 })).toThrow(
+    expect.objectContaining({ code: "VALUE", table: "Port", column: "tag" }),
+  );
 });
 
 test("an edit reads after its mutations what the server has after the commit", async () => {

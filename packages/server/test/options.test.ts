@@ -4,10 +4,10 @@ import { startCluster, startServer } from "../src/index.ts";
 const schema = { name: "Lab", tables: { Switch: { isRoot: true, columns: { name: { type: "string" } } } } };
 
 test("mistakes that only a check of types would find are refused with a remedy", async () => {
-  await expect(startServer({ schema, flie: "lab.db" } as never)).rejects.toThrow(/no option "flie"; use .*file/);
-  await expect(startCluster({ schema, member: 5 } as never)).rejects.toThrow(/no option "member"; use .*members/);
+  await expect(startServer({ schema, flie: "lab.db" } as never)).rejects.toThrow(/"flie".*file/);
+  await expect(startCluster({ schema, member: 5 } as never)).rejects.toThrow(/"member".*members/);
   await expect(startServer({ schema: "lab.ovsschema" } as never)).rejects.toThrow("give the schema itself");
   await expect(startServer({ file: "/no/such.db" })).rejects.toThrow("/no/such.db does not exist");
   await using server = await startServer({ schema, listen: [] });
-  expect(() => server.breakNext("lose-request" as never)).toThrow('use "lose request" or "lose reply"');
+  expect(() => server.breakNext("lose-request" as never)).toThrow(/"lose request".*"lose reply"/);
 });

@@ -223,7 +223,9 @@ test("conditions, indexes and referringTo of a view take rows and uuids", async 
   });
   expect(view.referringTo(far)).toMatchObject([{ _uuid: one, home: { name: "far" } }]);
   expect(view.get(row)?.peer).toBe(row.peer);
-  expect(() => view.referringTo("far")).toThrow('"far" is not a uuid');
+  expect(() => view.referringTo("far")).toThrow(
+    expect.objectContaining({ code: "VALUE", message: expect.stringContaining('"far"') }),
+  );
   expect(() => view.referringTo(far, "name" as "home")).toThrow("is not a reference");
   await expect(db.transact((tx) => tx.row(view, row).update({ hosts: [row.home, near] }))).rejects.toThrow("twice");
 });

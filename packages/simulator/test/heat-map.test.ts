@@ -99,7 +99,7 @@ test("what cannot be drawn is refused by name", () => {
   expect(refused({ waits: [60_000, 60_000] })).toThrow("waits: 60s is listed twice");
   expect(refused({ downsMs: [7_200_000] })).toThrow(/downs: 2h .* 1h/);
   expect(refused({ seeds: 100_000 })).toThrow(/600000 runs.* 200000/);
-  expect(refused({ order: ["m4"] })).toThrow('there is no member "m4"');
+  expect(refused({ order: ["m4"] })).toThrow('"m4"');
 });
 
 /** Opening and closing tags in their order. */

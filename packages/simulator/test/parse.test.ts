@@ -88,8 +88,8 @@ test("all mistakes are told at once", () => {
 
 test("a file with very many keys is refused before it is parsed", () => {
   const keys = (count: number): string => Array.from({ length: count }, (_, i) => `key${i}: 1\n`).join("");
-  expect(() => parseScenario(head + keys(30_000), "plan.yaml")).toThrow("plan.yaml has more than 262144 characters");
-  expect(() => parseScenario(head + keys(20_000), "plan.yaml")).toThrow("plan.yaml has more than 50000 YAML tokens");
+  expect(() => parseScenario(head + keys(30_000), "plan.yaml")).toThrow(/plan\.yaml\D+262144\b/);
+  expect(() => parseScenario(head + keys(20_000), "plan.yaml")).toThrow(/plan\.yaml\D+50000\b/);
   expect(() => parseScenario(head + keys(5000), "plan.yaml")).toThrow('plan.yaml:4:1: key0: unknown key "key0"');
 });
 

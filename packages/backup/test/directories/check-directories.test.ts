@@ -217,6 +217,9 @@ describe("a check of the folders of a member", () => {
 
   test("a member that the site does not have is an error", async () => {
     const { site } = await scene();
-    await expect(checkDirectories({ site, member: "b" })).rejects.toThrow("site.yaml has no member b. Use one of a");
+    await expect(checkDirectories({ site, member: "b" })).rejects.toMatchObject({
+      code: "ARGUMENT",
+      message: expect.stringMatching(/site\.yaml .* b\b.* a\b/),
+    });
   });
 });

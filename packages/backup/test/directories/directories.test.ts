@@ -208,7 +208,7 @@ describe("a database file", () => {
       identityPath: undefined,
     };
     const { findings } = checkFolders([], facts);
-    expect(findings.find(({ code }) => code === "WIPED")?.message).toContain(`OVN_Northbound file of server ${SID}`);
+    expect(findings.find(({ code }) => code === "WIPED")?.message).toMatch(new RegExp(`OVN_Northbound .*${SID}`));
     expect(findings.find(({ code }) => code === "STALE_PID")?.severity).toBe("note");
   });
 });

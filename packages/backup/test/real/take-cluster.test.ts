@@ -134,7 +134,10 @@ describe("a backup of a cluster with faults", () => {
       {},
     ]);
     const all = [stranger.remote, leader, cluster.member(follower).remote].join(",");
-    await expect(take(all)).rejects.toThrow(/different clusters/);
+    await expect(take(all)).rejects.toMatchObject({
+      code: "NO_SOURCE",
+      message: expect.stringMatching(/11111111-2222-.*cid:/),
+    });
     const pinned = await take(`${all},cid:${cid}`);
     expect(pinned.backups[0]!.manifest.source.place).toBe(cluster.member(follower).remote);
   });

@@ -76,7 +76,7 @@ test("an incomplete transfer fails and leaves no file", async () => {
         .run(...args)
         .finally(() => writeFileSync(original, "short")),
   };
-  await expect(download(truncating)).rejects.toThrow(/received 5 of \d+ bytes/);
+  await expect(download(truncating)).rejects.toMatchObject({ code: "IO", message: expect.stringMatching(/ 5 of \d+/) });
   expect(readdirSync(into)).toEqual([]);
 });
 

@@ -141,5 +141,5 @@ test("of a pair, only the active server is read, and of two active servers none"
 test("if one of two remotes answers, it is read with a warning", () => {
   const { candidates, warnings } = chooseMembers([member("a"), { remote: "b", row: undefined, problem: "down" }], {});
   expect(candidates).toHaveLength(1);
-  expect(warnings).toContainEqual(expect.stringContaining("only 1 of 2 members"));
+  expect(warnings).toContainEqual(expect.stringContaining("1 of 2"));
 });

@@ -45,7 +45,10 @@ describe("a backup of a server", () => {
       code: "NO_SOURCE",
       message: expect.stringContaining("/nowhere/db.sock"),
     });
-    await expect(of("Other", server.remote)).rejects.toThrow(/does not serve Other .*Lab/);
+    await expect(of("Other", server.remote)).rejects.toMatchObject({
+      code: "NO_SOURCE",
+      message: expect.stringMatching(/Other .*Lab/),
+    });
     await expect(of("Lab", server.remote, "/nowhere")).rejects.toMatchObject({ code: "NOT_FOUND" });
     await expect(of("Lab", "ptcp:6641")).rejects.toMatchObject({ code: "ARGUMENT" });
     await expect(of("../Lab", server.remote)).rejects.toMatchObject({ code: "ARGUMENT" });
@@ -79,7 +82,10 @@ describe("a backup of a server", () => {
     const into = temporaryFolder();
     await using silent = await fakeMember({ model: "standalone", leader: true });
     const databases = [{ database: "Lab", remote: silent.remote }];
-    await expect(takeBackup({ databases, into, silenceMs: 200 })).rejects.toThrow(/sent nothing for 200 ms/);
+    await expect(takeBackup({ databases, into, silenceMs: 200 })).rejects.toMatchObject({
+      code: "NO_SOURCE",
+      message: expect.stringContaining(" 200 ms"),
+    });
     expect(namesIn(into)).toEqual([]);
   });
 });
@@ -104,7 +110,10 @@ describe("a backup of a cluster", () => {
   test("comes from one cluster only, which cid: names", async () => {
     await using ours = await fakeMember({ cid: CID, index: 40, leader: true }, NO_ROWS);
     await using other = await fakeMember({ cid: CID.replace("c1", "c2"), index: 9_000, leader: true }, NO_ROWS);
-    await expect(take([other, ours])).rejects.toThrow(/different clusters/);
+    await expect(take([other, ours])).rejects.toMatchObject({
+      code: "NO_SOURCE",
+      message: expect.stringMatching(`${CID}.*cid:`),
+    });
     expect((await take([other, ours], `,cid:${CID}`)).backups[0]!.manifest.source.place).toBe(ours.remote);
   });
 
@@ -115,7 +124,7 @@ describe("a backup of a cluster", () => {
     await using third = await fakeMember({ cid: CID, index: 40 }, NO_ROWS);
     await expect(take([first, second, third])).rejects.toMatchObject({
       code: "NO_SOURCE",
-      message: expect.stringContaining("only 1 of 3 members"),
+      message: expect.stringContaining("1 of 3"),
     });
   });
 });

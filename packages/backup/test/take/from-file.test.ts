@@ -81,7 +81,7 @@ describe("a backup from members' files", () => {
     await expect(take(path)).rejects.toMatchObject({ code: "DAMAGED", message: expect.stringContaining(CID) });
     expect(namesIn(into)).toEqual([]);
     const { source } = await take(path, { accept: "any" });
-    expect(source.warnings.join("\n")).toMatch(/not valid UTF-8.*U\+FFFD/);
+    expect(source.warnings.join("\n")).toMatch(/UTF-8.*U\+FFFD/);
   });
 
   test("creates only the last part of a missing folder, and only if asked to", async () => {

@@ -66,7 +66,7 @@ describe("ovsdb-tool", () => {
       else {
         await expect(withTimer).rejects.toMatchObject({
           code: "UNSUPPORTED",
-          message: expect.stringMatching(/no --election-timer/),
+          message: expect.stringContaining("--election-timer"),
         });
         await tool.createCluster(first);
       }

@@ -198,7 +198,10 @@ describe("damage and limits", () => {
     const bomb = written(zlib.gzipSync(Buffer.concat([STANDALONE, Buffer.alloc(5_000_000)])));
     await expect(openDbFile(bomb, { scratch, bytesMax: 1_000_000 })).rejects.toMatchObject({ code: "LIMIT" });
     await expect(openDbFile(bomb, { scratch, signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "ABORTED" });
-    await expect(openDbFile(bomb, { scratch: join(scratch, "none") })).rejects.toThrow(/set TMPDIR/);
+    await expect(openDbFile(bomb, { scratch: join(scratch, "none") })).rejects.toMatchObject({
+      code: "IO",
+      message: expect.stringContaining("TMPDIR"),
+    });
     await expect(openDbFile(bomb, { unpack: false })).rejects.toMatchObject({ code: "FORMAT" });
     using _open = await openDbFile(bomb, { scratch });
     expect(readdirSync(scratch)).toEqual([]);

@@ -40,5 +40,8 @@ test("a row is not yet deleted at an earlier moment", async () => {
 });
 
 test("an unknown table is refused", async () => {
-  await expect(findRows(dbFile(STANDALONE), { table: "Anima", row: "x" })).rejects.toThrow('no table "Anima"');
+  await expect(findRows(dbFile(STANDALONE), { table: "Anima", row: "x" })).rejects.toMatchObject({
+    code: "NOT_FOUND",
+    message: expect.stringContaining('"Anima"'),
+  });
 });

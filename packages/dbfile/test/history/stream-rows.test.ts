@@ -107,7 +107,7 @@ test.each([
 ])("a time before the log of a %s file is an error that says where it begins", async (_format, bytes) => {
   await expect(all(listRows(dbFile(bytes), { table: "Animal" }, { dateMs: at(0) }))).rejects.toMatchObject({
     code: "NOT_FOUND",
-    message: expect.stringContaining(`begins at ${new Date(at(1)).toISOString()}`),
+    message: expect.stringContaining(new Date(at(1)).toISOString()),
   });
 });
 

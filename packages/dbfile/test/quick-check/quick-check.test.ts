@@ -235,7 +235,7 @@ test("keys keep their marks while the tables grow, up to the limit of memory", (
     new Set(Array.from({ length: 20_000 }, (_, at) => marks.mark(Uint32Array.of(at % 100, at / 100), mark)));
   const marks = new KeyMarks(2, new Budget());
   expect([fill(marks, 1), fill(marks, 2), fill(marks, 1)]).toEqual([new Set([0]), new Set([1]), new Set([3])]);
-  expect(() => fill(new KeyMarks(2, new Budget(100_000)), 1)).toThrow(/more memory/);
+  expect(() => fill(new KeyMarks(2, new Budget(100_000)), 1)).toThrow("--max-old-space-size");
 });
 
 test("keys that were made to share a shard are refused before it grows large", () => {

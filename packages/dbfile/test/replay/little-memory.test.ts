@@ -28,7 +28,7 @@ test("rows that stay in the file are the same rows, and need far less memory", a
   const survey = await file.survey();
   const within = (rowsInFile: boolean): DatabaseContent =>
     finish(replayCore(survey, (of) => file.reread(of), { rowsInFile }, new Budget(4_000_000))).content;
-  expect(() => within(false)).toThrow(/more memory/);
+  expect(() => within(false)).toThrow("--max-old-space-size");
   const [content, { content: plain }] = [within(true), await replay(file)];
   expect(content.size).toBe(33_000);
   expect(textsOf(content) === textsOf(plain)).toBe(true);

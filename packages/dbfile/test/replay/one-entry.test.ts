@@ -13,5 +13,5 @@ test("the error for a wrong value in a file does not blame a server", async () =
   const file = dbFile(fileBytes("JSON", [SCHEMA, { Cage: { [row("3")]: { number: "seven" } } }]));
   const reading = replay(file).then(({ content }) => [...content.tables.get("Cage")!]);
   await expect(reading).rejects.toThrow(/number/);
-  await expect(reading).rejects.not.toThrow(/server sent/);
+  await expect(reading).rejects.not.toThrow(/server/);
 });

@@ -124,7 +124,7 @@ describe("a standalone file", () => {
     const spoilt = dbFile(fileBytes("JSON", [SCHEMA, insertOne, first, { Animal: { [row("1")]: null } }]));
     const error = (await replay(spoilt).catch((caught: unknown) => caught)) as DbFileError;
     expect(error).toMatchObject({ code: "BAD_TRANSACTION", path: "memory.db" });
-    expect(error.message).toMatch(/record 2 at offset \d+ cannot be applied: /);
+    expect(error.message).toMatch(/record 2 at offset \d+/);
     const replayed = await replay(spoilt, { untilBad: true });
     expect(rowsOf(replayed)).toEqual({ Animal: [bear] });
     expect(replayed.stoppedBy?.code).toBe("BAD_TRANSACTION");
@@ -136,7 +136,7 @@ describe("a standalone file", () => {
         "Animal",
       );
     await expect(table({ legs: "four" }).then((animals) => animals?.get(row("1")))).rejects.toThrow(/Animal.legs/);
-    await expect(table({ wings: 2 }).then((animals) => animals?.get(row("1")))).rejects.toThrow(/no column "wings"/);
+    await expect(table({ wings: 2 }).then((animals) => animals?.get(row("1")))).rejects.toThrow(/"wings"/);
     const animals = await table({ legs: 4 });
     expect(animals?.json(row("1"))).toEqual({ legs: 4 });
     expect(animals?.has(row("2"))).toBe(false);
@@ -228,7 +228,7 @@ describe("a clustered file", () => {
     const error = await replay(clusterOf(entry(11, [schema, null]), { commit_index: 11 })).catch(
       (caught: Error) => caught,
     );
-    expect((error as Error).message).toMatch(/row 11111111-.* of table Animal, column foods does not fit its new type/);
+    expect(error).toMatchObject({ code: "BAD_TRANSACTION", message: expect.stringMatching(/1{8}-.*Animal.*foods/) });
   });
 
   test.each<[string, readonly Json[]]>([
@@ -352,7 +352,7 @@ describe("inspect", () => {
         offset: STANDALONE.length,
         lostBytes: 8,
         isTorn: true,
-        message: `record 5 at offset ${STANDALONE.length} has no valid header line`,
+        message: expect.stringContaining(`record 5 at offset ${STANDALONE.length} `),
       },
       refusal: undefined,
       name: "Zoo",

@@ -44,12 +44,10 @@ describe("on a server of 23.03", () => {
     await expect(nb.select("Mirror_Rule")).rejects.toMatchObject({
       code: "VALUE",
       table: "Mirror_Rule",
-      message:
-        "Mirror_Rule: OVN 26.03 has it, 25.03 does not; the server has schema 7.0.0 (OVN 23.03). " +
-        'Upgrade OVN, or check has("Mirror_Rule") first',
+      message: expect.stringMatching(/26\.03.*25\.03.*7\.0\.0.*23\.03.*has\("Mirror_Rule"\)/),
     });
-    await expect(nb.replicate({ Sample: true })).rejects.toThrow("Sample: OVN 25.03 has it");
-    await expect(nb.view("Sample", { metadata: true })).rejects.toThrow("Sample: OVN 25.03 has it");
+    await expect(nb.replicate({ Sample: true })).rejects.toThrow(/Sample\D+25\.03/);
+    await expect(nb.view("Sample", { metadata: true })).rejects.toThrow(/Sample\D+25\.03/);
   });
 
   test("a program that gives require itself reads everything else that the server lacks as empty", async () => {
@@ -75,7 +73,7 @@ describe("on a server of 23.03", () => {
       () => nb.view("ACL", { match: true }, { where: { tier: 1 } }),
       () => nb.view("Logical_Switch", { acls: { tier: true } }),
     ])
-      await expect(call(), String(call)).rejects.toThrow("ACL.tier: OVN 25.03 has it, 23.03 does not");
+      await expect(call(), String(call)).rejects.toThrow(/ACL\.tier\D+25\.03\D+23\.03/);
   });
 
   test("a misspelt column is not blamed on the release", async () => {
@@ -126,7 +124,7 @@ describe("on a server of 23.03", () => {
 
   test("an unknown release is refused with the known ones", async () => {
     // @ts-expect-error The schemas of this release were not compared.
-    await expect(openNorthbound({ remote: server.remote, oldest: "24.03" })).rejects.toThrow('one of "23.03", "25.03"');
+    await expect(openNorthbound({ remote: server.remote, oldest: "24.03" })).rejects.toThrow('"23.03", "25.03"');
   });
 });
 
@@ -169,7 +167,7 @@ test("the Southbound database has its own releases", async () => {
   await using server = await startServer({ schema: cutTo(Southbound.literal, SOUTHBOUND_RELEASES, "25.03") });
   await using sb = await openSouthbound({ remote: server.remote, oldest: "25.03" });
   expect([sb.has("Learned_Route"), sb.has("Port_Binding", "mirror_port")]).toEqual([true, false]);
-  await expect(sb.select("Advertised_MAC_Binding")).rejects.toThrow("OVN 26.03 has it, 25.03 does not");
+  await expect(sb.select("Advertised_MAC_Binding")).rejects.toThrow(/26\.03\D+25\.03/);
   await expect(openSouthbound({ remote: server.remote, oldest: "26.03" })).rejects.toThrow("(OVN 25.03)");
   // OVN 26.03 has removed this value, which older servers still send.
   expect(Southbound.parsed.tables.get("Encap")?.columns.get("type")?.type.key.enum).toContain("stt");

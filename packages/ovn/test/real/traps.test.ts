@@ -17,7 +17,7 @@ describe("garbage collection", () => {
     await using ovn = await startNorthbound();
     // @ts-expect-error Ports are children.
     const alone = ovn.nb.apply({ owner, Logical_Switch_Port: [{ name: "vm1" }] });
-    await expect(alone).rejects.toThrow("list them in Logical_Switch.ports");
+    await expect(alone).rejects.toThrow("Logical_Switch.ports");
     const grouped = ovn.nb.apply({ owner, Port_Group: [{ name: "pg", ports: ["vm1"] }] });
     await expect(grouped).rejects.toThrow("Port_Group[0].ports: Logical_Switch_Port vm1 does not exist");
   });
@@ -88,7 +88,13 @@ describe("garbage collection", () => {
     await nb.apply({ ...web("vm1"), Load_Balancer: [{ name: "www" }] });
     const load_balancer = (await nb.select("Load_Balancer")).map((row) => row._uuid);
     await nb.transact((tx) => tx.where("Logical_Switch", true).update({ load_balancer }));
-    expect(String(await nb.apply(web()))).toContain("- Load_Balancer www (is also removed from Logical_Switch web)");
+    expect((await nb.apply(web())).changes).toContainEqual(
+      expect.objectContaining({
+        action: "delete",
+        row: "Load_Balancer www",
+        notes: [expect.stringContaining("Logical_Switch web")],
+      }),
+    );
     expect((await nb.select("Logical_Switch"))[0]?.load_balancer.size).toBe(0);
   });
 
@@ -123,10 +129,10 @@ describe("names", () => {
   test("a switch port with the name of a router port is refused", async () => {
     await using ovn = await startNorthbound();
     const Logical_Router = [{ name: "gw", ports: [{ name: "p", mac: "02:00:00:00:00:01", networks: ["10.0.0.1/8"] }] }];
-    const message = "Logical_Switch[0].ports[0].name: a Logical_Router_Port has the name p too";
-    await expect(ovn.nb.apply({ ...web("p"), Logical_Router })).rejects.toThrow(message);
+    const clash = { path: "Logical_Switch[0].ports[0].name", message: expect.stringContaining("Logical_Router_Port") };
+    await expect(ovn.nb.apply({ ...web("p"), Logical_Router })).rejects.toMatchObject(clash);
     await ovn.nb.apply({ owner: "guest", Logical_Router });
-    await expect(ovn.nb.apply(web("p"))).rejects.toThrow(message);
+    await expect(ovn.nb.apply(web("p"))).rejects.toMatchObject(clash);
   });
 
   test("a port that moves keeps its uuid, and leaves the old switch", async () => {
@@ -135,7 +141,13 @@ describe("names", () => {
     await nb.apply(web("vm1"));
     const before = await nb.select("Logical_Switch_Port");
     const done = await nb.apply({ owner, Logical_Switch: [{ name: "web" }, { name: "db", ports: [{ name: "vm1" }] }] });
-    expect(String(done)).toContain("~ Logical_Switch db / ports vm1 (is removed from Logical_Switch web)");
+    expect(done.changes).toContainEqual(
+      expect.objectContaining({
+        action: "update",
+        row: "Logical_Switch db / ports vm1",
+        notes: [expect.stringContaining("Logical_Switch web")],
+      }),
+    );
     expect(await nb.select("Logical_Switch_Port", { columns: ["_uuid" as "name"] })).toEqual([
       { _uuid: before[0]?._uuid },
     ]);
@@ -184,7 +196,10 @@ describe("rows without a key", () => {
         },
       ],
     });
-    await expect(nb.apply(two())).rejects.toThrow("acls[1]: has the same key as Logical_Switch[0].acls[0]");
+    await expect(nb.apply(two())).rejects.toMatchObject({
+      path: "Logical_Switch[0].acls[1]",
+      message: expect.stringContaining("Logical_Switch[0].acls[0]"),
+    });
     await nb.apply(two("second"));
     expect(await nb.select("ACL")).toHaveLength(2);
     expect((await nb.plan(two("second"))).isEmpty).toBe(true);

@@ -314,7 +314,11 @@ describe("a plan", () => {
     await using _northd = await fakeNorthd(ovn.server);
     await ovn.nb.apply(withPort({}), { wait: "hv" });
     await ovn.nb.untilUp("vm1");
-    await expect(ovn.nb.untilUp(["vm1", "vm2"])).rejects.toThrow('no port is named "vm2"');
+    await expect(ovn.nb.untilUp(["vm1", "vm2"])).rejects.toMatchObject({
+      code: "VALUE",
+      column: "name",
+      message: expect.stringContaining('"vm2"'),
+    });
   });
 });
 
@@ -351,7 +355,7 @@ describe("keep", () => {
     await using nb = await openNorthbound({ ...ovn.connection, clock });
     const errors: unknown[] = [];
     const options = { lock: "me", timeoutMs: 1_000, onError: (error: unknown) => void errors.push(error) };
-    expect(() => nb.keep(() => ({ owner }), { ...options, timeoutMs: 0 })).toThrow("timeoutMs is 0");
+    expect(() => nb.keep(() => ({ owner }), { ...options, timeoutMs: 0 })).toThrow(/timeoutMs\D+0\b/);
     await using hung = nb.keep(() => new Promise(() => {}), options);
     await waitFor(() => hung.isActive, { what: "the lock" });
     await using standby = ovn.nb.keep(() => inWeb({}), { lock: "me" });

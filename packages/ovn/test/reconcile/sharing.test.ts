@@ -129,8 +129,10 @@ test("the references of another owner follow renamed load balancers, also in a g
   const { effects } = await nb.apply(mine("2", "a2"));
   const changed = effects.filter(({ kind }) => kind === "change").map((effect) => `${effect.owner} ${effect.row}`);
   expect(changed).toEqual(["guest Load_Balancer_Group group", "guest Logical_Switch web"]);
-  for (const state of [mine("2", "a2"), guest("a2", "b2")]) expect(String(await nb.plan(state))).toMatch(/^no changes/);
-  expect(String(await nb.plan({ owner }))).toContain("! Load_Balancer b2 is kept");
+  for (const state of [mine("2", "a2"), guest("a2", "b2")]) expect((await nb.plan(state)).changes).toEqual([]);
+  expect((await nb.plan({ owner })).changes).toContainEqual(
+    expect.objectContaining({ action: "keep", row: "Load_Balancer b2" }),
+  );
   await nb.apply(guest());
   const references = (await factsOf(nb)).filter((fact) => fact.includes(" load_balancer "));
   expect(references).toEqual(["Load_Balancer_Group:group load_balancer a2"]);

@@ -76,8 +76,16 @@ describe("a real server that changes", () => {
       if (host?.count === 0 && tx.readWhere(lab.Port, true).length === 0) tx.update(host, { load: 0.5 });
     });
     expect(lab.Host.byIndex.name("h1")?.load).toBe(0.5);
-    await expect(db.replicate({ Hots: true } as never)).rejects.toThrow(/^Hots: is not a table of Lab; it has Host/);
-    await expect(db.replicate({ Host: ["nmae"] } as never)).rejects.toThrow(/^Host.nmae: is not a column/);
+    await expect(db.replicate({ Hots: true } as never)).rejects.toMatchObject({
+      code: "VALUE",
+      table: "Hots",
+      message: expect.stringMatching(/Lab.*Host/),
+    });
+    await expect(db.replicate({ Host: ["nmae"] } as never)).rejects.toMatchObject({
+      code: "VALUE",
+      table: "Host",
+      column: "nmae",
+    });
   });
 
   it("is frozen: that is noticed, and a write ends at its limit", async () => {

@@ -143,7 +143,10 @@ test("default values of columns that an older server lacks are left out", async 
       .map(({ name }) => name)
       .sort(),
   ).toEqual(["a", "b"]);
-  await expect(db.transact((tx) => tx.insert("Plain", { count: 1 }))).rejects.toThrow(
-    /Plain.count: is not a column of this table in the server's schema 1.0.0/,
-  );
+  await expect(db.transact((tx) => tx.insert("Plain", { count: 1 }))).rejects.toMatchObject({
+    code: "VALUE",
+    table: "Plain",
+    column: "count",
+    message: expect.stringContaining("1.0.0"),
+  });
 });

@@ -176,7 +176,7 @@ describe("a new port", () => {
     const take = (event: unknown): void => void warnings.push(event);
     warningChannel.subscribe(take);
     await db.transact((tx) => void add(tx)).finally(() => warningChannel.unsubscribe(take));
-    expect(warnings).toMatchObject([{ message: expect.stringContaining("Port row was garbage-collected") }]);
+    expect(warnings).toMatchObject([{ message: expect.stringMatching(/Port .*expect\(\{ min: 1 \}\)/) }]);
     expect(await counted()).toBe(1);
   });
 

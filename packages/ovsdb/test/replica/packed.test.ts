@@ -146,7 +146,9 @@ describe("packed rows", () => {
   ])("are refused if a snapshot has them twice (packed: %s, %s)", (first, second) => {
     const [one = "", other = ""] = UUIDS;
     for (const before of [[], [[other, {}, true]], [[other, {}, false]]] as Sent[][])
-      expect(() => load(newReplica(), [...before, [one, {}, first], [one, {}, second]])).toThrow(/twice/);
+      expect(() => load(newReplica(), [...before, [one, {}, first], [one, {}, second]])).toThrow(
+        expect.objectContaining({ kind: "row-twice" }),
+      );
   });
 
   it("fill many slabs, and are unpacked only when they are read, also after a resync", async () => {

@@ -262,7 +262,7 @@ describe("a stream of changes", () => {
     for (let number = 0; number < 3; number++) update(replica, { [uuidOf(number)]: { insert: {} } });
     await expect(changes.next()).rejects.toThrow(LimitError);
     expect(await changes.next()).toEqual({ done: true, value: undefined });
-    await expect(slower.next()).rejects.toThrow(/limit of 2;/);
+    await expect(slower.next()).rejects.toMatchObject({ limit: "limit", message: expect.stringMatching(/\b2\b/) });
     expect(replica.table("Port").size).toBe(3);
   });
 

@@ -28,7 +28,9 @@ test("a uuid in the inserted row, or beside it, chooses the uuid", () => {
   tx.insert("Switch", { _uuid: UUID, name: "a" });
   tx.insert("Switch", { name: "b" }, { uuid: UUID });
   expect(tx.operations.map(({ json }) => json["uuid"])).toEqual([UUID, UUID]);
-  expect(() => tx.insert("Switch", { _uuid: "a" })).toThrow(/Switch._uuid: "a" is not a UUID/);
+  expect(() => tx.insert("Switch", { _uuid: "a" })).toThrow(
+    expect.objectContaining({ code: "VALUE", table: "Switch", column: "_uuid" }),
+  );
 });
 
 test.each(["a\0b", "half \ud83d", "\ude00"])(
@@ -60,7 +62,9 @@ describe("a row that the server would delete at once", () => {
     ["a weak reference", (tx) => tx.insert("Switch", { first: tx.insert("Port", {}) })],
     ["a removal", (tx) => tx.row("Switch", UUID).mutate((m) => m["ports"]?.delete(tx.insert("Port", {})))],
   ])("is refused if only %s refers to it", (_title, build) => {
-    expect(check(build)).toThrow(/^Port: no row refers to the inserted row.* add it to Switch.ports$/);
+    expect(check(build)).toThrow(
+      expect.objectContaining({ code: "VALUE", table: "Port", message: expect.stringMatching(/^[^.]*Switch\.ports$/) }),
+    );
   });
 
   test("is found in linear time", () => {

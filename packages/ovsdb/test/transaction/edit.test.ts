@@ -125,7 +125,9 @@ test("refuses rows that the edit has not read, and conditions that a replica can
   const table = portsOf({ [A]: { name: "p" } });
   expect(() => tx.update(table.get(A) as Row, { name: "x" })).toThrow(/not read in this edit/);
   expect(() => tx.delete({ _uuid: A })).toThrow(/not read in this edit/);
-  expect(() => tx.read(table, "p")).toThrow(/"p" is not a uuid/);
+  expect(() => tx.read(table, "p")).toThrow(
+    expect.objectContaining({ code: "VALUE", column: "_uuid", message: expect.stringContaining('"p"') }),
+  );
   expect(() => tx.readWhere(table, {})).toThrow(/the condition {} would match every row/);
   expect(() => tx.readWhere(table, "p")).toThrow(/is not a condition/);
 });

@@ -51,7 +51,9 @@ describe("RowCodec", () => {
 
   test("encodes inserts, and names a column that is not there", () => {
     expect(codec.encodeInsert({ _uuid: U1, name: "x", up: undefined })).toEqual({ name: "x", up: ["set", []] });
-    expect(() => codec.encodeInsert({ nome: "x" })).toThrow(/^T\.nome: is not a column/);
-    expect(() => new RowCodec(table, ["nome"], () => "checked")).toThrow(/^T\.nome: .*it has name, tags/);
+    expect(() => codec.encodeInsert({ nome: "x" })).toThrow(
+      expect.objectContaining({ code: "VALUE", table: "T", column: "nome" }),
+    );
+    expect(() => new RowCodec(table, ["nome"], () => "checked")).toThrow(/^T\.nome: .*name, tags/);
   });
 });

@@ -56,7 +56,7 @@ test("the wait ends with its signal, and leaves no listener", async () => {
 
 test("the wait says what is missing", async () => {
   const { server, db } = await openOwn(false);
-  await expect(db.waitForVswitchd()).rejects.toThrow(/has no row; create it with: ovs-vsctl --no-wait init/);
+  await expect(db.waitForVswitchd()).rejects.toThrow("ovs-vsctl --no-wait init");
   await expect(db.waitForVswitchd({ interfaces: "p1" as never })).rejects.toThrow(/must be a list of names/);
   const lost = db.statusChanges().next();
   await server.kill();

@@ -35,7 +35,7 @@ describe.skipIf(!HAS_SWITCH)("Open vSwitch", () => {
     await ovs.db.waitForVswitchd();
     ovs.vswitchd.kill("SIGSTOP");
     await addBridge(ovs.db, "br0", { p1: "dummy" });
-    await expect(ovs.db.waitForVswitchd({ timeoutMs: 200 })).rejects.toThrow(/200 ms; check that ovs-vswitchd/);
+    await expect(ovs.db.waitForVswitchd({ timeoutMs: 200 })).rejects.toThrow(/200 ms.*ovs-vswitchd/);
     await using replica = await ovs.db.replicate({ Open_vSwitch: ["next_cfg"] });
     const before = [...replica.Open_vSwitch][0]?.next_cfg ?? 0n;
     const applied = ovs.db.waitForVswitchd({ interfaces: ["p1"] });

@@ -59,7 +59,7 @@ describe("parseJsonExact", () => {
     "1e999",
     "-",
   ])("refuses %j", (text) => {
-    expect(() => parseJsonExact(text)).toThrow(/not valid at character/);
+    expect(() => parseJsonExact(text)).toThrow(expect.objectContaining({ code: "SYNTAX" }));
   });
 
   test("refuses nesting deeper than 1000", () => {

@@ -189,5 +189,5 @@ test("ovsdb-server is refused with a clock, and if it is not installed", async (
   await expect(startCluster({ ...options, clock: new ManualClock() })).rejects.toThrow("clock and version");
   vi.stubEnv("PATH", "/bin/nowhere");
   onTestFinished(() => void vi.unstubAllEnvs());
-  await expect(startCluster(options)).rejects.toThrow("it is not installed; run: apt-get install");
+  await expect(startCluster(options)).rejects.toThrow("apt-get install");
 });

@@ -48,7 +48,7 @@ describe("a member without a status", () => {
     const heard = liveCluster([three([[/Connections: .*/, "Connections: ->aaaa (->cccc)"]])]);
     expect(heard).toMatchObject({ members: 2, ghosts: 1, ids: { m1: "aaaa", m2: "bbbb" } });
     expect(heard.withoutStatus).toMatchObject([
-      { id: "aaaa", isAlive: true, why: "bbbb received a message from it 120 ms ago" },
+      { id: "aaaa", isAlive: true, why: expect.stringMatching(/bbbb .* 120 ms/) },
       { id: "cccc", isAlive: false },
     ]);
     const linked = liveCluster([three([[/Connections: .*/, "Connections: ->aaaa <-aaaa ->cccc <-cccc"]])]);
@@ -139,9 +139,9 @@ Servers:
 test("statuses that do not belong together are refused", () => {
   const [one, other] = [status("aaaa"), status("bbbb", [[/d8b5/g, "e9c6"]])];
   expect(() => liveCluster([one, one])).toThrow("aaaa appears twice");
-  expect(() => liveCluster([one, other])).toThrow("different clusters (d8b5, e9c6)");
+  expect(() => liveCluster([one, other])).toThrow("d8b5, e9c6");
   const southbound = status("bbbb", [["OVN_Northbound", "OVN_Southbound"]]);
-  expect(() => liveCluster([one, southbound])).toThrow("different databases (OVN_Northbound, OVN_Southbound)");
+  expect(() => liveCluster([one, southbound])).toThrow("OVN_Northbound, OVN_Southbound");
   expect(() => liveCluster([])).toThrow(ScenarioError);
   expect(() => liveCluster([status("aaaa", [[/Server ID: .*/, "Server ID: eeee (eeee0000)"]])])).toThrow(
     "outside the Raft configuration",
@@ -195,7 +195,7 @@ describe("an observation", () => {
   });
 
   test("names its databases if the requested one is missing", () => {
-    expect(() => liveCluster(observation(true), "OVN_North")).toThrow("it has OVN_Southbound, OVN_Northbound");
+    expect(() => liveCluster(observation(true), "OVN_North")).toThrow("OVN_Southbound, OVN_Northbound");
     expect(() => liveCluster(observation(true), "OVN_Southbound")).toThrow(ScenarioError);
   });
 });

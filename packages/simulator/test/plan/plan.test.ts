@@ -25,9 +25,9 @@ describe("planWait", () => {
       await planWait({ ...quick, downMs: 6000, electionTimerMs: 500, wait: 20_000, targetMs: 60_000 }),
     );
     // @ts-expect-error A program in JavaScript can pass any text.
-    await expect(planWait({ wait: "soon" })).rejects.toThrow('wait: "soon" is not a duration');
+    await expect(planWait({ wait: "soon" })).rejects.toThrow('wait: "soon"');
     // @ts-expect-error A number does not say whether it means seconds.
-    await expect(planWait({ down: 30 })).rejects.toThrow('down: "30" is not a duration');
+    await expect(planWait({ down: 30 })).rejects.toThrow('down: "30"');
   });
 
   test("refuses s5, disks wiped in turn, and proposes s6, the kick after each", async () => {

@@ -212,7 +212,7 @@ describe("clusterToStandalone", () => {
       { commit_index: 99 },
     ]);
     const { stoppedBy, index } = await translate(bytes, { untilBad: true });
-    expect(stoppedBy?.message).toContain("commits index 99");
+    expect(stoppedBy).toMatchObject({ code: "BAD_RECORD", message: expect.stringMatching(/\b99\b/) });
     expect(index).toBe(11);
     expect(readFileSync(target, "utf8").endsWith(`${stringifyJson(insertTwo as unknown as Json)}\n`)).toBe(true);
   });

@@ -277,7 +277,7 @@ describe("files", () => {
         await filesTls({ ca: own.ca, cert: client.cert, key }).load();
       }
       expect(warnings).toEqual([
-        expect.stringMatching(/can read the private key .*open\.key \(mode 0644\); run chmod 600/),
+        expect.stringMatching(/open\.key.*0644.*chmod 600/),
       ]);
     } finally {
       warningChannel.unsubscribe(take);
@@ -346,8 +346,8 @@ describe("files", () => {
   });
 
   test("without the check of host names, an authority is required", async () => {
-    expect(() => filesTls({ verifyHost: false })).toThrow(/pass ca or bootstrapCa/);
-    expect(() => memoryTls({ verifyHost: false })).toThrow(/pass ca or bootstrapCa/);
+    expect(() => filesTls({ verifyHost: false })).toThrow(/\bca\b.*bootstrapCa/);
+    expect(() => memoryTls({ verifyHost: false })).toThrow(/\bca\b.*bootstrapCa/);
     const custom: TlsSource = { options: { verifyHost: false }, load: () => Promise.resolve({}) };
     const serving = await serve(good);
     expect((await outcome(serving.endpoint, custom)).reason).toBe("no-authority");

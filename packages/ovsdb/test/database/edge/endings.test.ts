@@ -223,7 +223,10 @@ describe("a lock", () => {
     await write(second);
     await second.release();
     await expect(write(second)).rejects.toThrow(/was released/);
-    await expect(db.lock(undefined as never)).rejects.toThrow(/undefined is not a lock name/);
+    await expect(db.lock(undefined as never)).rejects.toMatchObject({
+      code: "VALUE",
+      message: expect.stringContaining("undefined"),
+    });
     await db.close();
   });
 });

@@ -115,5 +115,5 @@ test("a server that refuses chosen uuids gets the insert without one, and a warn
     warningChannel.unsubscribe(take);
   }
   expect(sent).toEqual([true, false, false]);
-  expect(warnings).toEqual([expect.stringContaining("may apply a transaction twice")]);
+  expect(warnings).toEqual([expect.stringContaining("Open vSwitch 2.13")]);
 });
