@@ -57,7 +57,7 @@ function memory(folder: string): Row[] {
   };
   return [
     measure("file show, one row", "grep -q 'pod-2599999'", "show", large, "Logical_Flow", "0027ac3f"),
-    measure("file diff, 2,600 changes", "grep -qx 'Different: 2600 rows.'", "diff", large, changed),
+    measure("file diff, 2,600 changes", "grep -c '^[-+~]' | grep -qx 2600", "diff", large, changed),
     measure("file show, all rows", "grep -c ^_uuid | grep -qx 2600000", "show", large, "Logical_Flow"),
   ];
 }
