@@ -13,8 +13,17 @@ export function hasQuorum({ judged, servers, listed, leader, clusterId }: Situat
   const isAbsent = (server: Server): boolean =>
     server.state === "stopped" ||
     (server.state === "unknown" && isStopped(server.view).isHeld) ||
-    (clusterId !== undefined && (server.clusterId ?? clusterId) !== clusterId);
+    isInOtherCluster(server, clusterId);
   const size = Math.max(listed.length, servers.length);
   if (leader === undefined && size - servers.filter(isAbsent).length < majorityOf(size)) return false;
   return state === "yes" || state === "presumed" ? true : undefined;
+}
+
+/** Returns whether any member belongs to a cluster other than the site's own, as after a disk wipe. */
+export function hasOtherCluster({ servers, clusterId }: Situation): boolean {
+  return servers.some((server) => isInOtherCluster(server, clusterId));
+}
+
+function isInOtherCluster(server: Server, ownId: string | undefined): boolean {
+  return ownId !== undefined && (server.clusterId ?? ownId) !== ownId;
 }

@@ -46,16 +46,20 @@ export class Reporter {
     this.#reported = this.#reported.slice(-1).filter((topic) => topic === topicOf(current));
   }
 
-  /** Reports a change of a database's quorum. `hasQuorum` is undefined if the round could not tell. */
-  quorum(database: string, hasQuorum: boolean | undefined): void {
+  /**
+   * Reports a change of a database's quorum. `hasQuorum` is undefined if the round could not tell. If another cluster is running,
+   * it may well accept writes, so the event says which cluster it means.
+   */
+  quorum(database: string, hasQuorum: boolean | undefined, hasOtherCluster: boolean): void {
     if (hasQuorum === undefined || hasQuorum === !this.#withoutQuorum.has(database)) return;
     if (hasQuorum) this.#withoutQuorum.delete(database);
     else this.#withoutQuorum.add(database);
     this.#options.onQuorum?.(database, hasQuorum);
+    const subject = hasOtherCluster ? `the original ${database} cluster` : database;
     this.#options.onEvent?.(
       hasQuorum
         ? { event: "quorum", text: `${database} has a quorum again` }
-        : { event: "no-quorum", text: `${database} has no quorum and cannot commit writes` },
+        : { event: "no-quorum", text: `${subject} has no quorum and cannot commit writes` },
     );
   }
 

@@ -1,7 +1,7 @@
 /** Which events a sequence of rounds produces. */
 import { expect, test } from "vitest";
 import type { KeeperDecision } from "../../src/core.ts";
-import { hasQuorum } from "../../src/keeper/quorum.ts";
+import { hasOtherCluster, hasQuorum } from "../../src/keeper/quorum.ts";
 import { Reporter } from "../../src/keeper/report.ts";
 import { situationsOf } from "../../src/survey/situation.ts";
 import { site, surveyOf } from "../recovery/surveys.ts";
@@ -33,4 +33,13 @@ test.each<[string, (state: State) => State, boolean | undefined]>([
 ])("the quorum if %s", (_about, fault, expected) => {
   const survey = surveyOf(fault, { history: seen() });
   expect(situationsOf(site, survey.observation, survey).map(hasQuorum)).toEqual([expected, expected]);
+});
+
+test("wiped members count as another cluster only once they have bootstrapped one", () => {
+  const others = (fault: (state: State) => State): boolean[] => {
+    const survey = surveyOf(fault, { history: seen() });
+    return situationsOf(site, survey.observation, survey).map(hasOtherCluster);
+  };
+  expect(others((state) => state.with("wiped", 1, 2, 3))).toEqual([false, false]);
+  expect(others((state) => state.cluster(OTHER, [1, 2, 3]))).toEqual([true, true]);
 });

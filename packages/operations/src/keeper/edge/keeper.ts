@@ -15,7 +15,7 @@ import { retiredAddresses } from "../context.ts";
 import type { KeeperEvidence } from "../evidence.ts";
 import { limitsOf, mayDo } from "../limits.ts";
 import { decideKeeper } from "../policy.ts";
-import { hasQuorum } from "../quorum.ts";
+import { hasOtherCluster, hasQuorum } from "../quorum.ts";
 import { Reporter, type ReportOptions } from "../report.ts";
 import { rescueNeed } from "../rescue.ts";
 import { backoffOf, simulationKey } from "../retry.ts";
@@ -150,7 +150,7 @@ export class Keeper {
   /** Does what needs no evidence and no permission: reports the quorum, frees disk space, and begins an emergency backup. */
   async #reactAtOnce(site: Site, facts: Facts): Promise<void> {
     const situations = situationsOf(site, facts.observation, facts);
-    for (const situation of situations) this.#reporter.quorum(situation.database, hasQuorum(situation));
+    for (const situation of situations) this.#reporter.quorum(situation.database, hasQuorum(situation), hasOtherCluster(situation));
     // A plan moves files on purpose, and keeps them. A reboot inside the gate can wipe a disk like any other.
     if (facts.otherOperation !== undefined && facts.isGateHeld !== true) return;
     await removeStaleCopies(this.#options.workFolder);
