@@ -6,7 +6,11 @@ import type { Step } from "../plan/step.ts";
 export class UnusablePlanError extends PlanError {}
 
 /** A member's data has changed since the plan was made. Nothing needs a repair, but a new plan is required. */
-export class OutdatedPlanError extends UnusablePlanError {}
+export class OutdatedPlanError extends UnusablePlanError {
+  constructor(code: PlanError["code"], message: string, options: { readonly path?: string } = {}) {
+    super(code, message, { ...options, remedy: "start a new operation instead of resuming this one" });
+  }
+}
 
 /** The journal cannot be written. Its remedy includes the advice to resume, because it is also thrown between steps. */
 export class JournalWriteError extends PlanError {

@@ -36,7 +36,7 @@ export async function requireAll(checks: readonly HostCheck[], context: Context)
 
 /** Never rejects because a host or a server fails: that is an answer. Rejects if the caller's signal was raised. */
 export async function verify(check: HostCheck, context: Context): Promise<Verdict> {
-  return (await refusalOf(check, context))?.message;
+  return (await refusalOf(check, context))?.reason;
 }
 
 async function refusalOf(check: HostCheck, context: Context): Promise<PlanError | undefined> {

@@ -134,7 +134,6 @@ async function makeStandalone(
     if (stoppedBy === undefined)
       throw new OutdatedPlanError("INCONSISTENT", `${what}: the file has changed since the operation was planned`, {
         path: from,
-        remedy: "start a new operation instead of resuming this one",
       });
     throw new UnusablePlanError("INCONSISTENT", `${what}: ${stoppedBy.message}`, {
       path: from,
