@@ -19,7 +19,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { duration, print, size, table } from "../terminal/text.ts";
+import { count, duration, print, size, table } from "../terminal/text.ts";
 import { follow } from "./follow.ts";
 import { printLossRemedy, verdictOf } from "./report.ts";
 import { findSources, type Sources, type TakeFlags } from "./sources.ts";
@@ -115,6 +115,13 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   return reports.every(({ ok }) => ok) && doubts.size === 0 ? EXIT.good : EXIT.warning;
 }
 
+function conclusionOf(backups: number, reports: readonly VerifyReport[], warnings: readonly string[]): string {
+  const failed = reports.filter(({ ok }) => !ok).length;
+  const done = `Backed up ${count(backups, "database")}`;
+  if (failed > 0) return `${done}, but ${count(failed, "backup")} failed verification.`;
+  return warnings.length === 0 ? `${done}.` : `${done}, with ${count(warnings.length, "warning")}.`;
+}
+
 /** Without reports, all backups are known to be whole. */
 function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports: readonly VerifyReport[] = []): void {
   const rows = backups.map(({ path, manifest }, index) => {
@@ -128,6 +135,7 @@ function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports
       report?.ok === false ? verdictOf(report) : mayBeOld(manifest.source) ? "intact, may be stale" : "intact",
     ];
   });
+  print(terminal, `${conclusionOf(backups.length, reports, warnings)}\n`);
   terminal.out(table(terminal, HEAD, rows, { dispensable: ["from", "took", "size"] }));
   for (const warning of warnings) print({ ...terminal, out: terminal.err }, `warning: ${warning}\n`);
   for (const report of reports) {

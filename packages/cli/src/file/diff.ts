@@ -17,6 +17,8 @@ import { elementTexts, plainColumns, rowText } from "./text.ts";
 type Flags = { readonly site?: string; readonly json?: boolean };
 
 const SIGNS = { removed: "-", added: "+", changed: "~" } as const;
+/** The rows are streamed, so their number is known only at the end. */
+const HEADING = "The databases differ (- removed, + added, ~ changed):\n";
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
@@ -69,7 +71,7 @@ function printChanges([old, now]: [OpenFile, OpenFile], { json }: Flags, termina
   const rows = changedRows(old.file, now.file, { signal: terminal.signal });
   return json === true
     ? printJsonRows(terminal, rows, toJson, { database: a.name })
-    : printEach(terminal, rows, toText);
+    : printEach(terminal, rows, (row, at) => `${at === 0 ? HEADING : ""}${toText(row)}`);
 }
 
 function toJson({ names, ...row }: ChangedRow): object {

@@ -20,7 +20,7 @@ export const contentLost: FindingDefinition<"content-lost"> = {
     "Either no member has the original cluster any more (for example, all disks were wiped), at least 90% of the rows are gone, or committed Raft log entries are missing. An empty cluster looks healthy, but makes OVN delete the virtual network.",
   remedy: {
     kind: "inspect",
-    text: `Check that the site file lists the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\` to find the most recent database file or backup. ${TRAFFIC_AT_RISK} ${CONFIRM}`,
+    text: `${TRAFFIC_AT_RISK} Check that the site file lists the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\` to find the most recent database file or backup. ${CONFIRM}`,
   },
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,

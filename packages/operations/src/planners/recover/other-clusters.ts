@@ -134,7 +134,7 @@ export function comparisonOf({ key, servers, clusterId, options }: Situation): s
       `${totalRows ?? "?"}`,
       bornMs === undefined || began === "unknown" ? "?" : timeText(bornMs).slice(5, 16),
       lastWriteMs === undefined ? "?" : timeText(lastWriteMs).slice(5, 19),
-      namesOf(present.get(id) ?? []) || "none",
+      namesOf(present.get(id) ?? []) || "none left",
     ];
   });
   const table = [["cluster", "rows", "created (UTC)", "last write", "members"], ...lines];

@@ -21,15 +21,15 @@ export interface RecoverySummary {
 }
 
 export function summarize(decisions: readonly Decision[]): RecoverySummary {
-  const lines = (of: (decision: Decision) => readonly string[]): string[] =>
-    merged(decisions, (decision) => (of(decision).length === 0 ? [] : [{ text: of(decision).join("; ") }])).map(
+  const lines = (of: (decision: Decision) => readonly string[], separator = "; "): string[] =>
+    merged(decisions, (decision) => (of(decision).length === 0 ? [] : [{ text: of(decision).join(separator) }])).map(
       ({ text }) => text,
     );
   return {
     problems: lines(({ problems }) => problems),
     comparison: [...new Set(decisions.flatMap(({ comparison = [] }) => comparison))],
     actions: lines(actionsOf),
-    losses: lines(({ losses }) => losses),
+    losses: lines(({ losses }) => losses, ". Also lost: "),
     estimatedMs: estimateMs(decisions) + (decisions.some(replacesPods) ? PODS_MS : 0),
     questions: merged(decisions, ({ questions }) => byCause(questions)),
     warnings: merged(decisions, ({ warnings = [] }) => warnings.map(({ subject: _subject, ...warning }) => warning)),
