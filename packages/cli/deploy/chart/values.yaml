@@ -55,7 +55,8 @@ backups:
   # Takes a first backup during helm install. If the backup fails, the installation fails.
   atInstall: true
 
-# The volume for the keeper's saved state and the working files of a rebuild. Allow room for six copies of each database.
+# The volume for the keeper's saved state and the working files of a rebuild.
+# Allow room for one copy of each database per member, plus three more: six copies for three members.
 state:
   # Set to false to use an emptyDir instead of a PersistentVolumeClaim. The state then survives a power failure, but is lost
   # when the pod is deleted.

@@ -10,7 +10,7 @@ spec:
   selector: { app: ovnha }
   ports: [{ name: metrics, port: 9476, targetPort: metrics }]
 ---
-# The exporter and the keeper. They share a folder, so that the exporter can report the keeper's decisions.
+# The exporter and the keeper. They share a directory, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ovnha, namespace: "kube-system" }
@@ -56,7 +56,7 @@ spec:
       # The keeper first finishes a command that runs on a member.
       terminationGracePeriodSeconds: 300
       initContainers:
-        # The keeper refuses a folder that others can write to, as they often can to the top of a volume.
+        # The keeper refuses a directory that others can write to, as they often can to the top of a volume.
         - name: private-folder
           command:
             - sh

@@ -1,4 +1,4 @@
-# The exporter and the keeper. They share a folder, so that the exporter can report the keeper's decisions.
+# The exporter and the keeper. They share a directory, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
@@ -42,7 +42,7 @@ spec:
         {{- $volumes := ternary (list "state") (list "state" "backups") (empty (include "ovnha.backupDirectory" .)) }}
         {{- include "ovnha.setOwner" (dict "Values" .Values "volumes" $volumes) | nindent 8 }}
         {{- end }}
-        # The keeper refuses a folder that others can write to, as they often can to the top of a volume.
+        # The keeper refuses a directory that others can write to, as they often can to the top of a volume.
         - name: private-folder
           command:
             - sh
