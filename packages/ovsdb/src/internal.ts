@@ -2,4 +2,5 @@
 export { followAbort, unfollowAbort } from "./runtime/abort.ts";
 export * from "./arguments/index.ts";
 export { formatBytes } from "./error/format-bytes.ts";
+export { shellWord } from "./error/shell-word.ts";
 export { withRemedy } from "./error/with-remedy.ts";

@@ -2,7 +2,7 @@
  * Decides whether the servers of a member may start. A blocked server is missing from its quorum, so a finding refuses the
  * start only when starting would be worse. docs/operate/disk-guard.md gives the reason for each finding.
  */
-import { formatBytes } from "@ovnha/ovsdb/internal";
+import { formatBytes, shellWord } from "@ovnha/ovsdb/internal";
 import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
 import { type DirectoryRule, folderOf } from "@ovnha/cluster/core";
@@ -172,14 +172,14 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
       "OWNER",
       "warn",
       `is owned by ${directory.user ?? directory.uid}, but should be owned by ${owner.user}`,
-      `chown ${owner.user}:${owner.group} ${path}`,
+      `chown ${owner.user}:${owner.group} ${shellWord(path)}`,
     );
   if ((directory.mode & rule.forbiddenMode) !== 0)
     find(
       "MODE",
       "warn",
       `has mode ${octal(directory.mode)}, so other users can write to it`,
-      `chmod ${octal(directory.mode & ~rule.forbiddenMode)} ${path}`,
+      `chmod ${octal(directory.mode & ~rule.forbiddenMode)} ${shellWord(path)}`,
     );
   if (directory.freeBytes < rule.freeBytesMin)
     find(
@@ -203,7 +203,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
 
 function missingRemedy(rule: DirectoryRule): string {
   if (!rule.persistent)
-    return `no action is needed if the start script creates the directory, as ovn-ctl does. Otherwise run: mkdir -p ${rule.path}`;
+    return `no action is needed if the start script creates the directory, as ovn-ctl does. Otherwise run: mkdir -p ${shellWord(rule.path)}`;
   return "check that the file system is mounted, and that nothing deletes the directory at boot. Do not create an empty directory";
 }
 

@@ -2,6 +2,7 @@
  * Decides with whose rights files below a path may be changed. The user who owns a folder can replace everything in it by links at
  * any moment, so a process with more rights than that user must not follow such a path.
  */
+import { shellWord } from "@ovnha/ovsdb/internal";
 
 /** One folder or link on the way from `/` to a folder, as lstat(2) reports it. */
 export interface PathPart {
@@ -53,7 +54,7 @@ export function checkPath(parts: readonly PathPart[], { uids, gids }: Trusted): 
         kind: "refused",
         reason: `${path} is unsafe, because ${writers} can write to it and replace its files with links`,
         // The server may need this right until the folder belongs to its user.
-        remedy: `make the database server's user the owner, and then remove the write permission: chown USER ${path} && chmod ${others === undefined ? "g" : "o"}-w ${path}`,
+        remedy: `make the database server's user the owner, and then remove the write permission: chown USER ${shellWord(path)} && chmod ${others === undefined ? "g" : "o"}-w ${shellWord(path)}`,
       };
   }
   return { kind: "trusted" };

@@ -1,4 +1,5 @@
 /** What keeps a server from starting although its database file is intact. */
+import { shellWord } from "@ovnha/ovsdb/internal";
 import { diskOf } from "../observe/types.ts";
 import { advice, type Context, type FindingDefinition, type Subject } from "./definition.ts";
 import { inFile } from "./files-of.ts";
@@ -93,7 +94,7 @@ export const stalePidFile: FindingDefinition<"stale-pid-file"> = {
       const disk = diskOf(seen);
       if (disk?.process !== "stopped" || disk.stalePid === undefined) return [];
       const { path, pid } = disk.stalePid;
-      const text = `Run \`rm ${path}\` on the member's host, but do not kill process ${pid}. Then run \`ovnha recover\` to start the server.`;
+      const text = `Run \`rm ${shellWord(path)}\` on the member's host, but do not kill process ${pid}. Then run \`ovnha recover\` to start the server.`;
       const evidence = [inFile(member, `${path} points to process ${pid}, which does not have the database open`)];
       // Any other path would need quotes in a command.
       const isPlain = /^\/[\w./-]+$/.test(path);

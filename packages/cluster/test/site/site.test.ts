@@ -197,7 +197,7 @@ describe("on the disk", () => {
   });
 
   test("is refused if other users can write it", async () => {
-    await expect(readSite(write("open.yaml", 0o606))).rejects.toThrow(/0606.*chmod go-w/);
+    await expect(readSite(write("wide open.yaml", 0o606))).rejects.toThrow(/0606.*chmod go-w '.*wide open.yaml'/);
     await expect(readSite(folder)).rejects.toThrow(/is a directory/);
   });
 

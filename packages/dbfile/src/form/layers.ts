@@ -1,4 +1,5 @@
 /** The layers around a database, and the shell command that removes them. */
+import { shellWord } from "@ovnha/ovsdb/internal";
 import type { Compression, Form } from "./form.ts";
 
 /** `entry` is the name as the archive has it. */
@@ -13,10 +14,6 @@ export function entryName(stored: string): string {
   return parts.map((part) => (part === ".." ? "__" : part.replace(/\p{Cc}/gu, "_"))).join("/") || "_";
 }
 
-function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
 /**
  * Returns the command that writes what is inside to a new file in the current folder. The new name never is that of a database
  * which a server might use. `file` is the file on the disk, and `path` also names the entry.
@@ -27,14 +24,14 @@ export function unpackCommand(
   layers: readonly Layer[],
   { filter, tool }: Extract<Form, { readonly kind: "unopened" }>,
 ): string {
-  const source = quoted(file.startsWith("-") ? `./${file}` : file);
+  const source = shellWord(file.startsWith("-") ? `./${file}` : file);
   const target = `${path.slice(path.lastIndexOf("/") + 1)}.unpacked`;
-  if (tool === "7z" && layers.length === 0) return `7z x ${quoted(`-o${target}`)} ${source}`;
+  if (tool === "7z" && layers.length === 0) return `7z x ${shellWord(`-o${target}`)} ${source}`;
   const steps = layers.map((layer) => {
-    if (layer.form === "tar") return `tar -xOf - -- ${quoted(layer.entry)}`;
-    if (layer.form === "zip") return `unzip -p ${source} ${quoted(layer.entry.replace(/^-|[[*?\\]/g, "\\$&"))}`;
+    if (layer.form === "tar") return `tar -xOf - -- ${shellWord(layer.entry)}`;
+    if (layer.form === "zip") return `unzip -p ${source} ${shellWord(layer.entry.replace(/^-|[[*?\\]/g, "\\$&"))}`;
     return `${layer.form} -dc`;
   });
   const [first = "cat", ...rest] = [...steps, ...(filter?.split(" | ") ?? [])];
-  return `${[layers[0]?.form === "zip" ? first : `${first} < ${source}`, ...rest].join(" | ")} > ${quoted(target)}`;
+  return `${[layers[0]?.form === "zip" ? first : `${first} < ${source}`, ...rest].join(" | ")} > ${shellWord(target)}`;
 }

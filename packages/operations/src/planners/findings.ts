@@ -1,6 +1,7 @@
 /** Judges the sources and the hosts of a restore. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import { formatBytes } from "@ovnha/ovsdb/internal";
+import { quote } from "../plan/text.ts";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected } from "../plan/obstacles.ts";
 import { plural } from "../plan/plural.ts";
@@ -132,7 +133,7 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
     findings.refuse(
       "SOURCE_UNVERIFIED",
       `${path} has never been verified`,
-      `verify the backup first (\`ovnha backup verify ${path}\`)`,
+      `verify the backup first (\`ovnha backup verify ${quote(path)}\`)`,
     );
   const ageMs = nowMs - source.takenMs;
   if (ageMs > sourceAgeMsMax)

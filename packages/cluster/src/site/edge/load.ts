@@ -4,6 +4,7 @@ import { open } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, normalize, resolve } from "node:path";
 import { archiveOf } from "@ovnha/dbfile/stream";
+import { shellWord } from "@ovnha/ovsdb/internal";
 import { ClusterError } from "../../error.ts";
 import { textOfBytes } from "../../input/text.ts";
 import { parseSite } from "../parse.ts";
@@ -100,7 +101,7 @@ async function* trustedPieces(path: string, invalid: (what: string) => Error): A
   const writer = stats.isFile() ? otherWriter(stats) : undefined;
   if (writer !== undefined)
     throw invalid(
-      `${writer}, which is unsafe because ovnha runs commands from the site file. Review the file, make sure that you or root own it, and run: chmod go-w ${path}`,
+      `${writer}, which is unsafe because ovnha runs commands from the site file. Review the file, make sure that you or root own it, and run: chmod go-w ${shellWord(path)}`,
     );
   yield* file.createReadStream({ end: SITE_BYTES_MAX });
 }

@@ -2,7 +2,7 @@
 import { DATABASE_KEYS } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
-import { commandText } from "../../plan/text.ts";
+import { commandText, quote } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clientRows } from "../../survey/client-rows.ts";
@@ -33,7 +33,7 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
   if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
   const text = `the database is empty, but its newest backup has ${plural(rows, "row")} and a different cluster ID`;
   const remedy =
-    `if all disks were wiped, run \`ovnha restore ${backup.path} --accept source-cluster --accept still-alive\`. ` +
+    `if all disks were wiped, run \`ovnha restore ${quote(backup.path)} --accept source-cluster --accept still-alive\`. ` +
     "If the database is meant to be empty, run `ovnha backup take --accept rows-lost`";
   return [{ code: "NOT_HEALTHY", text, remedy }];
 }

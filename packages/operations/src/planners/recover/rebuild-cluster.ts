@@ -1,5 +1,6 @@
 /** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
 import { HERE } from "@ovnha/cluster/core";
+import { quote } from "../../plan/text.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
@@ -113,7 +114,7 @@ function noContent(situation: Situation): PlanFinding {
       ? `${other.path} is corrupt (${other.problems[0]}). Look for an intact backup (\`ovnha backup verify\`)`
       : other &&
         "the newest backup has a different cluster ID, which can happen after a rebuild. " +
-          `If the backup is from this site, run \`ovnha restore ${other.path}\``,
+          `If the backup is from this site, run \`ovnha restore ${quote(other.path)}\``,
     handMade &&
       `ovnha cannot tell the age or origin of files without a backup manifest (${handMade}). ` +
         "To use such a file, run `ovnha restore FILE`",

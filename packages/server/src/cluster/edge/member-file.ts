@@ -15,6 +15,7 @@ import { dirname } from "node:path";
 import { parseRecordHeader } from "@ovnha/dbfile/core";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
+import { shellWord } from "@ovnha/ovsdb/internal";
 import { lockFile } from "../../file/edge/lock.ts";
 import { createAnew, sha1Hex, syncFolder, warnTorn, writeRecord } from "../../file/edge/record.ts";
 import type { Disk, OpenFile } from "./disk.ts";
@@ -57,7 +58,7 @@ function readImage(path: string): { readonly image: DiskImage; readonly end: num
     if (header === undefined || body.length < header.bodyBytes || sha1Hex(body) !== header.sha1) {
       // No JSON text of a record has a line feed before its end, so this finds every later record.
       if (records.length > 0 && !bytes.includes("\nOVSDB CLUSTER ", end)) break;
-      throw new Error(`${path} is corrupt at byte ${end}; check it with: ovnha file inspect ${path}`);
+      throw new Error(`${path} is corrupt at byte ${end}; check it with: ovnha file inspect ${shellWord(path)}`);
     }
     if (header.magic !== "CLUSTER")
       throw new Error(`${path} is not a clustered database file; create one with: ovsdb-tool create-cluster`);
