@@ -1,5 +1,6 @@
 /** Snapshots of typical output at 80 columns. After a wording change, run vitest with --update and review the diff. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { assess } from "@ovnha/cluster/core";
 import { temporaryFolder } from "@ovnha/testkit";
@@ -54,4 +55,25 @@ test("backup rotate", async () => {
   }
   const output = await outputOf("backup", "rotate", directory, "--keep", "last=2", "--yes");
   await expect(output).toMatchFileSnapshot("wording/backup-rotate.txt");
+});
+
+test("the backup and file commands start with their conclusion", async () => {
+  const directory = temporaryFolder();
+  const [file, other] = [writeStream(temporaryFolder(), [1]), writeStream(temporaryFolder(), [1, 2])];
+  const damaged = join(temporaryFolder(), "damaged.db");
+  writeFileSync(damaged, `${readFileSync(file, "utf8")}not a record\n`);
+  const firstLines = [];
+  for (const args of [
+    ["backup", "take", "--file", file, "--into", directory],
+    ["backup", "list", directory],
+    ["backup", "rotate", directory, "--keep", "last=2"],
+    ["backup", "verify", directory],
+    ["backup", "verify", file, damaged],
+    ["backup", "rehearse", damaged],
+    ["file", "inspect", file],
+    ["file", "inspect", file, damaged],
+    ["file", "diff", file, other],
+  ])
+    firstLines.push(`${args[0]} ${args[1]}: ${(await outputOf(...args)).split("\n")[0]}\n`);
+  await expect(firstLines.join("")).toMatchFileSnapshot("wording/conclusions.txt");
 });

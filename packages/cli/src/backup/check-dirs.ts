@@ -98,13 +98,15 @@ const ORDER = { refuse: 0, warn: 1, note: 2 } as const;
 function printResult(terminal: Terminal, result: CheckedDirectories, servers: string): void {
   const line = ({ severity, code, message, remedy }: CheckFinding): string =>
     `${LABELS[severity]} ${code}: ${message}\n  remedy: ${remedy}\n`;
+  const remembered = result.remembered ? " The member's identity was saved." : "";
+  const verdict = result.fit ? `the ${servers} may start.${remembered}` : `do NOT start the ${servers}.`;
+  print(terminal, `${result.host}: ${verdict}\n`);
   const findings = result.findings.toSorted((a, b) => ORDER[a.severity] - ORDER[b.severity]);
   for (const finding of findings) print(terminal, line(finding));
   for (const text of result.fine) print(terminal, `ok ${text}\n`);
-  const remembered = result.remembered ? " The member's identity was saved." : "";
   const [spared] = result.fit ? [] : result.fitDatabases;
   if (spared !== undefined)
     print(terminal, `${DATABASE_NAMES[spared]} passed the check. To check only this database, add: --db ${spared}\n`);
-  const verdict = result.fit ? `the ${servers} may start.${remembered}` : `do NOT start the ${servers}.`;
-  print(terminal, `${result.host}: ${verdict}\n`);
+  // `systemctl status` shows only the last lines of a failed start.
+  if (!result.fit) print(terminal, `${result.host}: ${verdict}\n`);
 }

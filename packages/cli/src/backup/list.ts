@@ -9,7 +9,7 @@ import { completeCommand } from "../report/advice.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { print, size, table } from "../terminal/text.ts";
+import { count, print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
 import { printContinuous } from "./list-continuous.ts";
 
@@ -29,8 +29,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (given: string | undefined, { json, site }: { readonly json?: boolean; readonly site?: string }) => {
       const folder = await backupFolder(given, terminal, site);
       const found = await searchBackups(folder, { signal: terminal.signal });
-      const isGood = found.broken.length === 0 && found.backups.every(({ damagedAt }) => damagedAt === undefined);
-      end(isGood ? EXIT.good : EXIT.warning);
+      const unusable = found.broken.length + found.backups.filter(({ damagedAt }) => damagedAt !== undefined).length;
+      end(unusable === 0 ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { folder, ...found });
       const take = completeCommand("ovnha backup take", site === undefined ? {} : { site });
       const rows = found.backups.map(({ path, manifest, verified, damagedAt }) => [
@@ -43,7 +43,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         damagedAt === undefined ? (verified?.level ?? "no") : "DAMAGED",
         relative(folder, path),
       ]);
-      if (rows.length > 0) terminal.out(table(terminal, HEAD, rows, { dispensable: DISPENSABLE }));
+      if (rows.length > 0) {
+        const total = count(rows.length + found.broken.length, "backup");
+        print(terminal, `Found ${total}${unusable === 0 ? "" : `, ${unusable} unusable`}.\n`);
+        terminal.out(table(terminal, HEAD, rows, { dispensable: DISPENSABLE }));
+      }
       if (found.continuous !== undefined) printContinuous(terminal, folder, found.continuous);
       if (found.handMade.length > 0) printHandMade(terminal, found.handMade);
       else if (rows.length === 0 && found.continuous === undefined)

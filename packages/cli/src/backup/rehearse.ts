@@ -61,13 +61,20 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     });
 }
 
-function printRehearsal(terminal: Terminal, { report, server, steps, restoreMs, difference }: Rehearsal): void {
+/** Each backup gets its own conclusion, which is printed as soon as its test ends. */
+function conclusionOf({ ok, server }: Rehearsal): string {
+  if (!ok) return "Restore test FAILED:";
+  return server === undefined
+    ? "Restore test skipped: ovsdb-server is not installed here, so the backup was only verified, not restored."
+    : "Restore test passed:";
+}
+
+function printRehearsal(terminal: Terminal, rehearsal: Rehearsal): void {
+  const { report, server, steps, restoreMs, difference } = rehearsal;
+  print(terminal, `${conclusionOf(rehearsal)}\n`);
   printReport(terminal, report);
   if (!report.ok && steps.length === 0) return;
-  if (server === undefined) {
-    print(terminal, "ovsdb-server is not installed here, so the backup was only verified, not restored.\n");
-    return;
-  }
+  if (server === undefined) return;
   const rows = steps.map(({ name, durationMs }) => [STEPS[name], duration(durationMs)]);
   if (rows.length > 0) terminal.out(table(terminal, ["step", "took"], rows, { indent: "  " }));
   if (restoreMs !== undefined && difference !== undefined)

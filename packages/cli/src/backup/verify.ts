@@ -6,6 +6,7 @@ import { resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
+import { count, print } from "../terminal/text.ts";
 import { chosenBackups } from "./folder.ts";
 import { withInput } from "./input.ts";
 import { exitOfReports, printReport } from "./report.ts";
@@ -40,10 +41,17 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const isCompared = live === undefined || reports.some((report) => report.live !== undefined);
       end(ok ? (isCompared ? EXIT.good : EXIT.unknown) : exitOfReports(reports));
       if (flags.json === true) return printJson(terminal, { ok, backups: reports });
+      print(terminal, `${conclusionOf(reports)}\n`);
       for (const report of reports) printReport(terminal, report);
       if (!isCompared)
         terminal.err(
           "ovnha: --live compared nothing, because the running servers have none of the databases in these backups\n",
         );
     });
+}
+
+function conclusionOf(reports: readonly VerifyReport[]): string {
+  const failed = reports.filter(({ ok }) => !ok).length;
+  const all = count(reports.length, "backup");
+  return failed === 0 ? `Verification passed for ${all}.` : `Verification did not pass for ${failed} of ${all}.`;
 }

@@ -8,7 +8,7 @@ import { completeCommands } from "../report/advice.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, resolveSite, siteArguments } from "../site/site.ts";
-import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { addConfirmOptions, confirm, type ConfirmFlags, REFUSED_HEADLINE } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
@@ -68,7 +68,7 @@ function planText({ conversions, blockers }: ConversionPlan): string {
     ...(removes.length > 0 ? [`  Empty tables or columns that will be removed: ${removes.join(", ")}`] : []),
   ]);
   for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
-  if (blockers.length > 0) lines.push("Nothing was changed.");
+  if (blockers.length > 0) lines.unshift(REFUSED_HEADLINE);
   else if (conversions.length === 0) lines.push("Nothing to convert: the databases already use the installed schemas.");
   else lines.push("A backup is taken first. The conversion makes all clients download the databases again.");
   return lines.map((line) => `${visibleLine(line)}\n`).join("");

@@ -7,7 +7,7 @@ import { forwarded } from "@ovnha/ovsdb/internal";
 import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
-import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { addConfirmOptions, confirm, type ConfirmFlags, REFUSED_HEADLINE } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -35,7 +35,7 @@ export async function operate(
   const isRefused = plan.blockers.length > 0;
   const brief = isRefused || plan.workFolder !== undefined;
   const show = (to: Terminal): void => print(to, completeCommands(renderPlan(plan, { brief }), flags));
-  if (!isJson && isRefused) print(terminal, "Refused for the reasons below. Nothing was changed.\n\n");
+  if (!isJson && isRefused) print(terminal, `${REFUSED_HEADLINE}\n\n`);
   if (!isJson) show(terminal);
   if (isRefused || plan.isDone || plan.steps.length === 0) {
     if (isJson) printJson(terminal, { plan });
@@ -48,19 +48,12 @@ export async function operate(
     if (declined === EXIT.warning) terminal.onOutcome?.("declined");
     else if (plan.warnings.length > 0) terminal.onOutcome?.("warned");
     if (isJson) printJson(terminal, { plan });
-    else printDryRun(terminal, flags);
     return declined;
   }
   const code = await carryOut(plan, flags, terminal, options);
   // A restore ends with its own next steps.
   if (code === EXIT.good && !isJson && plan.kind !== "restore") printStatusCommand(terminal, flags);
   return code;
-}
-
-/** Says how to run the plan that a dry run has printed. The deprecated commands have no `--dry-run` to leave out. */
-export function printDryRun(terminal: Terminal, { dryRun }: ConfirmFlags): void {
-  if (dryRun === true && terminal.isDeprecated !== true)
-    print(terminal, "\nTo run this plan, repeat the command without --dry-run.\n");
 }
 
 export function printStatusCommand(terminal: Terminal, flags: SiteFlags): void {
@@ -221,6 +214,8 @@ function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site,
   const { clients = [], members = [], workFolder, id, kind } = plan;
   const say = (text: string): void => print(terminal, `${text}\n`);
   say("Done.");
+  if (kind === "leave")
+    say("If the member has now left all databases, disable its database services, and remove it from the site file.");
   const tasks = plan.warnings.filter(({ code }) => code === "AFTER_JOIN");
   if (tasks.length > 0) say("Next steps:");
   for (const { text, remedy } of tasks) say(completeCommands(`  - ${text}\n    → ${remedy}`, flags));

@@ -124,8 +124,10 @@ export function printEnd(
 ): void {
   const say = (text: string): void => print(terminal, `${completeCommands(text, flags)}\n`);
   for (const note of result.notes) say(note);
-  if (result.outcome === "undone" || (result.outcome === "done" && plan.undoes !== undefined))
-    return say("Undone. Servers that the recovery started with their existing database files were left running.");
+  if (result.outcome === "undone" || (result.outcome === "done" && plan.undoes !== undefined)) {
+    say("Undone. Servers that the recovery started with their existing database files were left running.");
+    return printStatusCommand(terminal, flags);
+  }
   if (result.outcome === "stopped") return printStopped(terminal, plan, result, flags, causes);
   if (plan.steps.some(({ phase }) => phase === "move away"))
     say(`Old files are kept in ${asideName(site, plan.id)}/old in the database directory.`);

@@ -16,7 +16,7 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { type ChangeFlags, executeShown, exitOf, printDryRun, resultJson } from "./operate.ts";
+import { type ChangeFlags, executeShown, exitOf, resultJson } from "./operate.ts";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "./recover-facts.ts";
 import { isAwaited, printEnd, printQuestions, printSummary } from "./recover-text.ts";
 import { addStageOptions, type StageFlags } from "./restore-parts.ts";
@@ -75,7 +75,6 @@ async function recover(flags: Flags, terminal: Terminal): Promise<number> {
   const idle = plan.blockers.length > 0 ? EXIT.warning : plan.isDone ? EXIT.good : undefined;
   const code = idle ?? (await confirm(terminal, flags, question, show));
   if (code === undefined) return run(prepared, flags, terminal);
-  if (idle === undefined && flags.json !== true) printDryRun(terminal, flags);
   if (flags.json === true) printJson(terminal, { plan, causes, notices });
   else if (state === undefined) printQuestions(terminal, [...new Set([...plan.blockers, ...beforeWait(plan)])], flags);
   return code;

@@ -33,6 +33,7 @@ import { print as printText } from "../terminal/text.ts";
 import { isChartBackup, reachBackups } from "./chart-backups.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
 import { acceptedCodes, addStageOptions, freshBackup, type StageFlags } from "./restore-parts.ts";
+import { printProgress } from "./restore-status.ts";
 import { SourcesAt } from "./restore-at.ts";
 import { inputFolder, releaseInput } from "./restore-input.ts";
 import { reachFiles } from "./workloads.ts";
@@ -213,7 +214,8 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   const steps = Object.fromEntries(state.steps);
   const show = (to: Terminal): void =>
     flags.undo === undefined ? printText(to, renderPlan(plan, { brief: true, state })) : printUndo(to, plan, state);
-  if (!isJson) show(terminal);
+  if (!isJson && flags.status !== undefined) printProgress(terminal, plan, state, workFolder);
+  else if (!isJson) show(terminal);
   const print = (): void => {
     if (isJson) printJson(terminal, { plan, steps, events });
   };

@@ -9,7 +9,7 @@ import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
 import { moment } from "../terminal/arguments.ts";
-import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confirm.ts";
+import { addConfirmOptions, confirm, type ConfirmFlags, REFUSED_HEADLINE } from "../terminal/confirm.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -91,7 +91,7 @@ function planText({ found, rows, references, blockers, warnings, next }: Undelet
   lines.push(...warnings.map((text) => `warning: ${text}`));
   if (next !== undefined) lines.push(`warning: ${next.text}`);
   for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
-  if (blockers.length > 0) lines.push("Nothing was written.");
+  if (blockers.length > 0) lines.unshift(REFUSED_HEADLINE);
   return lines.map((line) => `${visibleLine(line)}\n`).join("");
 }
 

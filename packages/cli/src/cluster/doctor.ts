@@ -33,6 +33,13 @@ type Flags = SiteFlags &
     readonly json?: boolean;
   };
 
+const COMPARISONS = {
+  equal: "equal",
+  different: "DIFFERENT",
+  moving: "no result, because the data kept changing. Try again when there are fewer writes",
+  unknown: "no result, because too few members could be read",
+} as const;
+
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addSiteOptions(command).option("--history <file>", "load and save observations between runs in this file");
   addRiskOption(command, "confirm an intended rebuild or deletion", ["content-lost"])
@@ -88,7 +95,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
     for (const { database, type } of contents)
-      print(terminal, `${database}: data comparison between members: ${type}\n`);
+      print(terminal, `${database}: data comparison between members: ${COMPARISONS[type]}\n`);
     const others = notices.filter((notice) => notice !== rejected);
     printConclusion(terminal, { ...report, notices: others }, conclusion, `(checked ${count(samples, "time")}).`);
     printUnprotected(terminal, unprotected ?? []);

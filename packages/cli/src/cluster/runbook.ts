@@ -11,6 +11,8 @@ import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { wrap } from "../terminal/wrap.ts";
 
 type Runbook = ReturnType<typeof runbook>;
 type Flags = RecoveryFlags & { readonly markdown?: boolean; readonly onePage?: boolean; readonly json?: boolean };
@@ -19,6 +21,9 @@ const HELP = `
 To prepare for an outage, create the one-page runbook and print it from a
 browser. This needs only the site file, and does not contact the cluster:
   ovnha runbook --one-page > runbook.html`;
+
+/** Any detail line of a step, unless its label marks it as prose. */
+const COMMAND_LINE = /^ {7}(?!(?:needs|note|until|undo) {2})/;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addRecoveryOptions(command)
@@ -47,9 +52,18 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const survey = await surveyRecovery(withBackups, known).finally(terminal.progress.clear);
       const book = completeAdvice(runbook(site, survey, { stopped: flags.stopped }), flags);
       if (flags.json === true) printJson(terminal, { runbook: book });
-      else terminal.out(renderRunbook(book, flags.markdown === true ? "markdown" : "text"));
+      else if (flags.markdown === true) terminal.out(renderRunbook(book, "markdown"));
+      else terminal.out(wrapRunbook(terminal, book));
       end(exitOfHealth(book.health));
     });
+}
+
+/** Returns the runbook as text with its prose wrapped. Shell commands stay on one line, so that they can be pasted. */
+export function wrapRunbook(terminal: Pick<Terminal, "isTerminal" | "columns">, book: Runbook): string {
+  return renderRunbook(book, "text")
+    .split("\n")
+    .map((line) => (COMMAND_LINE.test(line) ? line : wrap(terminal, line)))
+    .join("\n");
 }
 
 /** Adds the user's site options to the summary and the notes. Steps contain shell commands, which must stay unchanged. */

@@ -13,8 +13,8 @@ import { onFile } from "../backup/on-file.ts";
 const HELP = `
 Checks every record of the file. This is safe while the server is running.`;
 
-const REFUSAL_ADVICE = `
-Do not delete a refused file. If it is a backup, use another backup. If it is a member's database file, check that member's cluster with \`ovnha doctor\`.
+const ADVICE = `
+Do not delete a damaged or refused file. If it is a backup, use another backup. If it is a member's database file, check that member's cluster with \`ovnha doctor\`.
 `;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
@@ -26,11 +26,13 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const files: Inspection[] = [];
       for (const { path } of await databaseFiles(paths, terminal))
         files.push(await onFile(path, () => inspectFile(path, terminal.signal)));
-      const isGood = files.every(({ damage, refusal }) => damage === undefined && refusal === undefined);
-      end(isGood ? EXIT.good : EXIT.warning);
+      const bad = files.filter(({ damage, refusal }) => damage !== undefined || refusal !== undefined).length;
+      end(bad === 0 ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { files });
+      const all = count(files.length, "file");
+      print(terminal, bad === 0 ? `No problems found in ${all}.\n\n` : `Found problems in ${bad} of ${all}.\n\n`);
       print(terminal, files.map(inspectionText).join("\n"));
-      if (files.some(({ refusal }) => refusal !== undefined)) print(terminal, REFUSAL_ADVICE);
+      if (bad > 0) print(terminal, ADVICE);
     });
 }
 

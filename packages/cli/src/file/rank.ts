@@ -46,6 +46,13 @@ function byDatabase(files: readonly NamedFile[]): Map<string, string[]> {
 }
 
 function printRanking(terminal: Terminal, { files, missing, majority, best }: Ranking): void {
+  const { bold } = colours(terminal);
+  print(
+    terminal,
+    best === undefined
+      ? "None of these files can be used to rebuild the cluster.\n"
+      : `Best file to recover from: ${bold(best.path)}\n`,
+  );
   if (missing.length > 0) {
     const warning = majority
       ? ""
@@ -55,13 +62,6 @@ function printRanking(terminal: Terminal, { files, missing, majority, best }: Ra
       `No usable file was given for ${missing.length === 1 ? "server" : "servers"} ${missing.join(", ")}.${warning}\n`,
     );
   }
-  const { bold } = colours(terminal);
-  print(
-    terminal,
-    best === undefined
-      ? "None of these files can be used to rebuild the cluster.\n"
-      : `Best file to recover from: ${bold(best.path)}\n`,
-  );
   const rows = files.map((file) => [
     String(file.rank ?? "-"),
     file.fitness,

@@ -74,6 +74,7 @@ async function runOne(name: string, given: Scenario, options: Options, terminal:
     else if (file.endsWith(".ndjson"))
       writeOutput(file, run.trace.map((event) => `${JSON.stringify(event)}\n`).join(""));
     else writeOutput(file, simulatorPage({ scenario, seed }));
+    if (options.json !== true) terminal.out(`Written: ${file}\n`);
   }
   if (run.isTraceCut) warn("The run has too many events, so its trace is truncated. Shorten the run with --until.\n");
   if (options.json !== true && write.length === 0) {

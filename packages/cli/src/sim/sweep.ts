@@ -102,6 +102,8 @@ function printSweep(terminal: Terminal, result: Sweep, isChecked: boolean): void
   const { dim, red, green } = colours(terminal);
   const say = (text: string): void => print(terminal, `${text}\n`);
   if (result.seeds === 0) return say("Interrupted before the first run finished.");
+  if (result.failedCount > 0 || result.failures.length > 0) say(red("Some results are unexpected."));
+  else if (isChecked) say(green("All runs ended as expected."));
   const words = Object.entries(result.words).filter(([, number]) => number > 0);
   say(
     `${words.map(([word, number]) => `${verdictInColour(terminal, word as "safe")} ${number}`).join("   ")}   ${dim(`of ${count(result.seeds, "run")}, ${result.scenario}, OVS ${result.profile}`)}\n`,
@@ -116,6 +118,5 @@ function printSweep(terminal: Terminal, result: Sweep, isChecked: boolean): void
   for (const { seed, failures } of result.failed) say(`${red("unexpected")} seed ${seed}: ${failures.join("; ")}`);
   if (result.failedCount > result.failed.length)
     say(`${red("unexpected")} and ${count(result.failedCount - result.failed.length, "more seed")}`);
-  if (isChecked && result.failedCount === 0 && result.failures.length === 0) say(green("as expected"));
   if (terminal.signal.aborted) say(`Interrupted: these results cover ${count(result.seeds, "run")}.`);
 }

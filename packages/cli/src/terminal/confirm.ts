@@ -5,6 +5,9 @@ import type { Terminal } from "./terminal.ts";
 
 export type ConfirmFlags = { readonly yes?: boolean; readonly dryRun?: boolean; readonly json?: boolean };
 
+/** The first line of a plan that cannot run. */
+export const REFUSED_HEADLINE = "Refused for the reasons below. Nothing was changed.";
+
 export function addConfirmOptions(command: Command): Command {
   return command
     .option("--yes", "skip confirmation (required without a terminal)")
@@ -22,7 +25,12 @@ export async function confirm(
   question: string,
   show: (to: Terminal) => void,
 ): Promise<number | undefined> {
-  if (dryRun === true) return EXIT.good;
+  if (dryRun === true) {
+    // The deprecated commands have no --dry-run to leave out.
+    if (json !== true && terminal.isDeprecated !== true)
+      terminal.out("\nTo run this plan, repeat the command without --dry-run.\n");
+    return EXIT.good;
+  }
   if (yes === true) return undefined;
   if (terminal.ask === undefined) {
     terminal.err(

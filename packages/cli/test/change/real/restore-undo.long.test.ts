@@ -25,6 +25,6 @@ test.skipIf(realOvs() === "skip")("a restore names unused copies, and its undo w
   expect(code, output).toBe(0);
   expect(rows.some((row) => row?.leader === true && row.connected)).toBe(true);
   expect(output).toMatch(/OVN_Northbound is working again\nUndone/);
-  expect(output).not.toMatch(/moved \S+ to |nothing to undo/);
+  expect(output).not.toMatch(/moved \S+ to /);
   expect(output.split("\n").length).toBeLessThan(30);
 });
