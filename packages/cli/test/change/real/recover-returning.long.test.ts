@@ -64,6 +64,7 @@ describe.skipIf(realOvs() === "skip")("members that were left out of a rebuild",
     expect(await execute(plan, { site: lab.site, takesBack: true })).toMatchObject({
       step: "stop-accidental",
       isOutdated: true,
+      remedy: expect.not.stringMatching(/\bresume\b/),
     });
     const said = await expectRun(lab, "recover --yes", 1);
     expect(said).toMatch(

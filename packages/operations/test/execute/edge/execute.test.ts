@@ -99,6 +99,7 @@ describe("executing a plan", () => {
       step: "do.2",
       canResume: true,
       canUndo: true,
+      remedy: expect.stringContaining("resume or undo"),
     });
     const stored = await readOperation(workFolder);
     expect(stored.plan).toEqual(plan);
@@ -118,6 +119,7 @@ describe("executing a plan", () => {
       outcome: "stopped",
       canResume: false,
       canUndo: false,
+      remedy: expect.stringContaining("run the command again"),
     });
   });
 
