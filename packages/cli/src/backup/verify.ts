@@ -41,7 +41,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const isCompared = live === undefined || reports.some((report) => report.live !== undefined);
       end(ok ? (isCompared ? EXIT.good : EXIT.unknown) : exitOfReports(reports));
       if (flags.json === true) return printJson(terminal, { ok, backups: reports });
-      print(terminal, `${conclusionOf(reports)}\n`);
+      print(terminal, `${conclusionOf(reports, isCompared)}\n`);
       for (const report of reports) printReport(terminal, report);
       if (!isCompared)
         terminal.err(
@@ -50,8 +50,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     });
 }
 
-function conclusionOf(reports: readonly VerifyReport[]): string {
+function conclusionOf(reports: readonly VerifyReport[], isCompared: boolean): string {
   const failed = reports.filter(({ ok }) => !ok).length;
   const all = count(reports.length, "backup");
-  return failed === 0 ? `Verification passed for ${all}.` : `Verification did not pass for ${failed} of ${all}.`;
+  if (failed > 0) return `Verification did not pass for ${failed} of ${all}.`;
+  return `Verification passed for ${all}${isCompared ? "" : ", but the live comparison was not possible"}.`;
 }

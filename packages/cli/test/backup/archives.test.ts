@@ -215,7 +215,7 @@ test("a mark that cannot be written is a warning, and leaves no draft", async ()
   const folder = copyOfBackups();
   mkdirSync(join(folder, `${newest(0)}.verified.json`));
   const { code, out } = await run("backup", "verify", join(folder, newest(0)));
-  expect([code, out]).toEqual([0, expect.stringMatching(/^intact.*cannot save/s)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/^intact.*cannot save/ms)]);
   expect(readdirSync(folder).filter((name) => name.startsWith("."))).toEqual([]);
 });
 

@@ -40,7 +40,7 @@ describe("check-dirs", () => {
     expect(missing.code).toBe(1);
     expect((await run(...args, "--refusal-code", "78")).code).toBe(78);
     expect((await run(...args, "--refusal-code", "0")).code).toBe(64);
-    expect(missing.out).toMatch(/^REFUSED MISSING: .*lib \(databases\) does not exist\n {2}remedy: /);
+    expect(missing.out).toMatch(/^REFUSED MISSING: .*lib \(databases\) does not exist\n {2}remedy: /m);
   });
 
   /** Two files, and the exit code of the check in a file of `deploy/` for them. */

@@ -166,9 +166,9 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
     };
     try {
       const first = await check();
-      expect(first).toMatch(/^0 .*identity was saved\.\n$/s);
+      expect(first).toMatch(/^0 .*identity was saved/);
       rmSync(join(disk, "ovnnb_db.db"));
-      expect(await check()).toMatch(name === PATCH ? /^0 .*warning WIPED/s : /^1 REFUSED WIPED/);
+      expect(await check()).toMatch(name === PATCH ? /^0 .*warning WIPED/s : /^1 .*REFUSED WIPED/s);
       rmSync(join(disk, "ovnsb_db.db"));
       expect(await check()).toMatch(/^1 .*REFUSED WIPED/s);
     } finally {

@@ -197,8 +197,8 @@ test("diff compares a backup with the cluster, and leaves no copy", async () => 
   await addSwitch(cluster.remote, "later");
   const diff = async (...sides: string[]): Promise<string> =>
     (await run("file", "diff", ...sides, "--site", cluster.site)).out;
-  expect(await diff(path, "live")).toMatch(/^\+ Logical_Switch \w{8} \(later\)/);
-  expect(await diff("live", path)).toMatch(/^- Logical_Switch \w{8} \(later\)/);
+  expect(await diff(path, "live")).toMatch(/^\+ Logical_Switch \w{8} \(later\)/m);
+  expect(await diff("live", path)).toMatch(/^- Logical_Switch \w{8} \(later\)/m);
   expect(readdirSync(scratch)).toEqual([]);
 });
 

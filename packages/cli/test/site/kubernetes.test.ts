@@ -100,10 +100,7 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     expect((await init("--context", "lab")).profile.values["namespace"]).toBe("ovn");
     expect((await init("-n", "ovn")).members[0]?.tools).not.toHaveProperty("context");
     const { code, err } = await ovnha("status");
-    expect([code, err.replace(/\s+/g, " ")]).toEqual([
-      64,
-      expect.stringMatching(/prod .*ovn-central .*kube-system/),
-    ]);
+    expect([code, err.replace(/\s+/g, " ")]).toEqual([64, expect.stringMatching(/prod .*ovn-central .*kube-system/)]);
   });
 
   it("takes the options before the command too, and repeats them in its advice", async () => {

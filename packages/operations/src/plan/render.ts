@@ -117,14 +117,11 @@ export interface StepOptions {
   readonly lines?: readonly string[] | undefined;
 }
 
-/** Labels for the step states whose stored names are not clear on their own. */
-const STATE_LABELS: Readonly<Record<string, string>> = { begun: "unfinished", "undo begun": "undo unfinished" };
-
 /** The lines of one step. */
 export function stepLines(style: Style, number: number, step: Step, options: StepOptions = {}): string[] {
   const { brief, now, clients = [] } = options;
   const isYours = step.do.some(({ kind }) => kind === "tell") && isByHand(step);
-  const label = isYours ? "[manual] " : now === undefined || now === "waiting" ? "" : `[${STATE_LABELS[now] ?? now}] `;
+  const label = isYours ? "[manual] " : now === undefined || now === "waiting" ? "" : `[${now}] `;
   const lines = [style.step(number, `${label}${step.title}`, markOf(step))];
   if (isYours) return [...lines, ...clients.map((client) => style.detail("run", clientText(client), true))];
   if (brief === true) return lines;

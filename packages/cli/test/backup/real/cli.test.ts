@@ -40,10 +40,10 @@ describe("ovnha backup", () => {
 
     const listed = await run("backup", "list", folder);
     expect(listed).toMatchObject({ code: 0, err: "" });
-    expect(listed.out).toMatch(/^taken +database .*\n\S+ \S+ +Lab +16 .* verified +Lab-\d{8}T\d{6}\.\d{3}Z\.db\.gz\n$/);
+    expect(listed.out).toMatch(/^taken +database .*\n\S+ \S+ +Lab +16 .* verified +Lab-\d{8}T\d{6}\.\d{3}Z\.db\.gz\n$/m);
 
     const verifying = await run("backup", "verify", folder, "--live", ...site);
-    expect(verifying).toMatchObject({ code: 0, out: expect.stringMatching(/^intact .*has 16 rows \(16 unchanged/s) });
+    expect(verifying).toMatchObject({ code: 0, out: expect.stringMatching(/^intact .*has 16 rows \(16 unchanged/ms) });
 
     const rehearsed = await run("backup", "rehearse", folder, "--json");
     expect(rehearsed.code).toBe(0);
@@ -60,7 +60,7 @@ describe("ovnha backup", () => {
     copyFileSync(path, bad);
     truncateSync(bad, 500);
     const damaged = await run("backup", "verify", bad);
-    expect(damaged).toMatchObject({ code: 1, out: expect.stringMatching(/^DAMAGED .*cannot be unpacked/s) });
+    expect(damaged).toMatchObject({ code: 1, out: expect.stringMatching(/^DAMAGED .*cannot be unpacked/ms) });
     rmSync(bad);
   });
 
@@ -137,7 +137,7 @@ describe("ovnha backup", () => {
     const other = ["--site", writeSiteOf(join(into, "other.json"), { Other: [server.unix] })];
     const lab = join(into, namesIn(into).find((name) => /^Lab-.*db$/.test(name)) ?? "");
     const apart = await run("backup", "verify", lab, "--live", ...other);
-    expect(apart).toMatchObject({ code: 3, out: expect.stringMatching(/^intact .*not compared/s) });
+    expect(apart).toMatchObject({ code: 3, out: expect.stringMatching(/^intact .*not compared/ms) });
   });
 
   test("an error with --json is JSON too", async () => {

@@ -73,7 +73,7 @@ describe.skipIf(realOvs() !== "present").sequential("an archive in a pipe", { ti
     must(take);
     expect(sh(take, BROKEN).code).toBe(3);
     expect(JSON.parse(must("restic snapshots --json"))).toHaveLength(1);
-    expect(must(verify)).toMatch(/^intact .*OVN_Northbound/);
+    expect(must(verify)).toMatch(/^intact .*OVN_Northbound/m);
   });
 
   test.skipIf(lacks("rclone"))("the recipe for rclone encrypts a good backup, and names no failed one", () => {
@@ -82,7 +82,7 @@ describe.skipIf(realOvs() !== "present").sequential("an archive in a pipe", { ti
     must(take);
     expect(sh(take, BROKEN).code).toBe(1);
     expect(must("rclone lsf vault:whole")).toMatch(/^\d{8}T\d{6}Z\.tar\n$/);
-    expect(must(verify)).toMatch(/^intact .*OVN_Northbound/);
+    expect(must(verify)).toMatch(/^intact .*OVN_Northbound/m);
     expect(sh('grep -r OVN_Northbound "$STORE"').code).toBe(1);
   });
 

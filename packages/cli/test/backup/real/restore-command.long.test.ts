@@ -170,7 +170,7 @@ describe("ovnha restore", { timeout: 120_000 }, () => {
     expect(stopped.out).toContain(`\n  ovnha restore --resume '${work}'\n`);
     expect(await run("restore", "--status", work)).toMatchObject({
       code: 3,
-      out: expect.stringContaining("[unfinished] Verify that OVN_Northbound"),
+      out: expect.stringContaining("[begun] Verify that OVN_Northbound has one leader"),
     });
     // One of several servers may have served clients.
     expect(stopped.out).toContain(`\n  ovnha restore --undo '${work}' --accept lose-writes\n`);

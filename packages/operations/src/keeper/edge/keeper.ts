@@ -150,7 +150,8 @@ export class Keeper {
   /** Does what needs no evidence and no permission: reports the quorum, frees disk space, and begins an emergency backup. */
   async #reactAtOnce(site: Site, facts: Facts): Promise<void> {
     const situations = situationsOf(site, facts.observation, facts);
-    for (const situation of situations) this.#reporter.quorum(situation.database, hasQuorum(situation), hasOtherCluster(situation));
+    for (const situation of situations)
+      this.#reporter.quorum(situation.database, hasQuorum(situation), hasOtherCluster(situation));
     // A plan moves files on purpose, and keeps them. A reboot inside the gate can wipe a disk like any other.
     if (facts.otherOperation !== undefined && facts.isGateHeld !== true) return;
     await removeStaleCopies(this.#options.workFolder);

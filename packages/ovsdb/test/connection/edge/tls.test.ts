@@ -276,9 +276,7 @@ describe("files", () => {
         chmodSync(key, mode);
         await filesTls({ ca: own.ca, cert: client.cert, key }).load();
       }
-      expect(warnings).toEqual([
-        expect.stringMatching(/open\.key.*0644.*chmod 600/),
-      ]);
+      expect(warnings).toEqual([expect.stringMatching(/open\.key.*0644.*chmod 600/)]);
     } finally {
       warningChannel.unsubscribe(take);
     }
