@@ -101,7 +101,9 @@ function printResult(terminal: Terminal, result: CheckedDirectories, servers: st
   const remembered = result.remembered ? " The member's identity was saved." : "";
   const verdict = result.fit ? `the ${servers} may start.${remembered}` : `do NOT start the ${servers}.`;
   print(terminal, `${result.host}: ${verdict}\n`);
-  const findings = result.findings.toSorted((a, b) => ORDER[a.severity] - ORDER[b.severity]);
+  // The findings describe the state before the identity was saved.
+  const current = result.findings.filter(({ code }) => !(result.remembered && code === "IDENTITY_UNKNOWN"));
+  const findings = current.toSorted((a, b) => ORDER[a.severity] - ORDER[b.severity]);
   for (const finding of findings) print(terminal, line(finding));
   for (const text of result.fine) print(terminal, `ok ${text}\n`);
   const [spared] = result.fit ? [] : result.fitDatabases;

@@ -167,6 +167,7 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
     try {
       const first = await check();
       expect(first).toMatch(/^0 .*identity was saved/);
+      expect(first).not.toContain("IDENTITY_UNKNOWN");
       rmSync(join(disk, "ovnnb_db.db"));
       expect(await check()).toMatch(name === PATCH ? /^0 .*warning WIPED/s : /^1 .*REFUSED WIPED/s);
       rmSync(join(disk, "ovnsb_db.db"));
