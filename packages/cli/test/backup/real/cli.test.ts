@@ -40,7 +40,9 @@ describe("ovnha backup", () => {
 
     const listed = await run("backup", "list", folder);
     expect(listed).toMatchObject({ code: 0, err: "" });
-    expect(listed.out).toMatch(/^taken +database .*\n\S+ \S+ +Lab +16 .* verified +Lab-\d{8}T\d{6}\.\d{3}Z\.db\.gz\n$/m);
+    expect(listed.out).toMatch(
+      /^taken +database .*\n\S+ \S+ +Lab +16 .* verified +Lab-\d{8}T\d{6}\.\d{3}Z\.db\.gz\n$/m,
+    );
 
     const verifying = await run("backup", "verify", folder, "--live", ...site);
     expect(verifying).toMatchObject({ code: 0, out: expect.stringMatching(/^intact .*has 16 rows \(16 unchanged/ms) });
