@@ -141,6 +141,26 @@ describe("a member that is cut off", () => {
   });
 });
 
+describe("a status request that timed out locally", () => {
+  const error = { code: "TIMEOUT", message: "late", reason: "TIMED_OUT_HERE" } as const;
+  const late = { ok: false, error, via: "ssh", atMs: 0, tookMs: 1 } as const;
+
+  it.each([
+    { unanswered: { server: late, status: late }, suspectsHost: false },
+    { unanswered: { server: late, status: late, disk: late }, suspectsHost: true },
+  ])("restarts nothing, and suspects the host only if its disk was unreadable too (%#)", (one) => {
+    const healthy = observed(new State());
+    const databases = healthy.databases.map((database) => ({
+      ...database,
+      members: database.members.map((seen) => (seen.member === "m3" ? { ...seen, ...one.unanswered } : seen)),
+    }));
+    const { steps, questions } = plan({ ...healthy, databases });
+    expect(steps).toEqual([]);
+    expect(questions).toMatchObject([{ code: "MEMBER_UNREACHABLE" }]);
+    expect(questions[0]?.remedy?.includes("site file")).toBe(one.suspectsHost);
+  });
+});
+
 describe("a rebuild", () => {
   const away = new State().with("unreachable", 2, 3);
 

@@ -9,6 +9,19 @@ export function isDenied({ view: { seen } }: Server): boolean {
   return [seen.disk, seen.status].some((answer) => answer?.ok === false && answer.error.isDenied === true);
 }
 
+function unknownStatusRemedy(server: Server): string {
+  if (isDenied(server))
+    return "correct the login or grant the missing permissions. Access was denied, so the member may still be running";
+  const { status } = server.view.seen;
+  // The disk was read, so the host is up and its login settings are correct.
+  if (server.disk !== undefined && status?.ok === false && status.error.reason === "TIMED_OUT_HERE")
+    return (
+      "the host is reachable, so try again. If the request times out again, " +
+      "check the load on the host and on the machine that runs ovnha"
+    );
+  return "if the host is down, bring it back. Otherwise, correct its ssh, pod or path settings in the site file";
+}
+
 /** Returns the question for a person, or undefined if the member can be judged. */
 export function findContradiction(situation: Situation, server: Server): MemberRepair | undefined {
   const { key, database, servers } = situation;
@@ -46,9 +59,7 @@ export function findContradiction(situation: Situation, server: Server): MemberR
   if (state === "unknown") {
     const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
     const detail = `cannot determine whether the server is running (${reason[0]?.message ?? "no access to its host"})`;
-    const remedy = isDenied(server)
-      ? "correct the login or grant the missing permissions. Access was denied, so the member may still be running"
-      : "if the host is down, bring it back. Otherwise, correct its ssh, pod or path settings in the site file";
+    const remedy = unknownStatusRemedy(server);
     return ask(server, "status unknown (no access or no response)", "MEMBER_UNREACHABLE", remedy, detail);
   }
   if (state !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))
