@@ -77,3 +77,16 @@ test("the backup and file commands start with their conclusion", async () => {
     firstLines.push(`${args[0]} ${args[1]}: ${(await outputOf(...args)).split("\n")[0]}\n`);
   await expect(firstLines.join("")).toMatchFileSnapshot("wording/conclusions.txt");
 });
+
+test("the commands that examine backups and files end with the next command", async () => {
+  const directory = join(temporaryFolder(), "ovn backups");
+  const file = writeStream(temporaryFolder(), [1]);
+  const lastLineOf = async (...args: string[]) => (await runWith(SCREEN, ...args)).out.trimEnd().split("\n").at(-1);
+  expect(await run("backup", "take", "--file", file, "--into", directory)).toMatchObject({ code: 0 });
+
+  expect(await lastLineOf("backup", "list", directory)).toBe(`  ovnha backup verify '${directory}'`);
+  expect(await lastLineOf("file", "rank", file)).toBe("  ovnha recover --dry-run");
+  expect(await lastLineOf("backup", "verify", file)).not.toContain("ovnha backup take");
+  writeFileSync(file, readFileSync(file).subarray(0, -10));
+  expect(await lastLineOf("backup", "verify", file, "--site", "a.yaml")).toBe("  ovnha backup take --site a.yaml");
+});

@@ -6,6 +6,7 @@ import type { FoundDatabase } from "@ovnha/dbfile/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { completeCommand } from "../report/advice.ts";
+import { quoted } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -57,6 +58,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         terminal.err(
           `note: ${path} is left over from an interrupted backup. \`ovnha backup rotate\` deletes such files once they are a day old\n`,
         );
+      if (rows.length > 0 || found.continuous !== undefined)
+        print(terminal, `\nTo verify the backups now:\n  ovnha backup verify ${quoted(folder)}\n`);
     });
 }
 

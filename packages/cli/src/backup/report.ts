@@ -6,12 +6,19 @@ import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, duration, print, size, table } from "../terminal/text.ts";
 
 /** Returns the result in one or two words. */
-export function verdictOf({ ok, problems }: VerifyReport): string {
+export function verdictOf(report: VerifyReport): string {
+  const { ok, problems } = report;
   if (ok) return "intact";
   if (problems.some(({ code }) => code === "UNOPENED")) return "CANNOT OPEN";
   if (problems.some(({ code }) => code === "NOT_DATABASE")) return "NOT A DATABASE";
-  const isWhole = problems.every(({ severity, code }) => severity === "warning" || code === "LOSS");
-  return isWhole ? "ROWS LOST" : "DAMAGED";
+  return isDamaged(report) ? "DAMAGED" : "ROWS LOST";
+}
+
+/** Returns whether a backup was read and found to be corrupt. Having fewer rows than the previous backup is not damage. */
+export function isDamaged({ problems }: VerifyReport): boolean {
+  return problems.some(
+    ({ severity, code }) => severity === "error" && !["LOSS", "UNOPENED", "NOT_DATABASE"].includes(code),
+  );
 }
 
 /** A backup that could not be opened is neither good nor bad. */

@@ -2,6 +2,7 @@
 import { verifyBackups, type VerifyReport } from "@ovnha/backup";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
+import { completeCommand } from "../report/advice.ts";
 import { resolveSite } from "../site/site.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -9,7 +10,7 @@ import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import { count, print } from "../terminal/text.ts";
 import { chosenBackups } from "./folder.ts";
 import { withInput } from "./input.ts";
-import { exitOfReports, printReport } from "./report.ts";
+import { exitOfReports, isDamaged, printReport } from "./report.ts";
 
 type Flags = RiskFlags & { readonly live?: boolean; readonly site?: string; readonly json?: boolean };
 
@@ -47,6 +48,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         terminal.err(
           "ovnha: --live compared nothing, because the running servers have none of the databases in these backups\n",
         );
+      if (reports.some(isDamaged)) {
+        const take = completeCommand("ovnha backup take", flags);
+        print(terminal, `\nIf the cluster is healthy, take a new backup:\n  ${take}\n`);
+      }
     });
 }
 

@@ -34,6 +34,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         if (ranking.database !== undefined) print(terminal, `${ranking.database}\n`);
         printRanking(terminal, ranking);
       }
+      print(terminal, "\nTo see a repair plan for your site without changing anything:\n  ovnha recover --dry-run\n");
     });
 }
 
