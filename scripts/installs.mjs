@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative } from "node:path";
 import { archiveName, build, isBuilt, outputs, pack } from "./build.mjs";
 import { manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
-import { download, downloadNode, output, step } from "./steps.mjs";
+import { concurrentSteps, download, downloadNode, output, outputAsync } from "./steps.mjs";
 
 const { name: topName, version } = manifestOf(root);
 const COMMANDS = Object.keys(manifestOf(join(root, "packages", "cli")).bin);
@@ -30,7 +30,8 @@ function npmOf(npmVersion, nodeVersion) {
   // Another prefix would hide the settings of this machine, such as its registry.
   const npm_config_globalconfig = output("npm", ["config", "get", "globalconfig"]);
   const settings = { npm_config_globalconfig, npm_config_prefer_offline: "true", npm_config_audit: "false" };
-  return (args, cwd, more) => output("npm", args, { cwd, env: { ...withoutNpmOptions(), ...settings, PATH, ...more } });
+  return (args, cwd, more) =>
+    outputAsync("npm", args, { cwd, env: { ...withoutNpmOptions(), ...settings, PATH, ...more } });
 }
 
 function useInstalled(project, commands) {
@@ -40,10 +41,10 @@ function useInstalled(project, commands) {
 }
 
 /** Installs with `npm ARGS` under a prefix in `place`. The libraries in a global install are tried through a link. */
-function globally(place, npm, args, { env, before } = {}) {
+async function globally(place, npm, args, { env, before } = {}) {
   const prefix = join(place, "prefix");
   mkdirSync(join(prefix, "lib"), { recursive: true });
-  npm([...args, "--prefix", prefix], place, env);
+  await npm([...args, "--prefix", prefix], place, env);
   before?.(join(prefix, "bin", "ovnha"));
   const link = join(place, "node_modules", "@ovnha/ovsdb");
   mkdirSync(dirname(link), { recursive: true });
@@ -51,9 +52,9 @@ function globally(place, npm, args, { env, before } = {}) {
   useInstalled(place, join(prefix, "bin"));
 }
 
-function inProject(place, npm, source, ...flags) {
+async function inProject(place, npm, source, ...flags) {
   writeFileSync(join(place, "package.json"), "{}");
-  npm(["install", `@ovnha/ovsdb@${source}`, ...flags], place);
+  await npm(["install", `@ovnha/ovsdb@${source}`, ...flags], place);
   useInstalled(place, join(place, "node_modules", ".bin"));
 }
 
@@ -73,10 +74,10 @@ function waysOf(archive, scratch) {
     "git URL, global, npm 11": (place) => globally(place, npm11, [...global, builtUrl]),
     "git URL, global, npm 12": (place) => globally(place, npm12, [...global, allowGit, builtUrl]),
     "git URL, project, npm 12, --omit=dev": (place) => inProject(place, npm12, url, allowGit, "--omit=dev"),
-    "git URL, npx": (place) => hasVersion(npm11(["exec", "--yes", "--", builtUrl, "--version"], place)),
-    "git URL, --ignore-scripts fails": (place) => {
-      assert.throws(() => inProject(place, npm12, url, allowGit, "--ignore-scripts"), /npm error code EISDIR/);
-      assert.throws(() => globally(place, npm11, [...global, url, "--ignore-scripts"]), /npm error code EISDIR/);
+    "git URL, npx": async (place) => hasVersion(await npm11(["exec", "--yes", "--", builtUrl, "--version"], place)),
+    "git URL, --ignore-scripts fails": async (place) => {
+      await assert.rejects(inProject(place, npm12, url, allowGit, "--ignore-scripts"), /npm error code EISDIR/);
+      await assert.rejects(globally(place, npm11, [...global, url, "--ignore-scripts"]), /npm error code EISDIR/);
     },
     "archive, global, --ignore-scripts": (place) => globally(place, npm12, [...global, archive, "--ignore-scripts"]),
     "archive, project": (place) => inProject(place, npm10, archive),
@@ -87,14 +88,18 @@ function waysOf(archive, scratch) {
   };
 }
 
-/** Tries the ways whose name has this text, with the archives in a folder; returns 0, or 1 if one has failed. */
-export function checkInstalls(archives, text = "") {
+/** Tries the ways whose name has this text, with the archives in a folder; resolves to 0, or 1 if one has failed. */
+export async function checkInstalls(archives, text = "") {
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), "ovnha-installs-")));
   try {
     const ways = Object.entries(waysOf(join(archives, archiveName(manifestOf(root))), scratch));
     const chosen = ways.filter(([name]) => name.includes(text));
     if (chosen.length === 0) throw new Error(`No way has "${text}" in its name.`);
-    const passed = chosen.map(([name, way]) => step(name, () => way(mkdtempSync(join(scratch, "place-")))));
+    const steps = chosen.map(([name, way]) => [name, () => way(mkdtempSync(join(scratch, "place-")))]);
+    // The installs from a directory share one build, so they must run in order.
+    const ordered = steps.filter(([name]) => name.startsWith("folder"));
+    const independent = steps.filter((step) => !ordered.includes(step));
+    const passed = [await concurrentSteps(independent, 2), await concurrentSteps(ordered, 1)];
     return passed.includes(false) ? 1 : 0;
   } catch (error) {
     console.error(error.message);
@@ -110,7 +115,7 @@ if (process.argv[1]?.endsWith("installs.mjs")) {
   const folder = mkdtempSync(join(tmpdir(), "ovnha-archives-"));
   try {
     pack(folder, [root]);
-    process.exitCode = checkInstalls(folder, process.argv[2]);
+    process.exitCode = await checkInstalls(folder, process.argv[2]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
