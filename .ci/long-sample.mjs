@@ -6,8 +6,10 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
-/** No file starts later. */
-const BUDGET_MS = 7 * 60_000;
+/** How long the earlier stages of CI took. */
+const ELAPSED_MS = Number(process.env.OVNHA_CI_ELAPSED_SECONDS ?? 0) * 1000;
+/** No further file starts after 7 minutes of the rotation, or after 55 minutes of the whole run. The first file always runs. */
+const BUDGET_MS = Math.min(7 * 60_000, 55 * 60_000 - ELAPSED_MS);
 /** A slow machine must not reach this limit, so a file of the rotation should take a third of it at most. */
 const FILE_S = 900;
 /** CI never runs these. packages/testkit/CI.md gives the reason for each, and a test compares the two lists. */
@@ -43,7 +45,7 @@ function runSample(reports, limitS = FILE_S) {
   const startedMs = Date.now();
   let count = 0;
   for (const file of files) {
-    if (Date.now() - startedMs > BUDGET_MS) break;
+    if (count > 0 && Date.now() - startedMs > BUDGET_MS) break;
     console.log(`\n=== long test ${++count} of ${files.length}: ${file}`);
     // The summary names a failed run by its report.
     const report = join(reports, file.replaceAll("/", "-"));
