@@ -71,7 +71,7 @@ describe("the one-page runbook", () => {
   const commands = (profile: string): string[] => commandsOf(onePage(siteOf(profile, 3), "/etc/site.yaml", 0));
 
   test("has the commands of the layout, each once", () => {
-    expect(commands("debian")).toContain("systemctl start ovn-ovsdb-server-sb.service");
+    expect(commands("debian").join("\n")).toContain("systemctl start ovn-ovsdb-server-sb.service");
     expect(commands("debian")).toContain("ssh root@172.118.100.203");
     expect(commands("kube-ovn").filter((text) => /^kubectl (label|exec.*Northbound)/.test(text))).toEqual([
       "kubectl exec --namespace=kube-system POD -c ovn-central -- ovs-appctl -T 5 -t /var/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound",

@@ -6,7 +6,9 @@ const northdOf = (text: string): unknown[] => parseSite(text, "site.yaml").membe
 describe("the commands for ovn-northd", () => {
   it("never stop Debian's unit, which would stop both databases", () => {
     const [member] = parseSite("members: [{ name: a }]", "site.yaml").members;
-    expect(member?.northd?.start[0]).toEqual(["systemctl", "start", "ovn-northd.service"]);
+    expect(member?.northd?.start[0]?.at(-1)).toBe(
+      "systemctl reset-failed ovn-northd.service 2>/dev/null; systemctl start ovn-northd.service",
+    );
     expect(member?.northd?.stop.join(" ")).toMatch(/ovn-northd pause/);
     expect(member?.northd?.stop.join(" ")).not.toMatch(/systemctl|exit/);
   });

@@ -19,8 +19,9 @@ describe("one database's trouble", () => {
       const plan = planRollingRestart(observation as Parameters<typeof planRollingRestart>[0]);
       return plan.steps[0]?.do.flatMap((action) => (action.kind === "run" ? [action.command.join(" ")] : []));
     };
-    expect(commandOf(NB)).toEqual(["systemctl restart ovn-ovsdb-server-nb.service"]);
-    expect(commandOf(NB, SB)).toEqual(["nb", "sb"].map((key) => `systemctl restart ovn-ovsdb-server-${key}.service`));
+    const restartOf = (unit: string) => `sh -c systemctl reset-failed ${unit} 2>/dev/null; systemctl restart ${unit}`;
+    expect(commandOf(NB)).toEqual([restartOf("ovn-ovsdb-server-nb.service")]);
+    expect(commandOf(NB, SB)).toEqual(["nb", "sb"].map((key) => restartOf(`ovn-ovsdb-server-${key}.service`)));
   });
 });
 

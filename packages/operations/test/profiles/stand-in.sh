@@ -36,9 +36,7 @@ inside() {
     ;;
   "sh -c systemctl "*)
     systemctl() { (inside "$place" systemctl "$@"); }
-    script=$3
-    shift 4
-    eval "$script"
+    eval "$3"
     ;;
   "systemctl reset-failed kolla-"*) rm -f "$at/start-limit" ;;
   "systemctl "*" kolla-"*-container.service)

@@ -171,7 +171,7 @@ describe("a fault in one database", () => {
   it("takes down only its own server", () => {
     const [first] = recoveryOf(north(stuck, new SampleCluster(3).kill(2))).steps;
     expect(first?.do).toMatchObject([
-      { at: "node3", command: ["systemctl", "restart", "ovn-ovsdb-server-nb.service"] },
+      { at: "node3", command: ["sh", "-c", expect.stringMatching(/; systemctl restart ovn-ovsdb-server-nb.service$/)] },
     ]);
   });
 

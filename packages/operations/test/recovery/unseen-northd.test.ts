@@ -14,7 +14,7 @@ const surveyWith = (...records: PlanRecord[]) =>
   surveyOf((state) => state.cluster(NEXT, [1, 2, 3]), { hosts: { records, northd: {} } });
 const startedBy = ({ steps }: Plan): string[] =>
   (steps.find(({ id }) => id === "resume")?.do ?? []).flatMap((action) =>
-    action.kind === "run" && action.command.includes("start") ? [action.at] : [],
+    action.kind === "run" && action.command.join(" ").includes("systemctl start") ? [action.at] : [],
   );
 const interrupted = record("placed", { isPaused: true });
 

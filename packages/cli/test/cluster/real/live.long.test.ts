@@ -144,8 +144,8 @@ describe.sequential("commands over time", () => {
     const guarded = await runAny("gate", "node1", "--settle", "1s", "--site", file, "--", "sh", "-c", "exit 7");
     expect(guarded).toMatchObject({ code: 125, err: expect.stringContaining("shut: node1 must not go down") });
     for (const one of [text, markdown, json]) expect(one).toMatchObject({ code: 1, err: "" });
-    expect(text.out).toMatch(/ 1\. [\s\S]*\[node2\] \$ systemctl start ovn-ovsdb-server-nb/);
-    expect(markdown.out).toMatch(/^# Runbook for OVN_Northbound[\s\S]*`\[node2\] \$ systemctl start/m);
+    expect(text.out).toMatch(/ 1\. [\s\S]*\[node2\] \$ .*systemctl start ovn-ovsdb-server-nb/);
+    expect(markdown.out).toMatch(/^# Runbook for OVN_Northbound[\s\S]*`\[node2\] \$ .*systemctl start/m);
     const book = parsed(json.out)["runbook"] as { title: string; sections: unknown[] };
     expect(book.title).toContain(NB);
     expect(book.sections.length).toBeGreaterThan(0);

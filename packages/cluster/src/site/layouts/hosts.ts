@@ -23,6 +23,14 @@ const PAUSE_NORTHD: Command = [
   "/var/run/ovn/ovn-northd.pid",
 ];
 
+/**
+ * Returns a command that clears a unit's start limit and then starts the unit. After a crash loop, systemd would otherwise refuse the
+ * start. The reset fails harmlessly for a unit that is not loaded. `name` is not quoted, so it must not come from user input.
+ */
+function startUnit(verb: "start" | "restart", name: string): Command {
+  return ["sh", "-c", `systemctl reset-failed ${name} 2>/dev/null; systemctl ${verb} ${name}`];
+}
+
 export const DEBIAN: LayoutProfile = {
   name: "debian",
   title: "Debian and Ubuntu packages",
@@ -32,8 +40,8 @@ export const DEBIAN: LayoutProfile = {
     run: "/var/run/ovn",
     log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
     stop: (key) => [["systemctl", "stop", `ovn-ovsdb-server-${key}.service`]],
-    start: (key) => [["systemctl", "start", `ovn-ovsdb-server-${key}.service`]],
-    restart: (key) => [["systemctl", "restart", `ovn-ovsdb-server-${key}.service`]],
+    start: (key) => [startUnit("start", `ovn-ovsdb-server-${key}.service`)],
+    restart: (key) => [startUnit("restart", `ovn-ovsdb-server-${key}.service`)],
   }),
   owner: ROOT,
   fileMode: 0o640,
@@ -45,7 +53,7 @@ export const DEBIAN: LayoutProfile = {
   freeze: [],
   thaw: [],
   northd: true,
-  northdCommands: { start: [["systemctl", "start", "ovn-northd.service"], RESUME_NORTHD], stop: [PAUSE_NORTHD] },
+  northdCommands: { start: [startUnit("start", "ovn-northd.service"), RESUME_NORTHD], stop: [PAUSE_NORTHD] },
   clients: [
     ...DATABASE_KEYS.map(
       (key): ClientReset => ({
@@ -197,12 +205,10 @@ export const MICROOVN: LayoutProfile = {
 
 const container = (key: DatabaseKey): string => `ovn_${key}_db`;
 export const kollaUnit = (key: DatabaseKey): string => `/etc/systemd/system/kolla-${container(key)}-container.service`;
-/** After ten starts in 120 s, as in a crash loop, systemd refuses the next one. The reset fails for a unit that is not loaded. */
-const PAST_START_LIMIT = 'systemctl reset-failed "$2" 2>/dev/null; systemctl "$1" "$2"';
 /** Each container has a unit with `Restart=always`, which undoes `docker stop` after 11 s. */
 function unit(verb: "start" | "stop" | "restart", name: string): Command {
-  const words = [verb, `kolla-${name}-container.service`];
-  return verb === "stop" ? ["systemctl", ...words] : ["sh", "-c", PAST_START_LIMIT, "sh", ...words];
+  const service = `kolla-${name}-container.service`;
+  return verb === "stop" ? ["systemctl", verb, service] : startUnit(verb, service);
 }
 
 /** Source: openstack/kolla-ansible 1a681814: ansible/roles/ovn-db/, ansible/module_utils/kolla_systemd_worker.py. */
