@@ -1,5 +1,5 @@
 /** Snapshots of typical output at 80 columns. After a wording change, run vitest with --update and review the diff. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { assess } from "@ovnha/cluster/core";
@@ -85,6 +85,8 @@ test("the commands that examine backups and files end with the next command", as
   expect(await run("backup", "take", "--file", file, "--into", directory)).toMatchObject({ code: 0 });
 
   expect(await lastLineOf("backup", "list", directory)).toBe(`  ovnha backup verify '${directory}'`);
+  for (const name of readdirSync(directory)) if (name.includes(".verified")) rmSync(join(directory, name));
+  expect(await lastLineOf("backup", "list", directory)).toBe("  ovnha doctor");
   expect(await lastLineOf("file", "rank", file)).toBe("  ovnha recover --dry-run");
   expect(await lastLineOf("backup", "verify", file)).not.toContain("ovnha backup take");
   writeFileSync(file, readFileSync(file).subarray(0, -10));

@@ -33,7 +33,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const unusable = found.broken.length + found.backups.filter(({ damagedAt }) => damagedAt !== undefined).length;
       end(unusable === 0 ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { folder, ...found });
-      const take = completeCommand("ovnha backup take", site === undefined ? {} : { site });
+      const flags = site === undefined ? {} : { site };
+      const take = completeCommand("ovnha backup take", flags);
       const rows = found.backups.map(({ path, manifest, verified, damagedAt }) => [
         manifest.createdAt.slice(0, 19).replace("T", " "),
         manifest.database,
@@ -58,7 +59,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         terminal.err(
           `note: ${path} is left over from an interrupted backup. \`ovnha backup rotate\` deletes such files once they are a day old\n`,
         );
-      if (rows.length > 0 || found.continuous !== undefined)
+      // `backup take` leaves the backup of a newly bootstrapped cluster unverified, and `backup verify` could mark it as good.
+      if (found.backups.some(({ verified, damagedAt }) => verified === undefined && damagedAt === undefined)) {
+        const doctor = completeCommand("ovnha doctor", flags);
+        print(terminal, `\nAn unverified backup may come from a cluster that has lost data. To check:\n  ${doctor}\n`);
+      } else if (rows.length > 0 || found.continuous !== undefined)
         print(terminal, `\nTo verify the backups now:\n  ovnha backup verify ${quoted(folder)}\n`);
     });
 }
