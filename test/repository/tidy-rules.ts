@@ -47,6 +47,10 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 
 /** Packages whose folders are layers: each imports only from those before it. */
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
+  backup: [
+    ...["store", "catalogue", "remote", "offsite", "host", "directories"],
+    ...["take", "verify", "archive", "follow", "tool", "rehearse", "checked"],
+  ],
   cluster: [
     ...["input", "status", "control", "site", "reach", "observe", "quorum", "history"],
     ...["findings", "verdict", "notices", "paste", "metrics", "checked"],
@@ -73,7 +77,7 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Files in no folder that every folder of their package may import. */
-const BELOW_ALL_FOLDERS = /\/src\/(address|arguments|signatures|error|version|command)\.ts$/;
+const BELOW_ALL_FOLDERS = /\/src\/(address|arguments|signatures|error|version|command|counts)\.ts$/;
 
 export const LINES_MAX = 400;
 

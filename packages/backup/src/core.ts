@@ -5,9 +5,9 @@ export { type FileOperation, HOST_SCRIPT, IN_THE_WAY } from "./host/host-script.
 export { followLink, checkPath, type PathPart, pathParts, type Trusted } from "./host/path-owner.ts";
 export { mayBeOld } from "./checked/core.ts";
 export { type Manifest, parseManifest, totalRows } from "./store/manifest.ts";
-export { brokenSince, type Choice, type Wanted } from "./store/choice.ts";
+export { brokenSince, type Choice, type Wanted } from "./catalogue/choice.ts";
 export { parseMark } from "./store/mark.ts";
 export { backupOfCompanion, manifestName, siteName, verifiedName } from "./store/names.ts";
-export type { RotationPolicy } from "./store/rotation.ts";
+export type { RotationPolicy } from "./catalogue/rotation.ts";
 export { lossesSince, previousOf } from "./verify/loss.ts";
 export { VERSION } from "./version.ts";

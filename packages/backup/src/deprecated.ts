@@ -3,7 +3,7 @@ import * as cluster from "@ovnha/cluster/core";
 import type { DatabaseContent } from "@ovnha/dbfile";
 import type { TlsSource } from "@ovnha/ovsdb";
 import { BackupError } from "./error.ts";
-import * as rotation from "./store/rotation.ts";
+import * as rotation from "./catalogue/rotation.ts";
 import { compareLive, type LiveComparison } from "./verify/edge/compare-live.ts";
 
 export {

@@ -19,10 +19,10 @@ export type { DatabaseSource, TakenBackup, TakenSet, TakeOptions, TakeProgress }
 export type { FollowOptions } from "./follow/edge/follow-backup.ts";
 export type { FollowEvent } from "./follow/events.ts";
 export type { Manifest } from "./store/manifest.ts";
-export type { BackupFolder, ListedBackup } from "./store/edge/list.ts";
-export type { FoundBackups } from "./store/edge/search.ts";
-export type { Rotated, RotateOptions } from "./store/edge/rotate.ts";
-export type { RotationPolicy } from "./store/rotation.ts";
+export type { BackupFolder, ListedBackup } from "./catalogue/edge/list.ts";
+export type { FoundBackups } from "./catalogue/edge/search.ts";
+export type { Rotated, RotateOptions } from "./catalogue/edge/rotate.ts";
+export type { RotationPolicy } from "./catalogue/rotation.ts";
 export type { VerifyOptions, VerifyReport } from "./verify/edge/verify-backup.ts";
 export type { LiveComparison } from "./verify/edge/compare-live.ts";
 export type { Problem, ProblemCode } from "./verify/problem.ts";

@@ -3,14 +3,14 @@ import { checked } from "../arguments.ts";
 import { checkDirectories as uncheckedCheckDirectories } from "../directories/edge/check-directories.ts";
 import { followBackup as uncheckedFollowBackup } from "../follow/edge/follow-backup.ts";
 import { rehearse as uncheckedRehearse } from "../rehearse/edge/rehearse.ts";
-import { listHandMade as uncheckedListHandMade } from "../store/edge/hand-made.ts";
-import { listBackups as uncheckedListBackups } from "../store/edge/list.ts";
-import { rotate as uncheckedRotate } from "../store/edge/rotate.ts";
+import { listHandMade as uncheckedListHandMade } from "../catalogue/edge/hand-made.ts";
+import { listBackups as uncheckedListBackups } from "../catalogue/edge/list.ts";
+import { rotate as uncheckedRotate } from "../catalogue/edge/rotate.ts";
 import {
   chooseBackups as uncheckedChooseBackups,
   searchBackups as uncheckedSearchBackups,
-} from "../store/edge/search.ts";
-import { takeArchive as uncheckedTakeArchive } from "../take/edge/archive.ts";
+} from "../catalogue/edge/search.ts";
+import { takeArchive as uncheckedTakeArchive } from "../archive/edge/archive.ts";
 import { takeBackup as uncheckedTakeBackup } from "../take/edge/take-backup.ts";
 import { ovsdbTool as uncheckedOvsdbTool } from "../tool/edge/tool.ts";
 import {

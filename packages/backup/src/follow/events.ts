@@ -1,6 +1,6 @@
 /** What a continuous backup reports while it runs. */
 import type { BackupError } from "../error.ts";
-import type { StreamGap } from "./state.ts";
+import type { StreamGap } from "../store/stream-state.ts";
 
 /** Why a file was started. `cannot-resume` means that no member could send the changes since the previous file's end. */
 export type NewFileReason = "start" | "cannot-resume" | "schema" | "new-cluster" | "log-size" | "file-failed" | "clock";

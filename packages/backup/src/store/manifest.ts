@@ -50,6 +50,8 @@ export type BackupCluster = {
   readonly term?: number | undefined;
   /** The id of the last transaction in the backup (`monitor_cond_since`). */
   readonly lastTransaction?: string | undefined;
+  /** The election timer, which a restore keeps. The client protocol does not report it, so it can be unknown. */
+  readonly electionTimerMs?: number | undefined;
 };
 
 /** Describes a backup, so that a program can check it. */
@@ -82,6 +84,10 @@ export type Manifest = {
   readonly set: { readonly id: string; readonly databases: readonly string[] };
   /** `nb_cfg` of NB_Global or SB_Global, which shows how far ovn-northd was. */
   readonly nbCfg?: number | undefined;
+  /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
+  readonly globalRow?: string | undefined;
+  /** Why the cluster may not be the site's own. Such a backup is marked as verified only if the operator accepts the loss. */
+  readonly doubt?: string | undefined;
 };
 
 const uuid = z.string().regex(/^[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}$/, "must be a UUID");
@@ -103,6 +109,7 @@ const manifestSchema: z.ZodType<Manifest> = z.object({
       indexMax: count.optional(),
       term: count.optional(),
       lastTransaction: uuid.optional(),
+      electionTimerMs: count.optional(),
     })
     .optional(),
   rows: z.record(z.string(), count),
@@ -132,6 +139,8 @@ const manifestSchema: z.ZodType<Manifest> = z.object({
   tool: z.object({ name: z.string(), version: z.string(), engine: z.enum(["native", "ovsdb-tool"]) }),
   set: z.object({ id: z.string().min(1), databases: z.array(z.string()).min(1) }),
   nbCfg: z.number().int().optional(),
+  globalRow: z.string().optional(),
+  doubt: z.string().optional(),
 });
 
 /**

@@ -3,11 +3,17 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { chooseCandidate } from "../../src/follow/edge/choose-source.ts";
 import type { Candidate } from "../../src/take/choose-member.ts";
-import { continuesSite } from "../../src/follow/identity.ts";
+import { continuesSite } from "../../src/catalogue/identity.ts";
 import { checkpointOf, type MemberReport } from "../../src/follow/progress.ts";
 import { nextAttemptMs, repeatedAttempt } from "../../src/follow/snapshot-pace.ts";
-import { expiredFiles } from "../../src/follow/retention.ts";
-import { coversMoment, formatStreamState, parseStreamState, type StreamGap, withGap } from "../../src/follow/state.ts";
+import { expiredFiles } from "../../src/catalogue/retention.ts";
+import {
+  coversMoment,
+  formatStreamState,
+  parseStreamState,
+  type StreamGap,
+  withGap,
+} from "../../src/store/stream-state.ts";
 import { fileTransaction } from "../../src/follow/transaction.ts";
 
 const STATE = {

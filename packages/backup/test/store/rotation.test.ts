@@ -1,7 +1,12 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { planRotation, type RotationBackup, type RotationPolicy, type RotationSet } from "../../src/store/rotation.ts";
+import {
+  planRotation,
+  type RotationBackup,
+  type RotationPolicy,
+  type RotationSet,
+} from "../../src/catalogue/rotation.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;

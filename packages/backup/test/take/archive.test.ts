@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { chooseBackups, type DatabaseSource, takeArchive, verifyBackup } from "../../src/index.ts";
 import { receiveArchive } from "../../src/internal.ts";
-import { tarHeader } from "../../src/take/tar.ts";
+import { tarHeader } from "../../src/archive/tar.ts";
 
 const folder = temporaryFolder();
 const scratch = temporaryFolder();

@@ -2,13 +2,13 @@
 import { readdir } from "node:fs/promises";
 import { listRows } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
-import { listBackups } from "../../store/edge/list.ts";
+import { listBackups } from "../../catalogue/edge/list.ts";
 import { isBackupName } from "../../store/names.ts";
 import { canPause } from "../../take/can-pause.ts";
 import { type Candidate, chooseMembers, type MemberAnswer } from "../../take/choose-member.ts";
-import { type ClusterIdentity, continuesSite, globalTableOf, REBUILT_INDEX_MIN } from "../identity.ts";
+import { type ClusterIdentity, continuesSite, globalTableOf, REBUILT_INDEX_MIN } from "../../catalogue/identity.ts";
 import { silenceLimitMs } from "../snapshot-pace.ts";
-import type { StreamState } from "../state.ts";
+import type { StreamState } from "../../store/stream-state.ts";
 import { Feed } from "./feed.ts";
 import type { FollowJob } from "./job.ts";
 

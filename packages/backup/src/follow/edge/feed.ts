@@ -3,7 +3,7 @@ import { type Json, type JsonObject, parseSchema, stringifyJson, ZERO_UUID } fro
 import { BackupError } from "../../error.ts";
 import { RowSession, type RowSessionOptions } from "../../take/edge/row-session.ts";
 import { isObject, persistentColumns } from "../../take/rows.ts";
-import { globalTableOf } from "../identity.ts";
+import { globalTableOf } from "../../catalogue/identity.ts";
 import { ReadPacer } from "./read-pacer.ts";
 
 /** The reply to `monitor_cond_since`. If the requested transaction was found, `tables` has the changes since then. */

@@ -6,7 +6,7 @@ import { type Members, membersOf, type Servers } from "../../take/edge/ask.ts";
 import { CONNECT_MS } from "../../take/edge/row-session.ts";
 import { copyOf, type DatabaseSource, folderOf, sourcesOf, type TakeOptions } from "../../take/edge/take-backup.ts";
 import type { FollowEvent } from "../events.ts";
-import { STREAM_DIRECTORY } from "../state.ts";
+import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
 import { createStreamDirectory, Follower } from "./follower.ts";
 
 export type FollowOptions = Pick<TakeOptions, "site" | "into" | "createFolder" | "tls" | "connectMs"> & {

@@ -3,9 +3,9 @@ import { readdir, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { BackupError } from "../../error.ts";
 import { backupOfCompanion, isPartialName, siteName, streamStateName } from "../../store/names.ts";
-import { expiredFiles } from "../retention.ts";
-import { STREAM_DIRECTORY } from "../state.ts";
-import { listStreams } from "./streams.ts";
+import { expiredFiles } from "../../catalogue/retention.ts";
+import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
+import { listStreams } from "../../catalogue/edge/streams.ts";
 
 /** A temporary file that has not changed for this long was left by a killed process. */
 const ABANDONED_MS = 5 * 60_000;

@@ -6,8 +6,8 @@ import type { JsonObject } from "@ovnha/ovsdb/core";
 import { BackupError } from "../../error.ts";
 import { writePartial } from "../../store/edge/publish.ts";
 import { partialName, streamStateName } from "../../store/names.ts";
-import { globalTableOf } from "../identity.ts";
-import { formatStreamState, type StreamGap, type StreamState, withGap } from "../state.ts";
+import { globalTableOf } from "../../catalogue/identity.ts";
+import { formatStreamState, type StreamGap, type StreamState, withGap } from "../../store/stream-state.ts";
 import { fileTransaction } from "../transaction.ts";
 import type { RecordLog } from "./record-log.ts";
 

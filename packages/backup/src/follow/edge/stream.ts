@@ -1,7 +1,7 @@
 /** Keeps one file of a continuous backup connected to the best member of its cluster. */
 import { type JsonObject, ZERO_UUID } from "@ovnha/ovsdb/core";
 import { type Checkpoint, checkpointOf, isLeader, type MemberReport, resumeCandidates } from "../progress.ts";
-import type { StreamGap } from "../state.ts";
+import type { StreamGap } from "../../store/stream-state.ts";
 import { Feed } from "./feed.ts";
 import type { FollowJob } from "./job.ts";
 import type { StreamFile } from "./stream-file.ts";

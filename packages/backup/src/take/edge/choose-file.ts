@@ -3,8 +3,8 @@ import { type Inspection, inspect, rank, type RankedFile } from "@ovnha/dbfile";
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { entryCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
-import type { StreamState } from "../../follow/state.ts";
-import { syncedDamage } from "../../store/continuous.ts";
+import type { StreamState } from "../../store/stream-state.ts";
+import { syncedDamage } from "../../catalogue/continuous.ts";
 
 export type ChosenFile = {
   readonly path: string;

@@ -4,8 +4,8 @@ import { countRows, type CountRowsOptions, refuseLostSnapshot } from "@ovnha/dbf
 import { entryCount } from "../../counts.ts";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
-import { readStreamState } from "../../follow/edge/streams.ts";
-import type { StreamState } from "../../follow/state.ts";
+import { readStreamState } from "../../catalogue/edge/streams.ts";
+import type { StreamState } from "../../store/stream-state.ts";
 import { type ChosenFile, chooseFile, warningsAbout, inspectSource } from "./choose-file.ts";
 import { fromDbFile } from "../../store/edge/file-error.ts";
 import type { Taken } from "./from-server.ts";

@@ -1,7 +1,7 @@
 /** Limits the check of a continuous backup's file to the part that never changes. */
 import { DbFile } from "@ovnha/dbfile";
-import type { StreamState } from "../../follow/state.ts";
-import { syncedDamage } from "../../store/continuous.ts";
+import type { StreamState } from "../../store/stream-state.ts";
+import { syncedDamage } from "../../catalogue/continuous.ts";
 import type { Problems } from "../problem.ts";
 
 /** Returns a view of the synced part, which is valid while the file is open. A file that is too short is added to `problems`. */

@@ -1,8 +1,8 @@
 /** Lists the backups of another host with one command, and selects those that are worth copying. */
-import { type Manifest, parseManifest } from "./manifest.ts";
-import { parseMark, type VerifiedMark } from "./mark.ts";
-import { MANIFEST_SUFFIX, manifestName, SITE_SUFFIX, siteName, VERIFIED_SUFFIX, verifiedName } from "./names.ts";
-import { lineageOf, momentOf, newestFirst } from "./order.ts";
+import { type Manifest, parseManifest } from "../store/manifest.ts";
+import { parseMark, type VerifiedMark } from "../store/mark.ts";
+import { MANIFEST_SUFFIX, manifestName, SITE_SUFFIX, siteName, VERIFIED_SUFFIX, verifiedName } from "../store/names.ts";
+import { lineageOf, momentOf, newestFirst } from "../catalogue/order.ts";
 
 /** For each backup in the directories that match its arguments, prints five fields that end with NUL: path, size and three files. */
 export const LIST_SCRIPT: string = `for directory in $*; do

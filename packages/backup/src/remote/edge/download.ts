@@ -6,13 +6,13 @@ import { basename, join } from "node:path";
 import type { Runner } from "@ovnha/runner";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
-import { listStreams } from "../../follow/edge/streams.ts";
-import { STREAM_DIRECTORY } from "../../follow/state.ts";
-import { manifestName, partialName, siteName, streamStateName, verifiedName } from "../names.ts";
-import { LIST_SCRIPT, parseListing, type RemoteFile, restoreCandidates } from "../remote.ts";
-import { LIST_STREAMS_SCRIPT, parseStreamListing, streamCandidates } from "../remote-streams.ts";
-import { digestFile } from "./digest.ts";
-import { listBackups } from "./list.ts";
+import { listStreams } from "../../catalogue/edge/streams.ts";
+import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
+import { manifestName, partialName, siteName, streamStateName, verifiedName } from "../../store/names.ts";
+import { LIST_SCRIPT, parseListing, type RemoteFile, restoreCandidates } from "../listing.ts";
+import { LIST_STREAMS_SCRIPT, parseStreamListing, streamCandidates } from "../stream-listing.ts";
+import { digestFile } from "../../store/edge/digest.ts";
+import { listBackups } from "../../catalogue/edge/list.ts";
 
 export type DownloadOptions = {
   /** Shell patterns of the remote directories, without spaces. Missing directories are skipped. */

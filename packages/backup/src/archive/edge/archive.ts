@@ -11,7 +11,7 @@ import { aborted } from "../../store/edge/publish.ts";
 import { archiveAround } from "../../store/edge/stored.ts";
 import { verifyBackup } from "../../verify/edge/verify-backup.ts";
 import { BLOCK_BYTES, tarHeader } from "../tar.ts";
-import { takeBackup, type TakenSet, type TakeOptions } from "./take-backup.ts";
+import { takeBackup, type TakenSet, type TakeOptions } from "../../take/edge/take-backup.ts";
 
 /** The part of the free space that is kept for other programs. */
 const ROOM_KEPT = 0.1;

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { DbFile, DbFileError } from "@ovnha/dbfile";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
-import { backupOfCompanion, manifestName } from "../names.ts";
-import { aboutFile, archiveAround, namesIn } from "./stored.ts";
+import { backupOfCompanion, manifestName } from "../../store/names.ts";
+import { aboutFile, archiveAround, namesIn } from "../../store/edge/stored.ts";
 
 /** Each file is opened, so a folder with more is not searched. */
 const FILES_MAX = 10_000;

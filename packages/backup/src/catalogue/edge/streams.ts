@@ -4,9 +4,10 @@ import { BackupError } from "../../error.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { namesIn } from "../../store/edge/stored.ts";
 import { isBackupName, streamStateName } from "../../store/names.ts";
-import { parseStreamState, STREAM_DIRECTORY, type StreamState } from "../state.ts";
+import { parseStreamState, STREAM_DIRECTORY, type StreamState } from "../../store/stream-state.ts";
+import type { ListedStream } from "../entry.ts";
 
-export type ListedStream = { readonly path: string; readonly state: StreamState };
+export type { ListedStream };
 
 /**
  * Lists the continuous backup in a backup directory, the most recently started file first.

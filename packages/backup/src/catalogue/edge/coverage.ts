@@ -1,7 +1,7 @@
 /** Finds out which moments a database file can reproduce. */
 import { dirname } from "node:path";
 import { type DbFile, readRecords } from "@ovnha/dbfile";
-import { type ListedStream, listStreamsIn } from "../../follow/edge/streams.ts";
+import { type ListedStream, listStreamsIn } from "./streams.ts";
 import { mostRecentFirst } from "../continuous.ts";
 
 /** Every version has started the comment of a rebuilt cluster's snapshot with this text, so it is part of the stored format. */

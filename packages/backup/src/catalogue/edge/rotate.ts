@@ -1,14 +1,14 @@
 /** Removes the backups that a policy does not keep. By default it only reports them. */
 import { rm } from "node:fs/promises";
 import { BackupError } from "../../error.ts";
-import { manifestName, siteName, verifiedName } from "../names.ts";
-import { type Manifest, mayBeOld } from "../manifest.ts";
+import { manifestName, siteName, verifiedName } from "../../store/names.ts";
+import { type Manifest, mayBeOld } from "../../store/manifest.ts";
 import { lineageOf } from "../order.ts";
 import { planRotation, type RotationPlan, type RotationPolicy, type RotationSet } from "../rotation.ts";
-import { digestFile } from "./digest.ts";
-import { syncFolder } from "./publish.ts";
+import { digestFile } from "../../store/edge/digest.ts";
+import { syncFolder } from "../../store/edge/publish.ts";
 import { type BackupFolder, type ListedBackup, listBackups } from "./list.ts";
-import { archiveAround } from "./stored.ts";
+import { archiveAround } from "../../store/edge/stored.ts";
 
 export type RotateOptions = {
   readonly folder: string;

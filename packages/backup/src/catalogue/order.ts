@@ -2,7 +2,7 @@
  * Decides which of two backups is newer. Within one cluster the log index decides, because it only grows, whatever the clocks of
  * the hosts show. Time decides between clusters, and for standalone databases, which have no index.
  */
-import type { Manifest } from "./manifest.ts";
+import type { Manifest } from "../store/manifest.ts";
 
 export type Moment = {
   readonly database: string;

@@ -14,6 +14,8 @@ export type StreamState = {
   readonly clusterId: string;
   /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
   readonly globalRow?: string | undefined;
+  /** The cluster's election timer, if it is known. A restore keeps it. */
+  readonly electionTimerMs?: number | undefined;
   /** The time of the snapshot with which the file begins, in ms since 1970. */
   readonly startMs: number;
   /** The file has every change that was committed before this time, in ms since 1970. It also advances while nothing changes. */
@@ -39,6 +41,7 @@ const stateSchema: z.ZodType<StreamState> = z.object({
   database: z.string(),
   clusterId: z.string(),
   globalRow: z.string().optional(),
+  electionTimerMs: count.optional(),
   startMs: time,
   currentMs: time,
   index: count,

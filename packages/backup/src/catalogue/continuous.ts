@@ -1,6 +1,6 @@
 /** Chooses among the files of a continuous backup, and describes what they cover. */
 import type { Inspection } from "@ovnha/dbfile/core";
-import { coversMoment, type StreamState } from "../follow/state.ts";
+import { coversMoment, type StreamState } from "../store/stream-state.ts";
 import { type Moment, newestFirst } from "./order.ts";
 
 type Stream = { readonly path: string; readonly state: StreamState };

@@ -1,5 +1,5 @@
 /** Decides whether a cluster is the site's own, or one that wiped members have bootstrapped. */
-import type { StreamState } from "./state.ts";
+import type { StreamState } from "../store/stream-state.ts";
 
 export type ClusterIdentity = Pick<StreamState, "clusterId" | "globalRow">;
 

@@ -3,15 +3,15 @@ import { lstat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
-import { type ListedStream, listStreamsIn } from "../../follow/edge/streams.ts";
-import { STREAM_DIRECTORY } from "../../follow/state.ts";
+import { type ListedStream, listStreamsIn } from "./streams.ts";
+import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
 import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
 import { mostRecentFirst, syncedDamage } from "../continuous.ts";
-import { backupOfCompanion, manifestName } from "../names.ts";
+import { backupOfCompanion, manifestName } from "../../store/names.ts";
 import { momentOf, newestFirst } from "../order.ts";
 import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
 import { type BackupFolder, listBackups } from "./list.ts";
-import { aboutFile, isFolder } from "./stored.ts";
+import { aboutFile, isFolder } from "../../store/edge/stored.ts";
 
 export type FoundBackups = BackupFolder & {
   readonly handMade: readonly FoundDatabase[];

@@ -1,5 +1,5 @@
 /** Limits the disk use of one database's continuous backup. */
-import type { StreamState } from "./state.ts";
+import type { StreamState } from "../store/stream-state.ts";
 
 type Stored = { readonly state: Pick<StreamState, "clusterId" | "index" | "snapshotBytes" | "syncedBytes"> };
 

@@ -1,8 +1,8 @@
 /** Lists the continuous backup of another host with one command, and selects the files that are worth copying. */
-import { coversMoment, parseStreamState, STREAM_DIRECTORY, type StreamState } from "../follow/state.ts";
-import { siteName, streamStateName } from "./names.ts";
-import type { RemoteFile } from "./remote.ts";
-import { wasRolledBack } from "./continuous.ts";
+import { coversMoment, parseStreamState, STREAM_DIRECTORY, type StreamState } from "../store/stream-state.ts";
+import { siteName, streamStateName } from "../store/names.ts";
+import type { RemoteFile } from "./listing.ts";
+import { wasRolledBack } from "../catalogue/continuous.ts";
 
 /**
  * For each file, prints four fields that end with NUL: path, state, size and site file. The size is read after the state, so

@@ -1,7 +1,7 @@
 /** Lists the backups of a folder. It reads only manifests and marks, so it is fast. */
 import { join } from "node:path";
 import { BackupError } from "../../error.ts";
-import { type Manifest, parseManifest } from "../manifest.ts";
+import { type Manifest, parseManifest } from "../../store/manifest.ts";
 import {
   isBackupName,
   isPartialName,
@@ -11,11 +11,11 @@ import {
   siteName,
   VERIFIED_SUFFIX,
   verifiedName,
-} from "../names.ts";
-import { type DamagedMark, parseMark, type VerifiedMark } from "../mark.ts";
+} from "../../store/names.ts";
+import { type DamagedMark, parseMark, type VerifiedMark } from "../../store/mark.ts";
 import { momentOf, newestFirst } from "../order.ts";
-import { readSmallFile } from "./read-small.ts";
-import { aboutFile, archiveAround, namesIn } from "./stored.ts";
+import { readSmallFile } from "../../store/edge/read-small.ts";
+import { aboutFile, archiveAround, namesIn } from "../../store/edge/stored.ts";
 
 export type ListedBackup = {
   readonly path: string;

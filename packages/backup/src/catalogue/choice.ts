@@ -1,8 +1,8 @@
 /** Chooses among the backups that were found in one place. */
 import type { FoundDatabase } from "@ovnha/dbfile/core";
-import { coversMoment, type StreamState } from "../follow/state.ts";
-import { type Manifest, mayBeOld } from "./manifest.ts";
-import { backupOfCompanion } from "./names.ts";
+import { coversMoment, type StreamState } from "../store/stream-state.ts";
+import { type Manifest, mayBeOld } from "../store/manifest.ts";
+import { backupOfCompanion } from "../store/names.ts";
 
 /**
  * `newest`: one of each database, from the newest whole set. `certain`: the same, but a time of modification never decides,

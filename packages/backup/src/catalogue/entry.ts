@@ -1,0 +1,134 @@
+/** The one record that describes a backup of any kind. Every rule of the catalogue works on these records. */
+import type { FoundDatabase } from "@ovnha/dbfile/core";
+import { type Manifest, mayBeOld } from "../store/manifest.ts";
+import type { VerifiedMark } from "../store/mark.ts";
+import type { StreamState } from "../store/stream-state.ts";
+import { type Period, withoutPeriods } from "./periods.ts";
+
+/** How far a backup can be relied on. */
+export type BackupTrust =
+  /** It has passed verification. A continuous file counts as verified, because its writer has identified the cluster. */
+  | "verified"
+  /** It has passed verification, but was read from a relay, a standby or a disconnected member. */
+  | "stale"
+  | "unverified"
+  /** It may come from an empty cluster that wiped members have bootstrapped. */
+  | "doubtful"
+  | "damaged";
+
+/** One backup file of one database. All times are in ms since 1970. */
+export type CatalogueEntry = {
+  /** An `emergency` backup was made from a member's database file. A `hand-made` one has no manifest or state file. */
+  readonly kind: "periodic" | "emergency" | "continuous" | "hand-made";
+  readonly path: string;
+  /** The schema name, such as `OVN_Northbound`. */
+  readonly database: string;
+  /** Identifies the site: the UUID of the row in `NB_Global` or `SB_Global`, which survives a rebuild but not a bootstrap. */
+  readonly globalRow: string | undefined;
+  readonly clusterId: string | undefined;
+  /** The backup has every change up to this Raft log index. */
+  readonly index: number | undefined;
+  /** The time of its snapshot. For a hand-made backup, the file's modification time. */
+  readonly startMs: number;
+  /** The time of its most recent data. */
+  readonly endMs: number;
+  /** The periods whose rows it can reproduce exactly, the oldest first. Only a continuous file has any. */
+  readonly covered: readonly Period[];
+  readonly electionTimerMs: number | undefined;
+  readonly trust: BackupTrust;
+  /** Set for a periodic or emergency backup. */
+  readonly manifest?: Manifest | undefined;
+  /** Set for a continuous file. */
+  readonly state?: StreamState | undefined;
+};
+
+export type ManifestEntry = CatalogueEntry & { readonly manifest: Manifest };
+export type ContinuousEntry = CatalogueEntry & { readonly state: StreamState };
+
+/** A backup with its manifest, and the result of its last verification. */
+export type MarkedBackup = {
+  readonly path: string;
+  readonly manifest: Manifest;
+  readonly verified: VerifiedMark | undefined;
+  readonly damagedAt?: string | undefined;
+};
+
+/** A file of the continuous backup, with its state. */
+export type ListedStream = { readonly path: string; readonly state: StreamState };
+
+/** Describes a periodic or emergency backup. */
+export function manifestEntry(backup: MarkedBackup): ManifestEntry {
+  const { path, manifest } = backup;
+  const createdMs = Date.parse(manifest.createdAt);
+  return {
+    kind: manifest.source.kind === "file" ? "emergency" : "periodic",
+    path,
+    database: manifest.database,
+    globalRow: manifest.globalRow,
+    clusterId: manifest.cluster?.cid,
+    index: manifest.cluster?.index,
+    startMs: createdMs,
+    endMs: createdMs,
+    covered: [],
+    electionTimerMs: manifest.cluster?.electionTimerMs,
+    trust: trustOf(backup),
+    manifest,
+  };
+}
+
+function trustOf({ manifest, verified, damagedAt }: MarkedBackup): BackupTrust {
+  if (damagedAt !== undefined) return "damaged";
+  if (verified !== undefined) return mayBeOld(manifest.source) ? "stale" : "verified";
+  return manifest.doubt === undefined ? "unverified" : "doubtful";
+}
+
+/** Describes a file of the continuous backup. */
+export function continuousEntry({ path, state }: ListedStream): ContinuousEntry {
+  const { database, globalRow, clusterId, index, startMs, currentMs, gaps, electionTimerMs } = state;
+  return {
+    kind: "continuous",
+    path,
+    database,
+    globalRow,
+    clusterId,
+    index,
+    startMs,
+    endMs: currentMs,
+    covered: withoutPeriods([{ fromMs: startMs, toMs: currentMs }], gaps),
+    electionTimerMs,
+    trust: "verified",
+    state,
+  };
+}
+
+/** Describes a database file that has neither a manifest nor a state file. */
+export function handMadeEntry({ path, modifiedMs, isDamaged }: FoundDatabase, database: string): CatalogueEntry {
+  return {
+    kind: "hand-made",
+    path,
+    database,
+    globalRow: undefined,
+    clusterId: undefined,
+    index: undefined,
+    startMs: modifiedMs,
+    endMs: modifiedMs,
+    covered: [],
+    electionTimerMs: undefined,
+    trust: isDamaged ? "damaged" : "unverified",
+  };
+}
+
+/** Returns whether an entry is a periodic or emergency backup. */
+export function hasManifest(entry: CatalogueEntry): entry is ManifestEntry {
+  return entry.manifest !== undefined;
+}
+
+/** Returns whether an entry is a file of the continuous backup. */
+export function isContinuous(entry: CatalogueEntry): entry is ContinuousEntry {
+  return entry.state !== undefined;
+}
+
+/** Returns whether a backup has passed verification, whether or not its source was up to date. */
+export function isVerified({ trust }: CatalogueEntry): boolean {
+  return trust === "verified" || trust === "stale";
+}
