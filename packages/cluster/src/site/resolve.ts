@@ -41,6 +41,8 @@ export function resolveSite(
     ...(file.tls === undefined ? {} : { tls: file.tls }),
     ...(file.expected === undefined ? {} : { expected: expectedOf(file.expected) }),
     ...(file.backups === undefined ? {} : { backups: file.backups }),
+    ...(file.offsite === undefined ? {} : { offsite: file.offsite }),
+    ...(file.retention === undefined ? {} : { retention: file.retention }),
     ...(file.identity === undefined ? {} : { identity: file.identity }),
     ...(file.keeper === undefined ? {} : { keeper: file.keeper }),
   };

@@ -279,6 +279,18 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
       "the expected state of the cluster; ovnha reports any difference. An omitted key with no default is not checked",
     ),
   backups: absolute.optional().describe("the backup directory"),
+  offsite: z
+    .string()
+    .regex(/^s3:\/\/[\w.-]+(\/[^\s?#]*)?$/, "must have the form s3://BUCKET/PREFIX")
+    .optional()
+    .describe("the S3 bucket to which the backups are copied, as s3://BUCKET/PREFIX"),
+  retention: z
+    .strictObject({
+      days: z.number().positive().optional().describe("history that is older than this is deleted. Default: no limit"),
+      sizeGiB: z.number().positive().optional().describe("the size limit for each database. Default: 1"),
+    })
+    .optional()
+    .describe("how much history the continuous backup keeps"),
   identity: absolute.optional().describe("the file in which `ovnha backup check-dirs` records a member's identity"),
   keeper: z
     .strictObject({

@@ -112,6 +112,8 @@ export interface SiteFile {
       }
     | undefined;
   readonly backups?: string | undefined;
+  readonly offsite?: string | undefined;
+  readonly retention?: { readonly days?: number | undefined; readonly sizeGiB?: number | undefined } | undefined;
   readonly identity?: string | undefined;
   readonly keeper?: KeeperLimits | undefined;
 }

@@ -103,6 +103,10 @@ export interface Site {
   readonly expected?: Expected | undefined;
   /** The folder of its backups. */
   readonly backups?: string | undefined;
+  /** The address of the off-site copy, as `s3://BUCKET/PREFIX`. */
+  readonly offsite?: string | undefined;
+  /** How much history the continuous backup keeps of each database. */
+  readonly retention?: { readonly days?: number | undefined; readonly sizeGiB?: number | undefined } | undefined;
   /** Where each host remembers which members it has (`backup check-dirs`). */
   readonly identity?: string | undefined;
   readonly keeper?: KeeperLimits | undefined;
