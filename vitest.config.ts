@@ -9,6 +9,7 @@ const LONG_TESTS = `${FOLDERS}/**/*.long.test.ts`;
 const INTEGRATION_TESTS = [
   "packages/*/test/**/real/**/*.test.ts",
   "packages/*/test/**/real.test.ts",
+  `${FOLDERS}/**/*.s3.test.ts`,
   "packages/backup/test/follow/{follow,faults,full-disk}.test.ts",
   "packages/backup/test/tool/**/*.test.ts",
   "packages/{cli,testkit}/test/**/*.test.ts",
