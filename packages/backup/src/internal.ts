@@ -12,3 +12,4 @@ export { BatchedSnapshot } from "./take/edge/batched-snapshot.ts";
 export { UuidList } from "./take/edge/uuid-list.ts";
 export { readLiveRows } from "./take/edge/live-rows.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";
+export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";

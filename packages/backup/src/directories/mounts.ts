@@ -10,14 +10,24 @@ export interface Mount {
   readonly type: string;
   readonly source: string;
   readonly readOnly: boolean;
+  /** Where an overlay stores its changes. In a container, this is a path of the host. */
+  readonly upperDirectory?: string | undefined;
 }
+
+const IN_MEMORY = "is in memory";
+
+/**
+ * A pod cannot see the host's mounts, so the path of an overlay's upper layer has to decide. /run is a tmpfs, but live systems
+ * also mount their persistent partition below it.
+ */
+const HOST_RAM_PATH = /^\/(run|dev\/shm)\/(?!.*persisten)/;
 
 /** File systems whose content is lost by a reboot, or when the container is replaced. */
 const VOLATILE: Readonly<Record<string, string>> = {
-  tmpfs: "is in memory",
-  ramfs: "is in memory",
-  devtmpfs: "is in memory",
-  rootfs: "is in memory",
+  tmpfs: IN_MEMORY,
+  ramfs: IN_MEMORY,
+  devtmpfs: IN_MEMORY,
+  rootfs: IN_MEMORY,
   overlay: "is the writable layer of a container or of a live image",
   overlayfs: "is the writable layer of a container or of a live image",
   aufs: "is the writable layer of a container or of a live image",
@@ -54,6 +64,7 @@ export function parseMounts(text: string): Mount[] {
     const [id, parentId, , root, mountPoint, options] = before?.split(" ") ?? [];
     const [type, source, superOptions] = after?.split(" ") ?? [];
     if (mountPoint === undefined || root === undefined || options === undefined || type === undefined) continue;
+    const upperDirectory = /(?:^|,)upperdir=([^,]+)/.exec(superOptions ?? "")?.[1];
     mounts.push({
       id: Number(id),
       parentId: Number(parentId),
@@ -62,6 +73,7 @@ export function parseMounts(text: string): Mount[] {
       type,
       source: unescapeOctal(source ?? ""),
       readOnly: options.split(",").includes("ro") || (superOptions ?? "").split(",").includes("ro"),
+      ...(upperDirectory !== undefined && { upperDirectory: unescapeOctal(upperDirectory) }),
     });
   }
   return mounts;
@@ -76,4 +88,17 @@ export function mountOf(path: string, mounts: readonly Mount[]): Mount | undefin
     if (best === undefined || at.length >= best.mountPoint.length) best = mount;
   }
   return best;
+}
+
+/** Describes the mount of a path without symbolic links, if files that are written there stay in RAM. */
+export function describeRamMount(path: string, mounts: readonly Mount[]): string | undefined {
+  const mount = mountOf(path, mounts);
+  if (mount === undefined) return undefined;
+  const { type, mountPoint, upperDirectory } = mount;
+  if (VOLATILE[type] === IN_MEMORY) return `${type} mounted on ${mountPoint}`;
+  if (upperDirectory === undefined) return undefined;
+  const upper = mountOf(upperDirectory, mounts);
+  const isVisible = upper !== undefined && upper !== mount && upper.mountPoint !== "/";
+  const isInRam = isVisible ? VOLATILE[upper.type] === IN_MEMORY : HOST_RAM_PATH.test(upperDirectory);
+  return isInRam ? `an overlay on ${mountPoint} that writes to ${upperDirectory}` : undefined;
 }
