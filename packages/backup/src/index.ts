@@ -4,6 +4,8 @@ export {
   takeBackup,
   takeArchive,
   followBackup,
+  readCatalogue,
+  listRowsAt,
   listBackups,
   listHandMade,
   chooseBackups,
@@ -20,7 +22,9 @@ export type { FollowOptions } from "./follow/edge/follow-backup.ts";
 export type { FollowEvent } from "./follow/events.ts";
 export type { Manifest } from "./store/manifest.ts";
 export type { BackupFolder, ListedBackup } from "./catalogue/edge/list.ts";
-export type { FoundBackups } from "./catalogue/edge/search.ts";
+export type { BackupTrust, CatalogueEntry } from "./catalogue/entry.ts";
+export type { RowsAtOptions } from "./catalogue/edge/moment.ts";
+export type { Catalogue, FoundBackups } from "./catalogue/edge/search.ts";
 export type { Rotated, RotateOptions } from "./catalogue/edge/rotate.ts";
 export type { RotationPolicy } from "./catalogue/rotation.ts";
 export type { VerifyOptions, VerifyReport } from "./verify/edge/verify-backup.ts";

@@ -1,9 +1,23 @@
 /** `@ovnha/backup/internal`: for the other packages of this project. It is not kept compatible. */
-export { type ListedStream, listStreams, readStreamState } from "./catalogue/edge/streams.ts";
+export {
+  type ListedStream,
+  listStreams,
+  readContinuousEntry,
+  readStreamState,
+  unknownCoverage,
+} from "./catalogue/edge/streams.ts";
 export { coversMoment, STREAM_DIRECTORY, type StreamGap, type StreamState } from "./store/stream-state.ts";
 export { downloadBackups } from "./remote/edge/download.ts";
-export { coverageHints, mostRecentFirst, syncedDamage, wasRolledBack } from "./catalogue/continuous.ts";
-export { type LogStart, readLogStart, REBUILT_MARKER, withSiblings } from "./catalogue/edge/coverage.ts";
+export { coverageHints, covers, entriesCovering, searchOrder, uncoveredPeriods } from "./catalogue/coverage.ts";
+export { type LogStart, readLogStart, REBUILT_MARKER } from "./catalogue/edge/log-start.ts";
+export { checkMoment, withSiblings } from "./catalogue/edge/moment.ts";
+export { backupDirectoryOf, entriesIn, readableEntries } from "./catalogue/edge/read.ts";
+export { type ContinuousEntry, hasManifest, isContinuous, isVerified, type ManifestEntry } from "./catalogue/entry.ts";
+export { withPredecessors } from "./catalogue/identity.ts";
+export { byCluster, continuousFiles, periodicBackups, withoutRolledBack } from "./catalogue/order.ts";
+export { syncedDamage } from "./catalogue/truncated.ts";
+export { removeBackup } from "./store/edge/remove.ts";
+export { uncompressedName } from "./store/names.ts";
 export { readSmallFile } from "./store/edge/read-small.ts";
 export { backupOf } from "./catalogue/edge/search.ts";
 export { aboutFile, isFolder, storedPieces } from "./store/edge/stored.ts";

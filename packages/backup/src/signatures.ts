@@ -62,6 +62,20 @@ export const listHandMade: CallSignature = {
   ],
 };
 
+export const listRowsAt: CallSignature = {
+  name: "listRowsAt", usage: "listRowsAt(place, { atMs, table, … })", error, parameters: [
+    { name: "place", kinds: ["string"] },
+    { name: "options", kinds: ["object"], required: ["atMs", "table"], options: {
+      atMs: { kinds: ["number"] },
+      database: { kinds: ["string", "undefined"] },
+      onWarning: { kinds: ["function", "undefined"] },
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+      table: { kinds: ["string"] },
+      uuid: { kinds: ["string", "undefined"] },
+    } },
+  ],
+};
+
 export const mayBeOld: CallSignature = {
   name: "mayBeOld", usage: "mayBeOld(source)", error, parameters: [
     { name: "source", kinds: ["object"], required: ["kind", "model", "place", "warnings"] },
@@ -344,6 +358,15 @@ export const ovsdbTool: CallSignature = {
       outputBytesMax: { kinds: ["number", "undefined"] },
       runner: { kinds: ["object", "undefined"], required: ["name", "run"], hint: "create a runner with localRunner, sshRunner or kubectlRunner" },
       timeoutMs: { kinds: ["number", "undefined"] },
+    } },
+  ],
+};
+
+export const readCatalogue: CallSignature = {
+  name: "readCatalogue", usage: "readCatalogue(place, options?)", isAsync: true, error, parameters: [
+    { name: "place", kinds: ["string"] },
+    { name: "options", kinds: ["object", "undefined"], options: {
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
   ],
 };

@@ -1,8 +1,9 @@
 /** Chooses among the backups that were found in one place. */
 import type { FoundDatabase } from "@ovnha/dbfile/core";
-import { coversMoment, type StreamState } from "../store/stream-state.ts";
 import { type Manifest, mayBeOld } from "../store/manifest.ts";
 import { backupOfCompanion } from "../store/names.ts";
+import { searchOrder } from "./coverage.ts";
+import type { ContinuousEntry } from "./entry.ts";
 
 /**
  * `newest`: one of each database, from the newest whole set. `certain`: the same, but a time of modification never decides,
@@ -25,9 +26,8 @@ export type Choice = {
 
 type Backup = { readonly path: string; readonly manifest: Manifest; readonly damagedAt: string | undefined };
 type Broken = { readonly path: string; readonly problem: string };
-type Stream = { readonly path: string; readonly state: StreamState };
 type Found = {
-  continuous?: readonly Stream[];
+  continuous?: readonly ContinuousEntry[];
   backups: readonly Backup[];
   broken: readonly Broken[];
   handMade: readonly FoundDatabase[];
@@ -40,7 +40,7 @@ export function choose(found: Found, wanted: Wanted, isNamed: boolean, atMs?: nu
   const { backups, broken, handMade, continuous = [] } = found;
   const periodic = choosePeriodic(found, wanted, isNamed);
   if (continuous.length === 0) return periodic;
-  const pathsOf = (streams: readonly Stream[]): string[] => streams.map(({ path }) => path);
+  const pathsOf = (streams: readonly ContinuousEntry[]): string[] => streams.map(({ path }) => path);
   const recent = continuous.filter(({ state }) =>
     backups.every(({ manifest }) => Date.parse(manifest.createdAt) <= state.currentMs),
   );
@@ -49,12 +49,14 @@ export function choose(found: Found, wanted: Wanted, isNamed: boolean, atMs?: nu
     return { ...periodic, paths: [...new Set([...pathsOf(recent), ...periodic.paths, ...pathsOf(continuous)])] };
   }
   // If no file covers the moment, the reader refuses the most recent one, and names the nearest moments.
-  const covering = continuous.filter(({ state }) => atMs !== undefined && coversMoment(state, atMs));
-  const chosen = firstOfEach([...covering, ...continuous], ({ state }) => state.database);
+  const chosen = firstOfEach(searchOrder(continuous, atMs), ({ database }) => database);
   if (wanted === "newest") return { ...periodic, paths: [...periodic.paths, ...pathsOf(chosen)] };
   const hasStoppedEarlier = recent.length === 0 && continuous.every(({ state }) => state.currentMs < (atMs ?? 0));
   if (backups.length > 0 && (atMs === undefined || hasStoppedEarlier)) return periodic;
-  const others = broken.filter(({ path }) => !pathsOf(chosen).includes(path));
+  const truncated = continuous.flatMap(({ path, trust, problem }) =>
+    problem === undefined || trust === "damaged" ? [] : { path, problem },
+  );
+  const others = [...broken, ...truncated].filter(({ path }) => !pathsOf(chosen).includes(path));
   return { ...NOTHING, paths: pathsOf(chosen), passedOver: brokenSince(others, chosen), leftOut: handMade };
 }
 

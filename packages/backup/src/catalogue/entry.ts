@@ -36,6 +36,8 @@ export type CatalogueEntry = {
   readonly covered: readonly Period[];
   readonly electionTimerMs: number | undefined;
   readonly trust: BackupTrust;
+  /** Why a continuous file is damaged, or ends earlier than its state file says. In the latter case, `state` is corrected. */
+  readonly problem?: string | undefined;
   /** Set for a periodic or emergency backup. */
   readonly manifest?: Manifest | undefined;
   /** Set for a continuous file. */

@@ -1,5 +1,7 @@
 /** Decides whether a cluster is the site's own, or one that wiped members have bootstrapped. */
 import type { StreamState } from "../store/stream-state.ts";
+import type { CatalogueEntry } from "./entry.ts";
+import { byCluster } from "./order.ts";
 
 export type ClusterIdentity = Pick<StreamState, "clusterId" | "globalRow">;
 
@@ -18,4 +20,22 @@ export function globalTableOf(tables: Iterable<string>): string | undefined {
 export function continuesSite(cluster: ClusterIdentity, known: ClusterIdentity | undefined): boolean {
   if (cluster.clusterId === known?.clusterId) return true;
   return cluster.globalRow !== undefined && cluster.globalRow === known?.globalRow;
+}
+
+/**
+ * Returns the IDs of a site's clusters, together with those of the clusters that held the same data before them. A cluster that
+ * ran at the same time is not included, because it can be a staging site that was restored from this site's backup.
+ */
+export function withPredecessors(
+  clusterIds: ReadonlySet<string | undefined>,
+  entries: readonly CatalogueEntry[],
+): Set<string | undefined> {
+  const own = entries.filter(({ clusterId }) => clusterIds.has(clusterId));
+  const globalRows = new Set(own.flatMap(({ globalRow }) => globalRow ?? []));
+  const firstMs = own.reduce((first, { startMs }) => Math.min(first, startMs), Number.POSITIVE_INFINITY);
+  const earlier = byCluster(entries).filter(
+    (cluster) =>
+      cluster.some(({ globalRow = "" }) => globalRows.has(globalRow)) && cluster.every(({ endMs }) => endMs <= firstMs),
+  );
+  return new Set([...clusterIds, ...earlier.flat().map(({ clusterId }) => clusterId)]);
 }

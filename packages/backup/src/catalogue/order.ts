@@ -3,6 +3,7 @@
  * the hosts show. Time decides between clusters, and for standalone databases, which have no index.
  */
 import type { Manifest } from "../store/manifest.ts";
+import { type CatalogueEntry, type ContinuousEntry, hasManifest, isContinuous, type ManifestEntry } from "./entry.ts";
 
 export type Moment = {
   readonly database: string;
@@ -15,6 +16,54 @@ export type Moment = {
 
 /** Clocks of healthy hosts differ by less. A backup with a later date was taken with a wrong clock. */
 export const CLOCK_SLACK_MS = 3_600_000;
+
+/** Allows for the clocks of two machines that write to one backup directory. */
+const WRITERS_SLACK_MS = 60_000;
+
+/** Sorts backups by database, the most recent data first. Data that a cluster has abandoned comes last in that cluster. */
+export function mostRecentFirst<Entry extends CatalogueEntry>(entries: readonly Entry[], nowMs: number): Entry[] {
+  const streams = entries.filter(isContinuous);
+  const positionOf = (entry: Entry): Moment => {
+    const { database, endMs, clusterId, index } = entry;
+    return { database, createdMs: endMs, cid: clusterId, index: wasRolledBack(entry, streams) ? 0 : index };
+  };
+  return newestFirst(entries, positionOf, nowMs);
+}
+
+/** Returns the continuous files, the most recent first. A later backup of another kind does not change their order. */
+export function continuousFiles(entries: readonly CatalogueEntry[], nowMs: number): ContinuousEntry[] {
+  return mostRecentFirst(entries.filter(isContinuous), nowMs);
+}
+
+/** Returns the periodic and emergency backups, the most recent first. */
+export function periodicBackups(entries: readonly CatalogueEntry[], nowMs: number): ManifestEntry[] {
+  return mostRecentFirst(entries.filter(hasManifest), nowMs);
+}
+
+/** Leaves out the backups of a history that their cluster has abandoned. */
+export function withoutRolledBack(entries: readonly CatalogueEntry[]): CatalogueEntry[] {
+  const streams = entries.filter(isContinuous);
+  return entries.filter((entry) => !wasRolledBack(entry, streams));
+}
+
+/** Returns whether the cluster later worked with a lower index, as it does after all disks were restored from snapshots. */
+function wasRolledBack(
+  { kind, clusterId, index = 0, endMs }: CatalogueEntry,
+  streams: readonly CatalogueEntry[],
+): boolean {
+  return streams.some((other) => {
+    // The index of a truncated file is only a lower bound.
+    if (other.clusterId !== clusterId || other.problem !== undefined || (other.index ?? 0) >= index) return false;
+    if (kind === "continuous") return other.startMs > endMs && other.endMs > other.startMs;
+    return other.endMs > endMs + WRITERS_SLACK_MS;
+  });
+}
+
+/** Groups backups by database and cluster, and keeps their order. */
+export function byCluster<Entry extends CatalogueEntry>(entries: readonly Entry[]): Entry[][] {
+  const keyOf = ({ database, clusterId }: Entry): string => lineageOf({ database, cid: clusterId, createdMs: 0 });
+  return [...new Set(entries.map(keyOf))].map((key) => entries.filter((entry) => keyOf(entry) === key));
+}
 
 /** Returns the position in time that a backup's manifest records. */
 export function momentOf({ manifest: { database, createdAt, cluster } }: { readonly manifest: Manifest }): Moment {

@@ -5,9 +5,11 @@ import { followBackup as uncheckedFollowBackup } from "../follow/edge/follow-bac
 import { rehearse as uncheckedRehearse } from "../rehearse/edge/rehearse.ts";
 import { listHandMade as uncheckedListHandMade } from "../catalogue/edge/hand-made.ts";
 import { listBackups as uncheckedListBackups } from "../catalogue/edge/list.ts";
+import { listRowsAt as uncheckedListRowsAt } from "../catalogue/edge/moment.ts";
 import { rotate as uncheckedRotate } from "../catalogue/edge/rotate.ts";
 import {
   chooseBackups as uncheckedChooseBackups,
+  readCatalogue as uncheckedReadCatalogue,
   searchBackups as uncheckedSearchBackups,
 } from "../catalogue/edge/search.ts";
 import { takeArchive as uncheckedTakeArchive } from "../archive/edge/archive.ts";
@@ -39,7 +41,15 @@ export const listHandMade: typeof uncheckedListHandMade = /* @__PURE__ */ checke
   uncheckedListHandMade,
   signatures.listHandMade,
 );
+export const listRowsAt: typeof uncheckedListRowsAt = /* @__PURE__ */ checked(
+  uncheckedListRowsAt,
+  signatures.listRowsAt,
+);
 export const ovsdbTool: typeof uncheckedOvsdbTool = /* @__PURE__ */ checked(uncheckedOvsdbTool, signatures.ovsdbTool);
+export const readCatalogue: typeof uncheckedReadCatalogue = /* @__PURE__ */ checked(
+  uncheckedReadCatalogue,
+  signatures.readCatalogue,
+);
 export const rehearse: typeof uncheckedRehearse = /* @__PURE__ */ checked(uncheckedRehearse, signatures.rehearse);
 export const rotate: typeof uncheckedRotate = /* @__PURE__ */ checked(uncheckedRotate, signatures.rotate);
 export const searchBackups: typeof uncheckedSearchBackups = /* @__PURE__ */ checked(

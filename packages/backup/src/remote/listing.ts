@@ -1,84 +1,65 @@
-/** Lists the backups of another host with one command, and selects those that are worth copying. */
-import { type Manifest, parseManifest } from "../store/manifest.ts";
-import { parseMark, type VerifiedMark } from "../store/mark.ts";
-import { MANIFEST_SUFFIX, manifestName, SITE_SUFFIX, siteName, VERIFIED_SUFFIX, verifiedName } from "../store/names.ts";
-import { lineageOf, momentOf, newestFirst } from "../catalogue/order.ts";
+/** Lists the backups of another host with one command. */
+import { type CatalogueEntry, continuousEntry, manifestEntry } from "../catalogue/entry.ts";
+import { parseManifest } from "../store/manifest.ts";
+import { parseMark } from "../store/mark.ts";
+import { COMPANION_SUFFIXES, MANIFEST_SUFFIX, manifestName, streamStateName } from "../store/names.ts";
+import { parseStreamState, STREAM_DIRECTORY } from "../store/stream-state.ts";
 
-/** For each backup in the directories that match its arguments, prints five fields that end with NUL: path, size and three files. */
-export const LIST_SCRIPT: string = `for directory in $*; do
-  [ -d "$directory" ] || continue
-  ls "$directory" >/dev/null || exit
-  for manifest in "$directory"/*${MANIFEST_SUFFIX}; do
-    [ -f "$manifest" ] || continue
-    file=\${manifest%${MANIFEST_SUFFIX}}
-    printf '%s\\0%s\\0' "$file" "$(wc -c <"$file")"
-    for suffix in ${MANIFEST_SUFFIX} ${VERIFIED_SUFFIX} ${SITE_SUFFIX}; do
+/**
+ * For each backup in the directories that match its arguments, prints fields that end with NUL: the path, each companion file, and
+ * the size. The size is read last, so that a growing file is never shorter than its state says.
+ */
+export const LIST_SCRIPT: string = `for backups in $*; do
+  for directory in "$backups" "$backups/${STREAM_DIRECTORY}"; do
+    [ ! -d "$directory" ] || ls "$directory" >/dev/null || exit
+  done
+  for found in "$backups"/*${MANIFEST_SUFFIX} "$backups/${STREAM_DIRECTORY}"/*.db; do
+    file=\${found%${MANIFEST_SUFFIX}}
+    [ -f "${manifestName("$file")}" ] || [ -f "${streamStateName("$file")}" ] || continue
+    printf '%s\\0' "$file"
+    for suffix in ${COMPANION_SUFFIXES.join(" ")}; do
       [ ! -f "$file$suffix" ] || tr -d '\\0' <"$file$suffix"
       printf '\\0'
     done
+    printf '%s\\0' "$(wc -c <"$file")"
   done
 done`;
-const FIELDS = 5;
-/** A recovery tries this many backups of a cluster before it gives up. */
-const PER_CLUSTER = 3;
+const FIELDS = COMPANION_SUFFIXES.length + 2;
 
-type Backup = { readonly manifest: Manifest; readonly verified: VerifiedMark | undefined };
-
-export type RemoteFile = {
-  readonly path: string;
+export type RemoteEntry = CatalogueEntry & {
   readonly bytes: number;
-  /** The small files beside the backup. The manifest or state file is last, because it makes a copy visible. */
-  readonly companions: readonly { readonly name: string; readonly text: string }[];
+  /** The small files beside the backup, in the order in which they must be written. */
+  readonly companions: readonly { readonly suffix: string; readonly text: string }[];
 };
 
-export type RemoteBackup = Backup & RemoteFile;
-
 /** Parses the output of {@link LIST_SCRIPT}. `problems` has a sentence for each backup that cannot be used. */
-export function parseListing(output: string): { backups: RemoteBackup[]; problems: string[] } {
+export function parseListing(output: string): { entries: RemoteEntry[]; problems: string[] } {
   const fields = output.split("\0");
-  const backups: RemoteBackup[] = [];
+  const entries: RemoteEntry[] = [];
   const problems: string[] = [];
   for (let start = 0; start + FIELDS < fields.length; start += FIELDS) {
     try {
-      backups.push(parseEntry(fields.slice(start, start + FIELDS)));
+      entries.push(parseEntry(fields.slice(start, start + FIELDS)));
     } catch (error) {
       problems.push((error as Error).message);
     }
   }
-  return { backups, problems };
+  return { entries, problems };
 }
 
-function parseEntry([
-  path = "",
-  size = "",
-  manifestText = "",
-  markText = "",
-  siteText = "",
-]: readonly string[]): RemoteBackup {
+function parseEntry([path = "", ...texts]: readonly string[]): RemoteEntry {
+  const [_siteText, markText = "", manifestText = "", stateText = "", size = ""] = texts;
   const bytes = Number.parseInt(size, 10);
   if (Number.isNaN(bytes)) throw new Error(`${path} is missing or unreadable`);
-  const manifest = parseManifest(manifestText, manifestName(path));
-  const mark = parseMark(markText);
-  const name = path.slice(path.lastIndexOf("/") + 1);
-  const companions = [
-    { name: siteName(name), text: siteText },
-    { name: verifiedName(name), text: markText },
-    { name: manifestName(name), text: manifestText },
-  ].filter(({ text }) => text !== "");
-  return { path, bytes, manifest, verified: mark?.level === "damaged" ? undefined : mark, companions };
-}
-
-/**
- * Selects the newest backups and the newest verified backup of each cluster, together with the rest of their sets. Every cluster
- * is included, because the newest one may be an empty cluster that wiped members have bootstrapped.
- */
-export function restoreCandidates<T extends Backup>(backups: readonly T[], nowMs: number): T[] {
-  const sorted = newestFirst(backups, momentOf, nowMs);
-  const sets = new Set<string>();
-  for (const lineage of new Set(sorted.map(momentOf).map(lineageOf))) {
-    const all = sorted.filter((backup) => lineageOf(momentOf(backup)) === lineage);
-    const verified = all.filter((backup) => backup.verified !== undefined);
-    for (const { manifest } of [...all.slice(0, PER_CLUSTER), ...verified.slice(0, 1)]) sets.add(manifest.set.id);
+  const companions = COMPANION_SUFFIXES.flatMap((suffix, at) => (texts[at] ? { suffix, text: texts[at] } : []));
+  if (path.split("/").at(-2) !== STREAM_DIRECTORY) {
+    const manifest = parseManifest(manifestText, manifestName(path));
+    const mark = parseMark(markText);
+    const verified = mark?.level === "damaged" ? undefined : mark;
+    return { ...manifestEntry({ path, manifest, verified }), bytes, companions };
   }
-  return sorted.filter(({ manifest }) => sets.has(manifest.set.id));
+  const state = parseStreamState(stateText);
+  if (state === undefined) throw new Error(`${streamStateName(path)} is not a valid state file`);
+  if (bytes < state.syncedBytes) throw new Error(`${path} is truncated to ${bytes} of ${state.syncedBytes} bytes`);
+  return { ...continuousEntry({ path, state }), bytes, companions };
 }

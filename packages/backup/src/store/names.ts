@@ -4,6 +4,8 @@ export const MANIFEST_SUFFIX = ".manifest.json";
 export const VERIFIED_SUFFIX = ".verified.json";
 export const SITE_SUFFIX = ".site.yaml";
 const STREAM_SUFFIX = ".stream.json";
+/** The small files beside a backup. The manifest or state file comes last, because it makes a copy visible. */
+export const COMPANION_SUFFIXES: readonly string[] = [SITE_SUFFIX, VERIFIED_SUFFIX, MANIFEST_SUFFIX, STREAM_SUFFIX];
 /** Hidden files that a backup is written to until it is complete. */
 const PARTIAL = /^\..+\.partial-[0-9a-f]{8}$/;
 const BACKUP = /-[0-9]{8}T[0-9]{6}\.[0-9]{3}Z\.db(\.gz)?$/;
@@ -21,6 +23,11 @@ export function backupName(database: string, date: Date, isCompressed: boolean):
 /** Whether {@link backupName} could have made this name. */
 export function isBackupName(name: string): boolean {
   return BACKUP.test(name);
+}
+
+/** Returns the name or path that a file had before a compression tool added its suffix. */
+export function uncompressedName(fileName: string): string {
+  return fileName.replace(/\.(gz|br|zst)$/, "");
 }
 
 /** Returns the name or path of a backup's manifest. */
@@ -45,7 +52,7 @@ export function streamStateName(fileName: string): string {
 
 /** Returns the backup of a manifest, a mark, a state file or a copy of the site file. Undefined for any other name or path. */
 export function backupOfCompanion(fileName: string): string | undefined {
-  const suffix = [MANIFEST_SUFFIX, VERIFIED_SUFFIX, SITE_SUFFIX, STREAM_SUFFIX].find((end) => fileName.endsWith(end));
+  const suffix = COMPANION_SUFFIXES.find((end) => fileName.endsWith(end));
   return suffix === undefined ? undefined : fileName.slice(0, -suffix.length);
 }
 

@@ -22,6 +22,8 @@ export type StreamState = {
   readonly currentMs: number;
   /** The file has every change up to this Raft log index, and possibly later ones. */
   readonly index: number;
+  /** The snapshot has every change up to this log index. It shows how far an incomplete copy of the file reaches. */
+  readonly snapshotIndex?: number | undefined;
   /** The size of the schema and the snapshot. */
   readonly snapshotBytes: number;
   /** The file is intact up to this size. After a crash, it can end with an incomplete record beyond that. */
@@ -45,6 +47,7 @@ const stateSchema: z.ZodType<StreamState> = z.object({
   startMs: time,
   currentMs: time,
   index: count,
+  snapshotIndex: count.optional(),
   snapshotBytes: count,
   syncedBytes: count,
   gaps: z.array(z.object({ fromMs: time, toMs: time })),

@@ -1,19 +1,29 @@
 /** The continuous backup in the output of `ovnha backup list`. */
 import { relative } from "node:path";
-import type { ListedStream } from "@ovnha/backup/internal";
+import { type ContinuousEntry, uncoveredPeriods } from "@ovnha/backup/internal";
 import type { Terminal } from "../terminal/terminal.ts";
-import { duration, size } from "../terminal/text.ts";
+import { duration, print, size } from "../terminal/text.ts";
 
 const dateText = (ms: number): string => new Date(ms).toISOString();
 
-/** Prints each file with its reach and its gaps. The times keep their milliseconds, so that `--at` accepts them as printed. */
-export function printContinuous({ out }: Terminal, directory: string, streams: readonly ListedStream[]): void {
+/**
+ * Prints each file with its reach, and those of its gaps that no other file covers. The times keep their milliseconds, so that
+ * `--at` accepts them as printed.
+ */
+export function printContinuous(terminal: Terminal, directory: string, streams: readonly ContinuousEntry[]): void {
+  const { out } = terminal;
   out("Continuous backup files (newest first for each database):\n");
-  for (const { path, state } of streams) {
+  for (const { path, database, state, trust, problem } of streams) {
     out(`${relative(directory, path)}\n`);
+    if (trust === "damaged") {
+      out("  DAMAGED\n");
+      continue;
+    }
     out(`  ${size(state.syncedBytes)}, cluster ${state.clusterId.slice(0, 8)}, log index ${state.index}\n`);
     out(`  covers ${dateText(state.startMs)} to ${dateText(state.currentMs)}\n`);
-    for (const { fromMs, toMs } of state.gaps)
+    const siblings = streams.filter((other) => other.database === database);
+    for (const { fromMs, toMs } of uncoveredPeriods(state.gaps, siblings))
       out(`  gap    ${dateText(fromMs)} to ${dateText(toMs)} (${duration(toMs - fromMs)})\n`);
+    if (problem !== undefined) print(terminal, `  ${problem}\n`);
   }
 }

@@ -1,10 +1,10 @@
 /** The file, table and row that a command line names. */
 import {
+  type ContinuousEntry,
   isFolder,
   type LogStart,
   readLogStart,
-  readStreamState,
-  type StreamState,
+  readContinuousEntry,
   syncedDamage,
 } from "@ovnha/backup/internal";
 import { nearestWord } from "@ovnha/cluster/core";
@@ -32,8 +32,7 @@ export type OpenFile = LogStart & {
   readonly file: DbFile;
   readonly schema: DatabaseSchema;
   /** Set for a file of the continuous backup. */
-  readonly stream: StreamState | undefined;
-  readonly isDamaged: boolean;
+  readonly stream: ContinuousEntry | undefined;
 };
 
 /** Opens a file for `work`, and warns of what is not read. The error about a misspelt `table` gets a suggestion. */
@@ -45,18 +44,21 @@ export function withFile<T>(
 ): Promise<T> {
   const { signal, err } = terminal;
   return onFile(path, async () => {
-    const stream = await readStreamState(path);
+    const stream = await readContinuousEntry(path);
     using file = await openDbFile(path, { signal }).catch((error: unknown) => explain(error, path, terminal));
     const survey = await file.survey({ signal });
     const schema = parseSchema(await schemaOf(file));
     refuseLostSnapshot(path, survey);
     const damage =
-      stream === undefined ? survey.damage?.message : syncedDamage({ ...survey, sizeBytes: file.sizeBytes }, stream);
+      stream === undefined
+        ? survey.damage?.message
+        : syncedDamage({ ...survey, sizeBytes: file.sizeBytes }, stream.state);
     if (damage !== undefined) err(`warning: ignoring the unreadable end of ${path}: ${damage}\n`);
+    else if (stream?.problem !== undefined) err(`warning: ${path}: ${stream.problem}\n`);
     if (survey.format === "clustered" && survey.commitIndex < survey.logEnd - 1)
       err(`warning: the last entries of ${path} may not be committed. Only ovnha file history shows these entries\n`);
     const start = await readLogStart(file, signal);
-    return await work({ file, schema, stream, isDamaged: damage !== undefined, ...start }).catch((error: unknown) => {
+    return await work({ file, schema, stream, ...start }).catch((error: unknown) => {
       const meant = table === undefined ? undefined : nearestWord(table, [...schema.tables.keys()]);
       if (meant === undefined || meant === table || !(error instanceof DbFileError)) throw error;
       throw new DbFileError("NOT_FOUND", `${path} has no table ${JSON.stringify(table)}; did you mean ${meant}?`);

@@ -1,4 +1,5 @@
 /** `ovnha file show`: the tables of a database file, or its rows. */
+import { checkMoment } from "@ovnha/backup/internal";
 import { countRows, type ListedRow, listRows } from "@ovnha/dbfile/stream";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -9,7 +10,6 @@ import { printJson, printJsonRows } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print, table as tableText } from "../terminal/text.ts";
-import { checkMoment } from "./check-moment.ts";
 import { chooseRow, missingText, type OpenFile, withFile } from "./find.ts";
 import { dateText, listText, plainColumns } from "./text.ts";
 
@@ -29,10 +29,17 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .addHelpText("after", HELP)
     .action((path: string, table: string | undefined, row: string | undefined, flags: Flags) =>
       withFile(path, table, terminal, async (open) => {
-        if (flags.at !== undefined) await checkMoment(open, flags.at, terminal);
+        if (flags.at !== undefined) await warnAboutMoment(open, flags.at, terminal);
         return table === undefined ? showTables(open, flags, terminal) : showRows(open, table, row, flags, terminal);
       }).then(end),
     );
+}
+
+/** Throws if the file does not cover the moment. */
+async function warnAboutMoment({ file, stream }: OpenFile, atMs: number, { err, signal }: Terminal): Promise<void> {
+  if (atMs > Date.now())
+    err(`warning: ${dateText(atMs)} is in the future. Times are UTC unless you add a time zone, such as +01:00\n`);
+  for (const warning of await checkMoment(file, stream, atMs, signal)) err(`warning: ${warning}\n`);
 }
 
 async function showTables({ file, beginsMs }: OpenFile, { at, json }: Flags, terminal: Terminal): Promise<number> {

@@ -1,6 +1,7 @@
 /** The commands that read the continuous backup, on prepared files. */
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { chooseBackups, verifyBackups } from "@ovnha/backup";
 import { parseSite } from "@ovnha/cluster";
 import { createCluster } from "@ovnha/dbfile";
@@ -89,14 +90,13 @@ test.each(["OVSDB JSON 99 ", "\0".repeat(500), "garbage\n".repeat(99)])(
   },
 );
 
-test("a cut between two synced records is damage", async () => {
+test("a cut inside the snapshot is damage", async () => {
   const { backups, newer } = prepare();
-  truncateSync(newer, readFileSync(newer, "utf8").lastIndexOf("OVSDB JSON"));
+  truncateSync(newer, readFileSync(newer, "utf8").lastIndexOf("OVSDB JSON") - 5);
   for (const args of [
     ["backup", "list", backups],
     ["backup", "verify", backups],
     ["backup", "rehearse", backups],
-    ["backup", "take", "--file", newer, "--into", newDirectory()],
     ["file", "inspect", newer],
   ]) {
     const { code, out, err } = await run(...args);
@@ -104,6 +104,52 @@ test("a cut between two synced records is damage", async () => {
     expect(flat(out + err)).toContain("is truncated to");
   }
   await expect(sourceAt(backups, 23)).rejects.toThrow("is truncated to");
+});
+
+test("a copy that was made while the file grew serves the time before its last record", async () => {
+  const { backups, older } = prepare();
+  truncateSync(older, readFileSync(older, "utf8").lastIndexOf("OVSDB JSON"));
+  for (const [expected, ...args] of [
+    [true, "backup", "list", backups],
+    [true, "backup", "verify", backups],
+    [false, "backup", "take", "--file", older, "--into", newDirectory()],
+    [false, "file", "inspect", older],
+  ] as const) {
+    const { code, out, err } = await run(...args);
+    expect(code === 0, args[1]).toBe(expected);
+    expect(flat(out + err)).toContain("is truncated to");
+  }
+  expect((await sourceAt(backups, 10.5)).rows).toEqual({ Logical_Switch: 1 });
+  await expect(sourceAt(backups, 17)).rejects.toMatchObject({ code: "NOT_FOUND" });
+});
+
+test("a gzipped file keeps its gaps", async () => {
+  const { backups, older } = prepare();
+  writeFileSync(`${older}.gz`, gzipSync(readFileSync(older)));
+  rmSync(older);
+  expect(await sourceAt(backups, 17)).toMatchObject({ rows: { Logical_Switch: 3 }, warnings: [] });
+  await expect(sourceAt(`${older}.gz`, 13)).rejects.toMatchObject({ code: "NOT_FOUND" });
+  expect((await run("backup", "verify", backups)).code).toBe(0);
+});
+
+test.each([
+  ["empty", (path: string) => writeFileSync(path, ""), false],
+  ["oversized", (path: string) => appendFileSync(path, " ".repeat(2 ** 20)), false],
+  ["missing", (path: string) => rmSync(path), true],
+])("if the state file is %s, a read says that the gaps are unknown", async (_about, spoil, passes) => {
+  const { backups, older } = prepare();
+  spoil(`${older}.stream.json`);
+  expect((await sourceAt(older, 13)).warnings).toEqual([expect.stringContaining(".stream.json")]);
+  expect((await run("file", "show", older, "--at", iso(13))).err).toContain(".stream.json");
+  expect((await run("backup", "verify", backups)).code === 0).toBe(passes);
+});
+
+test("list shows only the part of a gap that no other file covers", async () => {
+  const { backups } = prepare();
+  writeStream(backups, [11, 13]);
+  expect(flat((await run("backup", "list", backups)).out).match(/gap \S+ to \S+/g)).toEqual([
+    `gap ${iso(14)} to ${iso(15)}`,
+  ]);
 });
 
 test("verify skips a file that expires while it runs", async () => {

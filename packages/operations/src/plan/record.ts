@@ -43,6 +43,8 @@ export interface PlanRecord {
   readonly by?: string | undefined;
   /** When the plan was made, in ms since 1970. */
   readonly atMs: number;
+  /** When this record was written, in ms since 1970. Records of earlier releases lack it. */
+  readonly updatedMs?: number | undefined;
   /** The last stage that was begun. */
   readonly stage: (typeof STAGES)[number];
   readonly successions: readonly Succession[];
@@ -82,6 +84,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
     .number()
     .min(0)
     .max(2 ** 50),
+  updatedMs: z.number().optional().catch(undefined),
   stage: z.enum(STAGES),
   successions: z.array(
     z.object({

@@ -1,7 +1,7 @@
 /** Which file of the continuous backup a recovery chooses, and what it says about the losses. */
 import { statSync, truncateSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { SearchedSite } from "../../src/survey/edge/continuous.ts";
+import type { SearchedSite } from "../../src/survey/edge/site-backups.ts";
 import { placesOf } from "../../src/survey/edge/places.ts";
 import { SiteFiles } from "../../src/survey/edge/site-files.ts";
 import { LAST, seen, twoWiped } from "../keeper/rounds.ts";
@@ -40,6 +40,14 @@ test("the files of another site are ignored", async () => {
   const backups = backupDirectory();
   writeStream(backups, {}, "10.9.9");
   expect((await recovery(backups)).source).toBeUndefined();
+});
+
+test("a truncated file is used as far as it reaches, if that is further than the others", async () => {
+  const backups = backupDirectory();
+  writeStream(backups);
+  const path = writeStream(backups, { snapshotIndex: 45, index: 50, startMs: 8_000 });
+  truncateSync(path, statSync(path).size - 1);
+  expect(await recovery(backups)).toEqual({ source: path, losses: expect.stringContaining(path) });
 });
 
 test("a truncated file is passed over, and named", async () => {

@@ -1,12 +1,12 @@
 /** Older or empty data must never take the place of the continuous backup without a word. */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { listBackups, takeBackup, verifyBackup } from "@ovnha/backup";
-import { listStreams } from "@ovnha/backup/internal";
+import { takeBackup, verifyBackup } from "@ovnha/backup";
+import { entriesIn, hasManifest, withoutRolledBack } from "@ovnha/backup/internal";
 import { createCluster } from "@ovnha/dbfile";
 import { expect, test } from "vitest";
 import { withAlternative } from "../../src/planners/restore/edge/alternative.ts";
-import { unreadContinuousFiles, withoutRolledBack } from "../../src/survey/edge/continuous.ts";
+import { unreadContinuousFiles } from "../../src/survey/edge/continuous.ts";
 import { readSource } from "../../src/survey/edge/source.ts";
 import { site } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER } from "../rehearse/states.ts";
@@ -40,7 +40,7 @@ test.each([
   const backups = backupDirectory();
   await backUpMember(backups, CLUSTER, true);
   writeStream(backups, { index, currentMs: Date.now() + laterMs });
-  expect(withoutRolledBack((await listBackups(backups)).backups, await listStreams(backups))).toHaveLength(kept);
+  expect(withoutRolledBack(await entriesIn(backups)).filter(hasManifest)).toHaveLength(kept);
 });
 
 test.each([

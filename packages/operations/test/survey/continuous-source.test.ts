@@ -45,12 +45,22 @@ test.each([
   expect(await convertedRows(source)).toEqual({ Logical_Switch: 3 });
 });
 
-test.each<[string, (text: string) => string, RegExp]>([
-  ["lacks a whole record", (text) => text.slice(0, -switchRecord().length), /truncated/],
-  ["ends inside a record", (text) => text.slice(0, -5), /truncated/],
-  ["has a changed byte", (text) => `${text.slice(0, -7)}X${text.slice(-6)}`, /corrupt at offset/],
-])("claims no index if its synced part %s", async (_about, change, problem) => {
+test.each([
+  ["lacks a whole record", switchRecord().length],
+  ["ends inside a record", 5],
+])("a copy that %s reaches only to its last complete record", async (_about, missingBytes) => {
+  const path = writeStream(backupDirectory(), { snapshotIndex: 30 });
+  truncateSync(path, statSync(path).size - missingBytes);
+  const source = await readSource(path);
+  expect(source).toMatchObject({ index: 30, problems: [], truncation: expect.any(String) });
+  expect(await convertedRows(source)).toEqual({ Logical_Switch: 1 });
+});
+
+test.each<[string, (text: string) => string]>([
+  ["ends inside the snapshot", (text) => text.slice(0, -switchRecord().length - 5)],
+  ["has a changed byte", (text) => `${text.slice(0, -7)}X${text.slice(-6)}`],
+])("claims no index if its synced part %s", async (_about, change) => {
   const path = writeStream(backupDirectory());
   writeFileSync(path, change(readFileSync(path, "utf8")));
-  expect(await readSource(path)).toMatchObject({ index: undefined, problems: [expect.stringMatching(problem)] });
+  expect(await readSource(path)).toMatchObject({ index: undefined, verifiedMs: undefined });
 });

@@ -3,12 +3,12 @@ import { lstat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
-import { type ListedStream, listStreamsIn } from "./streams.ts";
+import { continuousEntriesIn } from "./streams.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
 import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
-import { mostRecentFirst, syncedDamage } from "../continuous.ts";
+import { type CatalogueEntry, type ContinuousEntry, handMadeEntry, manifestEntry } from "../entry.ts";
 import { backupOfCompanion, manifestName } from "../../store/names.ts";
-import { momentOf, newestFirst } from "../order.ts";
+import { momentOf, mostRecentFirst, newestFirst } from "../order.ts";
 import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
 import { type BackupFolder, listBackups } from "./list.ts";
 import { aboutFile, isFolder } from "../../store/edge/stored.ts";
@@ -16,8 +16,16 @@ import { aboutFile, isFolder } from "../../store/edge/stored.ts";
 export type FoundBackups = BackupFolder & {
   readonly handMade: readonly FoundDatabase[];
   /** The files of the continuous backup, ordered by database, the most recent first. Absent if there are none. */
-  readonly continuous?: readonly ListedStream[];
+  readonly continuous?: readonly ContinuousEntry[];
 };
+
+export type Catalogue = {
+  /** Ordered by database, the most recent data first. Hand-made backups come last, because their age is unknown. */
+  readonly entries: readonly CatalogueEntry[];
+  /** The files that cannot be used, each with the reason. */
+  readonly broken: BackupFolder["broken"];
+};
+
 type SearchOptions = { readonly signal?: AbortSignal | undefined };
 
 const NAMES_MAX = 100_000;
@@ -48,11 +56,12 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
       parts.push({ handMade: [unreadFile(path, 0, error.message)] });
     });
     if (own === undefined) return;
-    const continuous = await listStreamsIn(path);
+    const continuous = await continuousEntriesIn(path);
     const isOther = (file: string): boolean => !continuous.some((stream) => stream.path === file);
     // A running continuous backup always has drafts, and removes them itself.
     parts.push(continuous.length === 0 ? own : { ...own, debris: [], continuous });
-    parts.push({ broken: await truncatedStreams(continuous) });
+    const damaged = continuous.filter(({ trust }) => trust === "damaged");
+    parts.push({ broken: damaged.map(({ path, problem = "" }) => ({ path, problem })) });
     const hasManifests = own.backups.length > 0;
     if (hasManifests)
       parts.push({ handMade: (await listHandMade(path, { signal })).filter((file) => isOther(file.path)) });
@@ -77,14 +86,19 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
   };
 }
 
-async function truncatedStreams(streams: readonly ListedStream[]): Promise<BackupFolder["broken"]> {
-  const broken: { path: string; problem: string }[] = [];
-  for (const { path, state } of streams) {
-    const file = await aboutFile(path);
-    const problem = file && syncedDamage({ sizeBytes: file.sizeBytes, damage: undefined }, state);
-    if (problem !== undefined) broken.push({ path, problem });
-  }
-  return broken;
+/**
+ * Lists the backups of every kind in a directory or an archive, with the periods that they cover.
+ * @throws BackupError like {@link searchBackups}
+ */
+export async function readCatalogue(place: string, options: SearchOptions = {}): Promise<Catalogue> {
+  const { backups, continuous = [], handMade, broken } = await searchBackups(place, options);
+  return {
+    entries: [
+      ...mostRecentFirst([...backups.map(manifestEntry), ...continuous], Date.now()),
+      ...handMade.flatMap((file) => (file.database === undefined ? [] : handMadeEntry(file, file.database))),
+    ],
+    broken: [...broken, ...handMade.flatMap(({ path, problem }) => (problem === undefined ? [] : { path, problem }))],
+  };
 }
 
 /**

@@ -1,38 +1,72 @@
-/** Lists the files of a continuous backup. It reads only their state files. */
-import { join } from "node:path";
+/** Reads the files of a continuous backup as catalogue entries. */
+import { basename, join } from "node:path";
+import { DbFileError, inspect, openDbFile } from "@ovnha/dbfile";
 import { BackupError } from "../../error.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
-import { namesIn } from "../../store/edge/stored.ts";
-import { isBackupName, streamStateName } from "../../store/names.ts";
+import { aboutFile, namesIn } from "../../store/edge/stored.ts";
+import { isBackupName, manifestName, streamStateName, uncompressedName } from "../../store/names.ts";
 import { parseStreamState, STREAM_DIRECTORY, type StreamState } from "../../store/stream-state.ts";
-import type { ListedStream } from "../entry.ts";
+import { type ContinuousEntry, continuousEntry, type ListedStream } from "../entry.ts";
+import { mostRecentFirst } from "../order.ts";
+import { truncatedEntry } from "../truncated.ts";
 
 export type { ListedStream };
 
-/**
- * Lists the continuous backup in a backup directory, the most recently started file first.
- * @throws BackupError `IO`. A missing directory is not an error.
- */
-export function listStreams(backups: string): Promise<ListedStream[]> {
-  return listStreamsIn(join(backups, STREAM_DIRECTORY));
+/** Like {@link continuousEntriesIn}, for the backup directory. */
+export function listStreams(backups: string): Promise<ContinuousEntry[]> {
+  return continuousEntriesIn(join(backups, STREAM_DIRECTORY));
 }
 
-/** Like {@link listStreams}, for the directory that holds the files themselves. */
-export async function listStreamsIn(directory: string): Promise<ListedStream[]> {
+/**
+ * Lists the continuous files in a directory, in the order of `mostRecentFirst`.
+ * @throws BackupError `IO`. A missing directory is not an error.
+ */
+export async function continuousEntriesIn(directory: string): Promise<ContinuousEntry[]> {
   const names = await namesIn(directory).catch((error: unknown) => {
     if (error instanceof BackupError && error.code === "NOT_FOUND") return [];
     throw error;
   });
-  const streams: ListedStream[] = [];
-  for (const name of names.filter(isBackupName)) {
-    const path = join(directory, name);
-    const state = await readStreamState(path);
-    if (state !== undefined) streams.push({ path, state });
+  const entries: ContinuousEntry[] = [];
+  for (const name of names.filter((name) => isBackupName(uncompressedName(name)))) {
+    const entry = await readContinuousEntry(join(directory, name));
+    if (entry !== undefined) entries.push(entry);
   }
-  return streams.sort((a, b) => b.state.startMs - a.state.startMs);
+  return mostRecentFirst(entries, Date.now());
 }
 
-/** Returns the state of a continuous backup's file, or undefined for any other file. Read it before the file, which can grow. */
+/**
+ * Describes a continuous file, and returns undefined for any other file. The database file is opened only if it is smaller than
+ * its state file says, which means that it is compressed or incomplete. Call this before reading the file, which can grow.
+ */
+export async function readContinuousEntry(path: string): Promise<ContinuousEntry | undefined> {
+  const state = await readStreamState(path);
+  if (state === undefined) return undefined;
+  const entry = continuousEntry({ path, state });
+  if (((await aboutFile(path))?.sizeBytes ?? state.syncedBytes) >= state.syncedBytes) return entry;
+  try {
+    using file = await openDbFile(path);
+    return file.sizeBytes >= state.syncedBytes ? entry : truncatedEntry(entry, await inspect(file));
+  } catch (error) {
+    if (!(error instanceof DbFileError)) throw error;
+    return { ...entry, covered: [], trust: "damaged", problem: error.message };
+  }
+}
+
+/** Returns what the state file of a continuous file says, also if the database file was compressed later. */
 export async function readStreamState(path: string): Promise<StreamState | undefined> {
-  return parseStreamState(await readSmallFile(streamStateName(path)).catch(() => ""));
+  const text = await readSmallFile(streamStateName(path))
+    .catch(() => readSmallFile(streamStateName(uncompressedName(path))))
+    .catch(() => "");
+  return parseStreamState(text);
+}
+
+/** Returns a warning if a file without a valid state file seems to belong to a continuous backup, which can have gaps. */
+export async function unknownCoverage(path: string): Promise<string | undefined> {
+  const original = uncompressedName(path);
+  const statePath = streamStateName(original);
+  const consequence = "a point in time may fall into a gap of the continuous backup, and then lack some writes";
+  if ((await aboutFile(statePath)) !== undefined) return `${statePath} is not a valid state file, so ${consequence}`;
+  const isPeriodic = (await aboutFile(manifestName(path))) !== undefined;
+  if (isPeriodic || !isBackupName(basename(original))) return undefined;
+  return `${statePath} is missing. Unless this is a periodic backup, ${consequence}`;
 }

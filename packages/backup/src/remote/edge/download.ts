@@ -6,13 +6,13 @@ import { basename, join } from "node:path";
 import type { Runner } from "@ovnha/runner";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
-import { listStreams } from "../../catalogue/edge/streams.ts";
-import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
-import { manifestName, partialName, siteName, streamStateName, verifiedName } from "../../store/names.ts";
-import { LIST_SCRIPT, parseListing, type RemoteFile, restoreCandidates } from "../listing.ts";
-import { LIST_STREAMS_SCRIPT, parseStreamListing, streamCandidates } from "../stream-listing.ts";
+import { restoreCandidates } from "../../catalogue/candidates.ts";
+import { entriesIn } from "../../catalogue/edge/read.ts";
 import { digestFile } from "../../store/edge/digest.ts";
-import { listBackups } from "../../catalogue/edge/list.ts";
+import { removeBackup } from "../../store/edge/remove.ts";
+import { partialName } from "../../store/names.ts";
+import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
+import { LIST_SCRIPT, parseListing, type RemoteEntry } from "../listing.ts";
 
 export type DownloadOptions = {
   /** Shell patterns of the remote directories, without spaces. Missing directories are skipped. */
@@ -36,45 +36,44 @@ const BYTES_PER_MS_MIN = 100;
  * @throws BackupError `IO`; RunnerError
  */
 export async function downloadBackups(runner: Runner, options: DownloadOptions): Promise<void> {
-  const { into, signal, onNote } = options;
-  const { backups, problems } = parseListing(await list(runner, LIST_SCRIPT, options));
+  const { into, atMs, signal, onNote } = options;
+  const { entries, problems } = parseListing(await list(runner, options));
   for (const problem of problems) onNote?.(`skipping a backup in ${runner.name}: ${problem}`);
 
   await mkdir(into, { recursive: true, mode: 0o700 });
-  for (const backup of restoreCandidates(backups, Date.now())) {
-    const name = basename(backup.path);
-    const existing = await digestFile(join(into, name), signal).catch(() => undefined);
-    if (existing?.sha256 !== backup.manifest.file.sha256)
-      await replaceFile(into, name, (fd) => receive(runner, backup, 0, fd, signal));
-    await writeCompanions(into, backup);
-  }
-  await removeSuperseded(into);
-  await downloadStreams(runner, options);
-}
-
-/** Copies the continuous backup. Its files only grow, so an intact earlier copy needs only the new bytes. */
-async function downloadStreams(runner: Runner, options: DownloadOptions): Promise<void> {
-  const { into, atMs, signal, onNote } = options;
-  const { streams, problems } = parseStreamListing(await list(runner, LIST_STREAMS_SCRIPT, options));
-  for (const problem of problems) onNote?.(`skipping a backup in ${runner.name}: ${problem}`);
-
-  const directory = join(into, STREAM_DIRECTORY);
-  for (const stream of streamCandidates(streams, atMs)) {
+  for (const entry of restoreCandidates(entries, Date.now(), atMs)) {
+    if (entry.kind !== "continuous") {
+      await downloadPeriodic(runner, entry, into, signal);
+      continue;
+    }
     // A file can expire while it is copied. The other backups are still useful then.
-    await downloadStream(runner, stream, directory, signal).catch((error: Error) => {
+    await downloadStream(runner, entry, join(into, STREAM_DIRECTORY), signal).catch((error: Error) => {
       signal?.throwIfAborted();
-      onNote?.(`skipping ${stream.path}, which may have the most recent data: ${error.message}`);
+      onNote?.(`skipping ${entry.path}, which may have the most recent data: ${error.message}`);
     });
   }
-  const copies = await listStreams(into);
-  const kept = new Set(streamCandidates(copies, atMs));
-  for (const { path } of copies.filter((copy) => !kept.has(copy)))
-    for (const file of [path, streamStateName(path), siteName(path)]) await rm(file, { force: true });
+  const copies = await entriesIn(into);
+  const kept = new Set(restoreCandidates(copies, Date.now(), atMs));
+  for (const { path } of copies.filter((copy) => !kept.has(copy))) await removeBackup(path);
 }
 
+async function downloadPeriodic(
+  runner: Runner,
+  backup: RemoteEntry,
+  into: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const name = basename(backup.path);
+  const existing = await digestFile(join(into, name), signal).catch(() => undefined);
+  if (existing?.sha256 !== backup.manifest?.file.sha256)
+    await replaceFile(into, name, (fd) => receive(runner, backup, 0, fd, signal));
+  await writeCompanions(into, backup);
+}
+
+/** A continuous file only grows, so an intact earlier copy needs only the new bytes. */
 async function downloadStream(
   runner: Runner,
-  stream: RemoteFile,
+  stream: RemoteEntry,
   directory: string,
   signal: AbortSignal | undefined,
 ): Promise<void> {
@@ -94,7 +93,7 @@ async function downloadStream(
 /** Returns the size of the local copy if the remote file begins with the same bytes, and otherwise 0. */
 async function reusableBytes(
   runner: Runner,
-  { path }: RemoteFile,
+  { path }: RemoteEntry,
   copy: string,
   signal: AbortSignal | undefined,
 ): Promise<number> {
@@ -105,15 +104,16 @@ async function reusableBytes(
   return stdout.startsWith(local.sha256) ? local.bytes : 0;
 }
 
-async function list(runner: Runner, script: string, { from, signal }: DownloadOptions): Promise<string> {
+async function list(runner: Runner, { from, signal }: DownloadOptions): Promise<string> {
   const limits = { timeoutMs: COMMAND_MS, outputBytesMax: LISTING_BYTES_MAX, signal };
-  const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", script, "ovnha", ...from], forwarded(limits));
+  const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", LIST_SCRIPT, "ovnha", ...from], forwarded(limits));
   if (exitCode === 0) return stdout;
   throw new BackupError("IO", `cannot list the backups in ${runner.name}: ${stderr.trim().slice(-500)}`);
 }
 
-async function writeCompanions(directory: string, { companions }: RemoteFile): Promise<void> {
-  for (const { name, text } of companions) await replaceFile(directory, name, async (fd) => writeFileSync(fd, text));
+async function writeCompanions(directory: string, { path, companions }: RemoteEntry): Promise<void> {
+  for (const { suffix, text } of companions)
+    await replaceFile(directory, basename(path) + suffix, async (fd) => writeFileSync(fd, text));
 }
 
 function transferMs(bytes: number): number {
@@ -123,7 +123,7 @@ function transferMs(bytes: number): number {
 /** Appends the bytes of a remote file from `offset` to its listed size. */
 async function receive(
   runner: Runner,
-  { path, bytes }: RemoteFile,
+  { path, bytes }: RemoteEntry,
   offset: number,
   fd: number,
   signal: AbortSignal | undefined,
@@ -154,11 +154,4 @@ async function replaceFile(directory: string, name: string, write: (fd: number) 
   } finally {
     await rm(partial, { force: true });
   }
-}
-
-async function removeSuperseded(directory: string): Promise<void> {
-  const { backups } = await listBackups(directory);
-  const kept = new Set(restoreCandidates(backups, Date.now()));
-  for (const { path } of backups.filter((backup) => !kept.has(backup)))
-    for (const file of [manifestName(path), verifiedName(path), siteName(path), path]) await rm(file, { force: true });
 }

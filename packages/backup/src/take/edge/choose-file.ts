@@ -4,7 +4,7 @@ import { formatBytes } from "@ovnha/ovsdb/internal";
 import { entryCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import type { StreamState } from "../../store/stream-state.ts";
-import { syncedDamage } from "../../catalogue/continuous.ts";
+import { syncedDamage } from "../../catalogue/truncated.ts";
 
 export type ChosenFile = {
   readonly path: string;

@@ -16,9 +16,16 @@ import { basename, dirname, join } from "node:path";
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
-import { readStreamState } from "../../catalogue/edge/streams.ts";
+import { readContinuousEntry, readStreamState } from "../../catalogue/edge/streams.ts";
 import type { Manifest } from "../../store/manifest.ts";
-import { MANIFEST_SUFFIX, manifestName, partialName, verifiedName } from "../../store/names.ts";
+import {
+  MANIFEST_SUFFIX,
+  manifestName,
+  partialName,
+  streamStateName,
+  uncompressedName,
+  verifiedName,
+} from "../../store/names.ts";
 import { type DamagedMark, formatMark, type VerifiedMark } from "../../store/mark.ts";
 import { lossesSince, previousOf } from "../loss.ts";
 import { type Problem, Problems } from "../problem.ts";
@@ -125,7 +132,7 @@ export async function examineBackup(
   const { bytesMax = BYTES_MAX, signal, scratch } = options;
   const startMs = performance.now();
   const problems = new Problems(options.problemsMax ?? 100);
-  const stream = await readStreamState(path);
+  const stream = await readContinuousEntry(path);
   const before = await stateOf(path);
   const about = await aboutFile(path);
   if (about !== undefined && about.sizeBytes > bytesMax)
@@ -245,6 +252,11 @@ async function compareIfServed(
 
 async function manifestOf(path: string, problems: Problems): Promise<Manifest | undefined> {
   const manifestPath = manifestName(path);
+  const statePath = streamStateName(uncompressedName(path));
+  if ((await aboutFile(statePath)) !== undefined) {
+    problems.add("MANIFEST", `${basename(statePath)} is not a valid state file, so the backup's gaps are unknown`);
+    return undefined;
+  }
   if ((await aboutFile(manifestPath)) === undefined) {
     problems.add(
       "NO_MANIFEST",

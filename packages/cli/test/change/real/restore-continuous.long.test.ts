@@ -121,6 +121,29 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     await expectTranslation(lab, "after-undo");
   });
 
+  test.each([true, false])("never reads an undone period from the old log (continuous backup: %s)", async (follows) => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    const [backups, work] = [join(lab.folder, "backups"), join(lab.folder, "work")];
+    writeFileSync(lab.path, JSON.stringify({ ...JSON.parse(readFileSync(lab.path, "utf8")), backups }));
+    const kill = new AbortController();
+    onTestFinished(() => kill.abort());
+    const following = follows && ovnha(lab, ["backup", "take", "--follow", "--into", backups], kill.signal);
+    const moment = (): Promise<Moment> => (follows ? writeAndSync(lab, backups) : write(lab));
+    const before = await moment();
+    await exits(0, lab, "restore", "--at", before.at, ...ALIVE, "--work", work, "--yes");
+    await moment();
+    const during = await moment();
+    await exits(0, lab, "restore", "--undo", work, "--accept", "lose-writes", "--yes");
+    await lab.write();
+    kill.abort();
+    await following;
+
+    for (const at of [before.at, "0s ago"]) await exits(0, lab, "restore", "--at", at, ...ALIVE, "--dry-run");
+    const output = await exits(follows ? 0 : 3, lab, "restore", "--at", during.at, ...ALIVE, "--yes");
+    if (follows) await expectRows(lab, during);
+    else expect(output).toContain("may cover that time");
+  });
+
   test("does not trust the end of the only log that is left", async () => {
     await using lab = await startLoopback({ databases: ["nb"] });
     await lab.server("m3").kill();

@@ -55,7 +55,7 @@ export class MemberRecords {
     const text = JSON.stringify(record);
     if (record === undefined || text === this.#written) return;
     const asked = state.closed === undefined ? this.#reached : site.members;
-    const reached = await writeRecord(this.#places, asked, record);
+    const reached = await writeRecord(this.#places, asked, { ...record, updatedMs: Date.now() });
     // If no host has answered, the fault is at this end, and the next call tries them all again.
     if (reached.length > 0) [this.#written, this.#reached] = [text, reached];
   }

@@ -1,8 +1,8 @@
 /** Where a keeper puts its emergency copies if it cannot use the site's backup directory. */
 import { join } from "node:path";
-import { listBackups } from "@ovnha/backup";
+import { hasManifest, isVerified, readableEntries } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/core";
-import type { SearchedSite } from "../../survey/edge/continuous.ts";
+import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 
 /** Returns the path of that directory, which may not exist. */
 export function rescuedFolder(stateFolder: string): string {
@@ -21,11 +21,10 @@ export async function withRescuedBackups(site: Site, stateFolder: string | undef
 
 /** Returns the latest time up to which a directory has a verified backup of every database, or 0 if one has none. */
 async function newestVerifiedMs(site: Site, folder: string): Promise<number> {
-  const listed = await listBackups(folder).catch(() => undefined);
-  const times = databasesOf(site).map((key) =>
-    (listed?.backups ?? [])
-      .filter(({ manifest, verified }) => verified !== undefined && manifest.database === DATABASE_NAMES[key])
-      .reduce((newest, { manifest }) => Math.max(newest, Date.parse(manifest.createdAt)), 0),
-  );
+  const times: number[] = [];
+  for (const key of databasesOf(site)) {
+    const verified = (await readableEntries([folder], DATABASE_NAMES[key])).filter(hasManifest).filter(isVerified);
+    times.push(Math.max(0, ...verified.map(({ endMs }) => endMs)));
+  }
   return times.length === 0 ? 0 : Math.min(...times);
 }

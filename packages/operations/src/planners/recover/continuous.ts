@@ -38,9 +38,12 @@ export function continuousLoss(source: SourceFacts, evidence: Evidence): string 
     : `any ${writes} (ports created since then go offline)`;
 }
 
-/** Names the damaged files of the continuous backup, which may have had newer rows than the source. */
+/** Names the damaged and truncated files of the continuous backup, which may have had newer rows than the source. */
 export function damagedContinuousFiles(key: DatabaseKey, { backups = [] }: Evidence): string[] {
   return backups
-    .filter(({ isContinuous, database, problems }) => isContinuous === true && database === key && problems.length > 0)
-    .map(({ path, problems }) => `any newer writes in ${path}, which cannot be used: ${problems[0]}`);
+    .filter(({ isContinuous, database }) => isContinuous === true && database === key)
+    .flatMap(({ path, problems: [problem], truncation }) => {
+      if (problem !== undefined) return `any newer writes in ${path}, which cannot be used: ${problem}`;
+      return truncation === undefined ? [] : `any newer writes at the end of ${path}: ${truncation}`;
+    });
 }

@@ -24,7 +24,13 @@ export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findi
     );
   }
   for (const source of sources) {
-    const { database: key, databaseName, takenMs, alternative, isContinuous } = source;
+    const { database: key, databaseName, takenMs, alternative, isContinuous, truncation } = source;
+    if (truncation !== undefined)
+      findings.warn(
+        "SOURCE_BEHIND",
+        `${source.path}: ${truncation}`,
+        "if the original file still exists, copy it again",
+      );
     if (alternative === undefined || !isNewer(alternative, source)) continue;
     const [chosen, other] = isContinuous === true ? ["continuous", "periodic"] : ["periodic", "continuous"];
     const text =

@@ -11,7 +11,13 @@ import {
   type Replayed,
 } from "@ovnha/dbfile";
 import { BackupError } from "@ovnha/backup/core";
-import { readLogStart, readStreamState, type StreamState, syncedDamage } from "@ovnha/backup/internal";
+import {
+  type ContinuousEntry,
+  readContinuousEntry,
+  readLogStart,
+  syncedDamage,
+  unknownCoverage,
+} from "@ovnha/backup/internal";
 import { refuseLostSnapshot } from "@ovnha/dbfile/stream";
 import { forwarded } from "../../arguments.ts";
 import { newestFirst, type Server, STANDALONE } from "../server.ts";
@@ -29,7 +35,10 @@ export type OpenedFile = {
   /** The earliest moment that it covers, in ms since 1970. */
   readonly beginsMs: number | undefined;
   /** Set for a file of the continuous backup. */
-  readonly stream: StreamState | undefined;
+  readonly stream: ContinuousEntry | undefined;
+  readonly clusterId: string | undefined;
+  /** Why the file may have gaps that are not known. */
+  readonly warnings: readonly string[];
 };
 
 /** Returns undefined if the file does not have what is wanted. */
@@ -125,21 +134,24 @@ export class FileSearch<T> {
 
   async #read(path: string, place: string, committed = 0): Promise<T | undefined> {
     const signal = this.#signal;
-    const stream = await readStreamState(path);
+    const stream = await readContinuousEntry(path);
     using file = await openDbFile(path, { signal });
     const { beginsMs } = await readLogStart(file, signal);
     const about = await inspect(file, { signal });
     if (about.format === "joining")
       throw new BackupError("NO_SOURCE", "the file has no data, because its server has not joined a cluster");
     const isCluster = about.format === "clustered";
-    const damage = stream && syncedDamage(about, stream);
+    const damage = stream && syncedDamage(about, stream.state);
     if (damage !== undefined) throw new BackupError("DAMAGED", damage);
     // The copy of a running server's file can end within a record.
     if (stream === undefined && about.damage?.isTorn === false)
       throw new BackupError("DAMAGED", `the file is corrupt at offset ${about.damage.offset}`);
     refuseLostSnapshot(path, about);
     const isBehind = isCluster && about.logEnd <= committed;
-    const found = await this.#look({ file, about, place, isBehind, beginsMs, stream });
+    const clusterId = isCluster ? about.clusterId : stream?.clusterId;
+    const doubt = stream === undefined ? await unknownCoverage(path) : undefined;
+    const warnings = doubt === undefined ? [] : [doubt];
+    const found = await this.#look({ file, about, place, isBehind, beginsMs, stream, clusterId, warnings });
     if (found === undefined) this.searched.push({ place, beginsMs, endsMs: isBehind ? about.lastDateMs : undefined });
     return found;
   }

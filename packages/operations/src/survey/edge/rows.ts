@@ -1,6 +1,7 @@
 /** Counts the rows that a restore would replace, and those of the newest verified backup beside the source. */
-import { basename, dirname } from "node:path";
-import { type Host, listBackups } from "@ovnha/backup";
+import { basename } from "node:path";
+import type { Host } from "@ovnha/backup";
+import { backupDirectoryOf, isVerified, periodicBackups, readableEntries } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/core";
 import { DbFileError } from "@ovnha/dbfile";
 import { countRows as countInFile } from "@ovnha/dbfile/stream";
@@ -21,7 +22,7 @@ export async function rowReferences(
   const found: (RowReference | undefined)[] = [];
   for (const source of sources) {
     found.push(await ofMembers(site, members, source, hosts, signal));
-    if (source.at === HERE) found.push(await ofBackups(source).catch(() => undefined));
+    if (source.at === HERE) found.push(await ofBackups(source));
   }
   if (sources.length > 0 && sources.every(({ database }) => database === "sb"))
     found.push(await ofMembers(site, members, { database: "nb", path: "", at: HERE }, hosts, signal));
@@ -86,12 +87,9 @@ export function countRows(
  */
 async function ofBackups({ database, path, kind, cid, isContinuous }: SourceFacts): Promise<RowReference | undefined> {
   if (kind !== "backup" && isContinuous !== true) return undefined;
-  const { backups } = await listBackups(isContinuous === true ? dirname(dirname(path)) : dirname(path));
-  const others = backups.filter(
-    ({ path: other, manifest, verified }) =>
-      manifest.database === DATABASE_NAMES[database] && other !== path && verified !== undefined,
-  );
-  const newest = others.find(({ manifest }) => manifest.cluster?.cid === cid) ?? others[0];
+  const entries = await readableEntries([backupDirectoryOf(path)], DATABASE_NAMES[database]);
+  const others = periodicBackups(entries, Date.now()).filter((entry) => entry.path !== path && isVerified(entry));
+  const newest = others.find(({ clusterId }) => clusterId === cid) ?? others[0];
   if (newest === undefined) return undefined;
   const { rows, createdAt } = newest.manifest;
   return { database, what: `the backup ${basename(newest.path)} from ${createdAt}`, rows };

@@ -1,5 +1,11 @@
 /** The part of a survey that reads whole files: the rows of rival clusters, files that were set aside, and backups. */
-import type { ListedStream } from "@ovnha/backup/internal";
+import {
+  type ContinuousEntry,
+  continuousFiles,
+  type ManifestEntry,
+  periodicBackups,
+  withoutRolledBack,
+} from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
@@ -8,25 +14,10 @@ import { newestFirst } from "../server.ts";
 import { mayNeedSource, type Situation, situationsOf } from "../situation.ts";
 import type { ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
-import {
-  continuousFilesOf,
-  filesAheadOfMembers,
-  filesOfOtherCluster,
-  readFirstIntact,
-  unreadContinuousFiles,
-  withoutRolledBack,
-} from "./continuous.ts";
+import { filesAheadOfMembers, filesOfOtherCluster, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
 import type { Places } from "./places.ts";
-import {
-  asideFiles,
-  backupsOf,
-  handMadeOf,
-  otherBackup,
-  ownBackup,
-  readBackup,
-  readSetAside,
-  type SetAside,
-} from "./spares.ts";
+import { siteBackups } from "./site-backups.ts";
+import { asideFiles, handMadeOf, otherBackup, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
 export class SiteFiles {
@@ -87,11 +78,15 @@ export class SiteFiles {
     return found;
   }
 
+  async #usableBackups(situation: Situation): Promise<{ continuous: ContinuousEntry[]; backups: ManifestEntry[] }> {
+    const usable = withoutRolledBack((await siteBackups(this.#places.site, situation)).own);
+    return { continuous: continuousFiles(usable, Date.now()), backups: periodicBackups(usable, Date.now()) };
+  }
+
   async #readRivals(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const { key, servers, clusterId = "", lineage } = situation;
     const present = [...clustersOf(servers).keys()];
-    const continuous = await continuousFilesOf(this.#places.site, situation);
-    const backups = withoutRolledBack(await backupsOf(this.#places.site, situation), continuous);
+    const { continuous, backups } = await this.#usableBackups(situation);
     const backup = otherBackup(backups, situation);
     const followed = filesOfOtherCluster(continuous, backups, situation);
     const isAlone = present.every((id) => id === clusterId);
@@ -110,8 +105,7 @@ export class SiteFiles {
   }
 
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
-    const continuous = await continuousFilesOf(this.#places.site, situation);
-    const backups = withoutRolledBack(await backupsOf(this.#places.site, situation), continuous);
+    const { continuous, backups } = await this.#usableBackups(situation);
     // While a leader commits, the continuous backup is ahead of every observation, and would be read again each time.
     if (situation.leader === undefined) {
       this.#unreadContinuous.set(situation.key, await unreadContinuousFiles(this.#places.site, situation));
@@ -128,9 +122,9 @@ export class SiteFiles {
     const { cutTo, atMs = 0 } = history?.databases[situation.database]?.committed ?? {};
     if (cutTo === undefined || situation.leader === undefined) return;
     const untilMs = Math.max(atMs, ...situation.servers.map(({ disk }) => disk?.copy?.madeMs ?? 0));
-    const backup = (await backupsOf(this.#places.site, situation)).find(
-      ({ manifest: { cluster, createdAt } }) =>
-        cluster?.cid === situation.clusterId && (cluster?.index ?? 0) > cutTo && Date.parse(createdAt) <= untilMs,
+    const { own } = await siteBackups(this.#places.site, situation);
+    const backup = periodicBackups(own, Date.now()).find(
+      ({ clusterId, index = 0, endMs }) => clusterId === situation.clusterId && index > cutTo && endMs <= untilMs,
     );
     if (backup !== undefined) await this.#addBackup(backup.path, () => readBackup(backup, this.#signal));
   }
@@ -161,7 +155,7 @@ export class SiteFiles {
   }
 
   /** Reads the best of these files. It is read again if it has grown, because the last sync can follow the outage. */
-  async #addContinuous(files: readonly ListedStream[]): Promise<void> {
+  async #addContinuous(files: readonly ContinuousEntry[]): Promise<void> {
     const [best] = files;
     if (best === undefined) return;
     const { database, clusterId, index, syncedBytes } = best.state;

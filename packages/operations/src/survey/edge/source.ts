@@ -10,7 +10,15 @@ import { type Manifest, manifestName, parseManifest, parseMark, siteName, verifi
 import { parseSite } from "@ovnha/cluster";
 import { plural } from "../../plan/plural.ts";
 import type { SourceFacts } from "../facts.ts";
-import { aboutFile, readSmallFile, readStreamState, type StreamState } from "@ovnha/backup/internal";
+import {
+  aboutFile,
+  type ContinuousEntry,
+  readContinuousEntry,
+  readSmallFile,
+  type StreamState,
+  syncedDamage,
+  uncompressedName,
+} from "@ovnha/backup/internal";
 import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
 import { isNeutronFile } from "./neutron-keys.ts";
 
@@ -48,8 +56,8 @@ export async function readSource(path: string, given: SourceOptions = {}): Promi
 }
 
 async function readByKind(full: string, options: TimedOptions): Promise<SourceFacts> {
-  const stream = await readStreamState(full);
-  if (stream !== undefined) return continuousFile(full, stream, options);
+  const stream = await readContinuousEntry(full);
+  if (stream !== undefined) return continuousFile(stream, options);
   const manifest = await readManifest(full);
   if (manifest === undefined) return bareFile(full, options);
   return backup(full, manifest, await digestFile(full, options.signal), options);
@@ -85,7 +93,9 @@ async function backup(
     problems.push(`the file's SHA-256 is ${digest.sha256}, but its manifest says ${file.sha256}`);
   if (digest.bytes !== file.bytes)
     problems.push(`the file has ${plural(digest.bytes, "byte")}, but its manifest says ${file.bytes}`);
-  const verifiedMs = problems.length > 0 ? undefined : await verifiedAt(path, digest.sha256, options, problems);
+  // Reading the file cannot dispel a doubt about its cluster, so only the mark of an operator who has accepted it counts.
+  const check = manifest.doubt === undefined ? options : { ...options, verify: false };
+  const verifiedMs = problems.length > 0 ? undefined : await verifiedAt(path, digest.sha256, check, problems);
   const key = keyOf(database, path);
   return {
     database: key,
@@ -105,6 +115,7 @@ async function backup(
     cid: cluster?.cid,
     index: cluster?.index,
     term: cluster?.term,
+    ...(cluster?.electionTimerMs !== undefined && { electionTimerMs: cluster.electionTimerMs }),
     uncommitted: 0,
     left: false,
     setId: set.id,
@@ -115,9 +126,8 @@ async function backup(
 export async function addressesBeside(path: string, key: DatabaseKey): Promise<string[] | undefined> {
   const copy = siteName(path);
   try {
-    const addresses = parseSite(await readSmallFile(copy), copy).members.flatMap(
-      (member) => member.addresses[key] ?? [],
-    );
+    const text = await readSmallFile(copy).catch(() => readSmallFile(siteName(uncompressedName(path))));
+    const addresses = parseSite(text, copy).members.flatMap((member) => member.addresses[key] ?? []);
     return addresses.length === 0 ? undefined : addresses;
   } catch {
     // A backup is whole without that copy.
@@ -145,9 +155,10 @@ async function verifiedAt(
 }
 
 /** The state must be read before the file, which can grow. Only the synced part is hashed, because it never changes. */
-async function continuousFile(path: string, state: StreamState, { nowMs, signal }: TimedOptions): Promise<SourceFacts> {
+async function continuousFile(entry: ContinuousEntry, { nowMs, signal }: TimedOptions): Promise<SourceFacts> {
+  const { path, state, electionTimerMs } = entry;
   const { syncedBytes } = state;
-  const { found, sha256, rows, contentBytes, problems } = await readOnce(path, signal, syncedBytes).catch(
+  const { found, sha256, rows, contentBytes, problems } = await readOnce(path, signal, state).catch(
     (error: unknown) => {
       throw error instanceof DbFileError ? unreadable(error, path) : error;
     },
@@ -163,6 +174,8 @@ async function continuousFile(path: string, state: StreamState, { nowMs, signal 
     kind: "standalone file",
     isContinuous: true,
     startMs: state.startMs,
+    ...(entry.trust !== "damaged" && { truncation: entry.problem }),
+    ...(electionTimerMs !== undefined && { electionTimerMs }),
     databaseName: found.name,
     schemaVersion: found.format === "joining" ? undefined : found.schemaVersion,
     sizeBytes: Math.min(syncedBytes, found.sizeBytes),
@@ -257,11 +270,14 @@ export function unreadable(error: DbFileError, path: string): PlanError {
 }
 
 /** Everything from one opened file: what a server appends meanwhile is not looked at. */
-async function readOnce(path: string, signal: AbortSignal | undefined, syncedBytes?: number): Promise<BareFile> {
+async function readOnce(path: string, signal: AbortSignal | undefined, stream?: StreamState): Promise<BareFile> {
   using file = await openDbFile(path, { signal });
   const found = await inspect(file, { signal });
   const problems: string[] = [];
-  if (syncedBytes !== undefined) problems.push(...syncedPartProblems(found, syncedBytes));
+  if (stream !== undefined) {
+    const damage = syncedDamage(found, stream);
+    if (damage !== undefined) problems.push(damage);
+  }
   // An incomplete copy looks like the file of a server that crashed, so only the operator can decide.
   else if (found.damage?.isTorn === true)
     problems.push(
@@ -278,20 +294,12 @@ async function readOnce(path: string, signal: AbortSignal | undefined, syncedByt
       : await countRows(file, { signal, includeUncommitted: true, untilBad: true });
   if (counted?.stoppedBy !== undefined) problems.push(counted.stoppedBy.message);
   const hash = createHash("sha256");
-  let bytesLeft = syncedBytes ?? Number.POSITIVE_INFINITY;
+  let bytesLeft = stream?.syncedBytes ?? Number.POSITIVE_INFINITY;
   for await (const piece of file.pieces({ signal })) {
     hash.update(piece.subarray(0, Math.max(0, bytesLeft)));
     bytesLeft -= piece.length;
   }
   return { found, sha256: hash.digest("hex"), rows: counted?.rows, contentBytes: bytesOf(counted), problems };
-}
-
-/** A crash can leave anything after the synced part of a continuous backup's file, so damage counts only within that part. */
-function syncedPartProblems({ sizeBytes, damage }: Inspection, syncedBytes: number): string[] {
-  if (sizeBytes < syncedBytes)
-    return [`the file is truncated to ${plural(sizeBytes, "byte")} (the continuous backup had written ${syncedBytes})`];
-  if (damage === undefined || damage.offset >= syncedBytes) return [];
-  return [`the file is corrupt at offset ${damage.offset}, and all later records are lost`];
 }
 
 /** Bytes of a row in a standalone file besides its columns. */

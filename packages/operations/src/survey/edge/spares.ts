@@ -1,39 +1,21 @@
 /** The files that no server uses, and that may have a database's rows: those that plans have set aside, and backups. */
 import { basename, dirname } from "node:path";
-import { type ListedBackup, listBackups, listHandMade } from "@ovnha/backup";
+import { type CatalogueEntry, listBackups, listHandMade } from "@ovnha/backup";
 import { brokenSince } from "@ovnha/backup/core";
+import { isVerified } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster/core";
 import { type Inspection, inspect } from "@ovnha/dbfile";
 import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
-import { sharesAddress } from "../server.ts";
 import { isListed, type Situation, validUntil } from "../situation.ts";
 import type { HandMadeFile, UnreadFile } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
 import type { Places } from "./places.ts";
-import { addressesBeside, readSource } from "./source.ts";
+import { readSource } from "./source.ts";
 
 /** How many backups of one cluster are verified before the search is given up. */
 const BACKUPS_MAX = 3;
 /** How many files that were set aside are read, for each database. The newest come first. */
 const ASIDE_MAX = 15;
-
-/** Lists the backups of a database, without those of other sites. A folder that cannot be read has none. */
-export async function backupsOf(
-  site: Site,
-  { key, database, clusterId = "", lineage }: Situation,
-): Promise<ListedBackup[]> {
-  const listed = site.backups === undefined ? undefined : await listBackups(site.backups).catch(() => undefined);
-  const backups = listed?.backups.filter(({ manifest }) => manifest.database === database) ?? [];
-  const own = site.members.flatMap(({ addresses }) => addresses[key] ?? []);
-  const family = lineage.generations(clusterId);
-  const foreign = new Set<string | undefined>();
-  // The list has the newest backup of each cluster first.
-  for (const [cid, { path }] of new Map(backups.toReversed().map((backup) => [backup.manifest.cluster?.cid, backup]))) {
-    const addresses = family.includes(cid ?? "") ? undefined : await addressesBeside(path, key);
-    if (addresses !== undefined && !sharesAddress(addresses, own)) foreign.add(cid);
-  }
-  return backups.filter(({ manifest }) => !foreign.has(manifest.cluster?.cid));
-}
 
 /**
  * Lists the backups without a manifest that may be of a database, if no member has a usable file. They are only named to the
@@ -59,30 +41,30 @@ export async function handMadeOf(
  * A backup of a cluster that has lost its rows is not marked as verified, so it does not hide the good ones.
  */
 export function otherBackup(
-  backups: readonly ListedBackup[],
+  backups: readonly CatalogueEntry[],
   { clusterId, lineage }: Situation,
-): ListedBackup | undefined {
+): CatalogueEntry | undefined {
   const family = clusterId === undefined ? [] : lineage.generations(clusterId);
-  const isOwn = ({ manifest }: ListedBackup): boolean => family.includes(manifest.cluster?.cid ?? "");
-  const newest = backups.find(({ verified }) => verified !== undefined) ?? backups.find((backup) => !isOwn(backup));
+  const isOwn = (backup: CatalogueEntry): boolean => family.includes(backup.clusterId ?? "");
+  const newest = backups.find(isVerified) ?? backups.find((backup) => !isOwn(backup));
   return newest === undefined || isOwn(newest) ? undefined : newest;
 }
 
 /** Returns the newest sound backup of the cluster or of its family, unless a member's file has all that it has. */
 export async function ownBackup(
-  backups: readonly ListedBackup[],
+  backups: readonly CatalogueEntry[],
   situation: Situation,
   signal: AbortSignal | undefined,
 ): Promise<SourceFacts | undefined> {
   const { clusterId, lineage } = situation;
-  const cidOf = ({ manifest }: ListedBackup): string => manifest.cluster?.cid ?? "";
+  const cidOf = (backup: CatalogueEntry): string => backup.clusterId ?? "";
   const all = [...new Set(backups.map(cidOf))];
   const family = clusterId === undefined ? lineage.generations(all[0] ?? "") : lineage.generations(clusterId);
   if (clusterId === undefined && all.some((cid) => !family.includes(cid))) return undefined;
   const newer = backups
     .filter((backup) => family.includes(cidOf(backup)))
     .sort((a, b) => family.indexOf(cidOf(b)) - family.indexOf(cidOf(a)))
-    .filter((backup) => isAheadOfMembers(situation, family, cidOf(backup), backup.manifest.cluster?.index ?? 0));
+    .filter((backup) => isAheadOfMembers(situation, family, cidOf(backup), backup.index ?? 0));
   const failed: string[] = [];
   for (const backup of newer.slice(0, BACKUPS_MAX)) {
     const source = await readBackup(backup, signal);
@@ -105,7 +87,7 @@ export function isAheadOfMembers(situation: Situation, family: readonly string[]
 }
 
 export async function readBackup(
-  { path }: Pick<ListedBackup, "path">,
+  { path }: Pick<CatalogueEntry, "path">,
   signal: AbortSignal | undefined,
 ): Promise<SourceFacts | undefined> {
   const source = await readSource(path, { signal }).catch(() => undefined);

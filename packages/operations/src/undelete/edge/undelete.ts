@@ -1,6 +1,6 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
 import { BackupError } from "@ovnha/backup";
-import { readLiveRows, type StreamState } from "@ovnha/backup/internal";
+import { readLiveRows, searchOrder, type StreamState } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
@@ -30,7 +30,8 @@ import {
 } from "../plan.ts";
 import { ambiguous, notAtThatTime, notFound, refusal, stillThere, UUID_START_MIN } from "../refusals.ts";
 import type { LiveRows } from "../rivals.ts";
-import { backupFiles } from "./backup-files.ts";
+import { type Absence, absencesOf, mayHaveBeenAbsent } from "../../survey/absences.ts";
+import { siteBackups } from "../../survey/edge/site-backups.ts";
 import { readDeletedBefore } from "./deleted-before.ts";
 import { otherLosses } from "./other-losses.ts";
 
@@ -106,8 +107,10 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const exists = stillThere(table, row, [...present.values()]);
   const partial: Planned[] = [];
   let untimely: UndeleteBlocker | undefined;
+  const { own: backups } = await siteBackups(site, situation);
+  const absences = absencesOf(situation, survey, backups);
   const search = new FileSearch(async (opened) => {
-    const planned = await planFrom(opened, database, present, request);
+    const planned = await planFrom(opened, database, present, request, absences);
     if (planned === "not then") {
       // An older file may still have that moment.
       if (atMs !== undefined) untimely = notAtThatTime(table, row, atMs);
@@ -122,7 +125,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
     from !== undefined
       ? await search.inFiles(from)
       : ((await search.inLogs(placesOf(site, undefined, signal), situation)) ??
-        (exists === undefined ? await search.inFiles(await backupFiles(site, situation)) : undefined));
+        (exists === undefined ? await search.inFiles(searchOrder(backups, atMs).map(({ path }) => path)) : undefined));
   const stateMs = ({ found }: Planned): number => (found === undefined ? Number.MAX_VALUE : (found.stateMs ?? 0));
   const [planned] = [...(whole === undefined ? [] : [whole]), ...partial].sort((a, b) => stateMs(b) - stateMs(a));
   const plan: Planned = planned ?? refusal(exists ?? untimely ?? notFound(table, row, search.searched));
@@ -135,10 +138,11 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
 }
 
 async function planFrom(
-  { file, about, place, isBehind, beginsMs = 0, stream }: OpenedFile,
+  { file, about, place, isBehind, beginsMs = 0, stream, clusterId, warnings: doubts }: OpenedFile,
   database: LiveDatabase,
   present: ReadonlyMap<string, AnyRow>,
   { table, row: wanted, atMs, accept = [], signal }: UndeleteRequest,
+  absences: readonly Absence[],
 ): Promise<Planned | "not then" | undefined> {
   if (about.name !== DATABASE) return undefined;
   // That the row is gone from the cluster shows that its deletion was committed.
@@ -152,6 +156,8 @@ async function planFrom(
   const state = await stateAt(file, { index: deleted && deleted.index - 1, dateMs: atMs, signal });
   const row = state?.content.tables.get(table)?.get(uuid);
   if (state === undefined || row === undefined) return "not then";
+  const isAtMoment = atMs !== undefined && atMs < (deleted?.dateMs ?? Number.POSITIVE_INFINITY);
+  if (isAtMoment && mayHaveBeenAbsent(absences, clusterId, state.dateMs ?? 0, atMs)) return "not then";
   const deletedBefore = deleted === undefined ? [] : await readDeletedBefore(file, state.content, deleted, signal);
   const lost = lostRows(state.content, { table, row }, deletedBefore);
   const live = await readLive(database, neededColumns(lost, database.schema));
@@ -159,7 +165,7 @@ async function planFrom(
   const readUuids = (tables: readonly string[]): Promise<LiveRows> =>
     readLive(database, new Map(tables.filter((one) => database.schema.tables.has(one)).map((one) => [one, []])));
   const warnings = [
-    ...(stream === undefined ? [] : gapWarnings(stream, deleted?.dateMs, atMs)),
+    ...(stream === undefined ? doubts : gapWarnings(stream.state, deleted?.dateMs, atMs)),
     ...(isBehind ? [`${place} lacks the newest writes, so the restored row may be out of date`] : []),
     ...(deleted === undefined
       ? ["the rows will be restored as they are in this backup or file, without any later changes"]

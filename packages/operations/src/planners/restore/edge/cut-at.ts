@@ -1,8 +1,10 @@
 /** Writes the rows that one file had at an earlier moment. */
 import { join } from "node:path";
-import { coversMoment } from "@ovnha/backup/internal";
+import { covers } from "@ovnha/backup/internal";
 import { flatten } from "@ovnha/dbfile/stream";
+import { PlanError } from "../../../plan/error.ts";
 import { plural } from "../../../plan/plural.ts";
+import { type Absence, mayHaveBeenAbsent } from "../../../survey/absences.ts";
 import { type OpenedFile, stateAt, transactionsOf } from "../../../survey/edge/member-logs.ts";
 import { addressesBeside, readSource } from "../../../survey/edge/source.ts";
 import type { SourceFacts } from "../../../survey/facts.ts";
@@ -24,19 +26,25 @@ type CutOptions = {
   readonly folder: string;
   /** What it means if the file has no write after the moment: there was none, the result needs a warning, or it is useless. */
   readonly atEnd: "trust" | "warn" | "skip";
+  readonly absences?: readonly Absence[] | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
 /** Writes the rows into a standalone file in `folder`. Returns undefined if the file does not cover the moment. */
 export async function cutAt(
-  { file, about, place, isBehind, beginsMs, stream }: OpenedFile,
-  { atMs, folder, atEnd, signal }: CutOptions,
+  { file, about, place, isBehind, beginsMs, stream, clusterId, warnings: doubts }: OpenedFile,
+  { atMs, folder, atEnd, absences = [], signal }: CutOptions,
 ): Promise<SourceAt | undefined> {
   // Before the first dated write, a file has only its schema, and a restore from it would erase the network.
   if (beginsMs === undefined || atMs < beginsMs) return undefined;
-  if (stream !== undefined && !coversMoment(stream, atMs)) return undefined;
+  if (stream !== undefined && !covers(stream, atMs)) return undefined;
   const state = await stateAt(file, { dateMs: atMs, signal });
   if (state?.dateMs === undefined) return undefined;
+  if (mayHaveBeenAbsent(absences, clusterId, state.dateMs, atMs))
+    throw new PlanError(
+      "NOT_FOUND",
+      "its cluster may have been set aside at that time, by a restore that was later undone",
+    );
   let [later, misdated] = [0, 0];
   for await (const { index, dateMs = Number.POSITIVE_INFINITY } of transactionsOf(file, signal)) {
     if (index > state.index) later++;
@@ -49,7 +57,7 @@ export async function cutAt(
   const comment = `as of ${timeText(mayEndEarly ? state.dateMs : atMs)}`;
   await flatten(file, path, { includeUncommitted: true, index: state.index, comment, signal });
 
-  const warnings: string[] = [];
+  const warnings = [...doubts];
   if (mayEndEarly)
     warnings.push(
       "the file ends before the requested time. If it was copied before that time, writes may be missing. " +
@@ -68,9 +76,12 @@ export async function cutAt(
     mayEndEarly,
     warnings,
   };
-  if (stream !== undefined)
-    return { ...source, cid: stream.clusterId, addresses: await addressesBeside(file.path, source.database) };
+  if (stream !== undefined) {
+    const { electionTimerMs } = stream;
+    const addresses = await addressesBeside(file.path, source.database);
+    return { ...source, cid: clusterId, addresses, ...(electionTimerMs !== undefined && { electionTimerMs }) };
+  }
   if (about.format !== "clustered") return source;
-  const { clusterId: cid, electionTimerMs, members } = about;
-  return { ...source, cid, index: state.index, electionTimerMs, addresses: Object.values(members) };
+  const { electionTimerMs, members } = about;
+  return { ...source, cid: clusterId, index: state.index, electionTimerMs, addresses: Object.values(members) };
 }

@@ -1,14 +1,25 @@
 /** Makes the source of a restore from the state that a log had at an earlier moment. */
-import { dirname } from "node:path";
-import { type ListedBackup, listBackups } from "@ovnha/backup";
-import { coverageHints, coversMoment, type ListedStream, readStreamState, withSiblings } from "@ovnha/backup/internal";
+import type { CatalogueEntry } from "@ovnha/backup";
+import {
+  backupDirectoryOf,
+  type ContinuousEntry,
+  coverageHints,
+  covers,
+  entriesCovering,
+  isContinuous,
+  periodicBackups,
+  readableEntries,
+  readContinuousEntry,
+  withSiblings,
+} from "@ovnha/backup/internal";
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import { PlanError } from "../../../plan/error.ts";
-import { continuousFilesOf } from "../../../survey/edge/continuous.ts";
+import { absencesOf } from "../../../survey/absences.ts";
 import { FileSearch, ownServers, type Searched } from "../../../survey/edge/member-logs.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
+import { siteBackups } from "../../../survey/edge/site-backups.ts";
 import { readSource } from "../../../survey/edge/source.ts";
-import { asideFiles, backupsOf } from "../../../survey/edge/spares.ts";
+import { asideFiles } from "../../../survey/edge/spares.ts";
 import { type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../../survey/situation.ts";
 import { timeText } from "../../recover/time-text.ts";
@@ -39,8 +50,8 @@ export async function readSourceAt(site: Site, options: SourceAtOptions): Promis
       remedy: "specify a time in the past, and include your time zone, such as +01:00",
     });
   if (path === undefined) return fromSite(site, options);
-  const state = await readStreamState(path);
-  return state === undefined ? fromFile(path, options) : fromStream({ path, state }, options);
+  const stream = await readContinuousEntry(path);
+  return stream === undefined ? fromFile(path, options) : fromStream(stream, options);
 }
 
 async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt> {
@@ -50,14 +61,17 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   if (north === undefined) throw unreached(atMs, [], []);
   // Only the files of a majority are certain to include the last write.
   const atEnd = ownServers(north).length * 2 > north.servers.length ? "trust" : "skip";
-  const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd }), signal);
+  const { own, foreign } = await siteBackups(site, north);
+  const absences = absencesOf(north, survey, own);
+  const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd, absences }), signal);
   const fromLog = await search.inLogs(placesOf(site, undefined, signal), north);
   if (fromLog !== undefined) return fromLog;
 
-  const streams = await continuousFilesOf(site, north);
-  const covering = streams.filter(({ state }) => coversMoment(state, atMs));
+  const streams = own.filter(isContinuous);
+  const covering = entriesCovering(streams, atMs);
   const source = await search.inFiles(covering.map(({ path }) => path));
-  if (source !== undefined) return source;
+  // The file is known to be the site's, whichever addresses the members had then.
+  if (source !== undefined) return { ...source, addresses: undefined };
 
   const reasons = reasonsOf(search);
   if (atEnd === "skip" && search.searched.length > 0)
@@ -76,21 +90,28 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
       atMs,
     ),
     ...setAsideHint(setAside, atMs),
-    backupHint(await backupsOf(site, north), atMs),
+    ...entriesCovering(foreign, atMs).map(
+      ({ path }) => `${path} covers that time, but seems to be from another site. To use it anyway, pass its path`,
+    ),
+    backupHint(own, atMs),
   ]);
 }
 
-async function fromStream(stream: ListedStream, options: SourceAtOptions): Promise<SourceAt> {
-  const { path, state } = stream;
+async function fromStream(stream: ContinuousEntry, options: SourceAtOptions): Promise<SourceAt> {
+  const { path, problem } = stream;
   const { atMs, signal } = options;
-  if (!coversMoment(state, atMs)) {
-    const backups = await backupsIn(dirname(dirname(path)), state.database);
+  if (!covers(stream, atMs)) {
+    const backups = await withSiblings(stream);
     const hints = [
-      ...coverageHints(await withSiblings(stream), atMs),
+      ...coverageHints(backups, atMs),
       "omit the file or directory argument to search the members' Raft logs too",
       backupHint(backups, atMs),
     ];
-    throw new UncoveredTimeError(`${path} does not cover ${new Date(atMs).toISOString()}`, [], hints);
+    throw new UncoveredTimeError(
+      `${path} does not cover ${new Date(atMs).toISOString()}`,
+      problem === undefined ? [] : [problem],
+      hints,
+    );
   }
   const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd: "skip" }), signal);
   const source = await search.inFiles([path]);
@@ -109,13 +130,8 @@ async function fromFile(path: string, options: SourceAtOptions): Promise<SourceA
   }
   const warnings = ["a periodic backup has no log, so writes between the backup and the requested time are also lost"];
   if (whole.takenMs <= atMs) return { ...whole, place: path, lastWriteMs: whole.takenMs, mayEndEarly: true, warnings };
-  const others = await backupsIn(dirname(path), whole.databaseName);
+  const others = await readableEntries([backupDirectoryOf(path)], whole.databaseName);
   throw unreached(atMs, [`${path} is a backup taken at ${timeText(whole.takenMs)}`], [backupHint(others, atMs)]);
-}
-
-async function backupsIn(directory: string, database: string): Promise<ListedBackup[]> {
-  const listed = await listBackups(directory).catch(() => undefined);
-  return listed?.backups.filter(({ manifest }) => manifest.database === database) ?? [];
 }
 
 function unreached(atMs: number, reasons: readonly string[], hints: readonly (string | undefined)[]): PlanError {
@@ -123,8 +139,8 @@ function unreached(atMs: number, reasons: readonly string[], hints: readonly (st
   return new UncoveredTimeError(`cannot restore: no database log covers ${timeText(atMs)}`, why, hints);
 }
 
-function backupHint(backups: readonly ListedBackup[], atMs: number): string | undefined {
-  const earlier = backups.find(({ manifest }) => Date.parse(manifest.createdAt) <= atMs);
+function backupHint(backups: readonly CatalogueEntry[], atMs: number): string | undefined {
+  const earlier = periodicBackups(backups, Date.now()).find(({ endMs }) => endMs <= atMs);
   return earlier && `restore the last backup before that time: ${earlier.path}`;
 }
 

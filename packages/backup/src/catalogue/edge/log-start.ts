@@ -1,8 +1,5 @@
-/** Finds out which moments a database file can reproduce. */
-import { dirname } from "node:path";
+/** Finds the earliest moment that a database file can reproduce. */
 import { type DbFile, readRecords } from "@ovnha/dbfile";
-import { type ListedStream, listStreamsIn } from "./streams.ts";
-import { mostRecentFirst } from "../continuous.ts";
 
 /** Every version has started the comment of a rebuilt cluster's snapshot with this text, so it is part of the stored format. */
 export const REBUILT_MARKER = "restored from ";
@@ -28,12 +25,4 @@ export async function readLogStart(file: DbFile, signal: AbortSignal | undefined
     if (beginsMs !== undefined) return { beginsMs, isRebuilt: true };
   }
   return { beginsMs: undefined, isRebuilt: true };
-}
-
-/** Returns a file of the continuous backup and the other files of its database in the same directory, the most recent first. */
-export async function withSiblings(stream: ListedStream): Promise<ListedStream[]> {
-  const { database, startMs } = stream.state;
-  const all = await listStreamsIn(dirname(stream.path));
-  const others = all.filter(({ state }) => state.database === database && state.startMs !== startMs);
-  return mostRecentFirst([stream, ...others], Date.now());
 }
