@@ -53,6 +53,8 @@ export const SAFETY: Readonly<Record<string, readonly string[]>> = {
   "OvsdbTool.joinCluster": ["clusterId"],
   // A lost rule deletes the backups that it would keep. A dry run is the default.
   rotate: ["last", "withinMs", "hourly", "daily", "weekly", "monthly", "yearly"],
+  takeBackup: ["isSiteCluster"],
+  takeArchive: ["isSiteCluster"],
   followBackup: ["isSiteCluster", "keepBytes"],
   execute: [...EVIDENCE, "confirm", "freshBackup", "undo"],
   drill: EVIDENCE,

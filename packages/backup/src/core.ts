@@ -9,5 +9,6 @@ export { brokenSince, type Choice, type Wanted } from "./catalogue/choice.ts";
 export { parseMark } from "./store/mark.ts";
 export { backupOfCompanion, manifestName, siteName, verifiedName } from "./store/names.ts";
 export type { RotationPolicy } from "./catalogue/rotation.ts";
-export { lossesSince, previousOf } from "./verify/loss.ts";
+export { previousOf } from "./catalogue/baseline.ts";
+export { lossesSince } from "./verify/loss.ts";
 export { VERSION } from "./version.ts";

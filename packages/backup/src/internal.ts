@@ -27,3 +27,4 @@ export { UuidList } from "./take/edge/uuid-list.ts";
 export { readLiveRows } from "./take/edge/live-rows.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";
 export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
+export { type ClusterNote, writeClusterNotes } from "./store/edge/cluster-notes.ts";

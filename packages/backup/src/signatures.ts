@@ -413,7 +413,7 @@ export const searchBackups: CallSignature = {
 };
 
 export const takeArchive: CallSignature = {
-  name: "takeArchive", usage: "takeArchive(output, options)", isAsync: true, error, parameters: [
+  name: "takeArchive", usage: "takeArchive(output, options)", isAsync: true, safety: ["isSiteCluster"], error, parameters: [
     { name: "output", kinds: ["object"], required: ["writable"] },
     { name: "options", kinds: ["object"], options: {
       accept: { kinds: ["string", "undefined"], choices: ["any", "current"] },
@@ -424,6 +424,7 @@ export const takeArchive: CallSignature = {
       filesOnly: { kinds: ["boolean", "undefined"] },
       gzip: { kinds: ["boolean", "number", "undefined"] },
       includeUncommitted: { kinds: ["boolean", "undefined"] },
+      isSiteCluster: { kinds: ["function", "undefined"] },
       onProgress: { kinds: ["function", "undefined"] },
       prefer: { kinds: ["string", "undefined"], choices: ["follower", "leader"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
@@ -435,7 +436,7 @@ export const takeArchive: CallSignature = {
 };
 
 export const takeBackup: CallSignature = {
-  name: "takeBackup", usage: "takeBackup(options)", isAsync: true, error, parameters: [
+  name: "takeBackup", usage: "takeBackup(options)", isAsync: true, safety: ["isSiteCluster"], error, parameters: [
     { name: "options", kinds: ["object"], options: {
       accept: { kinds: ["string", "undefined"], choices: ["any", "current"] },
       bytesMax: { kinds: ["number", "undefined"] },
@@ -447,6 +448,7 @@ export const takeBackup: CallSignature = {
       gzip: { kinds: ["boolean", "number", "undefined"] },
       includeUncommitted: { kinds: ["boolean", "undefined"] },
       into: { kinds: ["string", "undefined"] },
+      isSiteCluster: { kinds: ["function", "undefined"] },
       onProgress: { kinds: ["function", "undefined"] },
       prefer: { kinds: ["string", "undefined"], choices: ["follower", "leader"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },

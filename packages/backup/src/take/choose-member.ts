@@ -12,6 +12,8 @@ export type MemberAnswer = {
   readonly row?: ServerRow | undefined;
   /** The Raft term, if its control socket was asked. */
   readonly term?: number | undefined;
+  /** The election timer, if its control socket was asked. */
+  readonly electionTimerMs?: number | undefined;
   /** The number of servers in its Raft configuration, if its control socket was asked. */
   readonly clusterSize?: number | undefined;
   /** Of a standalone server or a relay. */

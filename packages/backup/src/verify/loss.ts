@@ -3,6 +3,7 @@
  * database after all disks were wiped, or from a file that lost most of its records.
  */
 import { isLearnedTable } from "@ovnha/cluster/core";
+import { type Described, hasCluster, previousOf } from "../catalogue/baseline.ts";
 import { rowCount } from "../counts.ts";
 import type { Manifest } from "../store/manifest.ts";
 
@@ -11,38 +12,24 @@ const ROWS_MIN = 10;
 /** If less than this part of the rows is left, the loss is large. */
 const KEPT_MIN = 0.5;
 
-type Described = Pick<Manifest, "database" | "createdAt" | "cluster" | "rows"> & {
-  readonly file: Pick<Manifest["file"], "name">;
-};
+type Loss = { readonly table?: string; readonly message: string };
 
-/**
- * Returns the backup to compare with: the newest verified one that was taken earlier, of the same cluster if there is one.
- * The log index decides if no clock does.
- */
-export function previousOf<T extends Described>(backup: Described, verified: readonly T[]): T | undefined {
-  const others = verified.filter(
-    ({ database, file }) => database === backup.database && file.name !== backup.file.name,
-  );
-  const same = others.filter(({ cluster }) => cluster?.cid === backup.cluster?.cid);
-  const newest = (list: readonly T[]): T | undefined =>
-    list
-      .filter(({ createdAt }) => Date.parse(createdAt) <= Date.parse(backup.createdAt))
-      .sort((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0];
-  const lastIndex = backup.cluster?.indexMax ?? backup.cluster?.index ?? 0;
-  const indexOf = ({ cluster }: T): number => cluster?.index ?? 0;
-  const byIndex = same
-    .filter((other) => backup.cluster !== undefined && indexOf(other) <= lastIndex)
-    .sort((a, b) => indexOf(b) - indexOf(a));
-  return newest(same) ?? byIndex[0] ?? newest(others);
+/** Returns the reasons not to mark an undamaged backup as verified, given the verified backups in its directory. */
+export function findLosses(manifest: Manifest, verified: readonly Manifest[]): Loss[] {
+  const { file, cluster, doubt } = manifest;
+  // A backup with a mark was compared before it got the mark.
+  if (verified.some((other) => other.file.name === file.name)) return [];
+  const previous = previousOf(manifest, verified);
+  return [
+    ...(doubt === undefined || hasCluster(verified, cluster?.cid) ? [] : [{ message: doubt }]),
+    ...(previous === undefined ? [] : lossesSince(previous, manifest)),
+  ];
 }
 
 /** Returns one sentence for each large loss since `previous`. */
-export function lossesSince(
-  previous: Described,
-  backup: Described,
-): { readonly table?: string; readonly message: string }[] {
+export function lossesSince(previous: Described, backup: Described): Loss[] {
   const before = `the previous backup (${previous.file.name})`;
-  const losses: { table?: string; message: string }[] = [];
+  const losses: Loss[] = [];
   const [old, now] = [previous.cluster, backup.cluster];
   const lastIndex = now?.indexMax ?? now?.index;
   if (old?.cid === now?.cid && old?.index !== undefined && lastIndex !== undefined && lastIndex < old.index)

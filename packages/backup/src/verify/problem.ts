@@ -27,7 +27,7 @@ export type ProblemCode =
   | "INDEX"
   /** More rows than `maxRows` of the table allows, or another number than in the manifest. */
   | "ROWS"
-  /** Far fewer rows or an older log than the verified backup before. The file itself is not damaged. */
+  /** Far fewer rows or an older log than the verified backup before, or a `doubt` in the manifest. The file itself is not damaged. */
   | "LOSS"
   /** A real ovsdb-server does not start on the file, or serves other rows. */
   | "SERVED"

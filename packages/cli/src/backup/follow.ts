@@ -1,13 +1,12 @@
 /** `ovnha backup take --follow`: runs a continuous backup until it is stopped. */
-import { type FollowEvent, followBackup, type FollowOptions } from "@ovnha/backup";
-import type { Site } from "@ovnha/cluster/core";
+import { type FollowEvent, followBackup } from "@ovnha/backup";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJsonLine } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print } from "../terminal/text.ts";
 import { findSources, type TakeFlags } from "./sources.ts";
-import { canReadHosts } from "./unaccepted.ts";
+import { clusterCheck } from "./cluster-check.ts";
 
 type ShownEvent = Exclude<FollowEvent, { readonly type: "synced" }>;
 
@@ -46,14 +45,6 @@ function refuseConflicts({ into, file, gzip, accept = [] }: TakeFlags): void {
     throw new UsageError(
       `--follow cannot be combined with ${flag}, because a continuous backup appends a running cluster's changes to uncompressed files in a directory. Omit one of the two options`,
     );
-}
-
-function clusterCheck(site: Site | undefined, signal: AbortSignal): FollowOptions["isSiteCluster"] {
-  if (site === undefined || !canReadHosts(site)) return undefined;
-  return async (_database, clusterId) => {
-    const { isSiteCluster } = await import("@ovnha/operations/site");
-    return await isSiteCluster(site, clusterId, signal);
-  };
 }
 
 function printEventJson(terminal: Terminal, event: ShownEvent): void {

@@ -5,13 +5,14 @@ import { EXIT } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, duration, print, size, table } from "../terminal/text.ts";
 
-/** Returns the result in one or two words. */
+/** Returns the result in a few words. */
 export function verdictOf(report: VerifyReport): string {
   const { ok, problems } = report;
   if (ok) return "intact";
   if (problems.some(({ code }) => code === "UNOPENED")) return "CANNOT OPEN";
   if (problems.some(({ code }) => code === "NOT_DATABASE")) return "NOT A DATABASE";
-  return isDamaged(report) ? "DAMAGED" : "ROWS LOST";
+  if (isDamaged(report)) return "DAMAGED";
+  return report.manifest?.doubt === undefined ? "ROWS LOST" : "MAY BE EMPTY";
 }
 
 /** Returns whether a backup was read and found to be corrupt. Having fewer rows than the previous backup is not damage. */

@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import {
   takeArchive,
   takeBackup,
+  type TakenBackup,
   type TakenSet,
   type TakeOptions,
   verifyBackup,
@@ -12,6 +13,7 @@ import { totalRows, mayBeOld } from "@ovnha/backup/core";
 import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
+import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions } from "../site/options.ts";
 import { bytes } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -20,10 +22,10 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, duration, print, size, table } from "../terminal/text.ts";
+import { clusterCheck } from "./cluster-check.ts";
 import { follow } from "./follow.ts";
 import { printLossRemedy, verdictOf } from "./report.ts";
 import { findSources, type Sources, type TakeFlags } from "./sources.ts";
-import { unacceptedBackups } from "./unaccepted.ts";
 
 const HELP = `
 Each backup is verified, and gets a manifest and a copy of the site file.
@@ -59,8 +61,10 @@ async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOpti
   const { accept = [] } = flags;
   const { signal } = terminal;
   terminal.progress.setWork?.("backing up");
+  const sources = await findSources(flags, terminal);
   return {
-    ...(await findSources(flags, terminal)),
+    ...sources,
+    isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, signal),
     // The folder of the site file has been there before; if it is missing, so is its disk.
     createFolder: flags.into !== undefined && terminal.isDeprecated !== true,
     gzip: flags.gzip,
@@ -82,11 +86,12 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   const aside = { ...terminal, out: terminal.err };
   const options = await optionsOf(flags, aside);
   const taken = await takeArchive(output, forwarded(options));
-  const doubts = flags.accept?.includes("rows-lost")
-    ? []
-    : [...(await unacceptedBackups(taken, options, flags)).values()];
-  printTaken(aside, { ...taken, warnings: [...taken.warnings, ...doubts] });
-  return doubts.length === 0 ? EXIT.good : EXIT.warning;
+  printTaken(aside, { ...taken, warnings: taken.warnings.map((text) => completeCommands(text, flags)) });
+  return taken.backups.some(isDoubtful) ? EXIT.warning : EXIT.good;
+}
+
+function isDoubtful({ manifest }: TakenBackup): boolean {
+  return manifest.doubt !== undefined;
 }
 
 async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
@@ -97,22 +102,20 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   terminal.progress.setWork?.("verifying the backups");
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
-  const doubts = acceptLoss ? new Map<string, string>() : await unacceptedBackups(taken, options, flags);
-  for (const { path } of taken.backups)
-    reports.push(await verifyBackup(path, { record: !doubts.has(path), acceptLoss, signal }));
+  for (const { path } of taken.backups) reports.push(await verifyBackup(path, { record: true, acceptLoss, signal }));
   const unmarked = reports.flatMap(({ path, problems }) =>
     problems.filter(({ code }) => code === "MARK").map(({ message }) => `${basename(path)}: ${message}`),
   );
-  const warnings = [...taken.warnings, ...unmarked, ...doubts.values()];
+  const warnings = [...taken.warnings.map((text) => completeCommands(text, flags)), ...unmarked];
   if (flags.json === true) {
     const backups = taken.backups.map((backup, index) => ({
       ...backup,
-      verified: reports[index]?.ok === true && !doubts.has(backup.path),
+      verified: reports[index]?.ok === true,
     }));
     const problems = reports.flatMap((report) => (report.ok ? [] : report.problems));
     printJson(terminal, { set: taken.id, backups, warnings, problems });
   } else printTaken(terminal, { ...taken, warnings }, reports);
-  return reports.every(({ ok }) => ok) && doubts.size === 0 ? EXIT.good : EXIT.warning;
+  return reports.every(({ ok }) => ok) ? EXIT.good : EXIT.warning;
 }
 
 function conclusionOf(backups: number, reports: readonly VerifyReport[], warnings: readonly string[]): string {
@@ -139,7 +142,9 @@ function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports
   terminal.out(table(terminal, HEAD, rows, { dispensable: ["from", "took", "size"] }));
   for (const warning of warnings) print({ ...terminal, out: terminal.err }, `warning: ${warning}\n`);
   for (const report of reports) {
-    if (!report.ok) for (const { message } of report.problems) terminal.err(`problem: ${message}\n`);
+    // A doubt is already among the warnings.
+    const problems = report.problems.filter(({ message }) => message !== report.manifest?.doubt);
+    if (!report.ok) for (const { message } of problems) terminal.err(`problem: ${message}\n`);
     printLossRemedy({ out: terminal.err }, report);
   }
 }

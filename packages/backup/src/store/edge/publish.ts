@@ -1,7 +1,9 @@
-/** Gives finished files their names: all of them or none. It never overwrites a file. */
+/** Gives finished files their names: all of them or none. A backup is never overwritten. */
+import { randomBytes } from "node:crypto";
 import { link, open, rename, rm } from "node:fs/promises";
-import { dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { BackupError } from "../../error.ts";
+import { partialName } from "../names.ts";
 import { ioError } from "./io-error.ts";
 
 export type Publication = { readonly partial: string; readonly path: string };
@@ -74,6 +76,19 @@ export async function writePartial(partial: string, text: string, mode = 0o640):
     }
   } catch (cause) {
     throw ioError(cause, partial);
+  }
+}
+
+/** Creates or replaces a small file, so that a crash leaves either the old or the new text. */
+export async function replaceFile(path: string, text: string): Promise<void> {
+  const partial = join(dirname(path), partialName(basename(path), randomBytes(4).toString("hex")));
+  try {
+    await writePartial(partial, text);
+    await rename(partial, path);
+    await syncFolder(dirname(path));
+  } catch (error) {
+    await rm(partial, { force: true }).catch(() => {});
+    throw error;
   }
 }
 

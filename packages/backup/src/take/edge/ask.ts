@@ -163,6 +163,7 @@ async function answerOf(
       remote,
       row,
       term: statusOf(member)?.term,
+      electionTimerMs: statusOf(member)?.electionTimer?.ms,
       clusterSize: statusOf(member)?.servers?.length,
       role: roleOf(member),
       processId: member.standalone?.processId,

@@ -63,7 +63,7 @@ export async function takeFromFile(source: FileSource, partial: string, options:
       readContent(file, { ...chosen, stream }, source.database, options, sink),
     );
     copy?.report();
-    const { writer, schema, nbCfg, garbledRow } = copy as RowCopy;
+    const { writer, schema, nbCfg, globalRow, garbledRow } = copy as RowCopy;
     const changes = garbledRow === undefined ? [] : [acceptGarbled(garbledRow, chosen.path, options)];
     const counts = new Map(Object.entries(rows));
     const written = await writer.finish(createdAt.getTime(), `backup of ${source.database} by ovnha`);
@@ -73,7 +73,16 @@ export async function takeFromFile(source: FileSource, partial: string, options:
       database: source.database,
       schema: { version: schema.version, cksum: schema.cksum },
       ...(about.format === "clustered"
-        ? { cluster: { cid: about.clusterId, sid: about.serverId, index, indexMax: index, term: about.term } }
+        ? {
+            cluster: {
+              cid: about.clusterId,
+              sid: about.serverId,
+              index,
+              indexMax: index,
+              term: about.term,
+              electionTimerMs: about.electionTimerMs,
+            },
+          }
         : {}),
       rows: Object.fromEntries([...schema.tables.keys()].map((name) => [name, counts.get(name) ?? 0])),
       source: {
@@ -90,6 +99,7 @@ export async function takeFromFile(source: FileSource, partial: string, options:
         ],
       },
       nbCfg,
+      globalRow,
     };
   } finally {
     copy?.writer.close();

@@ -5,6 +5,7 @@ import { formatDuration } from "@ovnha/cluster/core";
 import type { ServerRow } from "@ovnha/cluster";
 import { type Json, OvsdbError } from "@ovnha/ovsdb";
 import { parseSchema, stringifyJson } from "@ovnha/ovsdb/core";
+import { globalTableOf } from "../../catalogue/identity.ts";
 import { BackupError } from "../../error.ts";
 import type { BackupCluster, BackupSource } from "../../store/manifest.ts";
 import {
@@ -41,6 +42,7 @@ export type Taken = Written & {
   readonly rows: { readonly [table: string]: number };
   readonly source: BackupSource;
   readonly nbCfg?: number | undefined;
+  readonly globalRow?: string | undefined;
 };
 
 /** If the schema is converted during a backup, the rows are read again, this often at most. */
@@ -138,7 +140,7 @@ export async function takeFromSession(
 ): Promise<Read> {
   await awaitIndex(session, database, candidate.leastIndex, options);
   for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
-    const read = await readOnce(session, candidate.member.term, database, partial, options);
+    const read = await readOnce(session, candidate.member, database, partial, options);
     if (read !== undefined) return read;
     await rm(partial, { force: true });
   }
@@ -152,7 +154,7 @@ export async function takeFromSession(
 /** Returns undefined if the schema changed meanwhile. */
 async function readOnce(
   session: RowSession,
-  term: number | undefined,
+  { term, electionTimerMs }: MemberAnswer,
   database: string,
   partial: string,
   options: ReadOptions,
@@ -163,6 +165,8 @@ async function readOnce(
   const rows = new Map([...schema.tables.keys()].map((table) => [table, 0]));
   let total = 0;
   let nbCfg: number | undefined;
+  let globalRow: string | undefined;
+  const globalTable = globalTableOf(schema.tables.keys());
   const writer = new StandaloneWriter(partial, schemaJson, options);
   try {
     const createdAt = new Date();
@@ -170,6 +174,7 @@ async function readOnce(
       rows.set(table, (rows.get(table) ?? 0) + 1);
       if (table === "NB_Global" || table === "SB_Global")
         nbCfg = Number((JSON.parse(json) as { nb_cfg?: number }).nb_cfg ?? 0);
+      if (table === globalTable) globalRow = uuid;
       writer.row(table, uuid, json);
       if (++total % 1_000 === 0) options.onRows?.(total, writer.contentBytes);
     };
@@ -193,9 +198,12 @@ async function readOnce(
       createdAt,
       database,
       schema: { version: schema.version, cksum: schema.cksum },
-      ...(cid === undefined ? {} : { cluster: { cid, sid, index: before.index, indexMax, term, lastTransaction } }),
+      ...(cid === undefined
+        ? {}
+        : { cluster: { cid, sid, index: before.index, indexMax, term, lastTransaction, electionTimerMs } }),
       rows: Object.fromEntries(rows),
       nbCfg,
+      globalRow,
     };
   } finally {
     writer.close();

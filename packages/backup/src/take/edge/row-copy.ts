@@ -2,6 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { rmSync } from "node:fs";
 import { type DatabaseSchema, type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { globalTableOf } from "../../catalogue/identity.ts";
 import { StandaloneWriter, type WriterOptions } from "./standalone-writer.ts";
 
 export type RowCopyOptions = WriterOptions & { readonly onRows?: ((rows: number, bytes: number) => void) | undefined };
@@ -14,18 +15,21 @@ export class RowCopy {
   readonly schema: DatabaseSchema;
   readonly writer: StandaloneWriter;
   nbCfg: number | undefined;
+  globalRow: string | undefined;
   /** The first row that is not valid UTF-8. The copy has U+FFFD in place of such bytes. */
   garbledRow: string | undefined;
   readonly #path: string;
   readonly #onRows: RowCopyOptions["onRows"];
   /** By table, for the tables that have any. */
   readonly #ephemeral = new Map<string, readonly string[]>();
+  readonly #globalTable: string | undefined;
   #rows = 0;
 
   /** Creates the file. @throws BackupError `EXISTS`, `IO` */
   constructor(path: string, schema: DatabaseSchema, schemaJson: Json, options: RowCopyOptions) {
     this.schema = schema;
     this.writer = new StandaloneWriter(path, stringifyJson(schemaJson), options);
+    this.#globalTable = globalTableOf(schema.tables.keys());
     this.#path = path;
     this.#onRows = options.onRows;
     for (const { name, columns } of schema.tables.values()) {
@@ -39,6 +43,7 @@ export class RowCopy {
     if (text.includes("\uFFFD") && !isUtf8(row)) this.garbledRow ??= `row ${uuid} of table ${table}`;
     const ephemeral = this.#ephemeral.get(table);
     this.writer.row(table, uuid, ephemeral === undefined ? text : without(text, ephemeral));
+    if (table === this.#globalTable) this.globalRow = uuid;
     if (GLOBAL_TABLES.includes(table)) this.nbCfg ??= Number((parseJsonExact(text) as JsonObject)["nb_cfg"] ?? 0);
     if (++this.#rows % REPORT_ROWS === 0) this.report();
   }

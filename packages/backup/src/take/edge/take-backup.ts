@@ -7,6 +7,7 @@ import { withoutSecrets } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
 import type { TlsSource } from "@ovnha/ovsdb";
+import { ramWarnings } from "../../directories/edge/ram.ts";
 import { BackupError } from "../../error.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { ioError } from "../../store/edge/io-error.ts";
@@ -15,6 +16,8 @@ import { formatManifest, type Manifest, totalRows } from "../../store/manifest.t
 import { backupName, manifestName, partialName, siteName, timeStamp } from "../../store/names.ts";
 import { VERSION } from "../../version.ts";
 import type { Servers } from "./ask.ts";
+import { type ClusterCheck, findDoubt } from "./doubt.ts";
+import { ElectionTimerLookup } from "./election-timer.ts";
 import { takeFromFile } from "./from-file.ts";
 import { type Taken, takeFromServer } from "./from-server.ts";
 
@@ -55,6 +58,11 @@ export type TakeOptions = {
    * files of all members: a crash can lose the note that an acknowledged entry is committed. Default: false.
    */
   readonly includeUncommitted?: boolean | undefined;
+  /**
+   * Called for a cluster that has no verified backup in the directory. False stores a `doubt` in the manifest, so that verification
+   * withholds its mark. Without an answer, the notes that a keeper has left in the backup directory decide.
+   */
+  readonly isSiteCluster?: ClusterCheck | undefined;
   /** Limit for the size of one database, in bytes. Default: 16 GiB. */
   readonly bytesMax?: number | undefined;
   /** Limit for the connection and each small request to one member, in ms. Default: 5,000. */
@@ -86,6 +94,8 @@ export type TakenSet = {
 
 const BYTES_MAX = 16 * 2 ** 30;
 const CATCH_UP_MS = 5_000;
+/** The election timer is looked up while the rows are read. A backup that takes longer than this never waits for it. In ms. */
+const TIMER_LOOKUP_MS = 2_000;
 const NO_COPY =
   'the site file was not copied into the backup, because it may contain a secret (a URL with a password, or a URL from its "keeper" section). Pass --site when you restore this backup';
 
@@ -118,7 +128,9 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
       const name = backupName(source.database, started, gzipLevel !== undefined);
       const draft = partial(name);
       try {
-        const taken = await takeOne(source, draft, gzipLevel, signal, options);
+        const timer =
+          source.servers && new ElectionTimerLookup({ site, database: source.database, backups: into, signal });
+        const taken = await withTimer(await takeOne(source, draft, gzipLevel, signal, options), timer);
         options.onProgress?.({ ...progressOf(taken), phase: "hashing" });
         const digest = await digestFile(draft, signal);
         if (digest.bytes !== taken.bytes)
@@ -129,6 +141,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
           sha256: digest.sha256,
           durationMs: Math.round(performance.now() - startMs),
           set: { id, databases: sources.map(({ database }) => database) },
+          doubt: await findDoubt(taken, into, options),
         });
         options.onProgress?.({ ...progressOf(taken), phase: "done" });
         return { name, draft, manifest };
@@ -162,11 +175,14 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
         ...(isNew
           ? [`created the directory ${into}. If it should be on a separate disk, check that the disk is mounted`]
           : []),
+        ...(await ramWarnings(into)),
         ...(site?.text !== undefined && copy === undefined ? [NO_COPY] : []),
-        ...finished.flatMap(({ manifest }) => manifest.source.warnings.map((text) => `${manifest.database}: ${text}`)),
+        ...finished.flatMap(({ manifest }) => warningsOf(manifest)),
       ],
     };
   } finally {
+    // A host may not have answered the timer lookup yet.
+    giveUp.abort();
     await Promise.all(partials.map((path) => rm(path, { force: true })));
   }
 }
@@ -212,6 +228,17 @@ async function takeOne(
   return takeFromFile({ database, files, warning }, draft, { ...shared, accept, includeUncommitted });
 }
 
+async function withTimer(taken: Taken, timer: ElectionTimerLookup | undefined): Promise<Taken> {
+  const { cluster } = taken;
+  if (cluster === undefined || cluster.electionTimerMs !== undefined) return taken;
+  return { ...taken, cluster: { ...cluster, electionTimerMs: await timer?.within(TIMER_LOOKUP_MS, cluster.cid) } };
+}
+
+function warningsOf({ database, source, doubt }: Manifest): string[] {
+  const doubts = doubt === undefined ? [] : [`${doubt}. Keep your earlier backups, and run \`ovnha doctor\``];
+  return [...source.warnings, ...doubts].map((text) => `${database}: ${text}`);
+}
+
 function progressOf({ database, rows, contentBytes }: Taken): Omit<TakeProgress, "phase"> {
   return { database, rows: totalRows({ rows }), bytes: contentBytes };
 }
@@ -224,6 +251,7 @@ function manifestOf(
     readonly sha256: string;
     readonly durationMs: number;
     readonly set: Manifest["set"];
+    readonly doubt: string | undefined;
   },
 ): Manifest {
   return {
@@ -246,6 +274,8 @@ function manifestOf(
     tool: { name: "@ovnha/backup", version: VERSION, engine: "native" },
     set: about.set,
     nbCfg: taken.nbCfg,
+    globalRow: taken.globalRow,
+    doubt: about.doubt,
   };
 }
 

@@ -10,30 +10,23 @@ import {
 } from "@ovnha/dbfile";
 import { checkContent, type ContentFault } from "@ovnha/dbfile/core";
 import type { DatabaseSchema } from "@ovnha/ovsdb/core";
-import { rename, rm, stat } from "node:fs/promises";
-import { randomBytes } from "node:crypto";
-import { basename, dirname, join } from "node:path";
+import { stat } from "node:fs/promises";
+import { basename, dirname } from "node:path";
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readContinuousEntry, readStreamState } from "../../catalogue/edge/streams.ts";
 import type { Manifest } from "../../store/manifest.ts";
-import {
-  MANIFEST_SUFFIX,
-  manifestName,
-  partialName,
-  streamStateName,
-  uncompressedName,
-  verifiedName,
-} from "../../store/names.ts";
+import { MANIFEST_SUFFIX, manifestName, streamStateName, uncompressedName, verifiedName } from "../../store/names.ts";
 import { type DamagedMark, formatMark, type VerifiedMark } from "../../store/mark.ts";
-import { lossesSince, previousOf } from "../loss.ts";
+import { findLosses } from "../loss.ts";
 import { type Problem, Problems } from "../problem.ts";
 import { runPaced } from "./pace.ts";
-import { listBackups, readManifest } from "../../catalogue/edge/list.ts";
+import { verifiedManifests } from "../../catalogue/edge/verified.ts";
+import { readManifest } from "../../catalogue/edge/list.ts";
 import { type Digest, digestFile } from "../../store/edge/digest.ts";
 import { aboutFile, archiveAround } from "../../store/edge/stored.ts";
-import { syncFolder, writePartial } from "../../store/edge/publish.ts";
+import { replaceFile } from "../../store/edge/publish.ts";
 import type { Servers } from "../../take/edge/ask.ts";
 import { compareLive, type LiveComparison } from "./compare-live.ts";
 import { digestContent, openBackup } from "./open-backup.ts";
@@ -46,7 +39,8 @@ export type VerifyOptions = {
   readonly record?: boolean | undefined;
   /**
    * A backup without a mark is compared with the verified one before it in the same folder. A large loss of rows is an error, and
-   * then no mark is written. True makes it a warning, for a database that shrank on purpose. Default: true without `record`.
+   * so is a `doubt` in its manifest. Then no mark is written. True makes both a warning, for a database that was emptied on
+   * purpose. Default: true without `record`.
    */
   readonly acceptLoss?: boolean | undefined;
   /** The folder for temporary files. Default: the system's temporary folder. */
@@ -189,9 +183,7 @@ export async function examineBackup(
   if (manifest !== undefined && problems.ok) {
     const isAccepted = options.acceptLoss ?? options.record !== true;
     const verified = await verifiedIn(dirname(path), folders);
-    // A backup with a mark was compared before it got the mark.
-    const previous = verified.has(manifest.file.name) ? undefined : previousOf(manifest, [...verified.values()]);
-    for (const { table, message } of previous === undefined ? [] : lossesSince(previous, manifest))
+    for (const { table, message } of findLosses(manifest, [...verified.values()]))
       problems.add("LOSS", message, { table }, isAccepted ? "warning" : "error");
     if (problems.ok && options.record === true) verified.set(manifest.file.name, manifest);
   } else if (options.record === true) folders.get(dirname(path))?.delete(basename(path));
@@ -231,8 +223,7 @@ function unlessDamage(error: unknown): undefined {
 async function verifiedIn(folder: string, folders: VerifiedByFolder): Promise<Map<string, Manifest>> {
   const known = folders.get(folder);
   if (known !== undefined) return known;
-  const marked = (await listBackups(folder)).backups.filter(({ verified }) => verified !== undefined);
-  const found = new Map(marked.map(({ manifest }) => [manifest.file.name, manifest]));
+  const found = new Map((await verifiedManifests(folder)).map((manifest) => [manifest.file.name, manifest]));
   folders.set(folder, found);
   return found;
 }
@@ -376,15 +367,13 @@ async function leaveMark(
   level: (VerifiedMark | DamagedMark)["level"],
   problems: Problems,
 ): Promise<void> {
-  const folder = dirname(path);
-  const partial = join(folder, partialName(verifiedName(basename(path)), randomBytes(4).toString("hex")));
   const verifiedAt = new Date().toISOString();
   try {
-    await writePartial(partial, formatMark({ format: "ovnha-verified", formatVersion: 1, sha256, verifiedAt, level }));
-    await rename(partial, verifiedName(path));
-    await syncFolder(folder);
+    await replaceFile(
+      verifiedName(path),
+      formatMark({ format: "ovnha-verified", formatVersion: 1, sha256, verifiedAt, level }),
+    );
   } catch (error) {
-    await rm(partial, { force: true }).catch(() => {});
     const { message } = ((error as Error).cause ?? error) as Error;
     problems.add(
       "MARK",

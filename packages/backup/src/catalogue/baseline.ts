@@ -1,0 +1,32 @@
+/** Chooses the verified backups that a new backup is checked against. */
+import type { Manifest } from "../store/manifest.ts";
+
+export type Described = Pick<Manifest, "database" | "createdAt" | "cluster" | "rows"> & {
+  readonly file: Pick<Manifest["file"], "name">;
+};
+
+/**
+ * Returns the backup to compare with: the newest verified one that was taken earlier, of the same cluster if there is one.
+ * The log index decides if no clock does.
+ */
+export function previousOf<T extends Described>(backup: Described, verified: readonly T[]): T | undefined {
+  const others = verified.filter(
+    ({ database, file }) => database === backup.database && file.name !== backup.file.name,
+  );
+  const same = others.filter(({ cluster }) => cluster?.cid === backup.cluster?.cid);
+  const newest = (list: readonly T[]): T | undefined =>
+    list
+      .filter(({ createdAt }) => Date.parse(createdAt) <= Date.parse(backup.createdAt))
+      .sort((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0];
+  const lastIndex = backup.cluster?.indexMax ?? backup.cluster?.index ?? 0;
+  const indexOf = ({ cluster }: T): number => cluster?.index ?? 0;
+  const byIndex = same
+    .filter((other) => backup.cluster !== undefined && indexOf(other) <= lastIndex)
+    .sort((a, b) => indexOf(b) - indexOf(a));
+  return newest(same) ?? byIndex[0] ?? newest(others);
+}
+
+/** Returns whether any of the verified backups comes from this cluster, which settles a doubt about the cluster. */
+export function hasCluster(verified: readonly Described[], clusterId: string | undefined): boolean {
+  return verified.some(({ cluster }) => cluster?.cid === clusterId);
+}

@@ -1,0 +1,48 @@
+/**
+ * What the keeper has observed about the running clusters. It leaves these notes in the backup directory, because the chart's
+ * backup containers can reach only the client ports, which report neither fact.
+ */
+import { join } from "node:path";
+import { z } from "zod";
+import { replaceFile } from "./publish.ts";
+import { readSmallFile } from "./read-small.ts";
+
+export type ClusterNote = {
+  readonly clusterId: string;
+  readonly electionTimerMs?: number | undefined;
+  /** The cluster has appeared in place of the site's own, and no operator or plan has accepted it. */
+  readonly isUnaccepted: boolean;
+};
+
+const FILE = ".clusters.json";
+const FORMAT = "ovnha-clusters";
+
+const notesSchema = z.object({
+  format: z.literal(FORMAT),
+  formatVersion: z.literal(1),
+  clusters: z.array(
+    z.object({ clusterId: z.string(), electionTimerMs: z.number().int().min(0).optional(), isUnaccepted: z.boolean() }),
+  ),
+});
+
+/** Returns the notes in a backup directory. A missing or invalid file has none. */
+export async function readClusterNotes(directory: string | undefined): Promise<ClusterNote[]> {
+  if (directory === undefined) return [];
+  try {
+    return notesSchema.parse(JSON.parse(await readSmallFile(join(directory, FILE)))).clusters;
+  } catch {
+    return [];
+  }
+}
+
+/** Replaces the notes if they have changed. A cluster whose timer was not observed this time keeps its earlier value. */
+export async function writeClusterNotes(directory: string, observed: readonly ClusterNote[]): Promise<void> {
+  const earlier = await readClusterNotes(directory);
+  const clusters = observed.map(({ clusterId, electionTimerMs, isUnaccepted }) => ({
+    clusterId,
+    electionTimerMs: electionTimerMs ?? earlier.find((note) => note.clusterId === clusterId)?.electionTimerMs,
+    isUnaccepted,
+  }));
+  if (clusters.length === 0 || JSON.stringify(clusters) === JSON.stringify(earlier)) return;
+  await replaceFile(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
+}
