@@ -39,6 +39,7 @@ export const followBackup: CallSignature = {
       keepBytes: { kinds: ["number", "undefined"] },
       logBytesMin: { kinds: ["number", "undefined"] },
       onEvent: { kinds: ["function", "undefined"] },
+      onSiteChange: { kinds: ["function", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       site: { kinds: ["object", "undefined"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
       tls: { kinds: ["object", "undefined"], required: ["load", "options"] },

@@ -4,3 +4,4 @@ export * from "./arguments/index.ts";
 export { formatBytes } from "./error/format-bytes.ts";
 export { shellWord } from "./error/shell-word.ts";
 export { withRemedy } from "./error/with-remedy.ts";
+export { sameSchema } from "./schema/same-schema.ts";

@@ -16,11 +16,17 @@ export type Checkpoint = {
 export function checkpointOf(reports: readonly MemberReport[], clusterId: string): Checkpoint {
   const own = reports.filter(({ row }) => row?.cid === clusterId).sort((a, b) => b.askedMs - a.askedMs);
   const leader = own.find(isLeader);
-  const lastOfMajority = own[majorityOf(Math.max(1, voterCount(reports))) - 1];
+  const majorityMs = majorityAnsweredMs(reports, clusterId);
   return {
     index: Math.max(0, ...own.map(({ row }) => row?.index ?? 0)),
-    currentMs: leader && lastOfMajority && Math.min(leader.askedMs, lastOfMajority.askedMs),
+    currentMs: leader && majorityMs && Math.min(leader.askedMs, majorityMs),
   };
+}
+
+/** Returns the latest time at which a majority of the members served a cluster, with or without a leader. */
+export function majorityAnsweredMs(reports: readonly MemberReport[], clusterId: string): number | undefined {
+  const times = reports.filter(({ row }) => row?.cid === clusterId).map(({ askedMs }) => askedMs);
+  return times.sort((a, b) => b - a)[majorityOf(Math.max(1, voterCount(reports))) - 1];
 }
 
 export function isLeader({ row }: MemberAnswer): boolean {

@@ -1,5 +1,5 @@
 /** When a continuous backup resumes, when it starts a new file, and which cluster it follows. */
-import { renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   type OvsdbCluster,
@@ -54,6 +54,41 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await write(cluster);
     await expectCurrent(cluster, backup.into);
     expect(backup.reasons()).toEqual(["start"]);
+  });
+
+  test("moves between members that send a converted schema in different forms", async () => {
+    await using cluster = await startFilled(3);
+    const leader = cluster.member(await cluster.waitForLeader());
+    // With many columns, some share a hash bucket, and their order depends on how the server has read them.
+    const columns = Object.fromEntries(Array.from({ length: 60 }, (_none, n) => [`c${n}`, { type: "integer" }]));
+    const schema = join(cluster.dir, "later.ovsschema");
+    writeFileSync(
+      schema,
+      JSON.stringify({ ...SCHEMA, version: "1.3.0", tables: { ...SCHEMA.tables, Later: { columns } } }),
+    );
+    await runCommand("ovsdb-client", ["convert", leader.remote, schema]);
+    await write(cluster);
+    await using backup = startFollowing(cluster.remote);
+    await waitFor(() => backup.events.some(({ type }) => type === "resumed"), { what: "the move to the leader" });
+    await leader.kill();
+    await write(cluster);
+    await expectCurrent(cluster, backup.into);
+    expect(backup.reasons()).toEqual(["start"]);
+  });
+
+  test("waits as a standby, and takes over without lowering the stored limit", async () => {
+    await using cluster = await startFilled(1);
+    await using service = startFollowing(cluster.remote, { keepBytes: 20e9 });
+    const { into } = service;
+    await expectCurrent(cluster, into);
+    await using standby = startFollowing(cluster.remote, { into, keepBytes: 0 });
+    await standby.problem("BUSY");
+    expect(standby.reasons()).toEqual([]);
+    await service.stop();
+    await write(cluster);
+    await expectCurrent(cluster, into);
+    await standby.stop();
+    expect(JSON.parse(readFileSync(join(into, "continuous", ".Lab.retention.json"), "utf8")).bytesMax).toBe(20e9);
   });
 
   test("records a gap when the server no longer knows its last transaction", async () => {
@@ -156,6 +191,18 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     const later = async () => (await listStreams(backup.into)).find(({ state }) => state.currentMs > missedMs);
     const stream = await waitFor(later, { what: "the backup to catch up" });
     expect([stream.path, coversMoment(stream.state, missedMs)]).toEqual([path, false]);
+  });
+
+  test("records a gap without changes if a restore and its undo could have happened unseen", async () => {
+    await using cluster = await startFilled(1);
+    await using proxy = await startProxy(cluster.remote);
+    await using backup = startFollowing(proxy.remote);
+    await expectCurrent(cluster, backup.into);
+    await proxy.refuse();
+    await backup.problem("NO_SOURCE");
+    await proxy.accept();
+    await waitFor(() => backup.events.some(({ type }) => type === "gap"), { what: "a gap" });
+    expect(backup.reasons()).toEqual(["start"]);
   });
 
   test("moves to a rebuilt cluster although its old connection is still open", async () => {

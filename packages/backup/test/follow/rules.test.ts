@@ -1,12 +1,10 @@
 /** The pure rules of a continuous backup. */
-import fc from "fast-check";
 import { expect, test } from "vitest";
 import { chooseCandidate } from "../../src/follow/edge/choose-source.ts";
 import type { Candidate } from "../../src/take/choose-member.ts";
 import { continuesSite } from "../../src/catalogue/identity.ts";
 import { checkpointOf, type MemberReport } from "../../src/follow/progress.ts";
 import { nextAttemptMs, repeatedAttempt } from "../../src/follow/snapshot-pace.ts";
-import { expiredFiles } from "../../src/catalogue/retention.ts";
 import {
   coversMoment,
   formatStreamState,
@@ -52,34 +50,8 @@ test.each([
   expect(continuesSite(cluster, { clusterId: "a", globalRow: "g" })).toBe(expected);
 });
 
-test("rotation keeps the protected files, and otherwise stays within the limit", () => {
-  const file = fc.record({
-    state: fc.record({
-      clusterId: fc.constantFrom("a", "b"),
-      syncedBytes: fc.nat(100),
-      index: fc.constant(1),
-      snapshotBytes: fc.constant(1),
-    }),
-  });
-  const property = fc.property(fc.array(file, { maxLength: 20 }), fc.nat(500), (files, keepBytes) => {
-    const expired = expiredFiles(files, keepBytes, 1e9);
-    const previous = files.find(({ state }) => state.clusterId !== files[0]?.state.clusterId);
-    const kept = files.filter((each) => !expired.includes(each) && each !== previous);
-    const sizeOf = (some: typeof files) => some.reduce((sum, { state }) => sum + state.syncedBytes, 0);
-    for (const each of [files[0], files[1], previous]) expect(expired).not.toContain(each);
-    expect(sizeOf(kept)).toBeLessThanOrEqual(Math.max(keepBytes, sizeOf(files.slice(0, 2))));
-    if (sizeOf(files) <= keepBytes) expect(expired).toEqual([]);
-  });
-  fc.assert(property);
-});
-
 test.each([[{ T: 1 }], [{ T: { u: 1 } }], [{ T: { u: { initial: {} } } }]])("the update %j is refused", (tables) => {
   expect(() => fileTransaction(tables, 0)).toThrow(expect.objectContaining({ code: "INCONSISTENT" }));
-});
-
-test("on a small disk, only the newest file and the one with the highest index stay", () => {
-  const files = [5, 4, 9, 3].map((index) => ({ state: { ...STATE, index } }));
-  expect(expiredFiles(files, 1e9, 0).map(({ state }) => state.index)).toEqual([4, 3]);
 });
 
 test("only a leader together with a majority confirms a time", () => {

@@ -23,13 +23,17 @@ const REASONS: Readonly<Record<Extract<FollowEvent, { readonly type: "file" }>["
 export async function follow(flags: TakeFlags, terminal: Terminal): Promise<number> {
   refuseConflicts(flags);
   terminal.limitHeapGrowth?.();
-  const sources = await findSources(flags, terminal);
+  let sources = await findSources(flags, terminal);
   terminal.progress.setWork?.(undefined);
   await followBackup({
     ...sources,
     createFolder: flags.into !== undefined,
     keepBytes: flags.keepSize,
-    isSiteCluster: clusterCheck(sources.site, terminal.signal),
+    onSiteChange: async () => {
+      sources = await findSources(flags, terminal);
+      return sources;
+    },
+    isSiteCluster: async (database, clusterId) => clusterCheck(sources.site, terminal.signal)?.(database, clusterId),
     signal: terminal.signal,
     onEvent: (event) => {
       if (event.type !== "synced") (flags.json === true ? printEventJson : printEvent)(terminal, event);
@@ -66,8 +70,19 @@ function eventText(event: ShownEvent): string {
     case "gap":
       return `caught up after a gap of ${duration(event.toMs - event.fromMs)}. You cannot restore to a time within this gap`;
     case "removed":
-      return `deleted the expired file ${event.path}`;
+      return removalText(event);
     case "problem":
       return `warning: ${event.error.message}. Retrying automatically.`;
   }
+}
+
+function removalText({ path, reason, lost }: Extract<FollowEvent, { readonly type: "removed" }>): string {
+  const deleted =
+    reason === "expired"
+      ? `deleted the expired file ${path}`
+      : `warning: deleted ${path}, because the disk has stayed full`;
+  const [first, last] = [lost[0], lost.at(-1)];
+  if (first === undefined || last === undefined) return `${deleted}. No history was lost`;
+  const [from, to] = [first.fromMs, last.toMs].map((ms) => new Date(ms).toISOString());
+  return `${deleted}. It held the history from ${from} to ${to}`;
 }

@@ -44,7 +44,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--file <files...>", "database files to read if no server is available")
     .option("--gzip", "compress the backups")
     .option("--follow", "continuous backup: append changes until stopped")
-    .option("--keep-size <size>", "disk space for --follow per database (default: 1G)", bytes)
+    .option("--keep-size <size>", "disk space for --follow per database (stored; at first 1G)", bytes)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (flags: TakeFlags) => end(await run(flags, terminal)));

@@ -1,4 +1,5 @@
 /** Reads the `_Server` database of each server, chooses the server to use, and moves when another one must be used. */
+import { sameSchema } from "../schema/same-schema.ts";
 import { ProtocolError } from "../error/index.ts";
 import { type IndexUpdate, SERVER_MONITOR } from "../wire/commit-messages.ts";
 import { type Json, stringifyJson } from "../wire/json.ts";
@@ -246,29 +247,6 @@ function noteProgress(state: SessionState, link: LinkState): void {
   // counts.
   link.rowSchema = row.schema;
   if (!sameSchema(row.schema, state.schemaText)) takeSchema(state, link, row.schema);
-}
-
-/** The server writes one schema in several ways: with or without its checksum, members in any order. */
-function sameSchema(a: string, b: string | undefined): boolean {
-  if (a === b || b === undefined) return a === b;
-  try {
-    return canonical(withoutCksum(parseJsonExact(a))) === canonical(withoutCksum(parseJsonExact(b)));
-  } catch {
-    return false;
-  }
-}
-
-function withoutCksum(schema: Json): Json {
-  if (typeof schema !== "object" || schema === null || Array.isArray(schema)) return schema;
-  const { cksum: _cksum, ...rest } = schema as Record<string, Json>;
-  return rest;
-}
-
-function canonical(json: Json): string {
-  if (Array.isArray(json)) return `[${json.map(canonical).join(",")}]`;
-  if (typeof json !== "object" || json === null) return stringifyJson(json);
-  const members = Object.entries(json).sort(([x], [y]) => (x < y ? -1 : 1));
-  return `{${members.map(([name, value]) => `${name}:${canonical(value)}`).join(",")}}`;
 }
 
 /**

@@ -7,6 +7,7 @@ import { isBackupName } from "../../store/names.ts";
 import { canPause } from "../../take/can-pause.ts";
 import { type Candidate, chooseMembers, type MemberAnswer } from "../../take/choose-member.ts";
 import { type ClusterIdentity, continuesSite, globalTableOf, REBUILT_INDEX_MIN } from "../../catalogue/identity.ts";
+import { isLeader } from "../progress.ts";
 import { silenceLimitMs } from "../snapshot-pace.ts";
 import type { StreamState } from "../../store/stream-state.ts";
 import { Feed } from "./feed.ts";
@@ -56,6 +57,18 @@ export function noSourceError(answers: readonly MemberAnswer[]): BackupError {
   });
 }
 
+/** Explains why the backup's coverage does not advance, although a quorum can be reached. */
+export function stalledError(answers: readonly MemberAnswer[], currentMs: number): BackupError {
+  const stalled = `the continuous backup covers no time after ${new Date(currentMs).toISOString()}`;
+  const remotes = answers.map(({ remote }) => remote).join(", ");
+  const cause = answers.some(isLeader)
+    ? "it cannot confirm that it has the cluster's latest changes"
+    : `none of the known members (${remotes}) answers as the leader`;
+  return new BackupError("NO_SOURCE", `${stalled}, because ${cause}`, {
+    remedy: "check that the site file is valid and lists exactly the current members, and run `ovnha doctor`",
+  });
+}
+
 export type SourceRequest = {
   readonly candidate: Candidate;
   /** Returns the members' latest answers. */
@@ -77,7 +90,7 @@ export async function openSource(job: FollowJob, request: SourceRequest): Promis
   const { remote } = request.candidate.member;
   const clusterId = request.candidate.row.cid ?? "";
   const silenceMs = silenceLimitMs(previous?.snapshotBytes, failures);
-  const feed = new Feed(remote, job.database, { ...job.members.way, silenceMs, signal: job.signal });
+  const feed = new Feed(remote, job.database, { ...job.source().members.way, silenceMs, signal: job.signal });
   try {
     const cluster = { clusterId, index: await feed.open(clusterId), globalRow: await feed.readGlobalRow() };
     await requireSiteCluster(job, cluster, request);
@@ -100,9 +113,10 @@ async function requireSiteCluster(
 ): Promise<void> {
   const { clusterId, index } = cluster;
   const known = previous ?? (await identityOfLastBackup(job, clusterId));
-  if (clusterId === job.members.cid || continuesSite(cluster, known)) return;
+  if (clusterId === job.source().members.cid || continuesSite(cluster, known)) return;
 
-  const otherId = known?.clusterId ?? job.members.cid ?? clusterIdsOf(answers()).find((id) => id !== clusterId);
+  const otherId =
+    known?.clusterId ?? job.source().members.cid ?? clusterIdsOf(answers()).find((id) => id !== clusterId);
   // A file whose state cannot be read still shows that this site has had a cluster before.
   const hasFiles = (await readdir(job.directory)).some(
     (name) => name.startsWith(`${job.database}-`) && isBackupName(name),

@@ -1,27 +1,30 @@
 /** Runs the continuous backup of one database: it syncs the current file, and decides when to start the next. */
 import { mkdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { BackupError } from "../../error.ts";
+import { sameSchema } from "@ovnha/ovsdb/internal";
+import { uncoveredPeriods } from "../../catalogue/coverage.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { syncFolder } from "../../store/edge/publish.ts";
 import type { Candidate } from "../../take/choose-member.ts";
 import type { NewFileReason } from "../events.ts";
 import type { MemberReport } from "../progress.ts";
-import { reserveBytes } from "../../catalogue/retention.ts";
 import { nextAttemptMs, repeatedAttempt, type SnapshotAttempt } from "../snapshot-pace.ts";
 import type { StreamGap } from "../../store/stream-state.ts";
-import { chooseCandidate, noSourceError, openSource, snapshotCandidates } from "./choose-source.ts";
+import { chooseCandidate, noSourceError, openSource, snapshotCandidates, stalledError } from "./choose-source.ts";
+import type { History } from "./history.ts";
 import type { FollowJob } from "./job.ts";
 import { MemberWatch } from "./member-watch.ts";
-import { freeBytesIn, lowSpaceError, rotateStreams } from "./space.ts";
+import { Problems } from "./problems.ts";
+import { freeBytesIn, LowSpaceError, reserveBytes } from "./space.ts";
 import { startFile } from "./start-file.ts";
 import { Stream } from "./stream.ts";
 import type { StreamFile } from "./stream-file.ts";
-import { listStreams } from "../../catalogue/edge/streams.ts";
 
 const STEP_MS = 100;
 const SYNC_MS = 500;
-const REPEAT_PROBLEM_MS = 60_000;
+const PRUNE_MS = 10 * 60_000;
+/** Coverage that has not advanced for this long is reported, whatever the cause. */
+const STALLED_MS = 10_000;
 /** A file counts as up to date within this lag. A larger one without a quorum is reported, also if the feed is still open. */
 const LAG_MS = { current: 1_000, reported: 5_000 };
 /** How long the old file keeps growing while the new one catches up. */
@@ -30,6 +33,9 @@ const OVERLAP_MS = 60_000;
 export class Follower {
   readonly #job: FollowJob;
   readonly #watch: MemberWatch;
+  readonly #history: History;
+  readonly #problems: Problems;
+  readonly #stalls: Problems;
   #stream: Stream | undefined;
   /** The snapshot that is being read. The current file keeps growing meanwhile. */
   #starting: Promise<void> | undefined;
@@ -37,38 +43,39 @@ export class Follower {
   #retiring: Stream | undefined;
   #lastAttempt: SnapshotAttempt | undefined;
   #hasSpace: boolean = true;
-  /** When each kind of problem was last reported. */
-  readonly #reportedMs: Map<string, number> = new Map();
+  /** The free space that the last snapshot would have needed, as long as a new file is wanted. */
+  #neededBytes: number = 0;
+  /** No file starts meanwhile, because it would not yet be known as the current one. */
+  #isDeleting: boolean = false;
+  #prunedMs: number = performance.now();
+  /** The end of the coverage, and when it got there by the monotonic clock. */
+  #progress: { readonly currentMs: number; readonly seenMs: number } | undefined;
 
-  constructor(job: FollowJob) {
+  constructor(job: FollowJob, history: History) {
     this.#job = job;
-    this.#watch = new MemberWatch(job.members, job.database);
+    this.#history = history;
+    this.#watch = new MemberWatch(() => job.source().members, job.database);
+    this.#problems = new Problems(job);
+    this.#stalls = new Problems(job);
+  }
+
+  /** Whether an attempt to start a new file is under way. */
+  get isStarting(): boolean {
+    return this.#starting !== undefined;
   }
 
   /** Runs until the job's signal is aborted, and then syncs what has arrived. */
   async run(): Promise<void> {
     await Promise.all([
       this.#watch.run(this.#job.signal),
-      this.#every(STEP_MS, () => this.#step()),
-      this.#every(SYNC_MS, () => this.#sync(this.#stream?.file)),
-      this.#every(SYNC_MS, () => this.#sync(this.#retiring?.file)),
-      this.#every(SYNC_MS, () => this.#checkSpace()),
+      this.#problems.every(STEP_MS, () => this.#step()),
+      this.#problems.every(SYNC_MS, () => this.#sync(this.#stream?.file)),
+      this.#problems.every(SYNC_MS, () => this.#sync(this.#retiring?.file)),
+      this.#problems.every(SYNC_MS, () => this.#checkSpace()),
+      this.#stalls.every(SYNC_MS, () => this.#checkProgress()),
     ]);
     await this.#starting;
     await this.#finish(this.#stream);
-  }
-
-  async #every(periodMs: number, work: () => void | Promise<void>): Promise<void> {
-    const { signal } = this.#job;
-    while (!signal.aborted) {
-      const startMs = performance.now();
-      try {
-        await work();
-      } catch (error) {
-        this.#report(error);
-      }
-      await delay(Math.max(1, startMs + periodMs - performance.now()), undefined, { signal }).catch(() => undefined);
-    }
   }
 
   #step(): void {
@@ -77,12 +84,17 @@ export class Follower {
     this.#stepStream(this.#retiring, reports);
     const gap = this.#stepStream(this.#stream, reports);
     if (gap !== undefined && this.#retiring === undefined) emit({ type: "gap", database, ...gap });
-    if (this.#starting !== undefined || !hasAskedAll || !this.#hasSpace) return;
+    // Without space, the first attempt still identifies the cluster. Only then may history be deleted to make room.
+    const isPaused = !this.#hasSpace && this.#history.isIdentified;
+    if (this.isStarting || this.#isDeleting || !hasAskedAll || isPaused) return;
 
     const candidates = snapshotCandidates(reports);
     if (candidates.length === 0 && lagMsOf(this.#stream) > LAG_MS.reported) throw noSourceError(reports);
     const reason = this.#reasonForNewFile(candidates);
-    if (reason === undefined) return;
+    if (reason === undefined) {
+      this.#neededBytes = 0;
+      return;
+    }
     const last = repeatedAttempt(this.#lastAttempt, { clusterId: candidates[0]?.row.cid, reason }, performance.now());
     const candidate = chooseCandidate(candidates, this.#stream?.remote, last?.failures ?? 0);
     if (candidate !== undefined && (last === undefined || performance.now() >= nextAttemptMs(last)))
@@ -115,7 +127,8 @@ export class Follower {
       failures = 0;
     } catch (error) {
       failures++;
-      this.#report(error);
+      if (error instanceof LowSpaceError) this.#neededBytes = error.neededBytes;
+      this.#problems.report(error);
     }
     const endMs = performance.now();
     const repeats = last === undefined ? 0 : last.repeats + 1;
@@ -124,12 +137,11 @@ export class Follower {
   }
 
   async #newFile(candidate: Candidate, reason: NewFileReason, failures: number): Promise<void> {
-    const { database, backups, emit } = this.#job;
+    const { database, emit } = this.#job;
     await createStreamDirectory(this.#job);
-    await this.#rotate();
     const old = this.#stream;
-    const previous =
-      old?.file.state ?? (await listStreams(backups)).find(({ state }) => state.database === database)?.state;
+    const earlier = await this.#history.entries();
+    const previous = old?.file.state ?? earlier[0]?.state;
     const overlaps = reason === "log-size" && old?.isInterrupted === false;
     const source = await openSource(this.#job, {
       candidate,
@@ -138,16 +150,22 @@ export class Follower {
       failures,
       overlaps,
     });
+    await this.#history.identify(source).catch((error: unknown) => {
+      source.feed.close();
+      throw error;
+    });
     const file = await startFile(this.#job, source, { previous, overlaps });
     this.#stream = new Stream(this.#job, file, source.feed);
-    this.#reportedMs.clear();
+    this.#progress ??= { currentMs: file.state.currentMs, seenMs: performance.now() };
+    this.#neededBytes = 0;
+    this.#problems.clear();
     const { clusterId, gaps } = file.state;
-    const hasNewSchema = reason === "cannot-resume" && old?.file.schemaText !== file.schemaText;
+    const hasNewSchema = reason === "cannot-resume" && !sameSchema(file.schemaText, old?.file.schemaText);
     emit({ type: "file", database, path: file.path, clusterId, reason: hasNewSchema ? "schema" : reason });
-    for (const gap of gaps) emit({ type: "gap", database, ...gap });
+    for (const gap of uncoveredPeriods(gaps, earlier)) emit({ type: "gap", database, ...gap });
     if (overlaps) await this.#overlap(old, this.#stream);
     await this.#finish(old);
-    await this.#rotate();
+    await this.#history.prune(file.path);
   }
 
   /** Keeps the old file going until the new one is up to date. The snapshot has delayed the member that feeds the new one. */
@@ -177,33 +195,45 @@ export class Follower {
     });
     if (state === undefined || file !== this.#stream?.file) return;
     const { database, index, currentMs } = state;
+    if (currentMs !== this.#progress?.currentMs) {
+      this.#progress = { currentMs, seenMs: performance.now() };
+      this.#stalls.clear();
+    }
     this.#job.emit({ type: "synced", database, path: file.path, index, currentMs });
+  }
+
+  #checkProgress(): void {
+    const { reports } = this.#watch;
+    const progress = this.#progress;
+    if (progress === undefined || performance.now() - progress.seenMs < STALLED_MS) return;
+    const isReportedElsewhere = !this.#hasSpace || (!this.isStarting && snapshotCandidates(reports).length === 0);
+    if (!isReportedElsewhere) throw stalledError(reports, progress.currentMs);
   }
 
   async #checkSpace(): Promise<void> {
     const { backups } = this.#job;
     const freeBytes = await freeBytesIn(backups);
-    this.#hasSpace = freeBytes >= reserveBytes(this.#stream?.file.state.snapshotBytes ?? 0);
-    if (this.#hasSpace) return;
-    await this.#rotate();
-    throw lowSpaceError(backups, freeBytes);
+    const snapshotBytes = this.#stream?.file.state.snapshotBytes ?? 0;
+    this.#hasSpace = freeBytes >= reserveBytes(snapshotBytes);
+    const shortage = this.#hasSpace ? undefined : new LowSpaceError(backups, freeBytes, snapshotBytes);
+    if (shortage !== undefined) this.#problems.report(shortage);
+    if (!this.isStarting)
+      await this.#deleteHistory(Math.max(this.#neededBytes, shortage?.neededBytes ?? 0) - freeBytes);
   }
 
-  async #rotate(): Promise<void> {
-    const { backups, database, keepBytes, emit } = this.#job;
-    for (const path of await rotateStreams(backups, database, keepBytes, this.#stream?.file.path))
-      emit({ type: "removed", database, path });
-  }
-
-  #report(cause: unknown): void {
-    const { database, directory, signal, emit } = this.#job;
-    const known = ioError(cause, directory);
-    const error =
-      known instanceof BackupError ? known : new BackupError("NO_SOURCE", (cause as Error).message, { cause });
-    const lastMs = this.#reportedMs.get(error.code) ?? Number.NEGATIVE_INFINITY;
-    if (signal.aborted || performance.now() - lastMs < REPEAT_PROBLEM_MS) return;
-    this.#reportedMs.set(error.code, performance.now());
-    emit({ type: "problem", database, error });
+  async #deleteHistory(missingBytes: number): Promise<void> {
+    const currentPath = this.#stream?.file.path;
+    this.#isDeleting = true;
+    try {
+      await this.#history.relieveShortage(missingBytes, currentPath);
+      // History does not expire during an outage, when it is most likely to be needed.
+      const isDue = performance.now() - this.#prunedMs > PRUNE_MS && lagMsOf(this.#stream) < LAG_MS.reported;
+      if (!isDue || currentPath === undefined) return;
+      this.#prunedMs = performance.now();
+      await this.#history.prune(currentPath);
+    } finally {
+      this.#isDeleting = false;
+    }
   }
 }
 

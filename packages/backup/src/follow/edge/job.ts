@@ -1,18 +1,24 @@
 /** The settings of one database's continuous backup. */
 import type { Members } from "../../take/edge/ask.ts";
 import type { FollowEvent } from "../events.ts";
+import type { RetentionRequest } from "../policy.ts";
 
 /** Returns true for the site's own cluster, false for any other, and undefined if that is not known. */
 export type ClusterCheck = (database: string, clusterId: string) => Promise<boolean | undefined>;
 
+export type FollowSource = {
+  readonly members: Members;
+  readonly siteCopy: { readonly text: string; readonly mode: number } | undefined;
+};
+
 export type FollowJob = {
   readonly database: string;
-  readonly members: Members;
+  /** Returns what the last valid site file says. */
+  readonly source: () => FollowSource;
   /** The backup directory, and its subdirectory for the continuous backup. */
   readonly backups: string;
   readonly directory: string;
-  readonly siteCopy: { readonly text: string; readonly mode: number } | undefined;
-  readonly keepBytes: number;
+  readonly retention: RetentionRequest;
   readonly logBytesMin: number;
   readonly isSiteCluster: ClusterCheck | undefined;
   readonly signal: AbortSignal;

@@ -1,9 +1,9 @@
 /** Keeps asking every member for its cluster, role and log index, each over one lasting connection. */
-import { setTimeout as delay } from "node:timers/promises";
 import { OutcomeUnknownError } from "@ovnha/ovsdb";
 import type { Members } from "../../take/edge/ask.ts";
 import { RowSession } from "../../take/edge/row-session.ts";
 import type { MemberReport } from "../progress.ts";
+import { pause } from "./problems.ts";
 
 const NO_ANSWER = "the server is not responding";
 const POLL_MS = 250;
@@ -13,24 +13,24 @@ const FRESH_MS = 3_000;
 const RECONNECT = { factor: 5, minMs: 250, maxMs: 3_000 };
 
 export class MemberWatch {
-  readonly #members: Members;
+  readonly #members: () => Members;
   readonly #database: string;
   readonly #latest: Map<string, MemberReport> = new Map();
 
-  constructor(members: Members, database: string) {
+  constructor(members: () => Members, database: string) {
     this.#members = members;
     this.#database = database;
   }
 
   /** Whether every member has answered or failed at least once. */
   get hasAskedAll(): boolean {
-    return this.#latest.size === this.#members.remotes.length;
+    return this.#members().remotes.every((remote) => this.#latest.has(remote));
   }
 
   /** One report for each member. */
   get reports(): MemberReport[] {
     const nowMs = Date.now();
-    return this.#members.remotes.map((remote) => {
+    return this.#members().remotes.map((remote) => {
       const report = this.#latest.get(remote);
       const isValid =
         report !== undefined && (report.row === undefined || Math.abs(nowMs - report.askedMs) <= FRESH_MS);
@@ -38,19 +38,29 @@ export class MemberWatch {
     });
   }
 
-  /** Runs until the signal is aborted. */
+  /** Runs until the signal is aborted. Members can be added and removed meanwhile. */
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all(this.#members.remotes.map((remote) => this.#watch(remote, signal)));
+    const watches = new Map<string, Promise<unknown>>();
+    while (!signal.aborted) {
+      for (const remote of this.#members().remotes) {
+        if (watches.has(remote)) continue;
+        const watch = this.#watch(remote, signal).then(() => watches.delete(remote));
+        watches.set(remote, watch);
+      }
+      await pause(POLL_MS, signal);
+    }
+    await Promise.all(watches.values());
   }
 
   async #watch(remote: string, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
+    const isWanted = (): boolean => !signal.aborted && this.#members().remotes.includes(remote);
+    while (isWanted()) {
       let askedMs = Date.now();
       try {
-        await using session = new RowSession(remote, { ...this.#members.way, signal });
-        for (;;) {
+        await using session = new RowSession(remote, { ...this.#members().way, signal });
+        while (isWanted()) {
           this.#latest.set(remote, { remote, askedMs, row: await session.serverRow(this.#database) });
-          await delay(POLL_MS, undefined, { signal });
+          await pause(POLL_MS, signal);
           askedMs = Date.now();
         }
       } catch (error) {
@@ -59,7 +69,8 @@ export class MemberWatch {
         this.#latest.set(remote, { remote, askedMs, problem });
       }
       const pauseMs = Math.min(RECONNECT.maxMs, Math.max(RECONNECT.minMs, RECONNECT.factor * (Date.now() - askedMs)));
-      await delay(pauseMs, undefined, { signal }).catch(() => undefined);
+      await pause(pauseMs, signal);
     }
+    this.#latest.delete(remote);
   }
 }

@@ -6,13 +6,12 @@ import { BackupError } from "../../error.ts";
 import { publish, writePartial } from "../../store/edge/publish.ts";
 import { backupName, siteName, streamStateName } from "../../store/names.ts";
 import { takeFromSession } from "../../take/edge/from-server.ts";
-import { snapshotBytesMax } from "../../catalogue/retention.ts";
 import type { StreamState } from "../../store/stream-state.ts";
 import { fileTransaction } from "../transaction.ts";
 import type { SnapshotSource } from "./choose-source.ts";
 import type { FollowJob } from "./job.ts";
 import { RecordLog } from "./record-log.ts";
-import { freeBytesIn, lowSpaceError } from "./space.ts";
+import { freeBytesIn, LowSpaceError, snapshotBytesMax } from "./space.ts";
 import { draftPath, StreamFile } from "./stream-file.ts";
 
 const CATCH_UP_MS = 5_000;
@@ -35,7 +34,8 @@ export async function startFile(
     file = await writeDraft(job, source, { path, draft }, { previous, overlaps });
     file.reachIndex(await source.feed.readIndex(source.clusterId));
     await file.sync();
-    if (job.siteCopy !== undefined) await writePartial(siteName(path), job.siteCopy.text, job.siteCopy.mode);
+    const { siteCopy } = job.source();
+    if (siteCopy !== undefined) await writePartial(siteName(path), siteCopy.text, siteCopy.mode);
     await publish([{ partial: draft, path }]);
     return file;
   } catch (error) {
@@ -58,7 +58,8 @@ async function writeDraft(
 ): Promise<StreamFile> {
   const freeBytes = await freeBytesIn(directory);
   const bytesMax = snapshotBytesMax(freeBytes);
-  if (bytesMax <= (previous?.snapshotBytes ?? 0)) throw lowSpaceError(directory, freeBytes);
+  const expectedBytes = previous?.snapshotBytes ?? 0;
+  if (bytesMax <= expectedBytes) throw new LowSpaceError(directory, freeBytes, expectedBytes);
   const spoolPath = draftPath(path);
   using spool = new RecordLog(spoolPath, "wx+");
   await rm(spoolPath);
@@ -67,7 +68,7 @@ async function writeDraft(
   /** The snapshot already includes the changes before this offset in the spool. */
   let spoolOffset = 0;
   feed.onChange = (tables, transaction) => {
-    if (spool.sizeBytes > bytesMax / 2) throw lowSpaceError(directory, freeBytes);
+    if (spool.sizeBytes > bytesMax / 2) throw new LowSpaceError(directory, freeBytes, bytesMax);
     spool.append(fileTransaction(tables, Date.now()));
     lastTransaction = transaction;
   };
@@ -98,6 +99,7 @@ async function writeDraft(
       startMs,
       currentMs: startMs,
       index: taken.cluster?.index ?? 0,
+      snapshotIndex: taken.cluster?.index,
       snapshotBytes: taken.bytes,
       syncedBytes: taken.bytes,
       gaps: fromMs < startMs ? [{ fromMs, toMs: startMs }] : [],
@@ -109,6 +111,8 @@ async function writeDraft(
   } catch (error) {
     feed.close();
     log?.[Symbol.dispose]();
-    throw error instanceof BackupError && error.code === "LIMIT" ? lowSpaceError(directory, freeBytes) : error;
+    throw error instanceof BackupError && error.code === "LIMIT"
+      ? new LowSpaceError(directory, freeBytes, bytesMax)
+      : error;
   }
 }

@@ -1,10 +1,9 @@
 /** The file to which a continuous backup is appending, and its state file. */
 import { randomBytes } from "node:crypto";
-import { rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { JsonObject } from "@ovnha/ovsdb/core";
 import { BackupError } from "../../error.ts";
-import { writePartial } from "../../store/edge/publish.ts";
+import { replaceFile } from "../../store/edge/publish.ts";
 import { partialName, streamStateName } from "../../store/names.ts";
 import { globalTableOf } from "../../catalogue/identity.ts";
 import { formatStreamState, type StreamGap, type StreamState, withGap } from "../../store/stream-state.ts";
@@ -12,7 +11,7 @@ import { fileTransaction } from "../transaction.ts";
 import type { RecordLog } from "./record-log.ts";
 
 /** If the file was not known to be current for this long, the dates of the changes in that time are not reliable. */
-const GAP_MS = 2_000;
+export const GAP_MS = 2_000;
 
 /** Returns a hidden, temporary name beside a file. */
 export function draftPath(path: string): string {
@@ -32,6 +31,7 @@ export class StreamFile implements Disposable {
   #saved: StreamState | undefined;
   /** The size of the file when it was last known to be current. */
   #confirmedBytes: number;
+  #absentUntilMs: number = 0;
   #syncing: Promise<unknown> = Promise.resolve();
 
   constructor(path: string, log: RecordLog, state: StreamState, schemaText: string, transaction: string) {
@@ -65,11 +65,17 @@ export class StreamFile implements Disposable {
     if (index > this.#state.index) this.#state = { ...this.#state, index };
   }
 
+  /** Records that another cluster may have served the site until a time, so that even a period without changes is a gap. */
+  markAbsentUntil(untilMs: number): void {
+    this.#absentUntilMs = Math.max(this.#absentUntilMs, untilMs);
+  }
+
   /** Records that all changes before a time were appended. Returns a gap if some of them may have arrived late. */
   reachTime(currentMs: number, nowMs: number): StreamGap | undefined {
     const { currentMs: fromMs, gaps } = this.#state;
     if (currentMs <= fromMs) return undefined;
-    const isLate = nowMs - fromMs > GAP_MS && this.#log.sizeBytes > this.#confirmedBytes;
+    const mayHaveChanged = this.#log.sizeBytes > this.#confirmedBytes || fromMs < this.#absentUntilMs;
+    const isLate = nowMs - fromMs > GAP_MS && mayHaveChanged;
     const gap = isLate ? { fromMs, toMs: nowMs } : undefined;
     this.#confirmedBytes = this.#log.sizeBytes;
     this.#state = { ...this.#state, currentMs, gaps: gap === undefined ? gaps : withGap(gaps, gap) };
@@ -113,16 +119,5 @@ export class StreamFile implements Disposable {
   [Symbol.dispose](): void {
     this.hasFailed = true;
     this.#log[Symbol.dispose]();
-  }
-}
-
-async function replaceFile(path: string, text: string): Promise<void> {
-  const draft = draftPath(path);
-  try {
-    await writePartial(draft, text);
-    await rename(draft, path);
-  } catch (error) {
-    await rm(draft, { force: true });
-    throw error;
   }
 }

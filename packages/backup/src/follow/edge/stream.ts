@@ -1,10 +1,18 @@
 /** Keeps one file of a continuous backup connected to the best member of its cluster. */
 import { type JsonObject, ZERO_UUID } from "@ovnha/ovsdb/core";
-import { type Checkpoint, checkpointOf, isLeader, type MemberReport, resumeCandidates } from "../progress.ts";
+import { sameSchema } from "@ovnha/ovsdb/internal";
+import {
+  type Checkpoint,
+  checkpointOf,
+  isLeader,
+  majorityAnsweredMs,
+  type MemberReport,
+  resumeCandidates,
+} from "../progress.ts";
 import type { StreamGap } from "../../store/stream-state.ts";
 import { Feed } from "./feed.ts";
 import type { FollowJob } from "./job.ts";
-import type { StreamFile } from "./stream-file.ts";
+import { GAP_MS, type StreamFile } from "./stream-file.ts";
 
 /** How often the feed is asked for its log index. This also detects a host that has lost power without closing the connection. */
 const PROBE_MS = 250;
@@ -30,6 +38,9 @@ export class Stream {
   /** The oldest checkpoint that the file has not reached. */
   #checkpoint: (Checkpoint & { readonly seenMs: number }) | undefined;
   #lastChangeMs: number = performance.now();
+  /** When a majority of the cluster last answered, and when its last long silence ended, in ms since 1970. */
+  #answeredMs: number = Date.now();
+  #silentUntilMs: number = 0;
   /** The changes that are being held back. */
   #held: [tables: JsonObject, transaction: string][] | undefined;
 
@@ -60,6 +71,7 @@ export class Stream {
    * that has just ended.
    */
   step(reports: readonly MemberReport[]): StreamGap | undefined {
+    this.#noteSilence(reports);
     this.#sendProbe();
     const gap = this.#passCheckpoint();
     this.#checkpoint ??= { ...checkpointOf(reports, this.file.state.clusterId), seenMs: performance.now() };
@@ -73,6 +85,18 @@ export class Stream {
     this.#releaseHeld();
     this.#feed.close();
     for (const { feed } of this.#attempts.values()) feed.close();
+  }
+
+  /**
+   * While the cluster is silent, it can be replaced by a restore and brought back by an undo, which leaves no trace in its log.
+   * Only a connection that has stayed open, with no other cluster in sight, rules that out.
+   */
+  #noteSilence(reports: readonly MemberReport[]): void {
+    const { clusterId } = this.file.state;
+    if (Date.now() - this.#answeredMs > GAP_MS) this.#silentUntilMs = Date.now();
+    this.#answeredMs = majorityAnsweredMs(reports, clusterId) ?? this.#answeredMs;
+    if (reports.some((report) => isLeader(report) && report.row?.cid !== clusterId))
+      this.file.markAbsentUntil(Date.now());
   }
 
   #betterMember(reports: readonly MemberReport[]): MemberReport | undefined {
@@ -140,14 +164,14 @@ export class Stream {
    */
   async #resume(remote: string): Promise<void> {
     const { file } = this;
-    const { database, members, signal, emit } = this.#job;
-    const feed = new Feed(remote, database, { ...members.way, signal });
+    const { database, source, signal, emit } = this.#job;
+    const feed = new Feed(remote, database, { ...source().members.way, signal });
     const attempt = { feed, startMs: performance.now(), isPending: true };
     this.#attempts.set(remote, attempt);
     let timer: NodeJS.Timeout | undefined;
     try {
       await feed.open(file.state.clusterId);
-      if (feed.schemaText !== file.schemaText) return;
+      if (!sameSchema(feed.schemaText, file.schemaText)) return;
       const since = file.transaction;
       this.#held ??= [];
       timer = setTimeout(() => this.#releaseHeld(), HOLD_MS);
@@ -169,6 +193,7 @@ export class Stream {
   }
 
   #switchTo(feed: Feed): void {
+    this.file.markAbsentUntil(this.#silentUntilMs);
     this.#feed.close();
     this.#feed = feed;
     this.#held = undefined;
