@@ -9,6 +9,9 @@ catalogs:
     '@grafana/schema':
       specifier: 13.2.3
       version: 13.2.3
+    aws4fetch:
+      specifier: ^1.0.20
+      version: 1.0.20
     cli-table3:
       specifier: ^0.6.5
       version: 0.6.5
@@ -170,6 +173,9 @@ importers:
       '@ovnha/runner':
         specifier: workspace:^
         version: link:../runner
+      aws4fetch:
+        specifier: 'catalog:'
+        version: 1.0.20
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -1403,6 +1409,9 @@ packages:
 
   ast-v8-to-istanbul@1.1.1:
     resolution: {integrity: sha512-QmzOa8xpnVjk2botMMjRTxzL7EpsIvZ7sViopWNNJRDrBD5M+ayjPn7zkqwlY5YF7Wrn1nBHZIhZh2AaeEPeXg==}
+
+  aws4fetch@1.0.20:
+    resolution: {integrity: sha512-/djoAN709iY65ETD6LKCtyyEI04XIBP5xVvfmNxsEP0uJB5tyaGBztSryRr4HqMStr9R06PisQE7m9zDTXKu6g==}
 
   balanced-match@4.0.4:
     resolution: {integrity: sha512-BLrgEcRTwX2o6gGxGOCNyMvGSp35YofuYzw9h1IMTRmKqttAZZVU67bdb9Pr2vUHA8+j3i2tJfjO6C6+4myGTA==}
@@ -2938,6 +2947,8 @@ snapshots:
       '@jridgewell/trace-mapping': 0.3.31
       estree-walker: 3.0.3
       js-tokens: 10.0.3
+
+  aws4fetch@1.0.20: {}
 
   balanced-match@4.0.4: {}
 

@@ -7,6 +7,7 @@ packages:
 # The top package.json names its versions itself, because npm reads it and knows no catalog.
 catalog:
   "@grafana/schema": 13.2.3
+  aws4fetch: ^1.0.20
   cli-table3: ^0.6.5
   commander: ^14.0.3
   dockerfile-utils: 0.16.3

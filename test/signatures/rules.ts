@@ -23,7 +23,7 @@ export const WRITERS: readonly string[] = [
     "Northbound.keep",
     "NorthboundPlan.apply",
   ],
-  ...["compact", "execute", "undelete", "convertSchemas", "drill", "protect", "new Keeper"],
+  ...["compact", "execute", "undelete", "convertSchemas", "drill", "protect", "new Keeper", "uploadBackups"],
 ];
 
 const TLS = ["verifyHost", "serverName", "minVersion", "ciphers"];
@@ -55,6 +55,7 @@ export const SAFETY: Readonly<Record<string, readonly string[]>> = {
   rotate: ["last", "withinMs", "hourly", "daily", "weekly", "monthly", "yearly"],
   takeBackup: ["isSiteCluster"],
   takeArchive: ["isSiteCluster"],
+  rotateBucket: ["last", "withinMs", "hourly", "daily", "weekly", "monthly", "yearly"],
   followBackup: ["isSiteCluster", "keepBytes"],
   execute: [...EVIDENCE, "confirm", "freshBackup", "undo"],
   drill: EVIDENCE,
@@ -114,6 +115,7 @@ export const HOT_METHODS = /^TableReplica\.(get|has|find|filter|referringTo)$/;
 /** How to get a valid value, by the name of its type or by `function.parameter`. */
 export const HINTS: Readonly<Record<string, string>> = {
   Site: "load a site file with await readSite(path)",
+  Bucket: "pass the result of openBucket(address)",
   Observation: "pass the result of await observe(site)",
   Scenario: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)",
   Run: "pass the result of simulate(scenario)",

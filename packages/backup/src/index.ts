@@ -16,6 +16,11 @@ export {
   rehearse,
   checkDirectories,
   ovsdbTool,
+  openBucket,
+  uploadBackups,
+  listBucket,
+  downloadBucket,
+  rotateBucket,
 } from "./checked/index.ts";
 export type { DatabaseSource, TakenBackup, TakenSet, TakeOptions, TakeProgress } from "./take/edge/take-backup.ts";
 export type { FollowOptions } from "./follow/edge/follow-backup.ts";
@@ -34,6 +39,8 @@ export type { Rehearsal, RehearsalStep, RehearseOptions } from "./rehearse/edge/
 export type { CheckDirectoriesOptions, CheckedDirectories } from "./directories/edge/check-directories.ts";
 export type { CheckCode, CheckFinding } from "./directories/verdict.ts";
 export type { OvsdbTool, ToolOptions } from "./tool/edge/types.ts";
+export type { Bucket, BucketProblem } from "./offsite/bucket.ts";
+export type { BucketContents } from "./offsite/edge/list.ts";
 
 // For the other packages of this project, which restore backups and print errors.
 export { Host } from "./host/edge/host.ts";

@@ -28,3 +28,5 @@ export { readLiveRows } from "./take/edge/live-rows.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";
 export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
 export { type ClusterNote, writeClusterNotes } from "./store/edge/cluster-notes.ts";
+export { isBucketAddress } from "./offsite/address.ts";
+export { readUploadLags, type UploadLag } from "./offsite/edge/status.ts";

@@ -28,6 +28,21 @@ export const chooseBackups: CallSignature = {
   ],
 };
 
+export const downloadBucket: CallSignature = {
+  name: "downloadBucket", usage: "downloadBucket(bucket, { into, … })", isAsync: true, error, parameters: [
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
+    { name: "options", kinds: ["object"], required: ["into"], options: {
+      atMs: { kinds: ["number", "undefined"] },
+      filter: { kinds: ["function", "undefined"] },
+      into: { kinds: ["string"] },
+      names: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+      siteCopies: { kinds: ["boolean", "undefined"] },
+      wanted: { kinds: ["string", "undefined"], choices: ["all", "candidates"] },
+    } },
+  ],
+};
+
 export const followBackup: CallSignature = {
   name: "followBackup", usage: "followBackup(options)", isAsync: true, safety: ["isSiteCluster", "keepBytes"], error, parameters: [
     { name: "options", kinds: ["object"], options: {
@@ -51,6 +66,15 @@ export const listBackups: CallSignature = {
   name: "listBackups", usage: "listBackups(folder, nowMs?)", isAsync: true, error, parameters: [
     { name: "folder", kinds: ["string"] },
     { name: "nowMs", kinds: ["number", "undefined"] },
+  ],
+};
+
+export const listBucket: CallSignature = {
+  name: "listBucket", usage: "listBucket(bucket, options?)", isAsync: true, error, parameters: [
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
+    { name: "options", kinds: ["object", "undefined"], options: {
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+    } },
   ],
 };
 
@@ -351,6 +375,16 @@ export const methodsOfOvsdbTool: readonly CallSignature[] = [
   },
 ];
 
+export const openBucket: CallSignature = {
+  name: "openBucket", usage: "openBucket(address, options?)", error, parameters: [
+    { name: "address", kinds: ["string"] },
+    { name: "options", kinds: ["object", "undefined"], options: {
+      env: { kinds: ["object", "undefined"] },
+      timeoutMs: { kinds: ["number", "undefined"] },
+    } },
+  ],
+};
+
 export const ovsdbTool: CallSignature = {
   name: "ovsdbTool", usage: "ovsdbTool(options?)", error, methods: () => methodsOfOvsdbTool, parameters: [
     { name: "options", kinds: ["object", "undefined"], options: {
@@ -394,6 +428,19 @@ export const rehearse: CallSignature = {
 
 export const rotate: CallSignature = {
   name: "rotate", usage: "rotate({ folder, policy, … })", isAsync: true, safety: ["last", "withinMs", "hourly", "daily", "weekly", "monthly", "yearly"], error, parameters: [
+    { name: "options", kinds: ["object"], required: ["folder", "policy"], options: {
+      dryRun: { kinds: ["boolean", "undefined"] },
+      folder: { kinds: ["string"] },
+      nowMs: { kinds: ["number", "undefined"] },
+      policy: { kinds: ["object"], options: { allowUnverified: { kinds: ["boolean", "undefined"] }, bytesMax: { kinds: ["number", "undefined"] }, daily: { kinds: ["number", "undefined"] }, hourly: { kinds: ["number", "undefined"] }, last: { kinds: ["number", "undefined"] }, monthly: { kinds: ["number", "undefined"] }, weekly: { kinds: ["number", "undefined"] }, withinMs: { kinds: ["number", "undefined"] }, yearly: { kinds: ["number", "undefined"] } } },
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+    } },
+  ],
+};
+
+export const rotateBucket: CallSignature = {
+  name: "rotateBucket", usage: "rotateBucket(bucket, { folder, policy, … })", isAsync: true, safety: ["last", "withinMs", "hourly", "daily", "weekly", "monthly", "yearly"], error, parameters: [
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
     { name: "options", kinds: ["object"], required: ["folder", "policy"], options: {
       dryRun: { kinds: ["boolean", "undefined"] },
       folder: { kinds: ["string"] },
@@ -456,6 +503,16 @@ export const takeBackup: CallSignature = {
       silenceMs: { kinds: ["number", "undefined"] },
       site: { kinds: ["object", "undefined"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
       tls: { kinds: ["object", "undefined"], required: ["load", "options"] },
+    } },
+  ],
+};
+
+export const uploadBackups: CallSignature = {
+  name: "uploadBackups", usage: "uploadBackups(bucket, { from, … })", isAsync: true, isWriter: true, error, parameters: [
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
+    { name: "options", kinds: ["object"], required: ["from"], options: {
+      from: { kinds: ["string"] },
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
   ],
 };

@@ -19,6 +19,11 @@ import {
   verifyBackup as uncheckedVerifyBackup,
   verifyBackups as uncheckedVerifyBackups,
 } from "../verify/edge/verify-backup.ts";
+import { openBucket as uncheckedOpenBucket } from "../offsite/edge/s3.ts";
+import { uploadBackups as uncheckedUploadBackups } from "../offsite/edge/upload.ts";
+import { listBucket as uncheckedListBucket } from "../offsite/edge/list.ts";
+import { downloadBucket as uncheckedDownloadBucket } from "../offsite/edge/download.ts";
+import { rotateBucket as uncheckedRotateBucket } from "../offsite/edge/rotate.ts";
 import * as signatures from "../signatures.ts";
 
 export const checkDirectories: typeof uncheckedCheckDirectories = /* @__PURE__ */ checked(
@@ -71,4 +76,24 @@ export const verifyBackup: typeof uncheckedVerifyBackup = /* @__PURE__ */ checke
 export const verifyBackups: typeof uncheckedVerifyBackups = /* @__PURE__ */ checked(
   uncheckedVerifyBackups,
   signatures.verifyBackups,
+);
+export const openBucket: typeof uncheckedOpenBucket = /* @__PURE__ */ checked(
+  uncheckedOpenBucket,
+  signatures.openBucket,
+);
+export const uploadBackups: typeof uncheckedUploadBackups = /* @__PURE__ */ checked(
+  uncheckedUploadBackups,
+  signatures.uploadBackups,
+);
+export const listBucket: typeof uncheckedListBucket = /* @__PURE__ */ checked(
+  uncheckedListBucket,
+  signatures.listBucket,
+);
+export const downloadBucket: typeof uncheckedDownloadBucket = /* @__PURE__ */ checked(
+  uncheckedDownloadBucket,
+  signatures.downloadBucket,
+);
+export const rotateBucket: typeof uncheckedRotateBucket = /* @__PURE__ */ checked(
+  uncheckedRotateBucket,
+  signatures.rotateBucket,
 );

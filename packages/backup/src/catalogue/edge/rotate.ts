@@ -3,6 +3,7 @@ import { rm } from "node:fs/promises";
 import { BackupError } from "../../error.ts";
 import { manifestName, siteName, verifiedName } from "../../store/names.ts";
 import { type Manifest, mayBeOld } from "../../store/manifest.ts";
+import type { MarkedBackup } from "../entry.ts";
 import { lineageOf } from "../order.ts";
 import { planRotation, type RotationPlan, type RotationPolicy, type RotationSet } from "../rotation.ts";
 import { digestFile } from "../../store/edge/digest.ts";
@@ -44,17 +45,7 @@ export async function rotate(options: RotateOptions): Promise<Rotated> {
       remedy: "pass a directory",
     });
   const { backups, broken, debris } = await listBackups(folder, nowMs);
-  const bySet = new Map<string, ListedBackup[]>();
-  for (const backup of backups) {
-    const { id } = backup.manifest.set;
-    bySet.set(id, [...(bySet.get(id) ?? []), backup]);
-  }
-  const plan = planRotation(
-    [...bySet].map(([id, members]) => rotationSet(id, members)),
-    policy,
-    nowMs,
-  );
-  const removed = plan.remove.flatMap(({ id }) => bySet.get(id) ?? []);
+  const { plan, kept, removed } = planBackups(backups, policy, nowMs);
   const old = debris.filter(({ modifiedMs }) => modifiedMs < nowMs - DAY_MS).map(({ path }) => path);
   const files = removed.flatMap(({ path, sitePath }) => [
     path,
@@ -62,7 +53,7 @@ export async function rotate(options: RotateOptions): Promise<Rotated> {
     manifestName(path),
   ]);
   if (!dryRun) {
-    if (removed.length > 0) await checkPillars(plan, bySet, signal);
+    if (removed.length > 0) await checkPillars(kept, removed, signal);
     // The manifest is removed last: what is left of an interrupted removal can still be recognized.
     const all = removed.flatMap(({ path }) => [path, verifiedName(path), siteName(path), manifestName(path)]);
     for (const path of [...all, ...old]) {
@@ -74,7 +65,24 @@ export async function rotate(options: RotateOptions): Promise<Rotated> {
   return { ...plan, dryRun, files, broken, debris: old };
 }
 
-function rotationSet(id: string, members: readonly ListedBackup[]): RotationSet {
+/** Plans the rotation of backups in any store, and returns the backups of the plan's sets in the same order. */
+export function planBackups<Backup extends MarkedBackup>(
+  backups: readonly Backup[],
+  policy: RotationPolicy,
+  nowMs: number,
+): { plan: RotationPlan; kept: Backup[]; removed: Backup[] } {
+  const bySet = new Map<string, Backup[]>();
+  for (const backup of backups) {
+    const { id } = backup.manifest.set;
+    bySet.set(id, [...(bySet.get(id) ?? []), backup]);
+  }
+  const sets = [...bySet].map(([id, members]) => rotationSet(id, members));
+  const plan = planRotation(sets, policy, nowMs);
+  const membersOf = ({ id }: RotationSet): Backup[] => bySet.get(id) ?? [];
+  return { plan, kept: plan.keep.flatMap(({ set }) => membersOf(set)), removed: plan.remove.flatMap(membersOf) };
+}
+
+function rotationSet(id: string, members: readonly MarkedBackup[]): RotationSet {
   return {
     id,
     createdMs: Math.max(...members.map(({ manifest }) => Date.parse(manifest.createdAt))),
@@ -91,17 +99,15 @@ function rotationSet(id: string, members: readonly ListedBackup[]): RotationSet 
 
 /** Backups are removed because newer verified ones of the same database and cluster exist, so these must be intact. */
 async function checkPillars(
-  plan: RotationPlan,
-  bySet: ReadonlyMap<string, readonly ListedBackup[]>,
+  kept: readonly ListedBackup[],
+  removed: readonly ListedBackup[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const removed = plan.remove.flatMap(({ id }) => bySet.get(id) ?? []);
   const needed = new Set(removed.flatMap(({ manifest }) => [manifest.database, keyOf(manifest)]));
   const pillars = new Set<ListedBackup>();
-  for (const { set } of plan.keep)
-    for (const backup of bySet.get(set.id) ?? [])
-      for (const key of [backup.manifest.database, keyOf(backup.manifest)])
-        if (backup.verified !== undefined && needed.delete(key)) pillars.add(backup);
+  for (const backup of kept)
+    for (const key of [backup.manifest.database, keyOf(backup.manifest)])
+      if (backup.verified !== undefined && needed.delete(key)) pillars.add(backup);
   for (const { path, manifest, verified } of pillars) {
     const { sha256 } = await digestFile(path, signal);
     if (sha256 === manifest.file.sha256) continue;

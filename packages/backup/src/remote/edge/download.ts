@@ -1,7 +1,6 @@
 /** Copies the recent backups of another host or a pod into a local directory. */
-import { randomBytes } from "node:crypto";
-import { createReadStream, writeFileSync } from "node:fs";
-import { mkdir, open, rename, rm } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { mkdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Runner } from "@ovnha/runner";
 import { forwarded } from "../../arguments.ts";
@@ -10,7 +9,7 @@ import { restoreCandidates } from "../../catalogue/candidates.ts";
 import { entriesIn } from "../../catalogue/edge/read.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { removeBackup } from "../../store/edge/remove.ts";
-import { partialName } from "../../store/names.ts";
+import { Replacement, replaceText } from "../../store/edge/replacement.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
 import { LIST_SCRIPT, parseListing, type RemoteEntry } from "../listing.ts";
 
@@ -65,9 +64,11 @@ async function downloadPeriodic(
 ): Promise<void> {
   const name = basename(backup.path);
   const existing = await digestFile(join(into, name), signal).catch(() => undefined);
-  if (existing?.sha256 !== backup.manifest?.file.sha256)
-    await replaceFile(into, name, (fd) => receive(runner, backup, 0, fd, signal));
-  await writeCompanions(into, backup);
+  if (existing?.sha256 !== backup.manifest?.file.sha256) {
+    using file = new Replacement(join(into, name));
+    await receive(runner, backup, file, signal);
+  }
+  writeCompanions(into, backup);
 }
 
 /** A continuous file only grows, so an intact earlier copy needs only the new bytes. */
@@ -81,13 +82,12 @@ async function downloadStream(
   const name = basename(stream.path);
   const copy = join(directory, name);
   const offset = await reusableBytes(runner, stream, copy, signal);
-  if (offset < stream.bytes)
-    await replaceFile(directory, name, async (fd) => {
-      if (offset > 0)
-        for await (const chunk of createReadStream(copy, { end: offset - 1, signal })) writeFileSync(fd, chunk);
-      await receive(runner, stream, offset, fd, signal);
-    });
-  await writeCompanions(directory, stream);
+  if (offset < stream.bytes) {
+    using file = new Replacement(copy);
+    if (offset > 0) for await (const chunk of createReadStream(copy, { end: offset - 1, signal })) file.append(chunk);
+    await receive(runner, stream, file, signal);
+  }
+  writeCompanions(directory, stream);
 }
 
 /** Returns the size of the local copy if the remote file begins with the same bytes, and otherwise 0. */
@@ -111,47 +111,32 @@ async function list(runner: Runner, { from, signal }: DownloadOptions): Promise<
   throw new BackupError("IO", `cannot list the backups in ${runner.name}: ${stderr.trim().slice(-500)}`);
 }
 
-async function writeCompanions(directory: string, { path, companions }: RemoteEntry): Promise<void> {
-  for (const { suffix, text } of companions)
-    await replaceFile(directory, basename(path) + suffix, async (fd) => writeFileSync(fd, text));
+function writeCompanions(directory: string, { path, companions }: RemoteEntry): void {
+  for (const { suffix, text } of companions) replaceText(join(directory, basename(path) + suffix), text);
 }
 
 function transferMs(bytes: number): number {
   return COMMAND_MS + Math.ceil(bytes / BYTES_PER_MS_MIN);
 }
 
-/** Appends the bytes of a remote file from `offset` to its listed size. */
+/** Appends the rest of a remote file, up to its listed size, and commits the copy. */
 async function receive(
   runner: Runner,
   { path, bytes }: RemoteEntry,
-  offset: number,
-  fd: number,
+  file: Replacement,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  let received = offset;
-  const args = ["-c", 'head -c "$2" "$1" | tail -c "+$3"', "ovnha", path, String(bytes), String(offset + 1)];
+  let received = file.sizeBytes;
+  const args = ["-c", 'head -c "$2" "$1" | tail -c "+$3"', "ovnha", path, String(bytes), String(received + 1)];
   const { exitCode, stderr } = await runner.run("sh", args, {
     timeoutMs: transferMs(bytes),
     signal,
-    // A synchronous write makes a slow disk slow down the sender.
     onStdout: (chunk) => {
       received += chunk.length;
-      if (received <= bytes) writeFileSync(fd, chunk);
+      if (received <= bytes) file.append(chunk);
     },
   });
-  if (exitCode === 0 && received === bytes) return;
+  if (exitCode === 0 && received === bytes) return file.commit();
   const reason = stderr.trim().slice(-500) || `received ${received} of ${bytes} bytes`;
   throw new BackupError("IO", `cannot copy ${path} from ${runner.name}: ${reason}`);
-}
-
-/** Writes a file under a temporary name first, so that another process never reads a part of it. */
-async function replaceFile(directory: string, name: string, write: (fd: number) => Promise<void>): Promise<void> {
-  const partial = join(directory, partialName(name, randomBytes(4).toString("hex")));
-  const file = await open(partial, "wx", 0o600);
-  try {
-    await write(file.fd).finally(() => file.close());
-    await rename(partial, join(directory, name));
-  } finally {
-    await rm(partial, { force: true });
-  }
 }

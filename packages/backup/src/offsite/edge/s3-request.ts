@@ -1,0 +1,136 @@
+/** Sends one signed S3 request. It uses node:http, because fetch cannot take a private CA and needs more memory. */
+import { createHash } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import type { IncomingMessage } from "node:http";
+import { setTimeout as delay } from "node:timers/promises";
+import { BackupError } from "../../error.ts";
+import { ioError } from "../../store/edge/io-error.ts";
+import type { ObjectBody } from "../bucket.ts";
+import { type Action, connectionError, type Refusal, refusalError } from "../s3-errors.ts";
+import type { S3Settings } from "../s3-settings.ts";
+import { textOf } from "../s3-xml.ts";
+import { firstBytes, writePieces } from "./pieces.ts";
+
+export type Connection = S3Settings & { readonly timeoutMs: number };
+
+export type S3Request = {
+  readonly action: Action;
+  readonly method: "GET" | "PUT" | "POST";
+  /** What follows the URL of the bucket, already encoded. */
+  readonly target: string;
+  readonly body?: ObjectBody;
+  readonly signal: AbortSignal | undefined;
+};
+
+/** The pauses before a request is repeated after throttling, a server error or a closed connection. */
+const RETRY_PAUSES_MS = [250, 1_000];
+const ERROR_BYTES_MAX = 64 * 1024;
+/** The slowest transfer that is waited for: 10 kB/s. */
+const BYTES_PER_MS_MIN = 10;
+
+/** Returns the body of a successful reply, or undefined if the object to read does not exist. @throws BackupError */
+export async function sendRequest(
+  connection: Connection,
+  request: S3Request,
+): Promise<AsyncIterable<Uint8Array> | undefined> {
+  const headers = await contentHeaders(request.body);
+  for (let attempt = 0; ; attempt++) {
+    const pauseMs = RETRY_PAUSES_MS[attempt];
+    try {
+      const reply = await exchange(connection, request, headers);
+      const body = bodyOf(reply, connection, request);
+      if (reply.statusCode === 200) return body;
+      const refusal = refusalOf(reply, String(await firstBytes(body, ERROR_BYTES_MAX)));
+      if (request.action === "read from" && textOf(refusal.xml, "Code") === "NoSuchKey") return undefined;
+      const isTemporary = refusal.status === 429 || refusal.status >= 500;
+      if (!isTemporary || pauseMs === undefined) throw refusalError(connection, request.action, refusal);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      const wasClosed = code === "ECONNRESET" || code === "EPIPE";
+      if (!wasClosed || pauseMs === undefined) throw failureOf(error, connection, request);
+    }
+    await delay(pauseMs, undefined, { signal: request.signal }).catch(() => undefined);
+  }
+}
+
+/** Lets the server reject a body that was damaged on its way. Deletions and buckets with Object Lock require the MD5. */
+async function contentHeaders(body: ObjectBody | undefined): Promise<Record<string, string>> {
+  const [sha256, md5] = [createHash("sha256"), createHash("md5")];
+  let bytes = 0;
+  for await (const piece of body?.() ?? []) {
+    sha256.update(piece);
+    md5.update(piece);
+    bytes += piece.length;
+  }
+  return {
+    "x-amz-content-sha256": sha256.digest("hex"),
+    ...(body !== undefined && { "content-length": String(bytes), "content-md5": md5.digest("base64") }),
+  };
+}
+
+async function exchange(
+  connection: Connection,
+  { method, target, body, signal }: S3Request,
+  unsigned: Record<string, string>,
+): Promise<IncomingMessage> {
+  const { keys, region, caPath, timeoutMs } = connection;
+  const url = `${connection.url}${target}`;
+  // A program that uses no bucket does not load these.
+  const { AwsV4Signer } = await import("aws4fetch");
+  const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
+  const ca = caPath === undefined ? undefined : await readCa(caPath);
+  const signed = await new AwsV4Signer({ ...keys, region, service: "s3", method, url, headers: unsigned }).sign();
+  signal?.throwIfAborted();
+
+  return new Promise((resolve, reject) => {
+    const headers = Object.fromEntries(signed.headers);
+    const outgoing = http.request(url, { method, headers, ca, signal, timeout: timeoutMs });
+    let reply: IncomingMessage | undefined;
+    const giveUp = (): void => void (reply ?? outgoing).destroy(timeoutError());
+    const deadline = setTimeout(giveUp, timeoutMs + Number(unsigned["content-length"] ?? 0) / BYTES_PER_MS_MIN);
+    outgoing.on("timeout", giveUp).on("error", reject);
+    outgoing.on("close", () => clearTimeout(deadline));
+    outgoing.on("response", (incoming) => {
+      clearTimeout(deadline);
+      reply = incoming;
+      resolve(incoming);
+    });
+    void writePieces(body?.() ?? [], outgoing);
+  });
+}
+
+function readCa(path: string): Promise<Buffer> {
+  return readFile(path).catch((cause: unknown) => {
+    throw ioError(cause, path, "correct AWS_CA_BUNDLE");
+  });
+}
+
+async function* bodyOf(reply: IncomingMessage, connection: Connection, request: S3Request): AsyncGenerator<Buffer> {
+  let deadlineMs = performance.now() + connection.timeoutMs;
+  try {
+    for await (const piece of reply) {
+      deadlineMs += piece.length / BYTES_PER_MS_MIN;
+      if (performance.now() > deadlineMs) throw timeoutError();
+      yield piece;
+    }
+  } catch (error) {
+    throw failureOf(error, connection, request);
+  }
+}
+
+function refusalOf({ statusCode = 0, headers }: IncomingMessage, xml: string): Refusal {
+  const skewMs = headers.date === undefined ? undefined : Date.now() - Date.parse(headers.date);
+  return { status: statusCode, xml, region: headers["x-amz-bucket-region"]?.toString(), skewMs };
+}
+
+function timeoutError(): Error {
+  return Object.assign(new Error("timed out"), { code: "ETIMEDOUT" });
+}
+
+function failureOf(error: unknown, connection: Connection, { action, signal }: S3Request): BackupError {
+  if (signal?.aborted === true)
+    return new BackupError("ABORTED", `the request to ${connection.address} was canceled`, { cause: signal.reason });
+  if (error instanceof BackupError) return error;
+  const { code, name } = error as NodeJS.ErrnoException;
+  return connectionError(connection, action, code ?? name);
+}

@@ -1,0 +1,98 @@
+/** A bucket in Amazon S3 or a compatible store. */
+import { type Bucket, type ListedObject, tooManyObjects } from "../bucket.ts";
+import { refusalError } from "../s3-errors.ts";
+import { s3Settings } from "../s3-settings.ts";
+import { deletionXml, elementsOf, textOf } from "../s3-xml.ts";
+import { firstBytes } from "./pieces.ts";
+import { type Connection, type S3Request, sendRequest } from "./s3-request.ts";
+
+export type BucketOptions = {
+  /** The AWS_* variables. Default: `process.env`. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** How long the server may stay silent during a request. Default: 20,000. */
+  readonly timeoutMs?: number | undefined;
+};
+
+const TIMEOUT_MS = 20_000;
+const XML_BYTES_MAX = 8 * 2 ** 20;
+const PAGES_MAX = 10_000;
+const DELETION_KEYS_MAX = 1_000;
+
+/**
+ * Returns the bucket at `s3://BUCKET/PREFIX`, without contacting it. It reads `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`,
+ * `AWS_SESSION_TOKEN`, `AWS_REGION` or `AWS_DEFAULT_REGION`, `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, and `AWS_CA_BUNDLE`.
+ *
+ * Requests fail with the BackupError `REFUSED` (keys, permissions, clock or region), `NOT_FOUND` (the bucket), `LIMIT`
+ * (throttling or quota), `IO` or `ABORTED`.
+ *
+ * @throws BackupError `ARGUMENT` for an invalid address, or a missing or invalid variable
+ */
+export function openBucket(address: string, options: BucketOptions = {}): Bucket {
+  const { env = process.env, timeoutMs = TIMEOUT_MS } = options;
+  // The keys stay in this closure, so that printing the bucket does not show them.
+  const connection = { ...s3Settings(address, env), timeoutMs };
+  const targetOf = (key: string): string => `/${encode(connection.prefix + key).replaceAll("%2F", "/")}`;
+  return {
+    address: connection.address,
+    list: (prefix, signal) => listObjects(connection, prefix, signal),
+    get: (key, signal) =>
+      sendRequest(connection, { action: "read from", method: "GET", target: targetOf(key), signal }),
+    async put(key, body, signal) {
+      await requestXml(connection, { action: "upload to", method: "PUT", target: targetOf(key), body, signal });
+    },
+    delete: (keys, signal) => deleteObjects(connection, keys, signal),
+  };
+}
+
+async function* listObjects(
+  connection: Connection,
+  prefix: string,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ListedObject> {
+  const fullPrefix = connection.prefix + prefix;
+  const query = `?list-type=2&prefix=${encode(fullPrefix)}${prefix === "" ? "&delimiter=%2F" : ""}`;
+  let token: string | undefined;
+  for (let page = 0; page < PAGES_MAX; page++) {
+    const target = token === undefined ? query : `${query}&continuation-token=${encode(token)}`;
+    const xml = await requestXml(connection, { action: "list", method: "GET", target, signal });
+    const next = textOf(xml, "NextContinuationToken");
+    const isLast = textOf(xml, "IsTruncated") !== "true";
+    // The page of a web server or a proxy must not pass for an empty bucket.
+    if (!xml.includes("</ListBucketResult>") || (!isLast && (!next || next === token)))
+      throw refusalError(connection, "list", { status: 200, xml });
+    for (const object of elementsOf(xml, "Contents")) {
+      // A substring would keep the whole page in memory.
+      const key = structuredClone(textOf(object, "Key") ?? "");
+      if (key.startsWith(fullPrefix))
+        yield { key: key.slice(connection.prefix.length), bytes: Number(textOf(object, "Size")) };
+    }
+    if (isLast) return;
+    token = next;
+  }
+  throw tooManyObjects(connection.address);
+}
+
+async function deleteObjects(
+  connection: Connection,
+  keys: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const action = "delete from";
+  for (let start = 0; start < keys.length; start += DELETION_KEYS_MAX) {
+    const batch = keys.slice(start, start + DELETION_KEYS_MAX).map((key) => connection.prefix + key);
+    const body = (): Buffer[] => [Buffer.from(deletionXml(batch))];
+    const reply = await requestXml(connection, { action, method: "POST", target: "?delete=", body, signal });
+    const xml = elementsOf(reply, "Error").find((error) => textOf(error, "Code") !== "NoSuchKey");
+    if (xml !== undefined) throw refusalError(connection, action, { status: 200, xml });
+  }
+}
+
+async function requestXml(connection: Connection, request: S3Request): Promise<string> {
+  const body = await sendRequest(connection, request);
+  return body === undefined ? "" : String(await firstBytes(body, XML_BYTES_MAX));
+}
+
+/** Encodes text as the signature does, which is stricter than `encodeURIComponent`. */
+function encode(text: string): string {
+  return encodeURIComponent(text).replace(/[!'()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
+}

@@ -1,0 +1,233 @@
+/**
+ * Copies one database's continuous files to a bucket. The work has two parts that can run side by side, so that new writes never
+ * wait for a large transfer: `sendChanges` and `maintain`. Neither rejects; both return whether they succeeded.
+ */
+import { basename } from "node:path";
+import { type ContinuousEntry, continuousEntry } from "../../catalogue/entry.ts";
+import { BackupError } from "../../error.ts";
+import { ioError } from "../../store/edge/io-error.ts";
+import { type Bucket, deleteIfAllowed, pathIn } from "../bucket.ts";
+import { MERGE_COUNT } from "../chain.ts";
+import { streamKey } from "../layout.ts";
+import { Ledger } from "./ledger.ts";
+import { ACTIVE_FILES, type LocalStream, pollLocalStreams } from "./local-streams.ts";
+import { isAboutFile } from "./pieces.ts";
+import { listStoredStreams } from "./stored-streams.ts";
+import { StreamCopy } from "./stream-copy.ts";
+
+export type StreamUploadOptions = {
+  readonly bucket: Bucket;
+  /** The backup directory. */
+  readonly backups: string;
+  readonly database: string;
+  /** Applies the retention policy to the files in the bucket that this directory has uploaded. */
+  readonly expired: (entries: ContinuousEntry[]) => readonly ContinuousEntry[];
+  /** A problem that lasts is reported once a minute. */
+  readonly onProblem: (error: BackupError) => void;
+  /** Called whenever the bucket has caught up with a local file. */
+  readonly onUploaded?: ((path: string) => void) | undefined;
+  /** Called for each file that was deleted from the bucket. */
+  readonly onRemoved?: ((entry: ContinuousEntry, remaining: ContinuousEntry[]) => void) | undefined;
+  /** Returns the time in ms since 1970. Default: `Date.now`. */
+  readonly now?: (() => number) | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** An active file that lacks more than this is left to `maintain`. */
+const CHANGES_BYTES_MAX = 8 * 2 ** 20;
+/** A new listing finds objects that someone else has deleted, such as a lifecycle rule. */
+const LISTING_MS = 3_600_000;
+const RETENTION_MS = 60_000;
+const REPEAT_PROBLEM_MS = 60_000;
+
+export class StreamUploader {
+  readonly #options: StreamUploadOptions;
+  readonly #now: () => number;
+  readonly #ledger: Ledger;
+  readonly #copies: Map<string, StreamCopy> = new Map();
+  #locals: readonly LocalStream[] = [];
+  #listedMs: number | undefined;
+  #retainedMs: number | undefined;
+  /** False from a refused deletion until the next listing. */
+  #mayDelete: boolean = true;
+  /** The current error of each part of the work. */
+  readonly #errors: Map<"changes" | "maintenance", string> = new Map();
+  /** When each kind of problem was last reported. */
+  readonly #reportedMs: Map<string, number> = new Map();
+
+  constructor(options: StreamUploadOptions) {
+    this.#options = options;
+    this.#now = options.now ?? Date.now;
+    this.#ledger = new Ledger(options.backups, options.bucket.address, options.database);
+  }
+
+  /** Runs both parts of the work once. */
+  async step(): Promise<void> {
+    await this.sendChanges();
+    await this.maintain();
+  }
+
+  /** Uploads what the active files have gained, and writes the status. `isFinal` says that the writer has stopped. */
+  async sendChanges(isFinal: boolean = false): Promise<boolean> {
+    const { backups, database } = this.#options;
+    const startMs = this.#now();
+    const hasSucceeded = await this.#attempt("changes", async () => {
+      if (this.#listedMs === undefined) await this.#list();
+      this.#locals = await pollLocalStreams(backups, database, this.#locals);
+      for (const local of this.#locals.slice(0, ACTIVE_FILES))
+        if (!this.#isFarBehind(local)) await this.#extend(local, isFinal);
+    });
+    const uploadedMs = hasSucceeded ? this.#uploadedMs(startMs) : (await this.#ledger.readStatus()).uploadedMs;
+    await this.#ledger.writeStatus({ uploadedMs, error: [...this.#errors.values()][0] });
+    return hasSucceeded;
+  }
+
+  /** Uploads large snapshots and one segment of the backlog, merges segments, and deletes what is no longer needed. */
+  async maintain(): Promise<boolean> {
+    if (this.#listedMs === undefined) return true;
+    return this.#attempt("maintenance", async () => {
+      if (this.#hasElapsed(LISTING_MS, this.#listedMs)) await this.#list();
+      const locals = this.#locals;
+      for (const local of locals.slice(0, ACTIVE_FILES)) {
+        if (this.#isFarBehind(local)) await this.#catchUp(local);
+        await this.#withFile(local, (copy) => copy.merge(local));
+      }
+      for (const local of locals.slice(ACTIVE_FILES)) if (await this.#extend(local, true)) break;
+      for (const local of locals) await this.#copyOf(local.name).addSiteCopy(local);
+      await this.#deleteSuperseded();
+      if (this.#mayDelete && this.#hasElapsed(RETENTION_MS, this.#retainedMs)) await this.#deleteExpired();
+    });
+  }
+
+  async #list(): Promise<void> {
+    const { bucket, database, signal } = this.#options;
+    const streams = await listStoredStreams(bucket, `${database}-`, signal);
+    const stored = new Map(streams.map((stream) => [stream.name, stream]));
+    const exists = (name: string): boolean => stored.has(name) || this.#localOf(name) !== undefined;
+    for (const name of new Set([...this.#copies.keys(), ...stored.keys()])) {
+      if (exists(name)) this.#copyOf(name).reset(stored.get(name));
+      else this.#copies.delete(name);
+    }
+    await this.#ledger.pruneReceipts(exists);
+    this.#listedMs = this.#now();
+    this.#mayDelete = true;
+  }
+
+  /** Uploads the next segment of a file if one is due, and returns whether it did. */
+  async #extend(local: LocalStream, isFinal: boolean): Promise<boolean> {
+    const copy = this.#copyOf(local.name);
+    if (copy.chain.endBytes === 0) await this.#ledger.addReceipt(local.name);
+    if (copy.isGrowing || !copy.isBehind(local, isFinal || local.quietPolls > 0)) return false;
+    if (!(await this.#withFile(local, () => copy.extend(local)))) return false;
+    if (copy.missingBytes(local) === 0) this.#options.onUploaded?.(local.path);
+    return true;
+  }
+
+  /** Uploads a file without a pause. Each segment uses the latest poll, so the last one includes the writes made meanwhile. */
+  async #catchUp({ name, ...first }: LocalStream): Promise<void> {
+    while (this.#copyOf(name).missingBytes(first) > 0) {
+      const local = this.#localOf(name);
+      if (local === undefined || !(await this.#extend(local, false))) return;
+    }
+  }
+
+  /** Runs work that reads a local file, and returns whether it succeeded. One bad file must not hold up the others. */
+  async #withFile({ name, path }: LocalStream, work: (copy: StreamCopy) => Promise<void>): Promise<boolean> {
+    try {
+      await work(this.#copyOf(name));
+      return true;
+    } catch (error) {
+      if (!isAboutFile(error, path)) throw error;
+      if (error.code !== "NOT_FOUND") this.#report(error);
+      return false;
+    }
+  }
+
+  async #deleteSuperseded(): Promise<void> {
+    const copies = [...this.#copies.values()];
+    const count = copies.reduce((sum, { chain }) => sum + chain.superseded.length, 0);
+    if (count >= MERGE_COUNT) await this.#delete(copies.flatMap((copy) => copy.takeSuperseded()));
+  }
+
+  /** Applies the retention policy, once the bucket has the current file. A file that still exists locally stays. */
+  async #deleteExpired(): Promise<void> {
+    const { bucket, expired, onRemoved } = this.#options;
+    const [current] = this.#locals;
+    if (current === undefined || this.#copyOf(current.name).chain.reached === undefined) return;
+    this.#retainedMs = this.#now();
+    const entries: ContinuousEntry[] = [];
+    for (const name of await this.#ledger.receipts()) {
+      const [copy, local] = [this.#copyOf(name), this.#localOf(name)];
+      const state = local !== undefined && copy.missingBytes(local) === 0 ? local.state : await copy.storedState();
+      if (state !== undefined) entries.push(continuousEntry({ path: pathIn(bucket, streamKey(name)), state }));
+    }
+    const remaining = new Set(entries);
+    for (const entry of expired(entries)) {
+      const name = basename(entry.path);
+      if (this.#localOf(name) !== undefined) continue;
+      if (!(await this.#delete(this.#copyOf(name).keys()))) return;
+      this.#copies.delete(name);
+      remaining.delete(entry);
+      onRemoved?.(entry, [...remaining]);
+    }
+  }
+
+  /** Returns whether the objects were deleted. Keys that may not delete cause only a warning. */
+  async #delete(keys: readonly string[]): Promise<boolean> {
+    const { bucket, signal } = this.#options;
+    const warning = this.#mayDelete ? await deleteIfAllowed(bucket, keys, signal) : undefined;
+    if (warning !== undefined) {
+      this.#mayDelete = false;
+      this.#report(warning);
+    }
+    return this.#mayDelete;
+  }
+
+  /** Returns the time up to which the bucket has all local data, which was polled at `polledMs`. */
+  #uploadedMs(polledMs: number): number {
+    const behind = this.#locals.filter((local) => this.#copyOf(local.name).missingBytes(local) > 0);
+    const reachedMs = ({ name, state }: LocalStream): number =>
+      this.#copyOf(name).chain.reached?.position.currentMs ?? state.startMs - 1;
+    return Math.min(polledMs, ...behind.map(reachedMs));
+  }
+
+  async #attempt(part: "changes" | "maintenance", work: () => Promise<void>): Promise<boolean> {
+    try {
+      await work();
+      this.#errors.delete(part);
+      return true;
+    } catch (cause) {
+      if (this.#options.signal?.aborted === true) return false;
+      const known = ioError(cause, this.#options.backups);
+      const error = known instanceof BackupError ? known : new BackupError("IO", (cause as Error).message, { cause });
+      this.#errors.set(part, error.message);
+      this.#report(error);
+      return false;
+    }
+  }
+
+  #report(error: BackupError): void {
+    if (!this.#hasElapsed(REPEAT_PROBLEM_MS, this.#reportedMs.get(error.code))) return;
+    this.#reportedMs.set(error.code, this.#now());
+    this.#options.onProblem(error);
+  }
+
+  /** A clock that was set back counts as elapsed time too. */
+  #hasElapsed(durationMs: number, sinceMs: number | undefined): boolean {
+    return sinceMs === undefined || Math.abs(this.#now() - sinceMs) >= durationMs;
+  }
+
+  #isFarBehind(local: LocalStream): boolean {
+    return this.#copyOf(local.name).missingBytes(local) > CHANGES_BYTES_MAX;
+  }
+
+  #localOf(name: string): LocalStream | undefined {
+    return this.#locals.find((local) => local.name === name);
+  }
+
+  #copyOf(name: string): StreamCopy {
+    const copy = this.#copies.get(name) ?? new StreamCopy(this.#options.bucket, name, this.#options.signal);
+    this.#copies.set(name, copy);
+    return copy;
+  }
+}

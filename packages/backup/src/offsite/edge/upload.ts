@@ -1,0 +1,98 @@
+/** Uploads the periodic and emergency backups of a directory. */
+import { type ListedBackup, listBackups } from "../../catalogue/edge/list.ts";
+import type { BackupError } from "../../error.ts";
+import { digestFile } from "../../store/edge/digest.ts";
+import { readSmallFile } from "../../store/edge/read-small.ts";
+import { storedPieces } from "../../store/edge/stored.ts";
+import { manifestName, siteName, verifiedName } from "../../store/names.ts";
+import { type Bucket, type ObjectBody, pathIn } from "../bucket.ts";
+import { parseBackupName } from "../layout.ts";
+import { Ledger } from "./ledger.ts";
+import { damagedFile, isAboutFile } from "./pieces.ts";
+import { listStoredBackups, type StoredBackup } from "./stored-backups.ts";
+
+export type BucketUploadOptions = {
+  /** The backup directory. */
+  readonly from: string;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/**
+ * Uploads the periodic and emergency backups that a bucket lacks, the newest first, and returns their `s3://` paths. It deletes
+ * nothing, and a later call completes a failed one.
+ * @throws BackupError if the bucket fails. An unreadable or `DAMAGED` local backup is reported after the others are uploaded.
+ */
+export async function uploadBackups(
+  bucket: Bucket,
+  options: BucketUploadOptions,
+): Promise<{ readonly uploaded: readonly string[] }> {
+  const ledger = new Ledger(options.from, bucket.address);
+  try {
+    const uploaded = await uploadMissing(bucket, ledger, options);
+    await ledger.writeStatus({});
+    return { uploaded };
+  } catch (error) {
+    await ledger.writeStatus({ error: (error as Error).message });
+    throw error;
+  }
+}
+
+/** Lists the backups that belong in the bucket. A damaged one does not, because its earlier copy there may be intact. */
+export async function uploadableBackups(directory: string): Promise<ListedBackup[]> {
+  const { backups } = await listBackups(directory);
+  return backups.filter(
+    ({ manifest, damagedAt }) => damagedAt === undefined && parseBackupName(manifest.file.name) !== undefined,
+  );
+}
+
+async function uploadMissing(bucket: Bucket, ledger: Ledger, { from, signal }: BucketUploadOptions): Promise<string[]> {
+  const backups = await uploadableBackups(from);
+  const stored = await listStoredBackups(bucket, signal);
+  await ledger.pruneReceipts((name) => stored.has(name));
+  const receipts = await ledger.receipts();
+  const uploaded: string[] = [];
+  let localError: BackupError | undefined;
+  for (const backup of alternatingDatabases(backups)) {
+    const { name } = backup.manifest.file;
+    try {
+      if (await uploadBackup(bucket, backup, stored.get(name), signal)) uploaded.push(pathIn(bucket, name));
+      if (!receipts.has(name)) await ledger.addReceipt(name);
+    } catch (error) {
+      if (!isAboutFile(error, backup.path)) throw error;
+      // A rotation can delete the backup meanwhile.
+      if (error.code !== "NOT_FOUND") localError ??= error;
+    }
+  }
+  if (localError !== undefined) throw localError;
+  return uploaded;
+}
+
+/** Interleaves the catalogue's order, so that the newest backup of each database comes before all older ones. */
+function alternatingDatabases(backups: readonly ListedBackup[]): ListedBackup[] {
+  const databases = backups.map(({ manifest }) => manifest.database);
+  return backups
+    .map((backup, at) => ({ backup, rank: at - databases.indexOf(backup.manifest.database) }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ backup }) => backup);
+}
+
+/** Uploads the objects that are missing or have another size, the manifest last. Returns whether there were any. */
+async function uploadBackup(
+  bucket: Bucket,
+  { path, manifest: { file }, sitePath, verified }: ListedBackup,
+  stored: StoredBackup | undefined,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const objects = new Map<string, ObjectBody>();
+  if (stored?.sizes.get(file.name) !== file.bytes) {
+    if ((await digestFile(path, signal)).sha256 !== file.sha256)
+      throw damagedFile(path, "it does not match its manifest");
+    objects.set(file.name, () => storedPieces(path, signal));
+  }
+  for (const nameOf of [...(sitePath ? [siteName] : []), ...(verified ? [verifiedName] : []), manifestName]) {
+    const bytes = Buffer.from(await readSmallFile(nameOf(path)));
+    if (stored?.sizes.get(nameOf(file.name)) !== bytes.length) objects.set(nameOf(file.name), () => [bytes]);
+  }
+  for (const [key, body] of objects) await bucket.put(key, body, signal);
+  return objects.size > 0;
+}
