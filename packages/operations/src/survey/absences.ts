@@ -2,9 +2,8 @@
 import type { CatalogueEntry } from "@ovnha/backup";
 import { isContinuous } from "@ovnha/backup/internal";
 import type { PlanRecord } from "../plan/record.ts";
-import { hostFacts } from "./facts.ts";
+import { hostFacts, type RestoreFacts } from "./facts.ts";
 import type { Situation } from "./situation.ts";
-import type { Survey } from "./survey.ts";
 
 /** From `fromMs` until at least `untilMs`, another cluster may have served the site in the place of `clusterId`. */
 export type Absence = { readonly clusterId: string; readonly fromMs: number; readonly untilMs: number };
@@ -12,9 +11,10 @@ export type Absence = { readonly clusterId: string; readonly fromMs: number; rea
 /** Returns the absences that the members' records of undone plans show, and those that the continuous backup has witnessed. */
 export function absencesOf(
   { key, servers, clusterId }: Situation,
-  { hosts, records = [] }: Pick<Survey, "hosts" | "records">,
+  hosts: RestoreFacts,
   backups: readonly CatalogueEntry[],
 ): Absence[] {
+  const { records = [] } = hosts;
   const aside = servers.flatMap(({ name }) => hostFacts(hosts, name, key)?.aside ?? []);
   // A record of an earlier version has no `updatedMs`, so the files that the undo has set aside count too.
   const undoneMs = ({ plan, atMs, updatedMs = atMs }: PlanRecord): number =>

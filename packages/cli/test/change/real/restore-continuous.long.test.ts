@@ -139,7 +139,8 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     await following;
 
     for (const at of [before.at, "0s ago"]) await exits(0, lab, "restore", "--at", at, ...ALIVE, "--dry-run");
-    const output = await exits(follows ? 0 : 3, lab, "restore", "--at", during.at, ...ALIVE, "--yes");
+    const risks = [...ALIVE, "--accept", "source-cluster"];
+    const output = await exits(follows ? 0 : 3, lab, "restore", "--at", during.at, ...risks, "--yes");
     if (follows) await expectRows(lab, during);
     else expect(output).toContain("may cover that time");
   });

@@ -108,7 +108,7 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const partial: Planned[] = [];
   let untimely: UndeleteBlocker | undefined;
   const { own: backups } = await siteBackups(site, situation);
-  const absences = absencesOf(situation, survey, backups);
+  const absences = absencesOf(situation, survey.hosts, backups);
   const search = new FileSearch(async (opened) => {
     const planned = await planFrom(opened, database, present, request, absences);
     if (planned === "not then") {

@@ -62,7 +62,7 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   // Only the files of a majority are certain to include the last write.
   const atEnd = ownServers(north).length * 2 > north.servers.length ? "trust" : "skip";
   const { own, foreign } = await siteBackups(site, north);
-  const absences = absencesOf(north, survey, own);
+  const absences = absencesOf(north, survey.hosts, own);
   const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd, absences }), signal);
   const fromLog = await search.inLogs(placesOf(site, undefined, signal), north);
   if (fromLog !== undefined) return fromLog;
