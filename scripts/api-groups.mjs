@@ -34,8 +34,8 @@ const TASKS = {
     "Read saved state": ["memory/"],
   },
   backup: {
-    "Take backups": ["take/", "follow/"],
-    "List and rotate backups": ["store/"],
+    "Take backups": ["take/", "archive/", "follow/"],
+    "List and rotate backups": ["catalogue/", "store/"],
     "Verify backups": ["verify/", "rehearse/"],
     "Run ovsdb-tool": ["tool/"],
     "Check data directories": ["directories/"],
