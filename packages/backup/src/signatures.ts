@@ -30,7 +30,7 @@ export const chooseBackups: CallSignature = {
 
 export const downloadBucket: CallSignature = {
   name: "downloadBucket", usage: "downloadBucket(bucket, { into, … })", isAsync: true, error, parameters: [
-    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"], hint: "pass the result of openBucket(address)" },
     { name: "options", kinds: ["object"], required: ["into"], options: {
       atMs: { kinds: ["number", "undefined"] },
       filter: { kinds: ["function", "undefined"] },
@@ -46,6 +46,7 @@ export const downloadBucket: CallSignature = {
 export const followBackup: CallSignature = {
   name: "followBackup", usage: "followBackup(options)", isAsync: true, safety: ["isSiteCluster", "keepBytes"], error, parameters: [
     { name: "options", kinds: ["object"], options: {
+      bucket: { kinds: ["object", "undefined"], required: ["address", "delete", "get", "list", "put"], hint: "pass the result of openBucket(address)" },
       connectMs: { kinds: ["number", "undefined"] },
       createFolder: { kinds: ["boolean", "undefined"] },
       databases: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["database"] } },
@@ -71,7 +72,7 @@ export const listBackups: CallSignature = {
 
 export const listBucket: CallSignature = {
   name: "listBucket", usage: "listBucket(bucket, options?)", isAsync: true, error, parameters: [
-    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"], hint: "pass the result of openBucket(address)" },
     { name: "options", kinds: ["object", "undefined"], options: {
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },
@@ -440,7 +441,7 @@ export const rotate: CallSignature = {
 
 export const rotateBucket: CallSignature = {
   name: "rotateBucket", usage: "rotateBucket(bucket, { folder, policy, … })", isAsync: true, safety: ["last", "withinMs", "hourly", "daily", "weekly", "monthly", "yearly"], error, parameters: [
-    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"], hint: "pass the result of openBucket(address)" },
     { name: "options", kinds: ["object"], required: ["folder", "policy"], options: {
       dryRun: { kinds: ["boolean", "undefined"] },
       folder: { kinds: ["string"] },
@@ -509,7 +510,7 @@ export const takeBackup: CallSignature = {
 
 export const uploadBackups: CallSignature = {
   name: "uploadBackups", usage: "uploadBackups(bucket, { from, … })", isAsync: true, isWriter: true, error, parameters: [
-    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"] },
+    { name: "bucket", kinds: ["object"], required: ["address", "delete", "get", "list", "put"], hint: "pass the result of openBucket(address)" },
     { name: "options", kinds: ["object"], required: ["from"], options: {
       from: { kinds: ["string"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },

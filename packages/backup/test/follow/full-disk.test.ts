@@ -2,11 +2,13 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ovsdbTransact, realOvs, startCluster, temporaryFolder } from "@ovnha/testkit";
+import { ovsdbTransact, realOvs, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { fillLab } from "@ovnha/testkit/lab-database";
-import { expect, type TestContext, test } from "vitest";
+import { expect, onTestFinished, type TestContext, test, vi } from "vitest";
+import { History } from "../../src/follow/edge/history.ts";
 import { RecordLog } from "../../src/follow/edge/record-log.ts";
-import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, startFollowing } from "./running.ts";
+import { freeBytesIn } from "../../src/follow/edge/space.ts";
+import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, skipTime, startFollowing } from "./running.ts";
 
 function mountDisk(mebibytes: number, skip: TestContext["skip"]) {
   const path = temporaryFolder();
@@ -49,4 +51,25 @@ test.skipIf(realOvs() === "skip")("the synced rows still open, and the backup ca
   expect(await rowsOfFile(path)).toEqual(synced);
   disk.free();
   await expectCurrent(cluster, disk.path);
+});
+
+test.skipIf(realOvs() === "skip")("a start on a disk that stays full deletes just enough", async ({ skip }) => {
+  using disk = mountDisk(48, skip);
+  await using cluster = await startCluster({ schema: SCHEMA, members: 1 });
+  await ovsdbTransact(cluster.remote, "Lab", [{ op: "insert", table: "Empty", row: { note: "x".repeat(100_000) } }]);
+  for (let files = 0; files < 4; files++) {
+    await using earlier = startFollowing(cluster.remote, { into: disk.path });
+    await waitFor(() => earlier.reasons().length > 0, { what: "a file" });
+  }
+  // A new file needs 32 MiB and about 390 kB, so deleting one file is not enough.
+  writeFileSync(join(disk.path, "other"), Buffer.alloc((await freeBytesIn(disk.path)) - 2 ** 25 - 230_000));
+  const relieve = vi.spyOn(History.prototype, "relieveShortage");
+  onTestFinished(() => relieve.mockRestore());
+  await using backup = startFollowing(cluster.remote, { into: disk.path });
+  const removals = () => backup.events.flatMap((event) => (event.type === "removed" ? event.reason : []));
+  await waitFor(() => relieve.mock.calls.some(([missingBytes]) => missingBytes > 0), { what: "the shortage" });
+  expect(removals()).toEqual([]);
+  skipTime(5 * 60_000);
+  await waitFor(() => backup.reasons().length > 0, { what: "a new file" });
+  expect(removals()).toEqual(["disk-full", "disk-full"]);
 });

@@ -3,7 +3,7 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { type OvsdbCluster, removeFolder, runCommand, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { LAB_SCHEMA } from "@ovnha/testkit/lab-database";
-import { expect } from "vitest";
+import { expect, onTestFinished, vi } from "vitest";
 import { type FollowEvent, followBackup, type FollowOptions } from "../../src/index.ts";
 import { listStreams } from "../../src/internal.ts";
 
@@ -81,4 +81,11 @@ export function startFollowing(remote: string, options: FollowOptions = {}) {
       if (options.into === undefined) removeFolder(into);
     },
   };
+}
+
+/** Sets the monotonic clock forward until the test ends. Timers and dates are not affected. */
+export function skipTime(ms: number) {
+  const now = performance.now.bind(performance);
+  const spy = vi.spyOn(performance, "now").mockImplementation(() => now() + ms);
+  onTestFinished(() => spy.mockRestore());
 }

@@ -2,6 +2,8 @@
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import { BackupError } from "../../error.ts";
+import type { Bucket } from "../../offsite/bucket.ts";
+import { openBucket } from "../../offsite/edge/s3.ts";
 import { CONNECT_MS } from "../../take/edge/row-session.ts";
 import { folderOf, type TakeOptions } from "../../take/edge/take-backup.ts";
 import type { FollowEvent } from "../events.ts";
@@ -18,6 +20,8 @@ export type FollowOptions = FollowServers &
      * stored limit, or else 1 GiB.
      */
     readonly keepBytes?: number | undefined;
+    /** Receives a copy of the files. Default: the site's `offsite`, with the keys in the `AWS_*` variables. */
+    readonly bucket?: Bucket | undefined;
     /** Called after the site file has changed, and returns the new servers. Default: only `site` is read again. */
     readonly onSiteChange?: (() => Promise<FollowServers>) | undefined;
     /** A new file starts when the appended changes are larger than both the snapshot and this. Default: 4 MiB. */
@@ -41,7 +45,7 @@ const LOG_BYTES_MIN = 4 * 2 ** 20;
  * backup directory. The files are synced twice a second. Outages and disk errors are reported through `onEvent`, and retried.
  * While another process writes the same database to that directory, this one reports `BUSY` and waits as a standby.
  *
- * The promise resolves after `signal` is aborted and the files are synced.
+ * The promise resolves after `signal` is aborted and the files are synced. A last upload can add 3 s.
  *
  * @throws BackupError `ARGUMENT`, `NOT_FOUND` or `IO` if the backup cannot start, and `IO` if the last sync fails.
  */
@@ -66,7 +70,16 @@ export async function followBackup(options: FollowOptions): Promise<void> {
       failure.abort(error);
     }
   };
-  const shared = { backups, directory, retention: retentionOf(options), logBytesMin, isSiteCluster, signal, emit };
+  const shared = {
+    backups,
+    directory,
+    retention: retentionOf(options),
+    openBucket: bucketOpener(options),
+    logBytesMin,
+    isSiteCluster,
+    signal,
+    emit,
+  };
   const runs = [
     ...[...sources].map(([database, first]) =>
       runWriter({ ...shared, database, source: () => sources.get(database) ?? first }),
@@ -75,6 +88,12 @@ export async function followBackup(options: FollowOptions): Promise<void> {
   ];
   await Promise.all(runs.map((run) => run.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();
+}
+
+function bucketOpener({ site, bucket }: FollowOptions): (() => Bucket) | undefined {
+  if (bucket !== undefined) return () => bucket;
+  const address = site?.offsite;
+  return address === undefined ? undefined : () => openBucket(address);
 }
 
 function retentionOf({ site, keepBytes }: FollowOptions): RetentionRequest {

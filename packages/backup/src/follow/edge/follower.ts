@@ -19,6 +19,7 @@ import { freeBytesIn, LowSpaceError, reserveBytes } from "./space.ts";
 import { startFile } from "./start-file.ts";
 import { Stream } from "./stream.ts";
 import type { StreamFile } from "./stream-file.ts";
+import type { Upload } from "./upload.ts";
 
 const STEP_MS = 100;
 const SYNC_MS = 500;
@@ -34,6 +35,7 @@ export class Follower {
   readonly #job: FollowJob;
   readonly #watch: MemberWatch;
   readonly #history: History;
+  readonly #upload: Upload;
   readonly #problems: Problems;
   readonly #stalls: Problems;
   #stream: Stream | undefined;
@@ -51,9 +53,10 @@ export class Follower {
   /** The end of the coverage, and when it got there by the monotonic clock. */
   #progress: { readonly currentMs: number; readonly seenMs: number } | undefined;
 
-  constructor(job: FollowJob, history: History) {
+  constructor(job: FollowJob, history: History, upload: Upload) {
     this.#job = job;
     this.#history = history;
+    this.#upload = upload;
     this.#watch = new MemberWatch(() => job.source().members, job.database);
     this.#problems = new Problems(job);
     this.#stalls = new Problems(job);
@@ -168,10 +171,14 @@ export class Follower {
     await this.#history.prune(file.path);
   }
 
-  /** Keeps the old file going until the new one is up to date. The snapshot has delayed the member that feeds the new one. */
+  /**
+   * Keeps the old file going until the new one is up to date, also in the bucket. The snapshot has delayed the member that feeds
+   * the new one, and takes time to upload.
+   */
   async #overlap(old: Stream, next: Stream): Promise<void> {
     const endMs = performance.now() + OVERLAP_MS;
     const hasCaughtUp = (): boolean => {
+      if (this.#upload.isCatchingUp(next.file.path)) return false;
       const { startMs, currentMs, gaps } = next.file.state;
       const isCovered = old.file.state.currentMs >= (gaps.at(-1)?.toMs ?? startMs);
       return isCovered && currentMs > startMs && lagMsOf(next) < LAG_MS.current;

@@ -1,4 +1,5 @@
 /** The settings of one database's continuous backup. */
+import type { Bucket } from "../../offsite/bucket.ts";
 import type { Members } from "../../take/edge/ask.ts";
 import type { FollowEvent } from "../events.ts";
 import type { RetentionRequest } from "../policy.ts";
@@ -19,6 +20,8 @@ export type FollowJob = {
   readonly backups: string;
   readonly directory: string;
   readonly retention: RetentionRequest;
+  /** Undefined without an off-site copy. It throws if the keys are missing. */
+  readonly openBucket: (() => Bucket) | undefined;
   readonly logBytesMin: number;
   readonly isSiteCluster: ClusterCheck | undefined;
   readonly signal: AbortSignal;

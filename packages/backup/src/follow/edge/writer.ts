@@ -5,6 +5,7 @@ import { createStreamDirectory, Follower } from "./follower.ts";
 import { History } from "./history.ts";
 import type { FollowJob } from "./job.ts";
 import { pause, Problems } from "./problems.ts";
+import { Upload } from "./upload.ts";
 import { WriterLock } from "./writer-lock.ts";
 
 const LOCK_CHECK_MS = 1_000;
@@ -46,7 +47,11 @@ async function writeWhileLocked(job: FollowJob, lock: WriterLock, problems: Prob
   // Each member's connection and each timer listens to the signal.
   setMaxListeners(0, signal);
   const history = new History(job);
-  const follower = new Follower({ ...job, signal }, history);
+  const upload = new Upload(job, history);
+  // The upload stops after the follower, so that it includes the last sync.
+  const stopUpload = new AbortController();
+  const uploading = upload.run(stopUpload.signal);
+  const follower = new Follower({ ...job, signal }, history, upload);
   const startMs = performance.now();
   const guard = new Problems({ ...job, signal }).every(LOCK_CHECK_MS, async () => {
     const isUseless = !history.isIdentified && !follower.isStarting && performance.now() - startMs > UNIDENTIFIED_MS;
@@ -59,7 +64,8 @@ async function writeWhileLocked(job: FollowJob, lock: WriterLock, problems: Prob
     problems.report(error);
   } finally {
     stop.abort();
-    await guard;
+    stopUpload.abort();
+    await Promise.all([guard, uploading]);
   }
 }
 

@@ -1,0 +1,60 @@
+/** Runs the upload of one database's continuous backup beside its writer. No failure of the upload reaches the writer. */
+import { Ledger } from "../../offsite/edge/ledger.ts";
+import { uploadContinuously } from "../../offsite/edge/upload-loop.ts";
+import type { History } from "./history.ts";
+import type { FollowJob } from "./job.ts";
+import { Problems, pause } from "./problems.ts";
+
+const RETRY_MS = 10_000;
+const POLL_MS = 100;
+
+export class Upload {
+  readonly #job: FollowJob;
+  readonly #history: History;
+  /** Whether the last news from the uploader was a success. */
+  #isWorking: boolean = false;
+  #awaited: { readonly path: string; isUploaded: boolean } | undefined;
+
+  constructor(job: FollowJob, history: History) {
+    this.#job = job;
+    this.#history = history;
+  }
+
+  /** Returns whether a working upload has yet to catch up with a new file. Ask first when the file starts. */
+  isCatchingUp(path: string): boolean {
+    if (this.#awaited?.path !== path) this.#awaited = { path, isUploaded: false };
+    return this.#isWorking && !this.#awaited.isUploaded;
+  }
+
+  /** Uploads until `signal` is aborted, and then sends the last changes for a few seconds. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { backups, database, openBucket, emit } = this.#job;
+    const history = this.#history;
+    if (openBucket === undefined) return;
+    await new Problems({ ...this.#job, signal }).every(RETRY_MS, async () => {
+      const bucket = openBucket();
+      // Until the cluster is identified, the directory may be another site's. An earlier upload continues even during an outage.
+      const hasUploaded = (await new Ledger(backups, bucket.address, database).receipts()).size > 0;
+      while (!hasUploaded && !history.isIdentified) {
+        if (signal.aborted) return;
+        await pause(POLL_MS, signal);
+      }
+      await uploadContinuously({
+        bucket,
+        backups,
+        database,
+        signal,
+        expired: (entries) => history.expiredOffsite(entries),
+        onRemoved: (entry, remaining) => history.reportRemoval(entry, remaining, "expired"),
+        onUploaded: (path) => {
+          this.#isWorking = true;
+          if (path === this.#awaited?.path) this.#awaited.isUploaded = true;
+        },
+        onProblem: (error) => {
+          this.#isWorking = false;
+          emit({ type: "problem", database, error });
+        },
+      });
+    });
+  }
+}

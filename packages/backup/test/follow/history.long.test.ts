@@ -1,0 +1,2 @@
+/** The same property with more schedules. */
+import "./history.test.ts";
