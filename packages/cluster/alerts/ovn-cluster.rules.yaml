@@ -311,6 +311,16 @@ groups:
           summary: "The continuous backup of {{ $labels.database }} is behind, or has no file"
           description: "Recent changes are not backed up. Check the log of the ovnha-continuous-backup unit or the continuous-backup container."
           runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-continuous-backup"
+      - alert: OvnOffsiteBackupLagging
+        expr: ovn_backup_offsite_lag_seconds > 300
+        for: 1m
+        labels:
+          severity: warning
+          command: ovnha doctor
+        annotations:
+          summary: "The off-site copy of the {{ $labels.kind }} backup of {{ $labels.database }} is behind"
+          description: "Recent backups exist only in the backup directory. Run the command on the backup host to see the last upload error."
+          runbook_url: "https://github.com/ovnha/ovnha/blob/main/docs/operate/monitoring.md#the-off-site-copy"
       - alert: OvnNorthdDown
         expr: ovn_northd_up == 0
         for: 10s

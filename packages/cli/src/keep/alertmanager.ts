@@ -5,6 +5,7 @@ import { post } from "./post.ts";
 const LIFE_MS = 15 * 60_000;
 
 const ALERTS = {
+  OvnOffsiteBackupLagging: { severity: "warning", command: "ovnha doctor" },
   OvnBackupLagging: { severity: "warning", command: "ovnha doctor" },
   OvnClusterNoQuorum: { severity: "critical", command: "ovnha recover" },
   OvnKeeperNeedsPerson: { severity: "critical", command: "ovnha recover" },

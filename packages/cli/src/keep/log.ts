@@ -31,7 +31,7 @@ export class KeeperLog {
   #alert: string | undefined;
   #lastState: KeeperDecision["state"] | undefined;
   #wasSiteFileInvalid = false;
-  #wasBackupLagging = false;
+  #lastNotices: readonly FoundNotice[] = [];
   /** The webhook has heard of a problem, so it gets the next `idle` too. */
   #hasPostedProblem = false;
 
@@ -81,11 +81,13 @@ export class KeeperLog {
     );
   }
 
-  /** Alerts if two examinations in a row find the continuous backup behind. After a boot or a restore, it needs a moment. */
+  /** Alerts if two examinations in a row find a backup or its upload behind. After a boot or a restore, it needs a moment. */
   notices(notices: readonly FoundNotice[]): void {
-    const lag = notices.find(({ code }) => code === "backup-lagging");
-    this.#alertmanager.set({ alertname: "OvnBackupLagging" }, this.#wasBackupLagging ? lag?.text : undefined);
-    this.#wasBackupLagging = lag !== undefined;
+    const lasting = notices.filter(({ code }) => this.#lastNotices.some((last) => last.code === code));
+    const textOf = (code: FoundNotice["code"]): string | undefined => lasting.find((one) => one.code === code)?.text;
+    this.#alertmanager.set({ alertname: "OvnBackupLagging" }, textOf("backup-lagging"));
+    this.#alertmanager.set({ alertname: "OvnOffsiteBackupLagging" }, textOf("offsite-lagging"));
+    this.#lastNotices = notices;
   }
 
   setAside(writes: readonly SetAsideWrites[]): void {

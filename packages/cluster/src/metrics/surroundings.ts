@@ -24,6 +24,12 @@ export const SURROUNDING_METRICS: readonly MetricDefinition[] = [
     "database",
   ),
   metric(
+    "ovn_backup_offsite_lag_seconds",
+    "Age of the oldest periodic or continuous backup data that is not uploaded yet; absent without an off-site copy",
+    "database",
+    "kind",
+  ),
+  metric(
     "ovn_northd_up",
     "1 if ovn-northd is running on a member, 0 if no instance can process changes; absent if unknown",
   ),
@@ -67,7 +73,7 @@ const seconds = (ms: number | undefined): number | undefined => (ms === undefine
 /** Sets the metrics of the sources that are given. */
 export function putSurroundings(put: Put, surroundings: SiteSamples): void {
   const { backups = [], northd, chassis, certificates = [], drill, keeper, sources = {} } = surroundings;
-  for (const { database, ageMaxMs, last, continuous } of backups) {
+  for (const { database, ageMaxMs, last, continuous, offsite = [] } of backups) {
     put("ovn_backup_timestamp_seconds", { database }, seconds(last?.atMs ?? 0));
     put("ovn_backup_age_limit_seconds", { database }, seconds(ageMaxMs));
     put("ovn_backup_size_bytes", { database }, last?.bytes);
@@ -75,6 +81,7 @@ export function putSurroundings(put: Put, surroundings: SiteSamples): void {
     put("ovn_backup_durable_rows", { database }, last?.durableRows ?? last?.rows);
     if (continuous !== undefined)
       put("ovn_backup_continuous_lag_seconds", { database }, seconds(continuous.lagMs ?? Number.POSITIVE_INFINITY));
+    for (const { kind, lagMs } of offsite) put("ovn_backup_offsite_lag_seconds", { database, kind }, seconds(lagMs));
   }
   if (northd !== undefined) {
     if (northd.isUp !== undefined) put("ovn_northd_up", {}, Number(northd.isUp));

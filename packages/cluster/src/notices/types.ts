@@ -47,6 +47,7 @@ type NoticeCode =
   | "backup-stale"
   | "backup-shrank"
   | "backup-lagging"
+  | "offsite-lagging"
   | "drill-failed"
   | "drill-overdue"
   | "keeper-needs-person"

@@ -10,6 +10,8 @@ const SHRANK_DAYS = 2;
 const SHRANK_ROWS_LEAST = 100;
 /** Longer than a leader election, during which the continuous backup cannot confirm that it is up to date. */
 const BACKUP_LAG_S = 30;
+/** Allows for the upload of a large snapshot, and for an idle database, whose copy is refreshed only once a minute. */
+const OFFSITE_LAG_S = 300;
 const DRILL_DAYS = 35;
 const KEEPER_SILENT_S = { waiting: 300, acting: 3_600 };
 /** A keeper that runs repeats its decision within this time, in ms. */
@@ -123,6 +125,26 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
             : [];
         }),
       ),
+  },
+  {
+    code: "offsite-lagging",
+    severity: "warning",
+    title: `the off-site copy is more than ${OFFSITE_LAG_S / 60} minutes behind, or an upload has failed`,
+    explanation: "Recent backups exist only in the backup directory, and would be lost with its disk.",
+    remedy:
+      "Check the bucket, and the AWS_* variables of the backup services. The continuous backup retries by itself. Periodic backups are uploaded when you take the next one.",
+    command: ["ovnha", "backup", "take"],
+    alerts: { OvnOffsiteBackupLagging: [`ovn_backup_offsite_lag_seconds > ${OFFSITE_LAG_S}`] },
+    check({ backups = [], duration }) {
+      const late = backups
+        .flatMap(({ database, offsite = [] }) => offsite.map((upload) => ({ ...upload, database })))
+        .filter(({ lagMs, error }) => lagMs > (error === undefined ? OFFSITE_LAG_S * 1_000 : 0));
+      const lags = late.map(
+        ({ kind, database, lagMs }) => `The upload of the ${kind} ${database} backup is ${duration(lagMs)} behind.`,
+      );
+      const errors = late.flatMap(({ error }) => (error === undefined ? [] : `Last error: ${error}.`));
+      return occurrence([...lags, ...new Set(errors)]);
+    },
   },
   {
     code: "drill-failed",

@@ -128,6 +128,8 @@ export const CASES: readonly Case[] = [
   when("a backup of an emptied database", "3m", { ovn_backup_durable_rows: "1000 1000 3x10" }, "OvnBackupShrank"),
   when("an emptied database with an older exporter", "3m", { ovn_backup_rows: "1000 1000 3x10" }, "OvnBackupShrank"),
   when("a backup of an emptied cache", "3m", { ovn_backup_rows: "9000 9000 1000x10", ovn_backup_durable_rows: 1000 }),
+  when("a dead bucket", "8m", { ovn_backup_offsite_lag_seconds: "1+60x10" }, "OvnOffsiteBackupLagging"),
+  when("the off-site copy of an idle database", "3m", { ovn_backup_offsite_lag_seconds: "60 60 60 60" }),
   when("a dead continuous backup", "3m", { ovn_backup_continuous_lag_seconds: "1+60x10" }, "OvnBackupLagging"),
   when(
     "a continuous backup without a file",

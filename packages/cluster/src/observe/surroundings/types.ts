@@ -70,6 +70,16 @@ export type BackupSample = {
   readonly earlier?: readonly BackupRows[] | undefined;
   /** Present if a continuous backup is expected. `lagMs` is undefined if it has no file of this database. */
   readonly continuous?: { readonly lagMs: number | undefined } | undefined;
+  /** Present if the site has an off-site copy. It has one element for each kind of backup in the backup directory. */
+  readonly offsite?: readonly UploadSample[] | undefined;
+};
+
+type UploadSample = {
+  readonly kind: "periodic" | "continuous";
+  /** The age of the oldest data that the bucket lacks, or 0. */
+  readonly lagMs: number;
+  /** Why the last upload failed. */
+  readonly error?: string | undefined;
 };
 
 type BackupRows = {
