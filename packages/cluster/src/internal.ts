@@ -32,7 +32,7 @@ export { findLogErrors, type LogErrors } from "./paste/server-logs.ts";
 export { clientRemotesOf } from "./reach/edge/access.ts";
 export { clientCommand } from "./reach/edge/query.ts";
 export { CHART_BACKUPS_PREFIX, parseChartDeployment } from "./reach/kubernetes/chart-volumes.ts";
-export { reachChartVolumes } from "./reach/kubernetes/edge/chart-volumes.ts";
+export { findOffsiteAddress, reachChartVolumes } from "./reach/kubernetes/edge/chart-volumes.ts";
 export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
 export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";
 export { NOTICES } from "./notices/notices.ts";

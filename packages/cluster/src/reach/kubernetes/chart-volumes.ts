@@ -19,6 +19,8 @@ export const READER_PATHS: ChartPaths = { backups: "/volumes/backups", state: "/
 export type ChartDeployment = {
   readonly uid: string;
   readonly hasContinuousBackup: boolean;
+  /** The address of the off-site copy. */
+  readonly offsite?: string | undefined;
   readonly volumes: readonly (Manifest & { readonly name: string })[];
   readonly affinity?: unknown;
   readonly nodeSelector?: unknown;
@@ -33,7 +35,7 @@ const podSchema = z.object({
   securityContext: z.looseObject({}).optional(),
 });
 const deploymentSchema = z.object({
-  metadata: z.object({ uid: z.string().regex(/^[\w-]+$/) }),
+  metadata: z.object({ uid: z.string().regex(/^[\w-]+$/), annotations: z.record(z.string(), z.string()).optional() }),
   spec: z.object({ template: z.object({ spec: podSchema }) }),
 });
 
@@ -43,7 +45,8 @@ export function parseChartDeployment(object: unknown): ChartDeployment | undefin
   if (!data?.spec.template.spec.volumes.some(({ name }) => name === "backups")) return undefined;
   const { containers, ...pod } = data.spec.template.spec;
   const hasContinuousBackup = containers.some(({ name }) => name === "continuous-backup");
-  return { uid: data.metadata.uid, hasContinuousBackup, ...pod };
+  const { uid, annotations } = data.metadata;
+  return { uid, hasContinuousBackup, offsite: annotations?.["ovnha.io/offsite"], ...pod };
 }
 
 /**

@@ -41,14 +41,9 @@ const podSchema = z.object({
  * @throws RunnerError if the volumes cannot be reached.
  */
 export async function reachChartVolumes(site: Site, signal?: AbortSignal): Promise<ChartVolumes | undefined> {
-  const member = site.profile.name === KUBE_OVN.name ? clusterOf(site) : undefined;
-  if (member === undefined) return undefined;
-  const { kind, namespace, context, kubeconfig, kubectl } = member;
-  const at: PodSpec = { kind, namespace, context, kubeconfig, kubectl };
-  const [deployment] = await kubectlGet(at, ["deployment/ovnha", "--ignore-not-found"], signal);
-  const chart = parseChartDeployment(deployment);
-  if (chart === undefined) return undefined;
-
+  const found = await findChart(site, signal);
+  if (found === undefined) return undefined;
+  const { at, chart } = found;
   const pods = await kubectlGet(at, ["pods", "--selector=app=ovnha"], signal);
   const [pod] = pods.flatMap((each) => podSchema.safeParse(each).data ?? []);
   if (pod?.status.phase === "Running") {
@@ -59,6 +54,23 @@ export async function reachChartVolumes(site: Site, signal?: AbortSignal): Promi
   // A ReadWriteOnce volume may still be attached to the node of the keeper's pod.
   const runner = await startReader({ ...at, node: pod?.spec.nodeName }, chart, signal);
   return { uid: chart.uid, runner, ...READER_PATHS };
+}
+
+/** Returns the address of the site's off-site copy, from the site file or else from the Helm chart, if that can be read. */
+export async function findOffsiteAddress(site: Site, signal?: AbortSignal): Promise<string | undefined> {
+  return site.offsite ?? (await findChart(site, signal).catch(() => undefined))?.chart.offsite;
+}
+
+type InstalledChart = { readonly at: PodSpec; readonly chart: ChartDeployment };
+
+async function findChart(site: Site, signal: AbortSignal | undefined): Promise<InstalledChart | undefined> {
+  const member = site.profile.name === KUBE_OVN.name ? clusterOf(site) : undefined;
+  if (member === undefined) return undefined;
+  const { kind, namespace, context, kubeconfig, kubectl } = member;
+  const at: PodSpec = { kind, namespace, context, kubeconfig, kubectl };
+  const [deployment] = await kubectlGet(at, ["deployment/ovnha", "--ignore-not-found"], signal);
+  const chart = parseChartDeployment(deployment);
+  return chart && { at, chart };
 }
 
 async function startReader(at: PodSpec, chart: ChartDeployment, signal: AbortSignal | undefined): Promise<Runner> {
