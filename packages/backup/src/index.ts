@@ -40,7 +40,7 @@ export type { CheckDirectoriesOptions, CheckedDirectories } from "./directories/
 export type { CheckCode, CheckFinding } from "./directories/verdict.ts";
 export type { OvsdbTool, ToolOptions } from "./tool/edge/types.ts";
 export type { Bucket, BucketProblem } from "./offsite/bucket.ts";
-export type { BucketContents } from "./offsite/edge/list.ts";
+export type { BucketContents, BucketListing } from "./offsite/edge/list.ts";
 
 // For the other packages of this project, which restore backups and print errors.
 export { Host } from "./host/edge/host.ts";

@@ -153,7 +153,12 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ],
   [
     "warning offsite-lagging",
-    { backups: backups(backup(1, 0)).backups.map((each) => ({ ...each, offsite: [{ kind: "periodic", lagMs: 301_000 }] })) },
+    {
+      backups: backups(backup(1, 0)).backups.map((each) => ({
+        ...each,
+        offsite: [{ kind: "periodic", lagMs: 301_000 }],
+      })),
+    },
   ],
   ["warning backup-shrank", backups(backup(10, 0), backup(100, DAY_MS))],
   ["warning pods-rejected", { kubernetes: { podRejection: "exceeded quota" } }],

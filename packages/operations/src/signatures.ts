@@ -413,6 +413,7 @@ export const prepareRecovery: CallSignature = {
       accept: { kinds: ["array", "undefined"], items: { kinds: ["string"], choices: ["ADDRESS", "AFTER_JOIN", "ALSO_DOWN", "AMBIGUOUS", "CANNOT_COME_BACK", "CHANGE_UNDER_WAY", "CUT_OFF", "EXTRA_ELECTIONS", "FILE_MISMATCH", "FOLDER", "FULL_ID_UNKNOWN", "ID_FROM_LOG", "LAST_MEMBER", "LEADER_CHECKER", "LEFT_OUT", "LOCK_UNKNOWN", "MEMBER_COUNT", "MEMBER_UNREACHABLE", "NEUTRON_SYNC", "NEWER_FILE", "NOT_CLUSTERED", "NOT_FOUND", "NOT_HEALTHY", "NOT_RESYNCHRONIZED", "NOT_SILENT", "NOT_THE_MEMBER", "NO_COMMANDS", "NO_FILE", "NO_LEADER", "NO_QUORUM", "NO_TOLERANCE", "ONE_WITNESS", "OUT_OF_RANGE", "OWNER_UNKNOWN", "PAIR_APART", "PAIR_INCOMPLETE", "PODS_REJECTED", "POINT_OF_NO_RETURN", "QUORUM_AFTER", "REHEARSAL", "SCHEMA_NEW", "SCHEMA_OLD", "SECOND_CLUSTER", "SHARED_PROCESS", "SHORT_TIMER", "SOURCE_BEHIND", "SOURCE_CLUSTER", "SOURCE_CONTINUOUS", "SOURCE_DAMAGED", "SOURCE_LARGE", "SOURCE_LEFT", "SOURCE_MISMATCH", "SOURCE_OLD", "SOURCE_SMALLER", "SOURCE_UNCOMMITTED", "SOURCE_UNVERIFIED", "SPACE", "STILL_ALIVE", "TOOL_MISSING", "VERSION"] } },
       accepted: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"], choices: ["nb", "sb"] } },
+      env: { kinds: ["object", "undefined"] },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
       northboundFirst: { kinds: ["boolean", "undefined"] },
       onNote: { kinds: ["function", "undefined"] },
@@ -594,6 +595,18 @@ export const withChartBackups: CallSignature = {
       onNote: { kinds: ["function", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       stateFolder: { kinds: ["string", "undefined"] },
+    } },
+  ],
+};
+
+export const withOffsiteBackups: CallSignature = {
+  name: "withOffsiteBackups", usage: "withOffsiteBackups(site, { stateFolder, … })", isAsync: true, error, parameters: [
+    { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
+    { name: "options", kinds: ["object"], required: ["stateFolder"], options: {
+      env: { kinds: ["object", "undefined"] },
+      onNote: { kinds: ["function", "undefined"] },
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+      stateFolder: { kinds: ["string"] },
     } },
   ],
 };

@@ -5,6 +5,7 @@ export {
   podDangers,
   surveySite,
   withChartBackups,
+  withOffsiteBackups,
   withRescuedBackups,
   stateFolder,
   writeHistory,
@@ -22,6 +23,7 @@ export { kubeOvnBlocker } from "./execute/edge/obstacles.ts";
 export { followClusters } from "./survey/edge/records.ts";
 export type { Survey } from "./survey/survey.ts";
 export type { ChartBackupOptions } from "./memory/edge/chart-backups.ts";
+export type { OffsiteOptions } from "./survey/edge/offsite-backups.ts";
 export { SiteMemory } from "./memory/edge/site-memory.ts";
 export { findUnacceptedClusters } from "./memory/edge/unaccepted-clusters.ts";
 export { Examiner } from "./examine/edge/examine.ts";

@@ -7,6 +7,7 @@ import { prepareRecovery as uncheckedPrepareRecovery } from "../examine/edge/pre
 import { rehearseInSurvey as uncheckedRehearseInSurvey } from "../execute/edge/rehearse-survey.ts";
 import { podDangers as uncheckedPodDangers } from "../execute/gate/edge/hosts.ts";
 import { withChartBackups as uncheckedWithChartBackups } from "../memory/edge/chart-backups.ts";
+import { withOffsiteBackups as uncheckedWithOffsiteBackups } from "../memory/edge/offsite.ts";
 import { withRescuedBackups as uncheckedWithRescuedBackups } from "../memory/edge/rescued.ts";
 import {
   stateFolder as uncheckedStateFolder,
@@ -68,6 +69,10 @@ export const undelete: typeof uncheckedUndelete = /* @__PURE__ */ checked(unchec
 export const withChartBackups: typeof uncheckedWithChartBackups = /* @__PURE__ */ checked(
   uncheckedWithChartBackups,
   signatures.withChartBackups,
+);
+export const withOffsiteBackups: typeof uncheckedWithOffsiteBackups = /* @__PURE__ */ checked(
+  uncheckedWithOffsiteBackups,
+  signatures.withOffsiteBackups,
 );
 export const withRescuedBackups: typeof uncheckedWithRescuedBackups = /* @__PURE__ */ checked(
   uncheckedWithRescuedBackups,

@@ -1,14 +1,13 @@
 /** What the site file allows the keeper. */
 import type { KeeperRight, Site } from "@ovnha/cluster/core";
-
-const DEFAULTS = { evidenceSeconds: 300, actionsPerDay: 6, restoreMaxAgeSeconds: 3_600 } as const;
+import { KEEPER_DEFAULTS } from "../survey/keeper-defaults.ts";
 
 /** Returns the keeper's limits, with defaults for those that the site file omits. */
-export function limitsOf({ keeper }: Site): Readonly<Record<keyof typeof DEFAULTS, number>> {
+export function limitsOf({ keeper }: Site): Readonly<Record<keyof typeof KEEPER_DEFAULTS, number>> {
   return {
-    evidenceSeconds: keeper?.evidenceSeconds ?? DEFAULTS.evidenceSeconds,
-    actionsPerDay: keeper?.actionsPerDay ?? DEFAULTS.actionsPerDay,
-    restoreMaxAgeSeconds: keeper?.restoreMaxAgeSeconds ?? DEFAULTS.restoreMaxAgeSeconds,
+    evidenceSeconds: keeper?.evidenceSeconds ?? KEEPER_DEFAULTS.evidenceSeconds,
+    actionsPerDay: keeper?.actionsPerDay ?? KEEPER_DEFAULTS.actionsPerDay,
+    restoreMaxAgeSeconds: keeper?.restoreMaxAgeSeconds ?? KEEPER_DEFAULTS.restoreMaxAgeSeconds,
   };
 }
 

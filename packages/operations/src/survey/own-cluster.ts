@@ -13,7 +13,7 @@ import type { Evidence } from "./survey.ts";
 const SMALL_PART = 1 / 3;
 const DAY_MS = 86_400_000;
 /** A cluster that has been the only working one for longer than this is in use, however small it is. In ms. */
-const YOUNG_MS = 7 * DAY_MS;
+export const YOUNG_MS: number = 7 * DAY_MS;
 
 export interface Identity {
   /** Undefined if the members have no cluster, or several of which none is likelier. */

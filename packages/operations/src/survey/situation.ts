@@ -8,6 +8,7 @@ import {
   viewDatabase,
   type Voter,
 } from "@ovnha/cluster/core";
+import { clustersOf } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
 import { memberOf } from "../plan/site.ts";
 import { Lineage } from "./lineage.ts";
@@ -173,4 +174,12 @@ export function mayNeedSource(situation: Situation): boolean {
       !isInconsistent(server),
   );
   return listed.length === 0 || usable.length < majorityOf(listed.length);
+}
+
+/** A cluster that began empty within the last days is below this log index. One that ovnha has made is far above it. */
+const NEW_INDEX_MAX = 1_000_000;
+
+/** Whether a cluster in place may have been created by a wiped member. */
+export function mayBeNew({ servers }: Situation): boolean {
+  return [...clustersOf(servers).values()].some((own) => own.every(({ log }) => log.index < NEW_INDEX_MAX));
 }

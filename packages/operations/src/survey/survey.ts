@@ -22,12 +22,16 @@ export interface ClusterFacts {
   readonly written: readonly string[];
 }
 
-/** A file that the plan `plan` has left on the member `at`. For the continuous backup, `plan` is empty. */
+/** A file that the plan `plan` has left on the member `at`. For a backup or a bucket, `plan` is empty. */
 export type UnreadFile = {
   readonly database: DatabaseKey;
   readonly at: string;
   readonly path: string;
   readonly plan: string;
+  /** For the off-site copy: the error, with its remedy. */
+  readonly reason?: string | undefined;
+  /** Recent data is available without it, so a plan only names it among the possible losses. */
+  readonly isDispensable?: boolean | undefined;
 };
 
 export interface Survey {

@@ -1,4 +1,5 @@
 /** Lists the backups in a bucket as catalogue entries. */
+import type { ListedBackup } from "../../catalogue/edge/list.ts";
 import { type CatalogueEntry, continuousEntry, manifestEntry } from "../../catalogue/entry.ts";
 import { mostRecentFirst } from "../../catalogue/order.ts";
 import { type Bucket, type BucketProblem, pathIn } from "../bucket.ts";
@@ -14,6 +15,9 @@ export type BucketContents = {
   readonly problems: readonly BucketProblem[];
 };
 
+/** `backups` has the periodic and emergency backups again, in the form of `listBackups`. */
+export type BucketListing = BucketContents & { readonly backups: readonly ListedBackup[] };
+
 /**
  * Lists the backups in a bucket, with `s3://` paths. It finds missing objects, but only a download finds damaged data.
  * @throws BackupError if the bucket cannot be read
@@ -21,14 +25,19 @@ export type BucketContents = {
 export async function listBucket(
   bucket: Bucket,
   options: { readonly signal?: AbortSignal | undefined } = {},
-): Promise<BucketContents> {
+): Promise<BucketListing> {
   const { signal } = options;
   const entries: CatalogueEntry[] = [];
+  const backups = new Map<string, ListedBackup>();
   const problems: BucketProblem[] = [];
   for (const backup of (await listStoredBackups(bucket, signal)).values()) {
     const { entry, problem } = await readStoredManifest(bucket, backup, signal);
     if (entry === undefined) problems.push(problem);
-    else entries.push(manifestEntry(await readStoredMark(bucket, backup, entry, signal)));
+    else {
+      const { text: _text, ...marked } = await readStoredMark(bucket, backup, entry, signal);
+      backups.set(marked.path, { damagedAt: undefined, sitePath: undefined, ...marked });
+      entries.push(manifestEntry(marked));
+    }
   }
   const read = (segment: Segment): Promise<SegmentRead> => readSegmentState(bucket, segment, signal);
   for (const stream of await listStoredStreams(bucket, "", signal)) {
@@ -36,5 +45,6 @@ export async function listBucket(
     if (state !== undefined) entries.push(continuousEntry({ path: pathIn(bucket, streamKey(stream.name)), state }));
     if (problem !== undefined) problems.push(problem);
   }
-  return { entries: mostRecentFirst(entries, Date.now()), problems };
+  const sorted = mostRecentFirst(entries, Date.now());
+  return { entries: sorted, backups: sorted.flatMap(({ path }) => backups.get(path) ?? []), problems };
 }

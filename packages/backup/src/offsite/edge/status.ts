@@ -26,6 +26,11 @@ export async function readUploadLags(
   return [...(await periodicLags(backups, address, nowMs)), ...(await continuousLags(backups, address, nowMs))];
 }
 
+/** Records why the periodic backups were not uploaded. `uploadBackups` cannot do that if the bucket fails to open. */
+export async function recordUploadError(backups: string, offsite: string, error: string): Promise<void> {
+  await new Ledger(backups, parseBucketAddress(offsite).address).writeStatus({ error });
+}
+
 async function periodicLags(backups: string, address: string, nowMs: number): Promise<UploadLag[]> {
   const ledger = new Ledger(backups, address);
   const manifests = (await uploadableBackups(backups)).map(({ manifest }) => manifest);

@@ -1,6 +1,6 @@
 /** The last good backup of each database, by the manifests in the site's folder. */
-import { listBackups } from "@ovnha/backup";
 import { totalRows } from "@ovnha/backup/core";
+import { entriesIn, hasManifest, isContinuous, listStreams, readUploadLags } from "@ovnha/backup/internal";
 import type { Observation, Site } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
@@ -22,13 +22,16 @@ export async function readBackups(
   if (site.backups === undefined) return [];
   await checkMount(site.backups, signal);
   const ageMaxMs = (site.expected?.backupAgeHours ?? AGE_MAX_HOURS) * HOUR_MS;
-  const good = (await listBackups(site.backups)).backups
-    .filter(({ damagedAt }) => damagedAt === undefined)
-    .map(({ manifest }) => ({ manifest, atMs: Date.parse(manifest.createdAt) }))
+  const entries = await entriesIn(site.backups);
+  const good = entries
+    .filter(hasManifest)
+    .filter(({ trust }) => trust !== "damaged")
+    .map(({ manifest, endMs }) => ({ manifest, atMs: endMs }))
     // A backup from a host with a wrong clock must not count as new for years.
     .filter(({ atMs }) => atMs <= endedMs + HOUR_MS)
     .sort((first, second) => second.atMs - first.atMs);
-  const lagOf = await readStreamLags(site.backups);
+  const lagOf = await readStreamLags(site.backups, entries.filter(isContinuous));
+  const uploads = site.offsite === undefined ? undefined : await readUploadLags(site.backups, site.offsite);
   return databases.flatMap(({ database }) => {
     if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [];
     const [last, ...earlier] = good
@@ -39,7 +42,10 @@ export async function readBackups(
         rows: totalRows(manifest),
         durableRows: totalRows({ ...manifest, rows: withoutLearnedTables(manifest.rows) }),
       }));
-    return [{ database, ageMaxMs, last, earlier, continuous: lagOf?.(database) }];
+    const continuous = lagOf?.(database);
+    // The files of a continuous backup that was turned off have no uploader any more.
+    const offsite = uploads?.filter((one) => one.database === database && (one.kind === "periodic" || continuous));
+    return [{ database, ageMaxMs, last, earlier, continuous, offsite }];
   });
 }
 
@@ -48,7 +54,7 @@ export async function expectsContinuousBackup({ backups }: Site, signal: AbortSi
   if (backups === undefined) return false;
   try {
     await checkMount(backups, signal);
-    return (await readStreamLags(backups)) !== undefined;
+    return (await readStreamLags(backups, await listStreams(backups))) !== undefined;
   } catch {
     return true;
   }

@@ -4,6 +4,7 @@ import { formatDuration, assess, ClusterError, type Site } from "@ovnha/cluster/
 import { canCommit } from "@ovnha/cluster/internal";
 import { withRemedy } from "@ovnha/ovsdb/internal";
 import { withChartBackups } from "../../memory/edge/chart-backups.ts";
+import { withOffsiteBackups } from "../../memory/edge/offsite.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { PlanError } from "../../plan/error.ts";
@@ -14,6 +15,7 @@ import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { planRecovery, type RecoveryOptions, type RecoveryPlan } from "../../planners/recover/plan.ts";
 import { planTakeBack } from "../../planners/recover/take-back.ts";
 import type { RehearsePlanOptions } from "../../rehearse/edge/rehearse-plan.ts";
+import type { OffsiteOptions } from "../../survey/edge/offsite-backups.ts";
 import type { SiteSurveyOptions } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { LIFE_MS, RENEW_MS } from "../../execute/lock/claim.ts";
@@ -25,6 +27,7 @@ import { Examiner } from "./examine.ts";
 
 export type RecoveryRequest = Pick<SiteSurveyOptions, "databases" | "history" | "accepted" | "signal"> &
   Pick<RecoveryOptions, "stopped" | "accept" | "northboundFirst" | "resynchronized"> &
+  Pick<OffsiteOptions, "env"> &
   Pick<RehearsePlanOptions, "variationsMax"> & {
     /** An absolute folder on this machine for the journals and the memory of this site. `stateFolder(site)` is that of `ovnha`. */
     readonly stateFolder: string;
@@ -66,8 +69,8 @@ export async function prepareRecovery(site: Site, request: RecoveryRequest): Pro
     accepted: [...(request.accepted ?? []), ...known.accepted],
   };
   // Only the survey gets these directories, so that no new backup is written there.
-  const withChart = undo === false ? await withChartBackups(site, request) : site;
-  const searched = await withRescuedBackups(withChart, stateFolder);
+  const withRemote = undo === false ? await withOffsiteBackups(await withChartBackups(site, request), request) : site;
+  const searched = await withRescuedBackups(withRemote, stateFolder);
   const look = (): Promise<[Survey, UnderWay[]]> =>
     Promise.all([
       surveyRecovery(searched, { ...request, ...remembered, databases, workFolder, records: own && [own] }),

@@ -1,6 +1,6 @@
 /** Measures the continuous backup's lag from its state files, so that a dead process shows as a growing lag. */
 import { stat } from "node:fs/promises";
-import { listStreams } from "@ovnha/backup/internal";
+import type { ContinuousEntry } from "@ovnha/backup/internal";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { stopMarkerIn, streamDirectoryIn } from "../continuous-backup.ts";
 
@@ -13,8 +13,10 @@ export type StreamLags = (database: string) => BackupSample["continuous"];
  * Returns the lag of each database, or undefined if no continuous backup is expected in this backup directory. The chart sets
  * `OVNHA_EXPECT_CONTINUOUS_BACKUP=1`, so that a container that has never started is reported too.
  */
-export async function readStreamLags(backups: string): Promise<StreamLags | undefined> {
-  const streams = await listStreams(backups);
+export async function readStreamLags(
+  backups: string,
+  streams: readonly ContinuousEntry[],
+): Promise<StreamLags | undefined> {
   const nowMs = Date.now();
   const states = streams.map(({ state }) => state).filter(({ currentMs }) => currentMs <= nowMs + CLOCK_SKEW_MS);
   const stoppedMs = await modifiedMs(stopMarkerIn(backups));

@@ -10,7 +10,9 @@ import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { outlineRecovery } from "../../planners/recover/plan.ts";
 import { surveyHosts } from "../../survey/edge/hosts.ts";
+import { OffsiteBackups } from "../../survey/edge/offsite-backups.ts";
 import { placesOf } from "../../survey/edge/places.ts";
+import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
@@ -76,9 +78,9 @@ export class KeeperExaminer {
 
   /** Adds what only whole files show, such as the rows of a second cluster. Each file is read once, and again before an action. */
   async addFiles(site: Site, facts: Facts): Promise<Facts> {
-    const { signal, stateFolder } = this.#options;
+    const { signal } = this.#options;
     const { hosts } = facts;
-    this.#files ??= new SiteFiles(placesOf(await withRescuedBackups(site, stateFolder), undefined, signal));
+    this.#files ??= new SiteFiles(placesOf(await this.#withBackups(site), undefined, signal));
     const counted =
       hosts === undefined
         ? { rows: await this.#files.countSplit(facts) }
@@ -90,10 +92,10 @@ export class KeeperExaminer {
 
   /** Reads everything again just before an action. `isUrgent`: one sample is enough, because the action rests on files alone. */
   async survey(site: Site, workFolder: string, isUrgent: boolean): Promise<Facts & Survey> {
-    const { signal, stateFolder } = this.#options;
+    const { signal } = this.#options;
     const history = this.#history;
     const options = { history, accepted: await this.#memory(site).acceptedClusters(), workFolder, signal };
-    const searched = await withRescuedBackups(site, stateFolder);
+    const searched = await this.#withBackups(site);
     const survey = await (isUrgent
       ? surveySite(searched, { ...options, hostsOnly: true })
       : surveyRecovery(searched, options));
@@ -117,6 +119,13 @@ export class KeeperExaminer {
     } as const;
     using examiner = new Examiner(site, forwarded(options));
     return await examiner.judge(sample);
+  }
+
+  async #withBackups(site: Site): Promise<SearchedSite> {
+    const { signal, stateFolder } = this.#options;
+    const searched = await withRescuedBackups(site, stateFolder);
+    if (site.offsite === undefined || stateFolder === undefined) return searched;
+    return { ...searched, bucket: new OffsiteBackups(site.offsite, "keeper", { stateFolder, signal }) };
   }
 
   #memory(site: Site): KeeperMemory {

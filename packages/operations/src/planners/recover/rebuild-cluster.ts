@@ -16,6 +16,7 @@ import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
+import type { UnreadFile } from "../../survey/survey.ts";
 import { unknownServerIds } from "../../survey/unknown-servers.ts";
 import type { Decision } from "../../steps/decision.ts";
 
@@ -32,8 +33,9 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
   const repairs = present.map((repair) => guardNewerFile(situation, mustBeKnown(situation, repair), lastIndex));
   const strangers = strangersOf(situation);
   const missed = missedFiles(situation, source);
+  const needed = missed.filter(({ isDispensable }) => isDispensable !== true);
   const open = [
-    ...(missed.length === 0 || options.accept?.includes("NEWER_FILE") === true ? [] : [askAboutUnread(missed)]),
+    ...(needed.length === 0 || options.accept?.includes("NEWER_FILE") === true ? [] : [askAboutUnread(needed)]),
     ...repairs.flatMap(({ question }) => question ?? []),
     ...strangers.filter((line) => !stopped.includes(line.address) || isHeard(situation, line)).map(askAboutStranger),
   ];
@@ -57,7 +59,7 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
     proved: members.map(({ name }) => name),
     losses: [
       ...(restore === undefined ? lossesOf(situation, source, unread) : [restoreLoss(restore)]),
-      ...missed.map((file) => `any newer writes in ${file}`),
+      ...missed.map((file) => `any newer writes in ${placeOf(file)}`),
       ...("takenMs" in source ? (source.passedOver ?? []) : []).map(
         (newer) => `the writes in a newer backup that is unusable (${newer})`,
       ),
@@ -84,23 +86,29 @@ function restoreLoss(plan: string): string {
   return `the data from before the interrupted restore ${plan} (to get it back instead, run \`ovnha recover --undo\`)`;
 }
 
-/** Returns the set-aside and continuous backup files that could not be read, and that may be newer than the source. */
-function missedFiles({ key, options }: Situation, source: Server | SourceFacts | undefined): string[] {
+/** Returns the set-aside files and the backups that could not be read, and that may be newer than the source. */
+function missedFiles({ key, options }: Situation, source: Server | SourceFacts | undefined): UnreadFile[] {
   const unfinished = unfinishedRecords(options.hosts?.records ?? []).map(({ plan }) => plan);
   const isInUse = source !== undefined && !("takenMs" in source);
-  return (options.unread ?? [])
-    .filter(({ database, plan }) => database === key && (!isInUse || unfinished.includes(plan)))
-    .map(({ at, path }) => (at === HERE ? path : `${at}:${path}`));
+  return (options.unread ?? []).filter(
+    ({ database, plan, isDispensable }) => database === key && (!isInUse || isDispensable || unfinished.includes(plan)),
+  );
 }
 
-function askAboutUnread(files: readonly string[]): PlanFinding {
+function placeOf({ at, path }: UnreadFile): string {
+  return at === HERE ? path : `${at}:${path}`;
+}
+
+const CHECK_FILE =
+  "check the file, its permissions and its host. Also check that $TMPDIR on this machine has room for twice the file's size";
+
+function askAboutUnread(files: readonly UnreadFile[]): PlanFinding {
+  const remedies = new Set(files.map(({ reason = CHECK_FILE }) => reason));
+  const what = files.some(({ reason }) => reason !== undefined) ? "that data" : "the file";
   return {
     code: "NO_FILE",
-    text: `cannot read ${files.join(", ")}, which may have the most recent data`,
-    remedy:
-      "check the file, its permissions and its host. " +
-      "Also check that $TMPDIR on this machine has room for twice the file's size. " +
-      "To recover without the file, add --accept newer-file",
+    text: `cannot read ${files.map(placeOf).join(", ")}, which may have the most recent data`,
+    remedy: `${[...remedies].join(". ")}. To recover without ${what}, add --accept newer-file`,
     flags: ["--accept", "newer-file"],
   };
 }

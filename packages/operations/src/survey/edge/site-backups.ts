@@ -4,10 +4,15 @@ import { byCluster, hasManifest, isContinuous, readableEntries, withPredecessors
 import type { Site } from "@ovnha/cluster/core";
 import { sharesAddress } from "../server.ts";
 import type { Situation } from "../situation.ts";
+import type { OffsiteBackups } from "./offsite-backups.ts";
 import { addressesBeside } from "./source.ts";
 
-/** If `backups` was replaced with a keeper's emergency directory, `configuredBackups` is the directory of the site file. */
-export type SearchedSite = Site & { readonly configuredBackups?: string | undefined };
+export type SearchedSite = Site & {
+  /** The directory of the site file, if `backups` was replaced with another, such as a keeper's emergency directory. */
+  readonly configuredBackups?: string | undefined;
+  /** Set if a survey may download from the off-site copy. */
+  readonly bucket?: OffsiteBackups | undefined;
+};
 
 /** The backups of one database, the most recent data first. */
 export type SiteBackups = {
@@ -17,8 +22,8 @@ export type SiteBackups = {
 };
 
 /** Returns the directories in which a site's backups are looked for. */
-export function backupDirectories({ backups, configuredBackups }: SearchedSite): string[] {
-  return [...new Set([configuredBackups, backups])].filter((directory) => directory !== undefined);
+export function backupDirectories({ backups, configuredBackups, bucket }: SearchedSite): string[] {
+  return [...new Set([configuredBackups, backups, bucket?.directory])].filter((directory) => directory !== undefined);
 }
 
 /**

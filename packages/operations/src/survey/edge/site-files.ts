@@ -10,13 +10,15 @@ import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
+import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
-import { mayNeedSource, type Situation, situationsOf } from "../situation.ts";
+import { mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
 import type { ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
 import { filesAheadOfMembers, filesOfOtherCluster, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
+import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
 import type { Places } from "./places.ts";
-import { siteBackups } from "./site-backups.ts";
+import { type SearchedSite, siteBackups } from "./site-backups.ts";
 import { asideFiles, handMadeOf, otherBackup, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
@@ -37,6 +39,33 @@ export class SiteFiles {
 
   /** Returns the survey with the rows of rival clusters, and with the files from which a lost cluster could be made. */
   async add(survey: Survey): Promise<Survey> {
+    const local = await this.#addLocal(survey);
+    const bucket = this.#bucket;
+    if (bucket === undefined) return local;
+    const hasNewFiles = await bucket.fetch(await this.#offsiteRequests(local));
+    if (hasNewFiles) {
+      this.#backups.clear();
+      this.#continuous.clear();
+    }
+    const complete = hasNewFiles ? await this.#addLocal(survey) : local;
+    return { ...complete, unread: [...(complete.unread ?? []), ...bucket.unread] };
+  }
+
+  get #bucket(): OffsiteBackups | undefined {
+    return (this.#places.site as SearchedSite).bucket;
+  }
+
+  async #offsiteRequests(survey: Survey): Promise<OffsiteRequest[]> {
+    const { site } = this.#places;
+    const requests: OffsiteRequest[] = [];
+    for (const situation of situationsOf(site, survey.observation, survey)) {
+      const need = offsiteNeed(site, situation, (await siteBackups(site, situation)).own, Date.now());
+      if (need !== undefined) requests.push({ situation, need });
+    }
+    return requests;
+  }
+
+  async #addLocal(survey: Survey): Promise<Survey> {
     const { site } = this.#places;
     for (const situation of situationsOf(site, survey.observation, survey))
       await this.#readRivals(situation, survey.hosts);
@@ -78,15 +107,22 @@ export class SiteFiles {
     return found;
   }
 
-  async #usableBackups(situation: Situation): Promise<{ continuous: ContinuousEntry[]; backups: ManifestEntry[] }> {
-    const usable = withoutRolledBack((await siteBackups(this.#places.site, situation)).own);
+  async #usableBackups(
+    situation: Situation,
+    ignoredClusters: readonly string[] = [],
+  ): Promise<{ continuous: ContinuousEntry[]; backups: ManifestEntry[] }> {
+    const usable = withoutRolledBack((await siteBackups(this.#places.site, situation)).own).filter(
+      ({ clusterId = "" }) => !ignoredClusters.includes(clusterId),
+    );
     return { continuous: continuousFiles(usable, Date.now()), backups: periodicBackups(usable, Date.now()) };
   }
 
   async #readRivals(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const { key, servers, clusterId = "", lineage } = situation;
     const present = [...clustersOf(servers).keys()];
-    const { continuous, backups } = await this.#usableBackups(situation);
+    // A backup host that was wiped too backs up whichever cluster it finds, and that must not hide the cluster in the bucket.
+    const ignored = this.#bucket?.hasDownloaded(situation.database) === true ? present : [];
+    const { continuous, backups } = await this.#usableBackups(situation, ignored);
     const backup = otherBackup(backups, situation);
     const followed = filesOfOtherCluster(continuous, backups, situation);
     const isAlone = present.every((id) => id === clusterId);
@@ -187,12 +223,4 @@ export class SiteFiles {
         this.#counted.set(name, await readCluster(this.#places.host(source.at), key, source, undefined));
     }
   }
-}
-
-/** A cluster that began empty within the last days is below this log index. One that ovnha has made is far above it. */
-const NEW_INDEX_MAX = 1_000_000;
-
-/** Whether a cluster in place may have been created by a wiped member. */
-function mayBeNew({ servers }: Situation): boolean {
-  return [...clustersOf(servers).values()].some((own) => own.every(({ log }) => log.index < NEW_INDEX_MAX));
 }

@@ -1,0 +1,141 @@
+/** Adds the site's bucket to the backups of a survey. It downloads only what the members and the local backups lack. */
+import { type Bucket, type CatalogueEntry, downloadBucket, openBucket } from "@ovnha/backup";
+import { copyPathOf, entriesIn, isContinuous, problemsHidingData, removeBackup } from "@ovnha/backup/internal";
+import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import type { OffsiteNeed } from "../offsite-need.ts";
+import { YOUNG_MS } from "../own-cluster.ts";
+import type { Situation } from "../situation.ts";
+import type { UnreadFile } from "../survey.ts";
+import { isAheadOfMembers } from "./spares.ts";
+
+export type OffsiteOptions = {
+  /** The downloads go into a subdirectory of this directory. */
+  readonly stateFolder: string;
+  /** The `AWS_*` variables for the off-site copy. Default: `process.env`. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Called after a download, and with the reason if the bucket or one of its backups cannot be read. */
+  readonly onNote?: ((text: string) => void) | undefined;
+};
+
+export type OffsiteRequest = { readonly situation: Situation; readonly need: OffsiteNeed };
+
+/** A bucket that takes longer to answer its first request is skipped, unless an operator's recovery depends on it. */
+const PROBE_MS = 4_000;
+/** A keeper tries an unreadable bucket again after this time. */
+const RETRY_MS = 30_000;
+
+/** The bucket of one survey. A keeper contacts it only when it has no other source. */
+export class OffsiteBackups {
+  readonly #address: string;
+  readonly #options: OffsiteOptions;
+  /** Undefined for a keeper. An operator's probe runs while the members are sampled, so a dead bucket adds little time. */
+  readonly #earlyProbe: Promise<void> | undefined;
+  readonly #handled = new Map<DatabaseKey, OffsiteNeed>();
+  readonly #unread = new Map<DatabaseKey, UnreadFile[]>();
+  readonly #downloaded: CatalogueEntry[] = [];
+  #retryAtMs = 0;
+
+  constructor(address: string, user: "operator" | "keeper", options: OffsiteOptions) {
+    this.#address = address;
+    this.#options = options;
+    this.#earlyProbe = user === "operator" ? this.#probe() : undefined;
+    this.#earlyProbe?.catch(() => {});
+  }
+
+  /** The backup directory with the downloads, once there are any. */
+  get directory(): string | undefined {
+    return this.#downloaded.length === 0 ? undefined : copyPathOf(this.#address, this.#options.stateFolder);
+  }
+
+  /** The bucket, or those of its backups, that could not be read and may have more recent data. */
+  get unread(): UnreadFile[] {
+    return [...this.#unread.values()].flat();
+  }
+
+  hasDownloaded(database: string): boolean {
+    return this.#downloaded.some((entry) => entry.database === database);
+  }
+
+  /** Downloads what has not been asked for before, and returns whether there are new files. Failures go to `unread`. */
+  async fetch(requests: readonly OffsiteRequest[]): Promise<boolean> {
+    const open = requests.filter((request) => this.#isOpen(request));
+    if (open.length === 0) return false;
+    for (const { situation, need } of open) this.#handled.set(situation.key, need);
+    const isVital = this.#earlyProbe !== undefined && open.some(({ need }) => need === "source");
+    try {
+      if (!isVital) await (this.#earlyProbe ?? this.#probe());
+      return await this.#download(open);
+    } catch (error) {
+      if (this.#options.signal?.aborted === true) throw error;
+      const { message } = error as Error;
+      for (const request of open) this.#setUnread(request, [{ path: this.#address, message }]);
+      if (!isVital) this.#options.onNote?.(`warning: the off-site copy was not checked for lost data: ${message}`);
+      return false;
+    } finally {
+      this.#retryAtMs = performance.now() + RETRY_MS;
+    }
+  }
+
+  #isOpen({ situation: { key, database, servers }, need }: OffsiteRequest): boolean {
+    const isNew = this.#handled.get(key) !== need && !this.hasDownloaded(database);
+    if (this.#earlyProbe !== undefined) return isNew;
+    // A keeper restores nothing while a member's disk is unknown.
+    if (need !== "source" || servers.some(({ disk }) => disk === undefined)) return false;
+    return isNew || (!this.hasDownloaded(database) && performance.now() >= this.#retryAtMs);
+  }
+
+  #open(): Bucket {
+    return openBucket(this.#address, { env: this.#options.env });
+  }
+
+  async #probe(): Promise<void> {
+    const { signal } = this.#options;
+    const deadline = AbortSignal.timeout(PROBE_MS);
+    try {
+      const limited = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
+      for await (const _object of this.#open().list("", limited)) break;
+    } catch (cause) {
+      if (!deadline.aborted) throw cause;
+      const message = `${this.#address} did not answer within ${PROBE_MS / 1_000} s. Check the endpoint and the network`;
+      throw new Error(message, { cause });
+    }
+  }
+
+  async #download(requests: readonly OffsiteRequest[]): Promise<boolean> {
+    const { stateFolder, signal, onNote } = this.#options;
+    const into = copyPathOf(this.#address, stateFolder);
+    const filter = (entry: CatalogueEntry): boolean => requests.some((request) => isUseful(entry, request));
+    const { entries, problems } = await downloadBucket(this.#open(), { into, filter, siteCopies: true, signal });
+    for (const request of requests) {
+      const own = problemsHidingData(problems, entries).filter((one) => one.database === request.situation.database);
+      this.#setUnread(request, own);
+      if (request.need !== "source") for (const { message } of own) onNote?.(`warning: ${message}`);
+    }
+    if (entries.length === 0) return false;
+    const current = [...this.#downloaded, ...entries].map(({ path }) => path);
+    for (const { path } of await entriesIn(into)) if (!current.includes(path)) await removeBackup(path);
+    this.#downloaded.push(...entries);
+    onNote?.(`note: downloaded the most recent backups from ${this.#address}`);
+    return true;
+  }
+
+  #setUnread({ situation, need }: OffsiteRequest, problems: readonly { path: string; message: string }[]): void {
+    const common = { database: situation.key, at: HERE, plan: "", isDispensable: need === "newer data" };
+    const files = problems.map(({ path, message }) => ({ ...common, path, reason: message }));
+    this.#unread.set(situation.key, files);
+  }
+}
+
+/** Returns whether a backup in the bucket could change the recovery of a database. */
+function isUseful(entry: CatalogueEntry, { situation, need }: OffsiteRequest): boolean {
+  const { database, clusterId = "", index = 0, endMs } = entry;
+  if (database !== situation.database) return false;
+  const local = (situation.options.backups ?? []).filter((file) => file.cid === clusterId && !file.problems.length);
+  if (local.some((file) => (file.index ?? 0) >= index && (file.isContinuous || !isContinuous(entry)))) return false;
+  const family = situation.lineage.generations(situation.clusterId ?? "");
+  if (family.includes(clusterId)) return need !== "identity" && isAheadOfMembers(situation, family, clusterId, index);
+  if (situation.servers.some((server) => server.clusterId === clusterId)) return false;
+  // A cluster counts as replaced only if its successor is young, and was bootstrapped soon after the last backup.
+  return need === "source" || endMs > Date.now() - 2 * YOUNG_MS;
+}
