@@ -4,7 +4,7 @@ import type { CommandContext, CommandEntry } from "./command.ts";
 import { COMMANDS } from "./commands.ts";
 import { addKubernetesOptions, withoutKubernetesValues } from "./site/kubernetes.ts";
 import type { SiteFlags } from "./site/options.ts";
-import { explainError } from "./terminal/errors.ts";
+import { explainError, UsageError } from "./terminal/errors.ts";
 import { EXIT, EXIT_CODES_HELP } from "./terminal/exit.ts";
 import { printJson } from "./terminal/json.ts";
 import type { Terminal } from "./terminal/terminal.ts";
@@ -88,6 +88,7 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
     const program = await createProgram({ terminal, end, rest }, path);
     program.hook("preAction", (_program, command) => {
       flags = command.opts<SiteFlags>();
+      if (path[0] === "file") refuseBucket(command.args);
     });
     await program.parseAsync(args, { from: "user" });
     return code ?? (terminal.signal.aborted ? EXIT.interrupted : EXIT.good);
@@ -103,6 +104,13 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
     terminal.progress.clear();
     terminal.progress.setWork?.(undefined);
   }
+}
+
+function refuseBucket(args: readonly string[]): void {
+  if (args.some((arg) => arg.startsWith("s3://")))
+    throw new UsageError(
+      "this command reads only local files. Download the backup first: https://github.com/ovnha/ovnha/blob/main/docs/design/offsite.md#restore-without-ovnha",
+    );
 }
 
 async function report(error: unknown, isJson: boolean, flags: SiteFlags, terminal: Terminal): Promise<number> {

@@ -1,6 +1,6 @@
 /** The continuous backup in the output of `ovnha backup list`. */
 import { relative } from "node:path";
-import { type ContinuousEntry, uncoveredPeriods } from "@ovnha/backup/internal";
+import { type ContinuousEntry, isBucketAddress, uncoveredPeriods } from "@ovnha/backup/internal";
 import type { Terminal } from "../terminal/terminal.ts";
 import { duration, print, size } from "../terminal/text.ts";
 
@@ -14,7 +14,7 @@ export function printContinuous(terminal: Terminal, directory: string, streams: 
   const { out } = terminal;
   out("Continuous backup files (newest first for each database):\n");
   for (const { path, database, state, trust, problem } of streams) {
-    out(`${relative(directory, path)}\n`);
+    out(`${isBucketAddress(path) ? path : relative(directory, path)}\n`);
     if (trust === "damaged") {
       out("  DAMAGED\n");
       continue;

@@ -1,7 +1,8 @@
 /** `ovnha backup list`: the backups of a folder, by their manifests, and those without one. */
 import { relative } from "node:path";
-import { searchBackups } from "@ovnha/backup";
+import { type FoundBackups, listBucket, searchBackups } from "@ovnha/backup";
 import { totalRows } from "@ovnha/backup/core";
+import { continuousFiles, isBucketAddress } from "@ovnha/backup/internal";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -11,6 +12,7 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print, size, table } from "../terminal/text.ts";
+import { openAddress } from "./bucket.ts";
 import { backupFolder } from "./folder.ts";
 import { printContinuous } from "./list-continuous.ts";
 
@@ -23,13 +25,16 @@ To verify the backups now, run "ovnha backup verify".`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[dir]", 'a directory or an archive (default: "backups" in the site file)')
+    .argument("[dir]", 'a directory, archive or s3:// address (default: "backups" in the site file)')
     .option("--site <file>", "the site file")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (given: string | undefined, { json, site }: { readonly json?: boolean; readonly site?: string }) => {
       const folder = await backupFolder(given, terminal, site);
-      const found = await searchBackups(folder, { signal: terminal.signal });
+      const isBucket = isBucketAddress(folder);
+      const found = isBucket
+        ? await searchBucket(folder, terminal)
+        : await searchBackups(folder, { signal: terminal.signal });
       const unusable = found.broken.length + found.backups.filter(({ damagedAt }) => damagedAt !== undefined).length;
       end(unusable === 0 ? EXIT.good : EXIT.warning);
       if (json === true) return printJson(terminal, { folder, ...found });
@@ -43,7 +48,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         manifest.cluster?.cid.slice(0, 8) ?? "-",
         String(manifest.cluster?.index ?? "-"),
         damagedAt === undefined ? (verified?.level ?? "no") : "DAMAGED",
-        relative(folder, path),
+        isBucket ? path : relative(folder, path),
       ]);
       if (rows.length > 0) {
         const total = count(rows.length + found.broken.length, "backup");
@@ -59,13 +64,27 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         terminal.err(
           `note: ${path} is left over from an interrupted backup. \`ovnha backup rotate\` deletes such files once they are a day old\n`,
         );
-      // `backup take` leaves the backup of a newly bootstrapped cluster unverified, and `backup verify` could mark it as good.
       if (found.backups.some(({ verified, damagedAt }) => verified === undefined && damagedAt === undefined)) {
         const doctor = completeCommand("ovnha doctor", flags);
         print(terminal, `\nAn unverified backup may come from a cluster that has lost data. To check:\n  ${doctor}\n`);
       } else if (rows.length > 0 || found.continuous !== undefined)
         print(terminal, `\nTo verify the backups now:\n  ovnha backup verify ${quoted(folder)}\n`);
     });
+}
+
+/** Lists a bucket in the form of a directory, without downloading any data. */
+async function searchBucket(address: string, terminal: Terminal): Promise<FoundBackups> {
+  const { bucket } = await openAddress(address, terminal);
+  const { entries, backups, problems } = await listBucket(bucket, { signal: terminal.signal });
+  const isWanted = ({ path }: { readonly path: string }): boolean => !relative(address, path).startsWith("..");
+  const continuous = continuousFiles(entries.filter(isWanted), Date.now());
+  return {
+    backups: backups.filter(isWanted),
+    broken: problems.filter(isWanted).map(({ path, message }) => ({ path, problem: message })),
+    debris: [],
+    handMade: [],
+    ...(continuous.length > 0 && { continuous }),
+  };
 }
 
 function printHandMade(terminal: Terminal, files: readonly FoundDatabase[]): void {

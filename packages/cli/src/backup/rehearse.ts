@@ -7,7 +7,7 @@ import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, duration, print, table } from "../terminal/text.ts";
 import { chosenBackups } from "./folder.ts";
-import { withInput } from "./input.ts";
+import { Inputs } from "./input.ts";
 import { exitOfReports, printReport } from "./report.ts";
 
 type Flags = { readonly site?: string; readonly json?: boolean };
@@ -27,38 +27,42 @@ const STEPS: { readonly [name in RehearsalStep["name"]]: string } = {
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   command
-    .argument("[backups...]", "backup files, or a directory, archive or - (tests the newest complete set)")
+    .argument(
+      "[backups...]",
+      "backup files, or a directory, archive, s3:// address or - (tests the newest complete set)",
+    )
     .option("--site <file>", "the site file, for the default backup directory")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (paths: readonly string[], { json, site }: Flags) => {
-      const rehearsals: Rehearsal[] = [];
-      using input = await withInput(paths, terminal);
-      const { paths: chosen, passedOver } = await chosenBackups(
-        input.paths,
-        "newest",
-        terminal,
-        site === undefined ? {} : { site },
-      );
-      for (const path of chosen) {
-        terminal.progress.show(`${path}: verify the backup`);
-        const rehearsal = await rehearse(path, {
-          record: true,
-          acceptLowMemory: terminal.environment["OVNHA_ACCEPT_LOW_MEMORY"] === "1",
-          signal: terminal.signal,
-          onStep: (step) => terminal.progress.show(`${path}: ${STEPS[step]}`),
-        });
-        terminal.progress.clear();
-        rehearsals.push(rehearsal);
-        if (json !== true) printRehearsal(terminal, rehearsal);
-      }
-      const ok = passedOver.length === 0 && rehearsals.every((rehearsal) => rehearsal.ok);
-      const isRestored = rehearsals.every(({ server }) => server !== undefined);
-      if (!isRestored) terminal.onOutcome?.("only-verified");
-      const failure = passedOver.length > 0 ? EXIT.warning : exitOfReports(rehearsals.map(({ report }) => report));
-      end(ok ? (isRestored ? EXIT.good : EXIT.unknown) : failure);
-      if (json === true) printJson(terminal, { ok, rehearsals, passedOver });
+    .action(async (paths: readonly string[], flags: Flags) =>
+      end(await Inputs.use(terminal, (inputs) => run(paths, flags, inputs))),
+    );
+}
+
+async function run(paths: readonly string[], { json, site }: Flags, inputs: Inputs): Promise<number> {
+  const { terminal } = inputs;
+  const rehearsals: Rehearsal[] = [];
+  const places = await inputs.fetch(paths);
+  const choice = await chosenBackups(places, "newest", terminal, site === undefined ? {} : { site });
+  const passedOver = [...choice.passedOver, ...inputs.problems.map(({ message }) => message)];
+  for (const path of choice.paths) {
+    terminal.progress.show(`${path}: verify the backup`);
+    const rehearsal = await rehearse(path, {
+      record: true,
+      acceptLowMemory: terminal.environment["OVNHA_ACCEPT_LOW_MEMORY"] === "1",
+      signal: terminal.signal,
+      onStep: (step) => terminal.progress.show(`${path}: ${STEPS[step]}`),
     });
+    terminal.progress.clear();
+    rehearsals.push(rehearsal);
+    if (json !== true) printRehearsal(terminal, rehearsal);
+  }
+  const ok = passedOver.length === 0 && rehearsals.every((rehearsal) => rehearsal.ok);
+  const isRestored = rehearsals.every(({ server }) => server !== undefined);
+  if (!isRestored) terminal.onOutcome?.("only-verified");
+  const failure = passedOver.length > 0 ? EXIT.warning : exitOfReports(rehearsals.map(({ report }) => report));
+  if (json === true) printJson(terminal, { ok, rehearsals, passedOver });
+  return ok ? (isRestored ? EXIT.good : EXIT.unknown) : failure;
 }
 
 /** Each backup gets its own conclusion, which is printed as soon as its test ends. */

@@ -1,6 +1,8 @@
 /** `ovnha backup rotate`: removes backups that no rule keeps. */
-import { rotate, type Rotated } from "@ovnha/backup";
+import { BackupError, openBucket, rotate, rotateBucket, type Rotated } from "@ovnha/backup";
 import type { RotationPolicy } from "@ovnha/backup/core";
+import { isBucketAddress } from "@ovnha/backup/internal";
+import { findSite, readSite } from "@ovnha/cluster";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";
 import { bytes, integer, time } from "../terminal/arguments.ts";
@@ -12,6 +14,7 @@ import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
+import { offsiteOf } from "./upload.ts";
 
 type Flags = ConfirmFlags &
   RiskFlags & { readonly site?: string; readonly keep?: RotationPolicy; readonly json?: boolean };
@@ -20,6 +23,7 @@ const HELP = `
 Rules: last=N, hourly=N, daily=N, weekly=N, monthly=N, yearly=N, within=DURATION
 and size=SIZE. A backup is kept if any rule selects it, up to SIZE in total.
 Each database's newest backup and last verified backup are always kept.
+The same rules are applied to the site's "offsite" bucket.
 
 Example: ovnha backup rotate /backup --keep daily=7,weekly=4,monthly=12`;
 
@@ -32,34 +36,75 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
   )
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (given: string | undefined, flags: Flags) => {
-      if (flags.keep === undefined)
-        throw new UsageError("--keep is missing; give at least one rule, such as --keep daily=7,weekly=4");
-      const folder = await backupFolder(given, terminal, flags.site);
-      const allowUnverified = flags.accept?.includes("unverified") === true;
-      const options = { folder, policy: { ...flags.keep, allowUnverified }, signal: terminal.signal };
-      const plan = await rotate({ ...options, dryRun: true });
-      const isJson = flags.json === true;
-      if (!isJson) printPlan(terminal, plan);
-      if (plan.files.length === 0 && plan.debris.length === 0) {
-        if (isJson) printJson(terminal, plan);
-        return end(EXIT.good);
-      }
-      const declined = await confirm(
-        terminal,
-        flags,
-        `Delete ${count(plan.files.length + plan.debris.length, "file")}?`,
-        (to) => printPlan(to, plan),
-      );
-      if (declined !== undefined) {
-        if (isJson) printJson(terminal, plan);
-        return end(declined);
-      }
-      const done = await rotate({ ...options, dryRun: false });
-      if (isJson) printJson(terminal, done);
-      else print(terminal, `${resultText(done)}\n`);
-      end(EXIT.good);
-    });
+    .action(async (given: string | undefined, flags: Flags) => end(await run(given, flags, terminal)));
+}
+
+async function run(given: string | undefined, flags: Flags, terminal: Terminal): Promise<number> {
+  if (flags.keep === undefined)
+    throw new UsageError("--keep is missing; give at least one rule, such as --keep daily=7,weekly=4");
+  const folder = await backupFolder(given, terminal, flags.site);
+  if (isBucketAddress(folder))
+    throw new UsageError(
+      'a bucket is rotated together with its backup directory. Set "offsite" in the site file, and omit the address',
+    );
+  const allowUnverified = flags.accept?.includes("unverified") === true;
+  const options = { folder, policy: { ...flags.keep, allowUnverified }, signal: terminal.signal };
+  const address = await bucketOf(folder, flags, terminal);
+  const rotateBoth = async (dryRun: boolean): Promise<Rotation> => ({
+    ...(await rotate({ ...options, dryRun })),
+    offsite: address === undefined ? undefined : await rotateOffsite(address, { ...options, dryRun }, terminal),
+  });
+  const isJson = flags.json === true;
+  const finish = (result: Rotation, code: number = EXIT.good): number => {
+    const { error, warnings = [] } = result.offsite ?? {};
+    if (isJson) printJson(terminal, result);
+    for (const text of error === undefined ? warnings : [error]) terminal.err(`warning: ${text}\n`);
+    return code === EXIT.good && error !== undefined ? EXIT.warning : code;
+  };
+
+  const plan = await rotateBoth(true);
+  if (!isJson) printPlan(terminal, plan);
+  const files = plan.files.length + plan.debris.length + (plan.offsite?.files.length ?? 0);
+  if (files === 0) return finish(plan);
+  const declined = await confirm(terminal, flags, `Delete ${count(files, "file")}?`, (to) => printPlan(to, plan));
+  if (declined !== undefined) return finish(plan, declined);
+  // Nothing is deleted from a bucket whose plan could not be shown.
+  const done =
+    plan.offsite?.error === undefined
+      ? await rotateBoth(false)
+      : { ...(await rotate({ ...options, dryRun: false })), offsite: plan.offsite };
+  if (!isJson) print(terminal, `${resultText(done)}\n`);
+  if (!isJson && done.offsite?.files.length)
+    print(terminal, `Deleted ${count(done.offsite.files.length, "file")} from ${address}.\n`);
+  return finish(done);
+}
+
+type OffsiteRotation = {
+  readonly address: string;
+  readonly files: readonly string[];
+  readonly warnings: readonly string[];
+  readonly error?: string;
+};
+type Rotation = Rotated & { readonly offsite: OffsiteRotation | undefined };
+
+/** A directory that was named on the command line is rotated even if the site file is invalid. */
+async function bucketOf(folder: string, { site }: Flags, { environment }: Terminal): Promise<string | undefined> {
+  const reading = site === undefined ? findSite(environment) : readSite(site);
+  return offsiteOf(await reading.catch(() => undefined), folder);
+}
+
+/** A failure is returned, because a dead bucket must not let the local disk fill up. */
+async function rotateOffsite(
+  address: string,
+  options: Parameters<typeof rotateBucket>[1],
+  { environment: env, signal }: Terminal,
+): Promise<OffsiteRotation> {
+  try {
+    return { address, ...(await rotateBucket(openBucket(address, { env }), options)) };
+  } catch (error) {
+    if (!(error instanceof BackupError) || signal.aborted) throw error;
+    return { address, files: [], warnings: [], error: `the off-site copy was not rotated: ${error.message}` };
+  }
 }
 
 const COUNTS = ["last", "hourly", "daily", "weekly", "monthly", "yearly"];
@@ -78,7 +123,7 @@ function readRules(text: string): RotationPolicy {
   return rules;
 }
 
-function printPlan(terminal: Terminal, plan: Rotated): void {
+function printPlan(terminal: Terminal, plan: Rotation): void {
   const row = (createdMs: number, length: number, what: string): string[] => [
     new Date(createdMs).toISOString().slice(0, 19).replace("T", " "),
     size(length),
@@ -92,6 +137,8 @@ function printPlan(terminal: Terminal, plan: Rotated): void {
   if (plan.debris.length > 0)
     print(terminal, `Interrupted backups left ${count(plan.debris.length, "file")} to delete.\n`);
   if (rows.length > 0) terminal.out(table(terminal, ["taken", "size", "action"], rows));
+  if (plan.offsite?.files.length)
+    print(terminal, `${count(plan.offsite.files.length, "file")} to delete from ${plan.offsite.address}.\n`);
   for (const { path, problem } of plan.broken)
     terminal.err(`warning: skipping an unusable backup: ${path}: ${problem}\n`);
 }

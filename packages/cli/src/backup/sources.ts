@@ -1,5 +1,6 @@
 /** Where `backup take` reads each database: the servers of the site, and files where no server can be used. */
 import type { DatabaseSource, TakeOptions } from "@ovnha/backup";
+import { isBucketAddress } from "@ovnha/backup/internal";
 import { tlsOf } from "@ovnha/cluster";
 import { DATABASE_OF, databaseName, type Site } from "@ovnha/cluster/core";
 import { inspect } from "@ovnha/dbfile";
@@ -23,7 +24,10 @@ export type TakeFlags = SiteFlags &
     readonly json?: boolean;
   };
 
-export type Sources = Pick<TakeOptions, "databases" | "into" | "tls"> & { readonly site: Site | undefined };
+export type Sources = Pick<TakeOptions, "databases" | "tls"> & {
+  readonly into: string;
+  readonly site: Site | undefined;
+};
 
 export async function findSources(flags: TakeFlags, terminal: Terminal): Promise<Sources> {
   const files = await filesByDatabase(flags.file ?? [], terminal);
@@ -35,6 +39,10 @@ export async function findSources(flags: TakeFlags, terminal: Terminal): Promise
   const into = flags.into ?? site?.backups;
   if (into === undefined)
     throw new UsageError('no backup directory was given. Pass --into DIR, or set "backups" in the site file');
+  if (isBucketAddress(into))
+    throw new UsageError(
+      `the backup directory must be local. To copy its backups to a bucket, add "offsite: ${into}" to the site file`,
+    );
   // scp, rsync, rclone and restic write places on other machines in this way. A time of day, as in daily-02:30, is none.
   if (/^[^/:]*:(?!\d\d)/.test(into))
     throw new UsageError(

@@ -26,6 +26,7 @@ import { clusterCheck } from "./cluster-check.ts";
 import { follow } from "./follow.ts";
 import { printLossRemedy, verdictOf } from "./report.ts";
 import { findSources, type Sources, type TakeFlags } from "./sources.ts";
+import { upload } from "./upload.ts";
 
 const HELP = `
 Each backup is verified, and gets a manifest and a copy of the site file.
@@ -33,9 +34,10 @@ With --into -, the backups go to standard output as a tar archive. Risks:
   rows-lost     rows missing since the previous backup were deleted on purpose
   disconnected  allow stale or partial data: a disconnected member, a standby,
                 a relay, or a --file that is damaged, empty or a former member's
-  uncommitted   with --file, include log entries that may not be committed`;
+  uncommitted   with --file, include log entries that may not be committed
+  not-uploaded  exit with 0 even if the upload to the "offsite" bucket fails`;
 
-const RISKS = ["rows-lost", "disconnected", "uncommitted"];
+const RISKS = ["rows-lost", "disconnected", "uncommitted", "not-uploaded"];
 const HEAD = ["backup", "rows", "size", "took", "from", "checked"] as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
@@ -107,14 +109,21 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
     problems.filter(({ code }) => code === "MARK").map(({ message }) => `${basename(path)}: ${message}`),
   );
   const warnings = [...taken.warnings.map((text) => completeCommands(text, flags)), ...unmarked];
+  const offsite = await upload(options.site, options.into, terminal);
+  if (offsite?.error !== undefined) warnings.push(offsite.error);
   if (flags.json === true) {
     const backups = taken.backups.map((backup, index) => ({
       ...backup,
       verified: reports[index]?.ok === true,
     }));
     const problems = reports.flatMap((report) => (report.ok ? [] : report.problems));
-    printJson(terminal, { set: taken.id, backups, warnings, problems });
-  } else printTaken(terminal, { ...taken, warnings }, reports);
+    printJson(terminal, { set: taken.id, backups, warnings, problems, offsite });
+  } else {
+    printTaken(terminal, { ...taken, warnings }, reports);
+    if (offsite !== undefined && offsite.error === undefined)
+      print(terminal, `Uploaded ${count(offsite.uploaded.length, "backup")} to ${offsite.address}.\n`);
+  }
+  if (offsite?.error !== undefined && !accept.includes("not-uploaded")) return EXIT.warning;
   return reports.every(({ ok }) => ok) ? EXIT.good : EXIT.warning;
 }
 

@@ -4,6 +4,7 @@ import { type PlanFinding, type RecoveryPlan, renderPlan } from "@ovnha/operatio
 import { type PreparedRecovery, prepareRecovery } from "@ovnha/operations/site";
 import { PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
+import { showingAddresses } from "../backup/bucket.ts";
 import { memoryOf } from "../site/memory.ts";
 import { examineShown } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";
@@ -46,11 +47,21 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--undo", "undo the last recovery")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (flags: Flags) => end(await recover(flags, terminal)));
+    .action(async (flags: Flags) => {
+      const site = await reachFiles(await resolveSite(flags, terminal), terminal);
+      const { folder } = memoryOf(site, terminal);
+      end(
+        await recover(
+          site,
+          flags,
+          showingAddresses(terminal, () => folder),
+        ),
+      );
+    });
 }
 
-async function recover(flags: Flags, terminal: Terminal): Promise<number> {
-  const prepared = await prepare(await reachFiles(await resolveSite(flags, terminal), terminal), flags, terminal);
+async function recover(site: Site, flags: Flags, terminal: Terminal): Promise<number> {
+  const prepared = await prepare(site, flags, terminal);
   const { plan, state, undo, examination } = prepared;
   const causes = examination.causes.filter(({ finding }) => plan.databases.includes(finding.database));
   const show = (to: Terminal): void =>
@@ -100,6 +111,7 @@ async function prepare(site: Site, flags: Flags, terminal: Terminal): Promise<Pr
   return prepareRecovery(site, {
     ...known,
     stateFolder: memoryOf(site, terminal).folder,
+    env: terminal.environment,
     stopped: flags.stopped,
     accept: LOSSES.filter((code) => flags.accept?.includes(riskName(code))),
     northboundFirst: flags.northboundFirst,

@@ -5,31 +5,32 @@ import { join } from "node:path";
 import type { Site } from "@ovnha/cluster";
 import { PlanError } from "@ovnha/operations/core";
 import { readSourceAt, type SourceAt, type SourceAtOptions } from "@ovnha/operations/site";
+import type { Inputs } from "../backup/input.ts";
 import { dateText } from "../file/text.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { siteArguments } from "../site/site.ts";
-import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { reachBackups } from "./chart-backups.ts";
+import { withBucket } from "./site-bucket.ts";
 
 export class SourcesAt implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "ovnha-"));
   readonly #site: Site;
   readonly #atMs: number;
   readonly #flags: SiteFlags;
-  readonly #terminal: Terminal;
+  readonly #inputs: Inputs;
 
-  constructor(site: Site, atMs: number, flags: SiteFlags, terminal: Terminal) {
+  constructor(site: Site, atMs: number, flags: SiteFlags, inputs: Inputs) {
     this.#site = site;
     this.#atMs = atMs;
     this.#flags = flags;
-    this.#terminal = terminal;
+    this.#inputs = inputs;
   }
 
   /** Without a path, it reads the members' logs, and then the continuous backup. */
   async read(path?: string): Promise<Omit<SourceAt, "place" | "lastWriteMs" | "warnings">> {
-    const terminal = this.#terminal;
+    const { terminal } = this.#inputs;
     const known = await memoryOf(this.#site, terminal).recall();
     const options = { ...known, atMs: this.#atMs, folder: this.#folder, path, signal: terminal.signal };
     const { place, lastWriteMs, mayEndEarly, warnings, ...source } = await this.#find(options).finally(
@@ -46,16 +47,26 @@ export class SourcesAt implements Disposable {
     return source;
   }
 
-  /** Downloads the Helm chart's backups only if the members' logs do not cover the moment. */
+  /** Downloads the Helm chart's backups, and then those in the bucket, only as long as nothing covers the moment. */
   async #find(options: SourceAtOptions): Promise<SourceAt> {
-    try {
-      return await readSourceAt(this.#site, options);
-    } catch (error) {
-      if (options.path !== undefined || !(error instanceof PlanError) || error.code !== "NOT_FOUND") throw error;
-      const site = await reachBackups(this.#site, this.#terminal, options.atMs);
-      if (site.backups === this.#site.backups) throw error;
-      return await readSourceAt(site, options);
+    const { atMs, path } = options;
+    const extensions = [
+      (site: Site) => reachBackups(site, this.#inputs.terminal, atMs),
+      (site: Site) => withBucket(site, this.#inputs, { atMs }),
+    ];
+    let site = this.#site;
+    let attempt = readSourceAt(site, options);
+    for (const extend of extensions) {
+      try {
+        return await attempt;
+      } catch (error) {
+        if (path !== undefined || !(error instanceof PlanError) || error.code !== "NOT_FOUND") throw error;
+      }
+      const extended = await extend(site);
+      if (extended.backups !== site.backups) attempt = readSourceAt(extended, options);
+      site = extended;
     }
+    return attempt;
   }
 
   [Symbol.dispose](): void {

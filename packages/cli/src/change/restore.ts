@@ -1,7 +1,7 @@
 /** `ovnha restore`: builds the cluster again from backups or database files; resumes or takes back what was begun. */
 import { resolve } from "node:path";
 import type { Choice } from "@ovnha/backup/core";
-import { aboutFile } from "@ovnha/backup/internal";
+import { aboutFile, BUCKET_COPIES } from "@ovnha/backup/internal";
 import { readSite, type Site } from "@ovnha/cluster";
 import { diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
 import {
@@ -16,8 +16,10 @@ import {
 import { rehearseInSurvey, surveySite, withAlternative } from "@ovnha/operations/site";
 import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
 import { type Command, Option } from "commander";
+import { showingAddresses } from "../backup/bucket.ts";
 import { chooseIn, noBackupFolder } from "../backup/folder.ts";
-import { withInput } from "../backup/input.ts";
+import { Inputs } from "../backup/input.ts";
+import { upload } from "../backup/upload.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import { moment } from "../terminal/arguments.ts";
@@ -36,6 +38,7 @@ import { acceptedCodes, addStageOptions, freshBackup, type StageFlags } from "./
 import { printProgress } from "./restore-status.ts";
 import { SourcesAt } from "./restore-at.ts";
 import { inputFolder, releaseInput } from "./restore-input.ts";
+import { bucketIfNewer } from "./site-bucket.ts";
 import { reachFiles } from "./workloads.ts";
 
 type Flags = ChangeFlags &
@@ -53,7 +56,7 @@ type Flags = ChangeFlags &
 export function define(command: Command, { terminal, end }: CommandContext): void {
   const risks = [...[...ACCEPTABLE].map(riskName), "lose-writes"];
   addRiskOption(addStageOptions(addConfirmOptions(command)), "proceed despite the refusal with this code", risks)
-    .argument("[sources...]", "backups, database files, directory, archive or - (stdin)")
+    .argument("[sources...]", "files, directory, archive, s3:// address or - (stdin)")
     .option("--site <file>", "the site file (default: yours, or the backup's copy)")
     .addOption(
       new Option("--at <time>", 'restore Northbound as of this time, such as "10m ago"')
@@ -74,40 +77,69 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
           "conflicting arguments. Specify either files to restore, or one of --resume, --undo and --status.",
         );
       const [folder] = begun;
-      using input = await withInput(sources, terminal, () => inputFolder(flags.work));
-      if (folder === undefined) end(await begin(input.paths, { ...flags, work: input.path ?? flags.work }, terminal));
-      else end(await goOn(resolve(folder), flags, terminal));
-      if (flags.status === undefined) await releaseInput(folder ?? input.path);
+      if (folder === undefined)
+        return end(
+          await Inputs.use(
+            terminal,
+            (inputs) => begin(sources, flags, inputs),
+            () => inputFolder(flags.work),
+          ),
+        );
+      const work = resolve(folder);
+      end(
+        await goOn(
+          work,
+          flags,
+          showingAddresses(terminal, () => work),
+        ),
+      );
+      if (flags.status === undefined) await releaseInput(work);
     });
 }
 
-type Inputs = Partial<Choice> & { readonly site: Site; readonly searched?: Site };
+type Found = Partial<Choice> & { readonly site: Site; readonly searched?: Site };
 
-/** Chooses the backups at the given paths. Without a path, they are those of the site file or of the Helm chart. */
-async function findInputs(given: readonly string[], flags: Flags, terminal: Terminal): Promise<Inputs> {
+/** Chooses the backups at the given paths. Without a path, they are those of the site file, the Helm chart or the bucket. */
+async function findBackups(given: readonly string[], flags: Flags, inputs: Inputs): Promise<Found> {
+  const { terminal } = inputs;
   if (given.length > 0) {
     const choice = await chooseIn(given, { wanted: "certain", isNamed: true, atMs: flags.at }, terminal, flags);
     return { ...choice, site: await siteFor(choice.paths, flags, terminal) };
   }
   const site = (await namedSite(flags, terminal)) ?? (await orKubeOvn(noBackupFolder(), terminal)).site;
-  const searched = await reachBackups(site, terminal);
+  const local = await reachBackups(site, terminal);
+  const address = await bucketIfNewer(local, inputs);
+  const searched =
+    address === undefined
+      ? local
+      : { configuredBackups: local.backups, ...local, backups: await inputs.download(address) };
   const { backups } = searched;
   if (backups === undefined) throw noBackupFolder();
   return { ...(await chooseIn([backups], { wanted: "certain", isNamed: false }, terminal, flags)), site, searched };
 }
 
-async function begin(given: readonly string[], flags: Flags, terminal: Terminal): Promise<number> {
+/** Refuses to fall back to older data without the operator's consent. */
+function checkDownloads({ problems: [problem] }: Inputs, { accept = [] }: Flags): void {
+  if (problem === undefined || accept.includes(riskName("SOURCE_DAMAGED"))) return;
+  throw new PlanError("REFUSED", `${problem.path} is incomplete, so this restore may lack recent data`, {
+    remedy: "to restore what is intact, add --accept source-damaged",
+  });
+}
+
+async function begin(places: readonly string[], flags: Flags, inputs: Inputs): Promise<number> {
+  const { terminal } = inputs;
   const { signal } = terminal;
+  const given = await inputs.fetch(places, { atMs: flags.at });
   const usesLogs = flags.at !== undefined && given.length === 0;
   const {
     site: written,
     paths = [],
     passedOver = [],
     searched,
-  }: Inputs = usesLogs
+  }: Found = usesLogs
     ? { site: await reachFiles(await resolveSite(flags, terminal), terminal) }
-    : await findInputs(given, flags, terminal);
-  using past = flags.at === undefined ? undefined : new SourcesAt(written, flags.at, flags, terminal);
+    : await findBackups(given, flags, inputs);
+  using past = flags.at === undefined ? undefined : new SourcesAt(written, flags.at, flags, inputs);
   const sources = usesLogs && past !== undefined ? [await past.read()] : [];
   for (const path of paths) {
     terminal.progress.show(`checking ${path} …`);
@@ -115,6 +147,7 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     const source = await (past?.read(path) ?? withAlternative(await readSource(path, { signal }), selection));
     sources.push(path === paths[0] ? { ...source, passedOver } : source);
   }
+  checkDownloads(inputs, flags);
   const databases = sources.map(({ database }) => database);
   if (new Set(databases).size < databases.length)
     throw new UsageError(
@@ -122,7 +155,7 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
     );
   const site = usesLogs ? written : await reachFiles(written, terminal);
   terminal.progress.show("querying the members …");
-  const workFolder = flags.work === undefined ? undefined : resolve(flags.work);
+  const workFolder = inputs.directory ?? (flags.work === undefined ? undefined : resolve(flags.work));
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;
   const known = await memoryOf(site, terminal).recall();
   const survey = await surveySite(site, { sources, databases: all, ...known, workFolder, signal }).finally(
@@ -154,9 +187,17 @@ async function begin(given: readonly string[], flags: Flags, terminal: Terminal)
   });
   if (code === EXIT.good && flags.dryRun !== true) {
     await recordClusters(site, plan.databases, terminal);
+    await uploadFreshBackup(site, terminal);
     await printNext(terminal, plan, flags);
   }
+  await releaseInput(inputs.directory);
   return code;
+}
+
+/** Until the backup of the new cluster is uploaded, the most recent data in the bucket is what the restore has discarded. */
+async function uploadFreshBackup(site: Site, terminal: Terminal): Promise<void> {
+  const result = site.backups === undefined ? undefined : await upload(site, site.backups, terminal);
+  if (result?.error !== undefined) terminal.err(`warning: ${result.error}\n`);
 }
 
 async function printNext(
@@ -195,15 +236,23 @@ async function siteFor(paths: readonly string[], flags: Flags, terminal: Termina
   if (found !== undefined) return found;
   const copy = await siteCopy(paths);
   if (copy !== undefined) return readSite(copy);
+  const download = paths.find(isDownload);
   const nothing = new UsageError(
-    `no site file found in the default locations or next to ${paths[0]}. List the cluster's members in a site file, and pass it with --site`,
+    download !== undefined
+      ? `no site file found. ovnha does not use the copy in the bucket, because a site file contains commands. Download ${download}.site.yaml with any S3 client, review its commands and ssh settings, and pass it with --site`
+      : `no site file found in the default locations or next to ${paths[0]}. List the cluster's members in a site file, and pass it with --site`,
   );
   return (await orKubeOvn(nothing, terminal)).site;
 }
 
+function isDownload(path: string): boolean {
+  return resolve(path).includes(`/${BUCKET_COPIES}/`);
+}
+
 async function siteCopy(paths: readonly string[]): Promise<string | undefined> {
   for (const path of paths)
-    if (!isChartBackup(path) && (await aboutFile(`${path}.site.yaml`)) !== undefined) return `${path}.site.yaml`;
+    if (!isChartBackup(path) && !isDownload(path) && (await aboutFile(`${path}.site.yaml`)) !== undefined)
+      return `${path}.site.yaml`;
   return undefined;
 }
 
@@ -252,6 +301,7 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   });
   const isChanged = plan.kind === "restore" && state.closed === (isUndo ? "done" : undefined);
   if (code === EXIT.good && isChanged) await recordClusters(site, plan.databases, terminal);
+  if (code === EXIT.good && isChanged && !isUndo) await uploadFreshBackup(site, terminal);
   if (code === EXIT.good && !isUndo) await printNext(terminal, plan, target);
   return code;
 }

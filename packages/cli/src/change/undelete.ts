@@ -1,7 +1,9 @@
 /** `ovnha undelete`: brings a deleted row of Northbound back, on the running cluster. */
+import type { Site } from "@ovnha/cluster";
 import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import { chosenBackups } from "../backup/folder.ts";
+import { Inputs } from "../backup/input.ts";
 import type { CommandContext } from "../command.ts";
 import { dateText } from "../file/text.ts";
 import { completeCommands } from "../report/advice.ts";
@@ -17,6 +19,7 @@ import { visibleLine } from "../terminal/output.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print } from "../terminal/text.ts";
+import { isNorthbound, withBucket } from "./site-bucket.ts";
 
 type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[]; readonly at?: number };
 
@@ -34,24 +37,31 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("<table>", "Northbound table, such as Logical_Router")
     .argument("<row>", "row name, or the first 8 characters of its UUID")
     .option("--site <file>", "the site file, which describes the cluster")
-    .option("--from <files...>", "search these files instead of Raft logs and backups")
+    .option("--from <files...>", "search only these files or s3:// addresses")
     .option("--at <time>", 'restore the row as of this time, such as "10m ago"', moment)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (table: string, row: string, flags: Flags) => end(await run(table, row, flags, terminal)));
+    .action(async (table: string, row: string, flags: Flags) =>
+      end(await Inputs.use(terminal, (inputs) => run(table, row, flags, inputs))),
+    );
 }
 
-async function run(table: string, row: string, flags: Flags, terminal: Terminal): Promise<number> {
+async function run(table: string, row: string, flags: Flags, inputs: Inputs): Promise<number> {
+  const { terminal } = inputs;
   const { signal, progress } = terminal;
   if (flags.from?.includes("-") === true)
     throw new UsageError("--from does not read standard input. Save the archive to a file, and pass its path.");
   const site = await resolveSite(flags, terminal);
-  const from = flags.from && (await chosenBackups(flags.from, "all", terminal, flags)).paths;
+  const places = flags.from && (await inputs.fetch(flags.from, { wanted: "all", filter: isNorthbound }));
+  const from = places && (await chosenBackups(places, "all", terminal, flags)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
   const known = await memoryOf(site, terminal).recall();
-  const plan = await planUndelete(site, { ...known, table, row, from, atMs: flags.at, accept, signal }).finally(
-    progress.clear,
-  );
+  const search = (searched: Site): Promise<UndeletePlan> =>
+    planUndelete(searched, { ...known, table, row, from, atMs: flags.at, accept, signal }).finally(progress.clear);
+  const local = await search(site);
+  const isMissing = from === undefined && local.blockers.some(({ code }) => code === "NOT_FOUND");
+  const extended = isMissing ? await withBucket(site, inputs, { wanted: "all" }) : site;
+  const plan = extended === site ? local : await search(extended);
   const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
   if (flags.json !== true) show(terminal);
   const declined =

@@ -58,7 +58,12 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 /** These warnings are about a future outage, so they do not hide the list of missing protections. */
-const LACK_OF_PROTECTION: readonly string[] = ["backup-stale", "backup-lagging", "offsite-lagging", "leader-checker-unsafe"];
+const LACK_OF_PROTECTION: readonly string[] = [
+  "backup-stale",
+  "backup-lagging",
+  "offsite-lagging",
+  "leader-checker-unsafe",
+];
 const AFTER_REJECTION = "first follow the advice under pods-rejected at the top, and then run this command";
 
 async function doctor(flags: Flags, terminal: Terminal): Promise<number> {

@@ -1,5 +1,6 @@
 /** `ovnha runbook`: every step of a repair, with the real ids and paths, to be followed by hand; or one page to print. */
 import { renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
+import { withOffsiteBackups } from "@ovnha/operations/site";
 import { type Command, Option } from "commander";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "../change/recover-facts.ts";
 import { reachBackups } from "../change/chart-backups.ts";
@@ -7,6 +8,7 @@ import { reachFiles } from "../change/workloads.ts";
 import type { CommandContext } from "../command.ts";
 import { onePage } from "../page/one-page.ts";
 import { completeCommands } from "../report/advice.ts";
+import { memoryOf } from "../site/memory.ts";
 import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
@@ -47,7 +49,12 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       }
       const site = await reachFiles(written, terminal);
       const known = await knownOf(site, flags, terminal);
-      const withBackups = await reachBackups(site, terminal);
+      const withBackups = await withOffsiteBackups(await reachBackups(site, terminal), {
+        stateFolder: memoryOf(site, terminal).folder,
+        env: terminal.environment,
+        signal: terminal.signal,
+        onNote: (text) => terminal.err(`${text}\n`),
+      });
       terminal.progress.show("querying the members and reading their files …");
       const survey = await surveyRecovery(withBackups, known).finally(terminal.progress.clear);
       const book = completeAdvice(runbook(site, survey, { stopped: flags.stopped }), flags);

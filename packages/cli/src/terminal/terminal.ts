@@ -8,6 +8,8 @@ export type Terminal = {
   readonly out: (text: string) => void;
   /** Standard error: progress, warnings, errors. */
   readonly err: (text: string) => void;
+  /** The replacement that `out` makes in its text. `print` applies it early, so that lines are wrapped at their final length. */
+  readonly shown?: (text: string) => string;
   /** Standard input and output for bytes that are no text. Each returns undefined for a terminal. */
   readonly pipeIn?: () => Readable | undefined;
   readonly pipeOut?: () => Writable | undefined;

@@ -8,7 +8,7 @@ export { size } from "./units.ts";
 
 /** Prints text for people. On a terminal, long lines are broken between words. */
 export function print(terminal: Terminal, text: string): void {
-  terminal.out(wrap(terminal, text));
+  terminal.out(wrap(terminal, terminal.shown?.(text) ?? text));
 }
 
 const NO_LINES = Object.fromEntries(
