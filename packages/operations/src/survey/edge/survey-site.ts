@@ -24,6 +24,7 @@ import { type SurveyOptions, surveyHosts } from "./hosts.ts";
 import { globalRowIn, readNorthd } from "./northd.ts";
 import { type Places, placesOf } from "./places.ts";
 import { callServer } from "./servers.ts";
+import type { SearchedSite } from "./site-backups.ts";
 import { SiteFiles } from "./site-files.ts";
 
 export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "databases"> {
@@ -56,10 +57,12 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   // An error of the first observation must not leave this one unhandled.
   asked.catch(() => {});
   const files = new SiteFiles(places);
+  // `observe` warns about keys that a site does not have.
+  const { bucket: _bucket, configuredBackups: _configured, ...plainSite }: SearchedSite = site;
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
   const sample = (isWhole: boolean): Promise<Observation> =>
-    observe(site, {
+    observe(plainSite, {
       databases: databasesOf(site),
       extras: isWhole ? ["storage", "memory", "version", "log", "disk"] : ["storage", "memory", "log"],
       previous,
