@@ -1,11 +1,10 @@
-/** The systemd units that `protect` of dda4f55 installed work with today's program, and `protect` still manages them. */
+/** The systemd units that `protect` of earlier releases installed work with today's program, and `protect` still manages them. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { createProgram } from "../../packages/cli/src/program.ts";
 import { shipped } from "../../packages/cli/src/protect/shipped.ts";
-import { fakeTerminal, run } from "../../packages/cli/test/support/terminal.ts";
+import { run, runWith } from "../../packages/cli/test/support/terminal.ts";
 import { assess, parseSite } from "../../packages/cluster/src/index.ts";
 import {
   PUT_PROGRAM,
@@ -18,27 +17,27 @@ import { planUndo } from "../../packages/operations/src/protect/undo.ts";
 import { PROGRAM, UNIT_FOLDER } from "../../packages/operations/src/protect/units.ts";
 import { SampleCluster } from "../../packages/testkit/src/sample-cluster.ts";
 import { FIXTURES } from "./baseline.ts";
+import { commandsOf } from "./command-lines.ts";
 import { copyOfStored } from "./folders.ts";
 
-type Command = Awaited<ReturnType<typeof createProgram>>;
+const unitDirectory = (release: string, profile: string): string => join(FIXTURES, release, "stored/units", profile);
 
-const unitDirectory = (profile: string): string => join(FIXTURES, "dda4f55/stored/units", profile);
-
-/** Returns the arguments of every `ExecStart=` line of the units whose names begin with `prefix`. */
-function commandLines(profile: string, prefix: string): string[][] {
-  return readdirSync(unitDirectory(profile))
+/** Returns the program's arguments in every `ExecStart=` line of the units whose names begin with `prefix`. */
+function commandLines(directory: string, prefix: string): string[][] {
+  return readdirSync(directory)
     .filter((name) => name.startsWith(prefix))
-    .flatMap((name) => readFileSync(join(unitDirectory(profile), name), "utf8").match(/^ExecStart=.*/gm) ?? [])
+    .map((name) => readFileSync(join(directory, name), "utf8").replaceAll("\\\n", ""))
+    .flatMap((text) => text.match(/^ExecStart=.*/gm) ?? [])
     .map((line) => {
-      const [program, ...args] = line.replaceAll("%i", "nb").split(" ");
-      expect(program).toBe(`ExecStart=${PROGRAM}`);
-      return args;
+      const [wrapper = "", args = ""] = line.replaceAll("%i", "nb").split(`${PROGRAM} `);
+      // A shell script around the disk guard appends arguments of its own.
+      const appended = /"\$\$@"([^;]*);/.exec(wrapper)?.[1] ?? "";
+      return `${args}${appended}`.split(" ");
     });
 }
 
 /** Runs the real survey script on the stored units. Only the Debian host also has the keeper, timers and exporter. */
-function factsOf(profile: string): InstallFacts {
-  const directory = unitDirectory(profile);
+function factsOf(directory: string, profile: string): InstallFacts {
   const survey = SURVEY_SCRIPT.replaceAll(UNIT_FOLDER, ".").replace("/run/systemd/system", ".");
   const output = execFileSync("sh", ["-c", survey, "sh", "/dev/null"], { cwd: directory, encoding: "utf8" });
   const members = [{ name: "node1", address: "10.0.0.1", ssh: "node1", nb: false }];
@@ -57,40 +56,49 @@ function factsOf(profile: string): InstallFacts {
   };
 }
 
-test("every command line is accepted", async () => {
-  const reached: string[] = [];
-  const replaceActions = (command: Command): void => {
-    if (command.commands.length === 0) command.action(() => void reached.push(command.name()));
-    command.commands.forEach(replaceActions);
-  };
-  for (const args of commandLines("debian", "ovnha-")) {
-    const program = await createProgram({ terminal: fakeTerminal() });
-    replaceActions(program);
-    await program.parseAsync(args, { from: "user" });
-  }
-  expect(reached).toEqual(["take", "rotate", "check-dirs", "keep", "metrics", "rehearse"]);
+test.each([
+  ["dda4f55", ["take", "rotate", "check-dirs", "keep", "metrics", "rehearse"]],
+  ["974982f", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
+])("every command line of %s is accepted", async (release, commands) => {
+  expect(await commandsOf(commandLines(unitDirectory(release, "debian"), "ovnha-"))).toEqual(commands);
 });
 
-describe.each(["debian", "rpm", "rpm-northd"])("the units for %s", (profile) => {
-  const files = readdirSync(unitDirectory(profile));
+test("the backup unit of 974982f finds the site file through its environment", async () => {
+  const [units, directory] = [unitDirectory("974982f", "debian"), copyOfStored("974982f")];
+  const path = join(directory, "site.yaml");
+  writeFileSync(path, readFileSync(path, "utf8").replaceAll("/var/tmp/x", directory));
+  const [, name = ""] = /^Environment=(\w+)=/m.exec(readFileSync(join(units, "ovnha-backup.service"), "utf8")) ?? [];
+  const [, rotate = []] = commandLines(units, "ovnha-backup");
+  const { code, out } = await runWith({ environment: { [name]: path } }, ...rotate, "--json");
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining("20261231T072032.533Z") });
+});
 
-  test("the disk guard exits with 0 for intact files, and with 1 after a wipe", async () => {
-    const directory = copyOfStored("dda4f55");
+describe.each(
+  ["debian", "rpm", "rpm-northd"].flatMap((profile) => [
+    { release: "dda4f55", profile, refusalCode: 1 },
+    { release: "974982f", profile, refusalCode: 78 },
+  ]),
+)("the units of $release for $profile", ({ release, profile, refusalCode }) => {
+  const units = unitDirectory(release, profile);
+  const files = readdirSync(units);
+
+  test("the disk guard exits with 0 for intact files, and refuses after a wipe", async () => {
+    const directory = copyOfStored(release);
     const data = join(directory, "data");
     mkdirSync(data);
     for (const key of ["nb", "sb"]) {
       const file = execFileSync("tar", ["xzOf", "members.tar.gz", `lab/m1/${key}.db`], { cwd: directory });
       writeFileSync(join(data, `ovn${key}_db.db`), file);
     }
-    const [line = []] = commandLines(profile, "ovnha-check-dirs");
+    const [line = []] = commandLines(units, "ovnha-check-dirs");
     const args = [...line.map((word) => word.replace("/var/lib/ovnha", directory)), `--moved=/var/lib/ovn=${data}`];
     expect(await run(...args)).toMatchObject({ code: 0 });
     for (const name of readdirSync(data)) rmSync(join(data, name));
-    expect(await run(...args)).toMatchObject({ code: 1, out: expect.stringContaining("REFUSED WIPED") });
+    expect(await run(...args)).toMatchObject({ code: refusalCode, out: expect.stringContaining("REFUSED WIPED") });
   });
 
   test("protect updates all of them, and the program", () => {
-    const { warnings, steps } = planInstall(factsOf(profile));
+    const { warnings, steps } = planInstall(factsOf(units, profile));
     expect(warnings).toEqual([]);
     const paths = [PROGRAM, ...files.map((name) => `${UNIT_FOLDER}/${name}`)];
     const writes = steps
@@ -100,7 +108,7 @@ describe.each(["debian", "rpm", "rpm-northd"])("the units for %s", (profile) => 
   });
 
   test("protect --undo removes all of them, and the program", () => {
-    const { warnings, steps } = planUndo(factsOf(profile));
+    const { warnings, steps } = planUndo(factsOf(units, profile));
     expect(warnings).toEqual([]);
     const scripts = steps.flatMap(({ commands }) => commands.filter(([program]) => program === "sh"));
     const removed = scripts.flatMap((command) => command.at(-1)?.split(" "));

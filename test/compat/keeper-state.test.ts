@@ -1,11 +1,13 @@
-/** An upgraded keeper continues with the saved state and the ledger that the keeper of dda4f55 wrote. */
+/** An upgraded keeper continues with the saved state and the ledger that earlier keepers wrote. */
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { memoryOf } from "../../packages/cli/src/site/memory.ts";
-import { parseSite, type Site } from "../../packages/cluster/src/index.ts";
+import { diskOf } from "../../packages/cluster/src/core.ts";
+import { observe, parseSite, type Site } from "../../packages/cluster/src/index.ts";
 import { readLedger } from "../../packages/operations/src/keeper/edge/ledger.ts";
+import { SavedState } from "../../packages/operations/src/keeper/edge/saved-state.ts";
 import { Keeper } from "../../packages/operations/src/watch.ts";
 import { copyOfStored } from "./folders.ts";
 
@@ -14,10 +16,10 @@ type StoredSite = { readonly site: Site; readonly directory: string; readonly st
 const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
 
 /** Unpacks the members' files. No server runs, and the keeper has no allowed actions. */
-function storedSite(): StoredSite {
-  const directory = copyOfStored("dda4f55");
+function storedSite(release: string, archive = "members.tar.gz"): StoredSite {
+  const directory = copyOfStored(release);
   // The age of a ledger entry is that of its file, so the files get the current time.
-  execFileSync("tar", ["xzmf", "members.tar.gz"], { cwd: directory });
+  execFileSync("tar", ["xzmf", archive], { cwd: directory });
   const text = readFileSync(join(directory, "site.yaml"), "utf8")
     .replaceAll("/var/tmp/x", directory)
     .replaceAll("remote: tcp:127.0.0.1:", `remote: unix:${directory}/`)
@@ -27,22 +29,43 @@ function storedSite(): StoredSite {
   return { site, directory, stateFolder: join(directory, "state/ovnha/f92a132c8774") };
 }
 
-test("the cluster IDs, the last commits and the last decision are found", async () => {
-  const { site, directory, stateFolder } = storedSite();
-  const memory = memoryOf(site, { environment: { XDG_STATE_HOME: join(directory, "state") } });
-  const { databases } = (await memory.recall()).history;
-  for (const name of ["OVN_Northbound", "OVN_Southbound"])
-    expect(databases[name]).toMatchObject(readJson(join(stateFolder, `${name}.json`)));
-  expect(await memory.lastDecision()).toMatchObject(readJson(join(stateFolder, "keeper.json")));
+test.each(["dda4f55", "974982f"])(
+  "the cluster IDs, last commits and last decision of %s are found",
+  async (release) => {
+    const { site, directory, stateFolder } = storedSite(release);
+    const memory = memoryOf(site, { environment: { XDG_STATE_HOME: join(directory, "state") } });
+    const { databases } = (await memory.recall()).history;
+    for (const name of ["OVN_Northbound", "OVN_Southbound"])
+      expect(databases[name]).toMatchObject(readJson(join(stateFolder, `${name}.json`)));
+    expect(await memory.lastDecision()).toMatchObject(readJson(join(stateFolder, "keeper.json")));
+  },
+);
+
+test("the observed clusters, set-aside writes and last rebuild of 974982f are kept", async () => {
+  const { site, stateFolder } = storedSite("974982f");
+  expect(await new SavedState(stateFolder).read()).toMatchObject(
+    readJson(join(stateFolder, "keeper-recollection.json")),
+  );
+  expect((await readLedger(site)).entries).toContainEqual(expect.objectContaining({ id: "45cc1054", outcome: "done" }));
+});
+
+test.each([
+  ["site", "members.tar.gz"],
+  ["accepted", "members-accepted.tar.gz"],
+] as const)("the %s record that 974982f left on the members is read", async (kind, archive) => {
+  const { site, directory } = storedSite("974982f", archive);
+  const { databases } = await observe(site, { databases: ["nb"], extras: ["disk"] });
+  const [disk] = databases.flatMap(({ members }) => members).map(diskOf);
+  expect(disk?.identity?.[kind]).toMatchObject(readJson(join(directory, `lab/m1/.ovnha-${kind}.nb.db.json`)));
 });
 
 test("the ledger on the members lists the earlier repair", async () => {
-  const { entries } = await readLedger(storedSite().site);
+  const { entries } = await readLedger(storedSite("dda4f55").site);
   expect(entries).toMatchObject([{ id: "295b80b8", key: "rejoin ovn3", outcome: "done" }]);
 });
 
 test("the keeper counts the earlier repair, and still knows the volume of a wiped member", async () => {
-  const { site, directory, stateFolder } = storedSite();
+  const { site, directory, stateFolder } = storedSite("dda4f55");
   const path = join(stateFolder, "keeper-recollection.json");
   const saved = readJson(path);
   // The keeper has to learn this entry again, which makes it rewrite the file.

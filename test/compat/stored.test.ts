@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { listStreams } from "../../packages/backup/src/internal.ts";
 import { readHistory } from "../../packages/cli/src/cluster/history.ts";
 import { memoryOf } from "../../packages/cli/src/site/memory.ts";
 import { run } from "../../packages/cli/test/support/terminal.ts";
@@ -25,11 +26,12 @@ async function answerOf(code: number, ...args: readonly string[]) {
 }
 
 describe.each([
+  { release: "974982f", count: 2, continuous: 7 },
   { release: "dda4f55", count: 2 },
   { release: "cc7bc27", count: 4 },
   { release: "07ecdb8", count: 4 },
   { release: "abe56ec", count: 7 },
-])("files of $release", ({ release, count }) => {
+])("files of $release", ({ release, count, continuous = 0 }) => {
   test("backups are listed with their manifests, marks and site files", async () => {
     const folder = join(copyOfStored(release), "backups");
     const { backups, broken, debris } = await answerOf(0, "backup", "list", folder);
@@ -47,7 +49,7 @@ describe.each([
 
   test("backups are whole, and can be rotated", async () => {
     const folder = join(copyOfStored(release), "backups");
-    const whole = Array.from({ length: count }, () => ({ ok: true, problems: [] }));
+    const whole = Array.from({ length: count + continuous }, () => ({ ok: true, problems: [] }));
     expect(await answerOf(0, "backup", "verify", folder)).toMatchObject({ ok: true, backups: whole });
     const { keep, remove } = await answerOf(0, "backup", "rotate", folder, "--keep", "last=1", "--dry-run");
     // The only backup of each of the two databases is never removed.
@@ -76,6 +78,32 @@ describe.each(["cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (release) => {
   });
 });
 
+describe("further files of 974982f", () => {
+  test("the continuous backup keeps its states, shows a covered moment, and refuses one in a gap", async () => {
+    const backups = join(copyOfStored("974982f"), "backups");
+    const streams = await listStreams(backups);
+    expect(streams).toHaveLength(7);
+    for (const { path, state } of streams) expect(state).toMatchObject(readJson(`${path}.stream.json`));
+    const first = join(backups, "continuous/OVN_Northbound-20261231T072040.151Z.db");
+    const show = (time: string) => run("file", "show", first, "Logical_Switch", "--at", `2026-12-31T${time}Z`);
+    expect(await show("07:20:46")).toMatchObject({ code: 0, out: expect.stringContaining("blå") });
+    expect(await show("07:20:50")).toMatchObject({ code: 3 });
+  });
+
+  test("the emergency backup is intact, and the restore has finished", async () => {
+    const folder = copyOfStored("974982f");
+    const { backups } = await answerOf(0, "backup", "verify", join(folder, "emergency"));
+    expect(backups).toMatchObject([{ ok: true }, { ok: true }]);
+    const { plan } = await answerOf(0, "restore", "--status", join(folder, "work"));
+    expect(plan).toMatchObject(readJson(folder, "work/plan.json").plan);
+  });
+
+  test.each(["debian", "kube-ovn"])("the sample site file for %s", async (name) => {
+    const site = await readSite(join(copyOfStored("974982f"), `site-${name}.yaml`));
+    expect(site).toMatchObject({ profile: { name }, members: { length: 3 } });
+  });
+});
+
 test("the backup archive of dda4f55 is listed and verified", async () => {
   const archive = join(copyOfStored("dda4f55"), "archive.tar");
   const databases = ["OVN_Northbound", "OVN_Southbound"].map((name) => expect.stringContaining(name));
@@ -85,6 +113,7 @@ test("the backup archive of dda4f55 is listed and verified", async () => {
 });
 
 test.each([
+  ["974982f", "site.yaml"],
   ["dda4f55", "site.yaml"],
   ["cc7bc27", "site.yaml"],
   ["cc7bc27", "site-init.yaml"],

@@ -6,9 +6,9 @@ import { parseSite } from "@ovnha/cluster";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { fetchPrograms, isFetched } from "@ovnha/testkit/kubernetes/programs";
 import { describe, expect, test } from "vitest";
-import { parse, parseAllDocuments } from "yaml";
+import { parse } from "yaml";
 import { VERSION } from "../../src/version.ts";
-import { checkSchema, DEPLOY, MANIFESTS, text } from "./files.ts";
+import { checkSchema, DEPLOY, MANIFESTS, objectsOf, text } from "./files.ts";
 
 const UPDATES = process.env["OVNHA_UPDATE"] === "1";
 const HAS_HELM = process.platform === "linux" && isFetched();
@@ -34,9 +34,6 @@ function render(values: readonly string[], ...options: readonly string[]): strin
   const args = ["template", "ovnha", "chart", "--namespace=kube-system", ...set, ...options];
   return execFileSync(join(fetchPrograms(), "bin/helm"), args, { cwd: DEPLOY, encoding: "utf8", stdio: "pipe" });
 }
-
-// biome-ignore lint/suspicious/noExplicitAny: a document of Kubernetes
-const objectsOf = (yaml: string): any[] => parseAllDocuments(yaml).flatMap((document) => document.toJS() ?? []);
 
 test("the chart has the version of the program, and the site file's schema for the keeper", () => {
   expect(parse(text("chart/Chart.yaml")).version).toBe(VERSION);

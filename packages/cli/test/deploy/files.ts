@@ -68,3 +68,6 @@ export function rightsIn(...names: readonly string[]): string[] {
     ),
   );
 }
+
+// biome-ignore lint/suspicious/noExplicitAny: a document of Kubernetes
+export const objectsOf = (yaml: string): any[] => parseAllDocuments(yaml).flatMap((document) => document.toJS() ?? []);
