@@ -1,7 +1,6 @@
 /** Saves the newest surviving database files as an ordinary backup. */
-import { access, constants, mkdir, rm, statfs } from "node:fs/promises";
-import { takeBackup, type TakenSet, type VerifyReport, verifyBackup } from "@ovnha/backup";
-import { manifestName, siteName, verifiedName } from "@ovnha/backup/core";
+import { access, constants, mkdir, statfs } from "node:fs/promises";
+import { takeBackup, type TakenSet } from "@ovnha/backup";
 import { HERE, type Site } from "@ovnha/cluster/core";
 import { forwarded } from "../../arguments.ts";
 import { rescuedFolder } from "../../memory/edge/rescued.ts";
@@ -10,6 +9,7 @@ import { type Places, placesOf } from "../../survey/edge/places.ts";
 import type { ReportOptions } from "../report.ts";
 import type { RescueNeed, RescueSource } from "../rescue.ts";
 import type { MemoryOptions } from "./memory.ts";
+import { recordCopies } from "./rescued-copies.ts";
 import type { SavedState } from "./saved-state.ts";
 
 /** The directory may share a disk with a member, which needs room for a compaction or a rebuild. In multiples of the files' size. */
@@ -56,13 +56,14 @@ export class Rescuer {
     if ((site.backups ?? stateFolder) === undefined || !(await this.#hasNewData(need.sources))) return;
     try {
       const into = await this.#chooseFolder(site, need.sources);
-      const failures = await this.#verifyAndReplace(
-        await copyFiles(placesOf(site, undefined, signal), need.sources, into),
-      );
+      const { backups } = await copyFiles(placesOf(site, undefined, signal), need.sources, into);
+      const failed = await recordCopies(backups, this.#state, signal);
+      signal?.throwIfAborted();
+      const failures = failed.map((path) => `${path} failed verification. Check it with \`ovnha backup verify\``);
       this.#markHandled(need);
       const files = need.sources.map(({ database, member }) => `${database} from ${member}`).join(" and ");
       onEvent?.({
-        event: "rescued",
+        event: failed.length === 0 ? "rescued" : "error",
         text: [`saved an emergency backup of ${files} in ${into}`, ...failures].join(". "),
       });
     } catch (error) {
@@ -85,10 +86,11 @@ export class Rescuer {
 
   /** A file that is behind the last copy must not become the newest backup, which is the one that a restore picks. */
   async #hasNewData(sources: readonly RescueSource[]): Promise<boolean> {
-    const { rescued } = await this.#state.read();
+    const { rescued, rejected } = await this.#state.read();
     const gains = sources.map(({ database, clusterId, index }) => {
-      const last = rescued[database];
-      return index - (last?.clusterId === clusterId ? last.index : 0);
+      const intact = rejected.filter((copy) => copy.database === database && copy.result !== "damaged");
+      const indexes = [rescued[database], ...intact].map((copy) => (copy?.clusterId === clusterId ? copy.index : 0));
+      return index - Math.max(...indexes);
     });
     return gains.some((gain) => gain > 0) && gains.every((gain) => gain >= 0);
   }
@@ -106,31 +108,6 @@ export class Rescuer {
     throw new Error(
       `the keeper needs write access and ${Math.ceil(neededBytes / 2 ** 20)} MiB of free space in ${tried}`,
     );
-  }
-
-  /**
-   * Verifies the new copies, and removes the earlier copies of the same clusters if all of them pass. Returns a sentence for each
-   * copy that is damaged or has lost many rows.
-   */
-  async #verifyAndReplace({ backups }: TakenSet): Promise<string[]> {
-    const { signal } = this.#options;
-    const reports: VerifyReport[] = [];
-    for (const { path } of backups) reports.push(await verifyBackup(path, { record: true, signal }));
-    const failed = reports.filter(({ ok }) => !ok);
-    if (failed.length > 0)
-      return failed.map(({ path }) => `${path} failed verification. Check it with \`ovnha backup verify\``);
-
-    for (const { path, manifest } of backups) {
-      const { cid: clusterId = "", index = 0 } = manifest.cluster ?? {};
-      const earlier = (await this.#state.read()).rescued[manifest.database];
-      await this.#state.update(({ rescued }) => ({
-        rescued: { ...rescued, [manifest.database]: { clusterId, index, path } },
-      }));
-      if (earlier?.clusterId !== clusterId) continue;
-      for (const file of [verifiedName(earlier.path), manifestName(earlier.path), siteName(earlier.path), earlier.path])
-        await rm(file, { force: true });
-    }
-    return [];
   }
 }
 

@@ -13,20 +13,28 @@ export interface RescuedCopy {
   readonly path: string;
 }
 
+/** An emergency copy with the result of its verification. */
+export interface CheckedCopy extends RescuedCopy {
+  readonly database: string;
+  readonly result: "verified" | "smaller" | "damaged";
+}
+
 export interface KeeperState {
   readonly volumes: Volumes;
   /** The plan ID and the start time, in ms since 1970, of this keeper's last rebuild. */
   readonly rebuilt?: { readonly id: string; readonly atMs: number } | undefined;
   readonly observed: ObservedClusters;
-  /** The last emergency copy of each database, by schema name. */
+  /** The last good emergency copy of each database, by schema name. */
   readonly rescued: Readonly<Record<string, RescuedCopy>>;
+  /** The emergency copies from sets that failed verification. */
+  readonly rejected: readonly CheckedCopy[];
   /** See `KeeperFacts.cleanedUp`. */
   readonly cleanedUp: readonly string[];
   readonly setAside: readonly SetAsideWrites[];
 }
 
 const FILE = "keeper-recollection";
-const EMPTY: KeeperState = { volumes: {}, observed: {}, rescued: {}, cleanedUp: [], setAside: [] };
+const EMPTY: KeeperState = { volumes: {}, observed: {}, rescued: {}, rejected: [], cleanedUp: [], setAside: [] };
 
 const volume = z.object({
   type: z.string(),
@@ -42,12 +50,14 @@ const observedCluster = z.object({
   unknownServers: z.array(z.string()),
 });
 const rescuedCopy = z.object({ clusterId: z.string(), index: z.number(), path: z.string() });
+const checkedCopy = rescuedCopy.extend({ database: z.string(), result: z.enum(["verified", "smaller", "damaged"]) });
 const schema = z.object({
   version: z.literal(1),
   volumes: z.record(z.string(), volume),
   rebuilt: z.object({ id: z.string(), atMs: z.number() }).optional(),
   observed: z.record(z.string(), observedCluster).default({}),
   rescued: z.record(z.string(), rescuedCopy).default({}),
+  rejected: z.array(checkedCopy).default([]),
   cleanedUp: z.array(z.string()).default([]),
   setAside: z.array(setAsideSchema).default([]),
 });
