@@ -60,6 +60,8 @@ export interface CheckFacts {
   readonly identityError?: string | undefined;
   /** The file with the remembered identity. It must not be in a folder that is checked. */
   readonly identityPath: string | undefined;
+  /** The file system of the identity file, if it is in RAM. */
+  readonly identityInRam?: string | undefined;
 }
 
 export type CheckSeverity = "refuse" | "warn" | "note";
@@ -249,6 +251,14 @@ function checkFiles(facts: CheckFacts, fine: string[]): CheckFinding[] {
       path: identityPath,
       message: `the identity file ${identityPath} is in a database directory, so it would be wiped together with the databases`,
       remedy: "keep the identity file on another file system",
+    });
+  if (identityPath !== undefined && facts.identityInRam !== undefined)
+    findings.push({
+      code: "VOLATILE",
+      severity: "warn",
+      path: identityPath,
+      message: `the identity file ${identityPath} is in RAM (${facts.identityInRam}), so after a reboot this check cannot detect a wipe`,
+      remedy: "keep the identity file on a disk",
     });
   if (identityPath !== undefined && identityError !== undefined)
     findings.push({

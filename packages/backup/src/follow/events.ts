@@ -23,6 +23,8 @@ export type FollowEvent = { readonly database: string } & (
       readonly reason: RemovalReason;
       readonly lost: readonly Period[];
     }
+  /** The backup works, but its directory would not survive a reboot. Reported once, at the start. */
+  | { readonly type: "warning"; readonly message: string }
   /** The backup keeps trying. A problem that lasts is reported once a minute. */
   | { readonly type: "problem"; readonly error: BackupError }
 );

@@ -57,7 +57,7 @@ function printEventJson(terminal: Terminal, event: ShownEvent): void {
 }
 
 function printEvent(terminal: Terminal, event: ShownEvent): void {
-  const out = event.type === "problem" ? terminal.err : terminal.out;
+  const out = event.type === "problem" || event.type === "warning" ? terminal.err : terminal.out;
   print({ ...terminal, out }, `${new Date().toISOString()} ${event.database}: ${eventText(event)}\n`);
 }
 
@@ -71,6 +71,8 @@ function eventText(event: ShownEvent): string {
       return `caught up after a gap of ${duration(event.toMs - event.fromMs)}. You cannot restore to a time within this gap`;
     case "removed":
       return removalText(event);
+    case "warning":
+      return `warning: ${event.message}`;
     case "problem":
       return `warning: ${event.error.message}. Retrying automatically.`;
   }

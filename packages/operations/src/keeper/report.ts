@@ -2,7 +2,14 @@
 import type { ActingDecision, KeeperDecision, KeeperResult } from "./types.ts";
 
 export interface KeeperEvent {
-  readonly event: KeeperDecision["state"] | KeeperResult["outcome"] | "no-quorum" | "quorum" | "rescued" | "error";
+  readonly event:
+    | KeeperDecision["state"]
+    | KeeperResult["outcome"]
+    | "no-quorum"
+    | "quorum"
+    | "rescued"
+    | "warning"
+    | "error";
   readonly text: string;
   /** For an event that is named after a state: the decision. */
   readonly decision?: KeeperDecision | undefined;

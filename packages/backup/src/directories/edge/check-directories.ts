@@ -24,6 +24,7 @@ import {
   type StalePid,
 } from "../verdict.ts";
 import { type Inspector, localInspector, remoteInspector } from "./inspector.ts";
+import { inspectRam } from "./ram.ts";
 
 export interface CheckDirectoriesOptions {
   /** Names the folders and files of the members, and with `identity` the file that remembers who a member is. */
@@ -101,6 +102,7 @@ export async function checkMember(
     ),
     ...(await inspectIdentity(inspector, identity)),
     identityPath: identity === undefined ? undefined : resolve(identity),
+    identityInRam: identity === undefined ? undefined : await inspectRam(inspector, identity),
   };
   // A question that was canceled must not count as "does not exist".
   if (signal?.aborted === true)

@@ -1,6 +1,7 @@
 /** Backs up databases continuously. */
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
+import { ramWarnings } from "../../directories/edge/ram.ts";
 import { BackupError } from "../../error.ts";
 import type { Bucket } from "../../offsite/bucket.ts";
 import { openBucket } from "../../offsite/edge/s3.ts";
@@ -80,6 +81,8 @@ export async function followBackup(options: FollowOptions): Promise<void> {
     signal,
     emit,
   };
+  for (const message of await ramWarnings(directory))
+    for (const database of sources.keys()) emit({ type: "warning", database, message });
   const runs = [
     ...[...sources].map(([database, first]) =>
       runWriter({ ...shared, database, source: () => sources.get(database) ?? first }),

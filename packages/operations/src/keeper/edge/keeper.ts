@@ -6,6 +6,7 @@ import { withRemedy } from "@ovnha/ovsdb/internal";
 import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
+import { storageWarnings } from "../../memory/edge/ram.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { ACTIONS } from "../actions.ts";
@@ -61,6 +62,8 @@ export class Keeper {
   #quiet: { readonly examined: Examined; readonly siteJson: string; readonly atMs: number; polls: number } | undefined;
   #uncertainRounds = 0;
   #needsSurvey = false;
+  /** The backup directory at the last check for storage in RAM. */
+  #checkedStorage: Pick<Site, "backups"> | undefined;
   /** Refused attempts, for the backoff. Those that never got the operation lock are missing from the ledger. */
   #refusals: readonly { readonly id: string; readonly key: string; readonly atMs: number }[] = [];
   /** A repair that the simulation has found unsafe. It is not tried again until its plan changes. */
@@ -84,12 +87,21 @@ export class Keeper {
     const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
     if (examined.decision.state === "acting") return this.#act(examined.site, examined.decision);
     await this.#announce(examined);
+    if (!hasOutage(examined)) await this.#warnAboutStorage(written);
     return undefined;
   }
 
   /** Returns the acknowledged writes that this keeper has set aside in the last 24 hours. */
   async setAsideWrites(): Promise<SetAsideWrites[]> {
     return (await this.#state.read()).setAside.filter(({ atMs }) => Date.now() - atMs < DAY_MS);
+  }
+
+  /** Warns once, and again if the site file names another backup directory. */
+  async #warnAboutStorage({ backups }: Site): Promise<void> {
+    if (this.#checkedStorage !== undefined && this.#checkedStorage.backups === backups) return;
+    this.#checkedStorage = { backups };
+    const { stateFolder, onEvent } = this.#options;
+    for (const text of await storageWarnings(backups, stateFolder)) onEvent?.({ event: "warning", text });
   }
 
   /** Returns the last examination if it was healthy, is recent, and the client ports show no change. */

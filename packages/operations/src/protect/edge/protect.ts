@@ -121,7 +121,7 @@ async function askGuard(site: Site, host: ProtectedHost, signal: AbortSignal | u
   // The member may not have ovnha yet, which the usual remedy needs.
   const forget = `if the running server is the correct one, delete ${identity} on ${host.name}`;
   return findings
-    .filter(({ severity, path }) => severity === "refuse" || path === identity)
+    .filter(({ severity, path, code }) => severity === "refuse" || (path === identity && code !== "VOLATILE"))
     .map(
       ({ code, message, remedy }) =>
         `${host.name}: the data directory check failed: ${withRemedy({ text: message, remedy: code === "IDENTITY_CHANGED" ? forget : remedy })}.`,

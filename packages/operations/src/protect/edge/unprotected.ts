@@ -1,10 +1,14 @@
 /** What is not protected yet, as far as this machine can know. It is information, and no part of the health. */
 import { resolve } from "node:path";
-import { databasesOf, HERE, type Site } from "@ovnha/cluster/core";
+import { findRamFileSystem } from "@ovnha/backup/internal";
+import { hostRunners } from "@ovnha/cluster";
+import { databasesOf, HERE, runnerAt, type Site } from "@ovnha/cluster/core";
 import { KEEPER_RIGHTS, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
 import { expectsContinuousBackup } from "../../examine/edge/backups.ts";
+import { storageWarnings } from "../../memory/edge/ram.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { mayDo } from "../../keeper/limits.ts";
+import { IDENTITY_PATH } from "../../survey/facts.ts";
 import { hasNode } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
 import { BACKUP, CONTINUOUS_BACKUP, GUARD_OF_BOTH, guardOf, KEEPER, siteLine, type UnitSet } from "../units.ts";
@@ -12,7 +16,14 @@ import { isForPractice, readHosts } from "./hosts.ts";
 
 export type Unprotected = {
   /** Stable; safe to switch on. */
-  readonly code: "keeper-rights" | "no-guard" | "no-backups" | "no-continuous-backup" | "no-keeper" | "no-chart";
+  readonly code:
+    | "keeper-rights"
+    | "no-guard"
+    | "no-backups"
+    | "no-continuous-backup"
+    | "no-keeper"
+    | "no-chart"
+    | "in-ram";
   readonly text: string;
   /** The command that adds the protection. Empty if the text says what to do. */
   readonly command: string;
@@ -32,10 +43,29 @@ const NO_CONTINUOUS_BACKUP = {
 } as const;
 const ASK_MS = 10_000;
 
-/** Returns what is known to lack protection. A host that does not answer is left out. It sends one command to each member. */
+/** Returns what is known to lack protection. A host that does not answer is left out. */
 export async function findUnprotected(site: Site, options: UnprotectedOptions = {}): Promise<Unprotected[]> {
   const { memory = new SiteMemory(site), signal } = options;
   const hasDecided = (await memory.lastDecision()) !== undefined;
+  const inRam = await storageWarnings(site.backups, hasDecided ? memory.folder : undefined);
+  return [...inRam.map(asInRam), ...(await findMissing(site, hasDecided, signal))];
+}
+
+function asInRam(warning: string): Unprotected {
+  return { code: "in-ram", text: `${warning}.`, command: "" };
+}
+
+async function findIdentityInRam(site: Site, { name, member, identity }: ProtectedHost): Promise<Unprotected[]> {
+  if (member === undefined || identity.length === 0) return [];
+  const path = site.identity ?? IDENTITY_PATH;
+  const found = await findRamFileSystem(path, runnerAt(hostRunners(site), name));
+  if (found === undefined) return [];
+  const text = `${path} on ${name} is in RAM (${found}), so after a reboot the disk guard cannot detect a wipe. Set "identity" in the site file to a path on a disk`;
+  return [asInRam(text)];
+}
+
+/** Returns the missing services and permissions. `hasDecided`: a keeper has run on this machine. */
+async function findMissing(site: Site, hasDecided: boolean, signal: AbortSignal | undefined): Promise<Unprotected[]> {
   const pod = site.members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
   if (pod !== undefined) {
     if (site.profile.name !== "kube-ovn") return [];
@@ -68,7 +98,7 @@ export async function findUnprotected(site: Site, options: UnprotectedOptions = 
   const backsUpElsewhere = hosts.some((host) => !host.isHere && runs(host, BACKUP));
   const stoppedKeeper = findStopped(hosts, KEEPER, "no-keeper");
   const canProtect = hosts.some(({ member, machine }) => member !== undefined && machine !== undefined);
-  const found: Unprotected[] = [];
+  const found = (await Promise.all(hosts.map((host) => findIdentityInRam(site, host)))).flat();
   const add = (code: Unprotected["code"], text: string, without: string): unknown =>
     found.push({ code, text, command: canProtect ? PROTECT : without });
   if (unarmed.length > 0) add("no-guard", unarmedText(unarmed), "");

@@ -1,0 +1,13 @@
+/** Warns if a reboot of this machine would erase what a recovery needs. */
+import { findRamFileSystem, ramWarnings } from "@ovnha/backup/internal";
+
+/** Returns a warning for each of the backup directory and the keeper's state directory that is in RAM. */
+export async function storageWarnings(backups: string | undefined, stateFolder: string | undefined): Promise<string[]> {
+  const warnings = backups === undefined ? [] : await ramWarnings(backups);
+  const found = stateFolder === undefined ? undefined : await findRamFileSystem(stateFolder);
+  if (found === undefined) return warnings;
+  return [
+    ...warnings,
+    `${stateFolder} is in RAM (${found}), so a reboot erases the keeper's saved state, which it needs to rebuild a cluster. Mount a disk there, or set XDG_STATE_HOME to a directory on a disk`,
+  ];
+}
