@@ -3,7 +3,6 @@ import { resolve } from "node:path";
 import type { Choice } from "@ovnha/backup/core";
 import { aboutFile, BUCKET_COPIES } from "@ovnha/backup/internal";
 import { readSite, type Site } from "@ovnha/cluster";
-import { diskOf, type Observation, statusOf } from "@ovnha/cluster/core";
 import {
   type Plan,
   type PlanState,
@@ -168,7 +167,7 @@ async function begin(places: readonly string[], flags: Flags, inputs: Inputs): P
     rebuildSouthbound: flags.rebuildSb,
     northboundFirst: flags.northboundFirst,
     resynchronized: flags.resynchronized,
-    electionTimerMs: typeof timer === "number" ? timer : timerIn(survey.observation),
+    electionTimerMs: typeof timer === "number" ? timer : undefined,
   });
   const plan = await rehearseInSurvey(planned, site, survey, { signal, variationsMax: terminal.variationsMax });
   // No other command finds the copy of the site file that is next to a backup.
@@ -212,14 +211,6 @@ async function printNext(
   terminal.out(
     `When that is done, run:\n  ovnha ${next.flags?.map(quoted).join(" ")}${siteArguments(copy === undefined ? flags : { site: copy })}\n`,
   );
-}
-
-/** The longest election timer that a member has, so that a restore never makes a cluster less patient than it was. */
-function timerIn({ databases }: Observation): number | undefined {
-  const timers = databases
-    .flatMap(({ members }) => members)
-    .flatMap((seen) => statusOf(seen)?.electionTimer?.ms ?? diskOf(seen)?.file?.electionTimerMs ?? []);
-  return timers.length === 0 ? undefined : Math.max(...timers);
 }
 
 /** The former ids are no longer valid, even if a member does not answer now and the new ones are learned later. */

@@ -156,6 +156,14 @@ export interface FoundRelay {
   readonly isInferred: boolean;
 }
 
+/** The election timer on one member, with the member's cluster and its last log index. */
+export interface MemberTimer {
+  readonly database: DatabaseKey;
+  readonly clusterId: string;
+  readonly index: number;
+  readonly ms: number;
+}
+
 export interface RestoreFacts {
   /** 8 random hexadecimal digits; part of the names of all folders that the restore makes. */
   readonly id: string;
@@ -174,6 +182,8 @@ export interface RestoreFacts {
   readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** Of a restore: the ids of other clusters on the members that a recovery would give up without a flag. */
   readonly accidental?: readonly string[] | undefined;
+  /** Of a restore: the election timers that the members have now. */
+  readonly timers?: readonly MemberTimer[] | undefined;
   /** Of a restore: the relays, which the plan leaves alone. Default: those that the site file marks. */
   readonly relays?: readonly FoundRelay[] | undefined;
   /** What the members remember of earlier plans, the newest first. */

@@ -70,6 +70,7 @@ export const SOURCE: SourceFacts = {
   cid: CID,
   index: 40,
   term: 3,
+  electionTimerMs: 1_000,
   uncommitted: 0,
   left: false,
   addresses: ["tcp:10.0.0.1:6643", "tcp:10.0.0.1:6644"],

@@ -18,6 +18,7 @@ import { Problems } from "./problems.ts";
 import { freeBytesIn, LowSpaceError, reserveBytes } from "./space.ts";
 import { startFile } from "./start-file.ts";
 import { Stream } from "./stream.ts";
+import { ElectionTimerLookup } from "../../take/edge/election-timer.ts";
 import type { StreamFile } from "./stream-file.ts";
 import type { Upload } from "./upload.ts";
 
@@ -34,6 +35,7 @@ const OVERLAP_MS = 60_000;
 export class Follower {
   readonly #job: FollowJob;
   readonly #watch: MemberWatch;
+  readonly #timer: ElectionTimerLookup;
   readonly #history: History;
   readonly #upload: Upload;
   readonly #problems: Problems;
@@ -58,6 +60,7 @@ export class Follower {
     this.#history = history;
     this.#upload = upload;
     this.#watch = new MemberWatch(() => job.source().members, job.database);
+    this.#timer = new ElectionTimerLookup({ ...job, site: () => job.source().site });
     this.#problems = new Problems(job);
     this.#stalls = new Problems(job);
   }
@@ -197,6 +200,7 @@ export class Follower {
 
   async #sync(file: StreamFile | undefined): Promise<void> {
     if (file === undefined) return;
+    if (file === this.#stream?.file) file.setElectionTimer(this.#timer.latest(file.state.clusterId));
     const state = await file.sync().catch((error: unknown) => {
       throw ioError(error, file.path);
     });

@@ -1,13 +1,13 @@
 /** The settings of one database's continuous backup. */
 import type { Bucket } from "../../offsite/bucket.ts";
+import type { Site } from "@ovnha/cluster";
 import type { Members } from "../../take/edge/ask.ts";
+import type { ClusterCheck } from "../../take/edge/doubt.ts";
 import type { FollowEvent } from "../events.ts";
 import type { RetentionRequest } from "../policy.ts";
 
-/** Returns true for the site's own cluster, false for any other, and undefined if that is not known. */
-export type ClusterCheck = (database: string, clusterId: string) => Promise<boolean | undefined>;
-
 export type FollowSource = {
+  readonly site?: Site | undefined;
   readonly members: Members;
   readonly siteCopy: { readonly text: string; readonly mode: number } | undefined;
 };

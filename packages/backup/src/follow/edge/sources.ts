@@ -26,7 +26,7 @@ export async function findSources(options: FollowServers, connectMs: number): Pr
       throw new BackupError("ARGUMENT", `no member has a client address for ${database}`, {
         remedy: 'add "address" to each member in the site file, or pass a remote',
       });
-    sources.set(database, { members, siteCopy });
+    sources.set(database, { site: options.site, members, siteCopy });
   }
   return sources;
 }

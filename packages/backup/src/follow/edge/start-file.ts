@@ -100,6 +100,7 @@ async function writeDraft(
       currentMs: startMs,
       index: taken.cluster?.index ?? 0,
       snapshotIndex: taken.cluster?.index,
+      electionTimerMs: previous?.clusterId === clusterId ? previous.electionTimerMs : taken.cluster?.electionTimerMs,
       snapshotBytes: taken.bytes,
       syncedBytes: taken.bytes,
       gaps: fromMs < startMs ? [{ fromMs, toMs: startMs }] : [],

@@ -65,6 +65,12 @@ export class StreamFile implements Disposable {
     if (index > this.#state.index) this.#state = { ...this.#state, index };
   }
 
+  /** Records the cluster's election timer. An unknown timer leaves the last known one in place. */
+  setElectionTimer(electionTimerMs: number | undefined): void {
+    if (electionTimerMs !== undefined && electionTimerMs !== this.#state.electionTimerMs)
+      this.#state = { ...this.#state, electionTimerMs };
+  }
+
   /** Records that another cluster may have served the site until a time, so that even a period without changes is a gap. */
   markAbsentUntil(untilMs: number): void {
     this.#absentUntilMs = Math.max(this.#absentUntilMs, untilMs);

@@ -56,7 +56,9 @@ export class StreamCopy {
     if (state.syncedBytes < endBytes) return false;
     if (reached === undefined || reached.fromBytes < state.syncedBytes) return true;
     const { index, currentMs } = reached.position;
-    return state.index > index || state.currentMs - currentMs >= (isFinal ? 1 : IDLE_STATE_MS);
+    const stored = this.#known?.state ?? state;
+    const isUrgent = isFinal || stored.electionTimerMs !== state.electionTimerMs;
+    return state.index > index || state.currentMs - currentMs >= (isUrgent ? 1 : IDLE_STATE_MS);
   }
 
   /** Uploads the next segment, which may fill a hole. */

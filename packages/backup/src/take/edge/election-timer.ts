@@ -4,7 +4,8 @@ import { statusOf, targetsOf } from "@ovnha/cluster/core";
 import { type ClusterNote, readClusterNotes } from "../../store/edge/cluster-notes.ts";
 
 export type TimerSource = {
-  readonly site: Site | undefined;
+  /** Returns the current site, whose members can change during a continuous backup. */
+  readonly site: () => Site | undefined;
   readonly database: string;
   /** The backup directory, which may have the keeper's notes. */
   readonly backups: string;
@@ -21,7 +22,7 @@ const REQUEST_MS = 10_000;
 /** Asks the members' control sockets, and falls back to the keeper's notes. A failure only leaves the timer unknown. */
 export class ElectionTimerLookup {
   readonly #source: TimerSource;
-  readonly #members: readonly MemberAccess[];
+  #refreshMs = 0;
   #reported: readonly Reading[] = [];
   #noted: readonly Reading[] = [];
   #startedMs = 0;
@@ -32,15 +33,12 @@ export class ElectionTimerLookup {
   /** Starts the first lookup. */
   constructor(source: TimerSource) {
     this.#source = source;
-    this.#members = controlSockets(source);
     this.#firstAnswer = this.#lookUp();
   }
 
   /** Returns the last known timer at once, and starts a new lookup if that value is old or the cluster has changed. */
   latest(clusterId: string): number | undefined {
-    const refreshMs = REFRESH_MS[this.#members.some(({ runner }) => runner !== undefined) ? "remote" : "local"];
-    this.#clusterId ??= clusterId;
-    if (!this.#isRunning && (clusterId !== this.#clusterId || performance.now() - this.#startedMs > refreshMs)) {
+    if (!this.#isRunning && (clusterId !== this.#clusterId || performance.now() - this.#startedMs > this.#refreshMs)) {
       this.#clusterId = clusterId;
       this.#firstAnswer = this.#lookUp();
     }
@@ -62,12 +60,14 @@ export class ElectionTimerLookup {
 
   /** Resolves at the first answer, so that a dead host costs no time. */
   async #lookUp(): Promise<void> {
-    const { site, backups } = this.#source;
+    const { site, database, backups } = this.#source;
+    const members = controlSockets(site(), database);
+    this.#refreshMs = REFRESH_MS[members.some(({ runner }) => runner !== undefined) ? "remote" : "local"];
     this.#startedMs = performance.now();
     this.#isRunning = true;
-    this.#noted = [...(await readClusterNotes(site?.backups)), ...(await readClusterNotes(backups))];
+    this.#noted = [...(await readClusterNotes(site()?.backups)), ...(await readClusterNotes(backups))];
     const reported: Reading[] = [];
-    const requests = this.#members.map(async (member) => {
+    const requests = members.map(async (member) => {
       reported.push(await askMember(member, this.#source));
       this.#reported = reported;
     });
@@ -80,7 +80,7 @@ export class ElectionTimerLookup {
 }
 
 /** `OVNHA_NO_TUNNEL=1` says that this process has no credentials for other hosts. */
-function controlSockets({ site, database }: TimerSource): MemberAccess[] {
+function controlSockets(site: Site | undefined, database: string): MemberAccess[] {
   const mayRun = process.env["OVNHA_NO_TUNNEL"] !== "1";
   try {
     return ((site && targetsOf(accessesOf(site)).get(database)) ?? [])

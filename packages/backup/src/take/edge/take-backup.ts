@@ -129,7 +129,8 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
       const draft = partial(name);
       try {
         const timer =
-          source.servers && new ElectionTimerLookup({ site, database: source.database, backups: into, signal });
+          source.servers &&
+          new ElectionTimerLookup({ site: () => site, database: source.database, backups: into, signal });
         const taken = await withTimer(await takeOne(source, draft, gzipLevel, signal, options), timer);
         options.onProgress?.({ ...progressOf(taken), phase: "hashing" });
         const digest = await digestFile(draft, signal);

@@ -1,4 +1,5 @@
 /** The first stage of a round: examines the site as `ovnha doctor` does, and saves what later decisions need. */
+import { writeClusterNotes } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, diskOf, type History, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
 import { pollClientPorts } from "@ovnha/cluster/internal";
@@ -16,6 +17,7 @@ import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
+import { clusterNotes } from "../cluster-notes.ts";
 import { learnClusters } from "../observed-clusters.ts";
 import { followMove } from "../set-aside.ts";
 import type { KeeperFacts } from "../types.ts";
@@ -35,6 +37,7 @@ export class KeeperExaminer {
   #history: History | undefined;
   #previous: Observation | undefined;
   #files: SiteFiles | undefined;
+  #isWritingNotes = false;
 
   constructor(options: MemoryOptions, state: SavedState) {
     this.#options = options;
@@ -72,6 +75,7 @@ export class KeeperExaminer {
       observed: learnClusters(state.observed, sample, history),
     }));
     await publishIdentity(await withRescuedBackups(site, stateFolder), sample, history, signal);
+    void this.#leaveNotes(site, sample, history);
     const observation = withoutClientLogs(sample);
     return { observation, history: before, verdict, notices, hosts, volumes, observed, ...activity };
   }
@@ -126,6 +130,14 @@ export class KeeperExaminer {
     const searched = await withRescuedBackups(site, stateFolder);
     if (site.offsite === undefined || stateFolder === undefined) return searched;
     return { ...searched, bucket: new OffsiteBackups(site.offsite, "keeper", { stateFolder, signal }) };
+  }
+
+  /** Runs in the background, because a full or hung backup disk must not delay a repair. The next round repeats a failed write. */
+  async #leaveNotes({ backups }: Site, sample: Observation, history: History): Promise<void> {
+    if (backups === undefined || this.#isWritingNotes) return;
+    this.#isWritingNotes = true;
+    await writeClusterNotes(backups, clusterNotes(sample, history)).catch(() => {});
+    this.#isWritingNotes = false;
   }
 
   #memory(site: Site): KeeperMemory {

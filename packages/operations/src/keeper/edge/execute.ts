@@ -43,7 +43,9 @@ export async function executeAction(execution: Execution): Promise<KeeperResult>
   const setAside = await countSetAside(placesOf(site, undefined, signal), plan, survey);
   await recordSetAside(state, setAside);
   const lost = losses.length === 0 ? [] : [`Lost: ${losses.join("; ")}`];
-  const next = plan.warnings.filter(({ code }) => code === "NEUTRON_SYNC").map(({ remedy }) => `Next: ${remedy}`);
+  const next = plan.warnings
+    .filter(({ code }) => code === "NEUTRON_SYNC" || code === "TIMER_UNKNOWN")
+    .map(({ remedy }) => `Next: ${remedy}`);
   return { ...result, text: [result.text, ...setAside.map(describeSetAside), ...lost, ...next].join(". "), setAside };
 }
 

@@ -11,6 +11,7 @@ import {
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { Decision, Question } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
+import { memberTimers, restoredTimerMs } from "../../survey/election-timer.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import { isHeard, isInconsistent, type Situation, situationsOf } from "../../survey/situation.ts";
@@ -89,9 +90,18 @@ function decideDatabases(site: Site, situations: readonly Situation[]): Decision
     own: decideDatabase(site, situation, isUnsafeToStart(site, situation)),
   }));
   const hasRebuild = separate.some(({ own }) => own.rebuild !== undefined);
-  return separate.map(({ situation, own }) =>
-    hasRebuild && followsRebuild(site, situation, own) ? decideDatabase(site, situation, true) : own,
-  );
+  return separate.map(({ situation, own }) => {
+    const decision = hasRebuild && followsRebuild(site, situation, own) ? decideDatabase(site, situation, true) : own;
+    return withRestoredTimer(site, situation, decision);
+  });
+}
+
+/** A cluster that is created from a backup gets the backup's election timer, and the plan's waits have to match it. */
+function withRestoredTimer(site: Site, situation: Situation, decision: Decision): Decision {
+  const source = decision.rebuild?.source;
+  if (source === undefined || !("takenMs" in source)) return decision;
+  const facts = { records: situation.options.hosts?.records, timers: memberTimers(situation) };
+  return { ...decision, timerMs: restoredTimerMs(site, facts, source) ?? decision.timerMs };
 }
 
 function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean): Decision {

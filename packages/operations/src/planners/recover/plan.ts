@@ -9,6 +9,7 @@ import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
 import { findRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
+import { memberTimers, timerWarnings } from "../../survey/election-timer.ts";
 import { neutronWarnings } from "../neutron.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { CASES } from "./cases.ts";
@@ -109,7 +110,11 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     losses: [...own.losses, ...trafficLoss(site, facts, decisions)],
     questions: isIdle || unstaged.length === 0 ? questions : [],
     kind: "recovery",
-    warnings: [...own.warnings, ...neutronWarnings(sources)],
+    warnings: [
+      ...own.warnings,
+      ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),
+      ...neutronWarnings(sources),
+    ],
     workFolder: hosts.workFolder,
     rebuilt: decisions.filter(isRebuilt).map(({ database }) => database),
   };

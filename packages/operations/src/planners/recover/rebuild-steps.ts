@@ -98,7 +98,7 @@ function noNewerFile({ database, clusterId: known, rebuild: { source, members } 
 }
 
 function sourceOf({ key, database, timerMs, rebuild: { source } }: Rebuilt): SourceFacts {
-  if ("takenMs" in source) return { ...source, electionTimerMs: source.electionTimerMs ?? timerMs };
+  if ("takenMs" in source) return { ...source, electionTimerMs: timerMs };
   const { sizeBytes = 0, modifiedMs = 0, lastWriteMs = modifiedMs } = source.file ?? {};
   return {
     database: key,

@@ -19,7 +19,7 @@ export interface RestoreOptions extends Omit<ReplaceOptions, "isNew" | "survey">
   readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** A source that is older is refused, in ms. Default: 24 hours. */
   readonly sourceAgeMsMax?: number | undefined;
-  /** Of the new cluster, in ms. Default: 1,000, as ovsdb-server has it. */
+  /** Of the new cluster, in ms. Default: the timer that each database had, or 1,000 if that is unknown. */
   readonly electionTimerMs?: number | undefined;
   /** Stops the controllers of the layout profile during the restore. Default: true. */
   readonly freeze?: boolean | undefined;

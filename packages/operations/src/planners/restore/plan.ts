@@ -11,7 +11,7 @@ import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
 import { pausable, pauseSteps, resumeSteps, startNorthdStep, stoppedBy } from "../../steps/northd.ts";
 import { northdResets, proofSteps } from "../../steps/proof.ts";
 import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
-import { expectedTimerMs } from "../../survey/conditions.ts";
+import { restoredTimerMs, timerWarnings } from "../../survey/election-timer.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { withProtocolInUse } from "../../survey/protocol.ts";
@@ -102,6 +102,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
   }
   const beforeStop = others.flatMap((checks) => checks ?? []);
   checkNorthbound(facts, findings);
+  if (options.electionTimerMs === undefined) findings.warnings.push(...timerWarnings(site, facts, sources));
   const finished = isFirstStage ? [] : finishedPlans(site, facts, databases, findings);
   if (!isFirstStage && isAwaited(facts.records) && (options.resynchronized !== true || finished.length === 0))
     findings.blockers.push({
@@ -208,8 +209,7 @@ function newCluster(site: Site, facts: RestoreFacts, source: SourceFacts, option
     ...facts.members.map(({ name }) => hostFacts(facts, name, key)?.server?.index),
     ...(facts.references ?? []).map(({ database, index }) => (database === key ? index : 0)),
   ];
-  const electionTimerMs =
-    options.electionTimerMs ?? source.electionTimerMs ?? expectedTimerMs(site, DATABASE_NAMES[key]);
+  const electionTimerMs = options.electionTimerMs ?? restoredTimerMs(site, facts, source);
   return {
     source: { ...source, ...(electionTimerMs === undefined ? {} : { electionTimerMs }) },
     includeUncommitted: options.includeUncommitted !== false,

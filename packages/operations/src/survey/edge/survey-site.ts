@@ -15,6 +15,7 @@ import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
 import { findRelays } from "../relays.ts";
 import { clustersOf } from "../clusters.ts";
+import { memberTimers } from "../election-timer.ts";
 import type { RestoreFacts } from "../facts.ts";
 import { withoutOutdatedClusters } from "../restore-identity.ts";
 import { withSharedIdentity } from "../shared-identity.ts";
@@ -115,7 +116,9 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
     cid,
     index,
   }));
-  const known = situationsOf(site, survey.observation, survey).filter(({ isKnown }) => isKnown);
+  const situations = situationsOf(site, survey.observation, survey);
+  const timers = situations.flatMap(memberTimers);
+  const known = situations.filter(({ isKnown }) => isKnown);
   const clusterIds = Object.fromEntries(
     known.map((situation) => [situation.database, ownOrAncestor(situation, hosts)]),
   );
@@ -126,7 +129,7 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
   );
   const references = [...(hosts.references ?? []), ...aside];
   const relays = findRelays(site, survey.observation, survey);
-  return { ...survey, hosts: { ...hosts, relays, references, clusterIds, accidental } };
+  return { ...survey, hosts: { ...hosts, relays, references, clusterIds, accidental, timers } };
 }
 
 /** The last backup may predate a rebuild whose record was wiped. The planner sees only the records, so it gets that backup's cluster. */

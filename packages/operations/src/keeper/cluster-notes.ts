@@ -1,0 +1,19 @@
+/** Decides what the keeper tells the backup processes that share its backup directory. */
+import type { ClusterNote } from "@ovnha/backup/internal";
+import { type History, type Observation, statusOf } from "@ovnha/cluster/core";
+import { clusterIdOf, presentClusters } from "../survey/shared-identity.ts";
+
+/** Returns a note for each cluster on the members. Only a leader's timer counts, because another member's may be outdated. */
+export function clusterNotes({ databases }: Observation, history: History): ClusterNote[] {
+  return databases.flatMap((seen) => {
+    const ownId = history.databases[seen.database]?.clusterId;
+    return presentClusters(seen).map((clusterId) => {
+      const statuses = seen.members.filter((member) => clusterIdOf(member) === clusterId).map(statusOf);
+      return {
+        clusterId,
+        electionTimerMs: statuses.find((status) => status?.role === "leader")?.electionTimer?.ms,
+        isUnaccepted: ownId !== undefined && ownId !== clusterId,
+      };
+    });
+  });
+}
