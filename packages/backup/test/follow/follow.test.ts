@@ -16,7 +16,9 @@ import { fillLab } from "@ovnha/testkit/lab-database";
 import { describe, expect, test } from "vitest";
 import { followBackup, takeBackup, verifyBackup } from "../../src/index.ts";
 import { coversMoment, listStreams } from "../../src/internal.ts";
-import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, startFollowing } from "./running.ts";
+import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, skipTime, startFollowing } from "./running.ts";
+
+const HAS_FLOCK = process.platform === "linux";
 
 async function fill(cluster: OvsdbCluster) {
   const { remote } = cluster.member(await cluster.waitForLeader());
@@ -76,7 +78,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     expect(backup.reasons()).toEqual(["start"]);
   });
 
-  test("waits as a standby, and takes over without lowering the stored limit", async () => {
+  test.runIf(HAS_FLOCK)("waits as a standby, and takes over without lowering the stored limit", async () => {
     await using cluster = await startFilled(1);
     await using service = startFollowing(cluster.remote, { keepBytes: 20e9 });
     const { into } = service;
@@ -89,6 +91,16 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await expectCurrent(cluster, into);
     await standby.stop();
     expect(JSON.parse(readFileSync(join(into, "continuous", ".Lab.retention.json"), "utf8")).bytesMax).toBe(20e9);
+  });
+
+  test.runIf(HAS_FLOCK)("takes over from a process that never finds the cluster", async () => {
+    await using cluster = await startFilled(1);
+    await using misconfigured = startFollowing(`unix:${cluster.dir}/missing.sock`);
+    await misconfigured.problem("NO_SOURCE");
+    await using service = startFollowing(cluster.remote, { into: misconfigured.into });
+    await service.problem("BUSY");
+    skipTime(60_000);
+    await expectCurrent(cluster, service.into);
   });
 
   test("records a gap when the server no longer knows its last transaction", async () => {

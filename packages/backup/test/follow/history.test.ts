@@ -37,20 +37,29 @@ const sizeOf = (entries: Entries) => entries.reduce((sum, { state }) => sum + (s
 const claimed = ({ moments }: TwinSite, entries: Entries) =>
   [...moments.keys()].filter((ms) => entries.some((entry) => covers(entry, ms)));
 
-/** Expects that exactly the moments that a store has lost were reported. Returns the reported files in order. */
+const without = (entries: Entries, removed: Entries) =>
+  entries.filter(({ path }) => removed.every((entry) => entry.path !== path));
+
+/**
+ * Expects that exactly the moments that a store has lost were reported, and returns the reported files in order. After a failed
+ * request, a reported file can still exist.
+ */
 function expectReported(site: TwinSite, before: Entries, after: Entries): Entries {
   const removals = site.events.splice(0).filter((event) => event.type === "removed");
   const periods = removals.flatMap(({ lost }) => lost);
   const [had, has] = [claimed(site, before), claimed(site, after)];
   const reported = had.filter((ms) => periods.some(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs));
-  expect(had.filter((ms) => !has.includes(ms))).toEqual(reported);
-  return removals.flatMap(({ path }) => before.filter((entry) => entry.path === path));
+  const removed = removals.flatMap(({ path }) => before.filter((entry) => entry.path === path));
+  expect(had.filter((ms) => !has.includes(ms) && !reported.includes(ms))).toEqual([]);
+  expect(claimed(site, without(after, removed)).filter((ms) => reported.includes(ms))).toEqual([]);
+  return removed;
 }
 
 /** Expects that each file was too old, or that the store was still too large when its turn came. */
 function expectOutsidePolicy({ bytesMax }: Run, removed: Entries, after: Entries): void {
   for (const [turn, { endMs }] of removed.entries())
-    if (endMs >= Date.now() - AGE_MS_MAX) expect(sizeOf([...after, ...removed.slice(turn)])).toBeGreaterThan(bytesMax);
+    if (endMs >= Date.now() - AGE_MS_MAX)
+      expect(sizeOf([...without(after, removed), ...removed.slice(turn)])).toBeGreaterThan(bytesMax);
 }
 
 async function expectExact(site: TwinSite, entries: Entries): Promise<void> {

@@ -57,7 +57,9 @@ function printEventJson(terminal: Terminal, event: ShownEvent): void {
 }
 
 function printEvent(terminal: Terminal, event: ShownEvent): void {
-  const out = event.type === "problem" || event.type === "warning" ? terminal.err : terminal.out;
+  const isWarning =
+    event.type === "problem" || event.type === "warning" || (event.type === "removed" && event.reason === "disk-full");
+  const out = isWarning ? terminal.err : terminal.out;
   print({ ...terminal, out }, `${new Date().toISOString()} ${event.database}: ${eventText(event)}\n`);
 }
 

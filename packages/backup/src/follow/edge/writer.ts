@@ -18,7 +18,8 @@ export async function runWriter(job: FollowJob): Promise<void> {
   let wasStandby = false;
   while (!job.signal.aborted) {
     await using lock = new WriterLock(job.directory, job.database);
-    if (await mayWrite(job, lock, problems)) {
+    // Where locking fails, a backup without a lock is better than none. A standby knows that the lock normally works.
+    if ((await tryLock(job, lock, problems)) ?? !wasStandby) {
       await writeWhileLocked({ ...job, retention: { ...job.retention, wasStandby } }, lock, problems);
       await lock[Symbol.asyncDispose]();
       await pause(2 * LOCK_CHECK_MS, job.signal);
@@ -30,14 +31,14 @@ export async function runWriter(job: FollowJob): Promise<void> {
   }
 }
 
-/** Returns false only if another process has the lock. Where locking fails, a backup without a lock is better than none. */
-async function mayWrite(job: FollowJob, lock: WriterLock, problems: Problems): Promise<boolean> {
+/** Returns whether this process has the lock, or undefined after reporting an error. */
+async function tryLock(job: FollowJob, lock: WriterLock, problems: Problems): Promise<boolean | undefined> {
   try {
     await createStreamDirectory(job);
     return await lock.hold();
   } catch (error) {
     problems.report(error);
-    return true;
+    return undefined;
   }
 }
 
@@ -54,8 +55,8 @@ async function writeWhileLocked(job: FollowJob, lock: WriterLock, problems: Prob
   const follower = new Follower({ ...job, signal }, history, upload);
   const startMs = performance.now();
   const guard = new Problems({ ...job, signal }).every(LOCK_CHECK_MS, async () => {
-    const isUseless = !history.isIdentified && !follower.isStarting && performance.now() - startMs > UNIDENTIFIED_MS;
-    if (isUseless || !(await mayWrite(job, lock, problems))) stop.abort();
+    const shouldYield = !history.isIdentified && !follower.isStarting && performance.now() - startMs > UNIDENTIFIED_MS;
+    if (shouldYield || (await tryLock(job, lock, problems)) === false) stop.abort();
   });
   try {
     await follower.run();
