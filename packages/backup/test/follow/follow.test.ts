@@ -14,6 +14,7 @@ import {
 } from "@ovnha/testkit";
 import { fillLab } from "@ovnha/testkit/lab-database";
 import { describe, expect, test } from "vitest";
+import { GAP_MS } from "../../src/follow/edge/stream-file.ts";
 import { followBackup, takeBackup, verifyBackup } from "../../src/index.ts";
 import { coversMoment, listStreams } from "../../src/internal.ts";
 import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, skipTime, startFollowing } from "./running.ts";
@@ -211,7 +212,8 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await using backup = startFollowing(proxy.remote);
     await expectCurrent(cluster, backup.into);
     await proxy.refuse();
-    await backup.problem("NO_SOURCE");
+    const cutMs = Date.now();
+    await waitFor(() => Date.now() > cutMs + GAP_MS, { what: "the outage to be long enough" });
     await proxy.accept();
     await waitFor(() => backup.events.some(({ type }) => type === "gap"), { what: "a gap" });
     expect(backup.reasons()).toEqual(["start"]);

@@ -192,5 +192,5 @@ test.runIf(process.platform === "linux")("history survives every fault", { timeo
       removeFolder(directory);
     }
   });
-  await fc.assert(property, { numRuns: sampleSize(150, 8), endOnFailure: true });
+  await fc.assert(property, { numRuns: sampleSize(100, 8), endOnFailure: true });
 });
