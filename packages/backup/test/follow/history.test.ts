@@ -192,5 +192,7 @@ test.runIf(process.platform === "linux")("history survives every fault", { timeo
       removeFolder(directory);
     }
   });
-  await fc.assert(property, { numRuns: sampleSize(100, 8), endOnFailure: true });
+  // The fifth schedule of this seed loses the reply to a deletion in the bucket.
+  await fc.assert(property, { seed: 1498199488, numRuns: 8, endOnFailure: true });
+  await fc.assert(property, { numRuns: sampleSize(100, 1), endOnFailure: true });
 });
