@@ -36,6 +36,7 @@ const TASKS = {
   backup: {
     "Take backups": ["take/", "archive/", "follow/"],
     "List and rotate backups": ["catalogue/", "store/"],
+    "Keep an off-site copy": ["offsite/"],
     "Verify backups": ["verify/", "rehearse/"],
     "Run ovsdb-tool": ["tool/"],
     "Check data directories": ["directories/"],

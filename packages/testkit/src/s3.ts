@@ -54,7 +54,7 @@ export function realS3(): "present" | "skip" {
 function serverArguments(address: string, folder: string): string[] {
   if (serverProgram() === "minio")
     return [
-      ...[`MINIO_ROOT_USER=${KEY_ID}`, `MINIO_ROOT_PASSWORD=${SECRET}`],
+      ...[`MINIO_ROOT_USER=${KEY_ID}`, `MINIO_ROOT_PASSWORD=${SECRET}`, `MINIO_SITE_REGION=${REGION}`],
       ...["MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off"],
       ...["minio", "server", "--quiet", `--address=${address}:${PORT}`, join(folder, "objects")],
     ];

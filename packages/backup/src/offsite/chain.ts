@@ -19,7 +19,7 @@ export type Chain = {
 };
 
 /** A merge and its deletion cost two requests, so they wait for this many segments. */
-export const MERGE_COUNT: number = 16;
+const MERGE_COUNT = 16;
 const MERGE_BYTES_MAX = 16 * 2 ** 20;
 /** This many segments are enough if they fill half of the limit. Otherwise a very busy file would never be merged. */
 const LARGE_MERGE_COUNT = 4;
@@ -69,7 +69,8 @@ export function mergeOffset({ links, endBytes }: Chain): number | undefined {
     const bytes = endBytes - fromBytes;
     const count = links.length - at;
     const isDue = count >= (bytes >= MERGE_BYTES_MAX / 2 ? LARGE_MERGE_COUNT : MERGE_COUNT);
-    const startsAtRecord = links[at - 1]?.position !== undefined;
+    const previous = links[at - 1];
+    const startsAtRecord = previous?.position !== undefined && previous.toBytes === fromBytes;
     return isDue && startsAtRecord && bytes <= MERGE_BYTES_MAX && bytes >= 2 * (toBytes - fromBytes);
   })?.fromBytes;
 }

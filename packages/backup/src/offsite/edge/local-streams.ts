@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { readStreamState } from "../../catalogue/edge/streams.ts";
 import type { ListedStream } from "../../catalogue/entry.ts";
 import { streamStateName } from "../../store/names.ts";
-import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
+import { STREAM_DIRECTORY, type StreamState } from "../../store/stream-state.ts";
 import { parseBackupName } from "../layout.ts";
 
 export type LocalStream = ListedStream & {
@@ -42,9 +42,16 @@ export async function pollLocalStreams(
     const before = known.get(name);
     const modifiedMs = statSync(streamStateName(path), { throwIfNoEntry: false })?.mtimeMs;
     const isSettled = before !== undefined && before.modifiedMs === modifiedMs && !active.includes(before);
-    const state = isSettled ? before.state : await readStreamState(path);
+    const state = isSettled ? before.state : await readUntruncatedState(path);
     const quietPolls = before !== undefined && isDeepStrictEqual(state, before.state) ? before.quietPolls + 1 : 0;
     if (state !== undefined) streams.push({ name, path, state, quietPolls, modifiedMs });
   }
   return streams.sort((a, b) => a.quietPolls - b.quietPolls || b.state.startMs - a.state.startMs);
+}
+
+/** A truncated file is left out. The catalogue reports it, and it would otherwise count as lag forever. */
+async function readUntruncatedState(path: string): Promise<StreamState | undefined> {
+  const state = await readStreamState(path);
+  const sizeBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  return state !== undefined && sizeBytes >= state.syncedBytes ? state : undefined;
 }

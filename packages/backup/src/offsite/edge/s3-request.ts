@@ -93,6 +93,8 @@ async function exchange(
     outgoing.on("response", (incoming) => {
       clearTimeout(deadline);
       reply = incoming;
+      // A server can refuse an upload before it has received the body.
+      if (incoming.statusCode !== 200) incoming.on("close", () => outgoing.destroy());
       resolve(incoming);
     });
     void writePieces(body?.() ?? [], outgoing);

@@ -7,7 +7,6 @@ import { type ContinuousEntry, continuousEntry } from "../../catalogue/entry.ts"
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { type Bucket, deleteIfAllowed, pathIn } from "../bucket.ts";
-import { MERGE_COUNT } from "../chain.ts";
 import { streamKey } from "../layout.ts";
 import { Ledger } from "./ledger.ts";
 import { ACTIVE_FILES, type LocalStream, pollLocalStreams } from "./local-streams.ts";
@@ -33,8 +32,10 @@ export type StreamUploadOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** An active file that lacks more than this is left to `maintain`. */
-const CHANGES_BYTES_MAX = 8 * 2 ** 20;
+/** An active file that lacks more than this is left to `maintain`. A new file must not delay the changes of its predecessor. */
+const QUICK_BYTES_MAX = { snapshot: 2 ** 20, changes: 8 * 2 ** 20 };
+/** Superseded segments without data are deleted in batches of this size. */
+const EMPTY_SEGMENTS_MAX = 16;
 /** A new listing finds objects that someone else has deleted, such as a lifecycle rule. */
 const LISTING_MS = 3_600_000;
 const RETENTION_MS = 60_000;
@@ -145,8 +146,10 @@ export class StreamUploader {
 
   async #deleteSuperseded(): Promise<void> {
     const copies = [...this.#copies.values()];
-    const count = copies.reduce((sum, { chain }) => sum + chain.superseded.length, 0);
-    if (count >= MERGE_COUNT) await this.#delete(copies.flatMap((copy) => copy.takeSuperseded()));
+    const superseded = copies.flatMap(({ chain }) => chain.superseded);
+    const hasData = superseded.some(({ fromBytes, toBytes }) => fromBytes < toBytes);
+    if (hasData || superseded.length >= EMPTY_SEGMENTS_MAX)
+      await this.#delete(copies.flatMap((copy) => copy.takeSuperseded()));
   }
 
   /** Applies the retention policy, once the bucket has the current file. A file that still exists locally stays. */
@@ -218,7 +221,8 @@ export class StreamUploader {
   }
 
   #isFarBehind(local: LocalStream): boolean {
-    return this.#copyOf(local.name).missingBytes(local) > CHANGES_BYTES_MAX;
+    const copy = this.#copyOf(local.name);
+    return copy.missingBytes(local) > QUICK_BYTES_MAX[copy.chain.reached === undefined ? "snapshot" : "changes"];
   }
 
   #localOf(name: string): LocalStream | undefined {

@@ -1,0 +1,114 @@
+/** Uploading, downloading and rotating periodic backups, with a bucket in memory. */
+import { writeFileSync } from "node:fs";
+import { basename } from "node:path";
+import { temporaryFolder } from "@ovnha/testkit";
+import { beforeEach, expect, test } from "vitest";
+import {
+  BackupError,
+  downloadBucket,
+  listBackups,
+  listBucket,
+  rotate,
+  rotateBucket,
+  uploadBackups,
+} from "../../src/index.ts";
+import { readUploadLags } from "../../src/internal.ts";
+import { removeBackup } from "../../src/store/edge/remove.ts";
+import { MemoryBucket } from "./memory-bucket.ts";
+import { restore } from "./restored.ts";
+import { SimulatedSite, uuid } from "./simulated-site.ts";
+
+let bucket: MemoryBucket;
+let site: SimulatedSite;
+let paths: [string, string, string];
+beforeEach(() => {
+  bucket = new MemoryBucket();
+  site = new SimulatedSite(bucket);
+  paths = [site.addBackup(), site.addBackup(), site.addBackup()];
+});
+
+const upload = () => uploadBackups(bucket, { from: site.backups });
+const storedIndexes = async () => (await listBucket(bucket)).entries.map(({ index }) => index);
+
+/** Rotates as the command does: first the directory, and then the bucket. */
+async function keepLast(): ReturnType<typeof rotateBucket> {
+  const options = { folder: site.backups, policy: { last: 1 }, dryRun: false };
+  await rotate(options);
+  return rotateBucket(bucket, options);
+}
+
+test.each([1, 2, 3, 4, 5, 6])("an upload that fails at request %i is completed by the next", async (failing) => {
+  const lags = () => readUploadLags(site.backups, bucket.address, site.nowMs);
+  bucket.before = () => {
+    if (bucket.requests === failing) throw new BackupError("IO", "down");
+  };
+  await expect(upload()).rejects.toMatchObject({ code: "IO" });
+  expect(await storedIndexes()).toEqual(failing === 6 ? [3] : []);
+  expect(await lags()).toEqual([{ kind: "periodic", database: "Lab", lagMs: 7_200_000, error: "down" }]);
+  await upload();
+  expect(await lags()).toMatchObject([{ lagMs: 0, error: undefined }]);
+  expect(await upload()).toEqual({ uploaded: [] });
+  expect(await restore(site, bucket)).toMatchObject({ entries: Array(3).fill({ trust: "verified" }), problems: [] });
+});
+
+test("a damaged local backup is reported after the others are uploaded", async () => {
+  writeFileSync(paths[2], "damage", { flag: "r+" });
+  await expect(upload()).rejects.toMatchObject({ code: "DAMAGED", path: paths[2] });
+  expect(await storedIndexes()).toEqual([2, 1]);
+});
+
+test("a download has the ordinary layout, and is reused", async () => {
+  await upload();
+  const name = basename(paths[0]);
+  const options = { into: temporaryFolder(), names: [name] };
+  await downloadBucket(bucket, options);
+  bucket.before = (_, key) => expect(key).not.toBe(name);
+  await downloadBucket(bucket, options);
+  expect((await listBackups(options.into)).backups).toMatchObject([
+    { sitePath: undefined, verified: { level: "verified" } },
+  ]);
+});
+
+test.each([
+  ["missing", ""],
+  ["damaged", ""],
+  ["missing", ".manifest.json"],
+  ["damaged", ".manifest.json"],
+])("a %s object NAME%s is reported", async (kind, suffix) => {
+  await upload();
+  const key = basename(paths[2]) + suffix;
+  if (kind === "missing") bucket.objects.delete(key);
+  else bucket.objects.get(key)?.fill(0);
+  expect(await restore(site, bucket)).toMatchObject({
+    entries: [{ index: 2 }, { index: 1 }],
+    problems: [{ kind, claimedMs: site.nowMs, message: expect.stringContaining(key) }],
+  });
+});
+
+test("rotation is a dry run by default, and does not count a backup that failed to upload", async () => {
+  await upload();
+  site.addBackup();
+  const planned = await rotateBucket(bucket, { folder: site.backups, policy: { last: 1 } });
+  expect(await storedIndexes()).toEqual([3, 2, 1]);
+  expect(await keepLast()).toEqual(planned);
+  expect(await storedIndexes()).toEqual([3]);
+});
+
+test("an interrupted rotation is completed by the next", async () => {
+  await upload();
+  bucket.after = () => Promise.reject(new BackupError("IO", "down"));
+  await expect(keepLast()).rejects.toMatchObject({ code: "IO" });
+  bucket.after = undefined;
+  await keepLast();
+  expect(bucket.objects.size).toBe(4);
+});
+
+test.each(["an empty directory", "a second uploader", "a bootstrapped cluster"])("%s deletes nothing", async (what) => {
+  await upload();
+  for (const path of paths) await removeBackup(path);
+  if (what === "a second uploader") site = Object.assign(new SimulatedSite(bucket), { nowMs: site.nowMs });
+  if (what === "a bootstrapped cluster") site.clusterId = uuid(2);
+  if (what !== "an empty directory") site.addBackup();
+  await upload();
+  expect(await keepLast()).toEqual({ files: [], warnings: [] });
+});
