@@ -1,7 +1,8 @@
 /** Uploading a continuous backup, with a bucket in memory and a simulated clock. */
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { sampleSize, temporaryFolder } from "@ovnha/testkit";
+import { temporaryFolder } from "@ovnha/testkit";
+import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { beforeEach, expect, test } from "vitest";
 import { BackupError, downloadBucket, listBucket } from "../../src/index.ts";
@@ -203,6 +204,18 @@ test("retention deletes only expired files that this directory has uploaded and 
   expect(removed).toEqual([basename(expired)]);
   expect((await storedNames()).sort()).toEqual([site.path, wanted, local].map((path) => basename(path)));
   expect([...bucket.objects.keys()].filter((key) => key.includes(basename(expired)))).toEqual([]);
+});
+
+test("a deletion whose reply is lost is reported", async () => {
+  const removed: string[] = [];
+  site = new SimulatedSite(bucket, { expired: (all) => all, onRemoved: ({ path }) => removed.push(basename(path)) });
+  const [first] = [site.startFile(), site.startFile()];
+  await site.run(1);
+  await removeBackup(first);
+  bucket.after = (method) => (method === "delete" ? fail() : undefined);
+  site.nowMs += 60_000;
+  await site.run(1);
+  expect(removed).toEqual([basename(first)]);
 });
 
 test("keys that may not delete cause one warning, and no lag", async () => {

@@ -48,13 +48,15 @@ async function runRecipe(prefix: string, script: string): Promise<{ output: stri
   return { output, path: join(cwd, "restored.db") };
 }
 
-/** Denies an action below a prefix, and returns the keys to use. MinIO exempts its root user from bucket policies. */
-async function deny(action: string, prefix: string): Promise<Variables> {
-  const denial = { Effect: "Deny", Action: [action], Resource: [`arn:aws:s3:::${s3.bucket}/${prefix}/*`] };
+/** Denies an action during one test, and returns the keys to use. MinIO exempts its root user from bucket policies. */
+async function deny(action: string): Promise<Variables> {
+  const arn = `arn:aws:s3:::${s3.bucket}`;
+  const denial = { Effect: "Deny", Action: [action], Resource: [arn, `${arn}/*`] };
   const policyOf = (...statements: object[]): string =>
     JSON.stringify({ Version: "2012-10-17", Statement: statements });
   if (!IS_MINIO) {
     await s3.curl(`${s3.bucket}?policy=`, "--request", "PUT", "--json", policyOf({ ...denial, Principal: "*" }));
+    onTestFinished(async () => void (await s3.curl(`${s3.bucket}?policy=`, "--request", "DELETE")));
     return {};
   }
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_REGION: region } = s3.env;
@@ -126,7 +128,7 @@ describe.skipIf(realS3() === "skip")("a real S3 server", { timeout: 120_000 }, (
   });
 
   test("keys that may not delete cause warnings, and the recipe handles the overlap", async () => {
-    const bucket = open("kept", await deny("s3:DeleteObject", "kept"));
+    const bucket = open("kept", await deny("s3:DeleteObject"));
     const site = await follow(bucket);
     expect(site.problems).toMatchObject([{ code: "REFUSED" }]);
     await expectCurrent(site);
@@ -140,7 +142,7 @@ describe.skipIf(realS3() === "skip")("a real S3 server", { timeout: 120_000 }, (
   });
 
   test("keys that may not write get that reason, also for a large object", async () => {
-    const bucket = open("closed", await deny("s3:PutObject", "closed"));
+    const bucket = open("closed", await deny("s3:PutObject"));
     await expect(bucket.put("key", () => Array(100).fill(Buffer.alloc(2 ** 18)))).rejects.toThrow("s3:PutObject");
   });
 
@@ -161,7 +163,7 @@ describe.skipIf(realS3() === "skip")("a real S3 server", { timeout: 120_000 }, (
   });
 
   test("a missing bucket", async () => {
-    await expectFailure(openBucket("s3://absent/site", { env: s3.env }), "NOT_FOUND", "create the bucket");
+    await expectFailure(openBucket("s3://absent/site", { env: s3.env }), "NOT_FOUND", "no bucket absent");
   });
 
   test.skipIf(!IS_MINIO)("a wrong region, which SeaweedFS ignores", async () => {

@@ -25,7 +25,7 @@ export type StreamUploadOptions = {
   readonly onProblem: (error: BackupError) => void;
   /** Called whenever the bucket has caught up with a local file. */
   readonly onUploaded?: ((path: string) => void) | undefined;
-  /** Called for each file that was deleted from the bucket. */
+  /** Called for each file that was deleted from the bucket, or may have been. */
   readonly onRemoved?: ((entry: ContinuousEntry, remaining: ContinuousEntry[]) => void) | undefined;
   /** Returns the time in ms since 1970. Default: `Date.now`. */
   readonly now?: (() => number) | undefined;
@@ -168,9 +168,14 @@ export class StreamUploader {
     for (const entry of expired(entries)) {
       const name = basename(entry.path);
       if (this.#localOf(name) !== undefined) continue;
-      if (!(await this.#delete(this.#copyOf(name).keys()))) return;
-      this.#copies.delete(name);
       remaining.delete(entry);
+      const isDeleted = await this.#delete(this.#copyOf(name).keys()).catch((error: unknown) => {
+        // The objects may be gone although the request failed.
+        onRemoved?.(entry, [...remaining]);
+        throw error;
+      });
+      if (!isDeleted) return;
+      this.#copies.delete(name);
       onRemoved?.(entry, [...remaining]);
     }
   }
