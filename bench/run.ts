@@ -30,6 +30,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   updates: 840,
   backup: 240,
   follow: 720,
+  "offsite-requests": 600,
   verify: 120,
   restore: 180,
   recover: 9_000,
@@ -38,8 +39,9 @@ const LIMITS: Readonly<Record<string, number>> = {
   server: 240,
   alerts: 240,
 };
-/** These need the Kubernetes lab, or up to 20 GB of memory and much time, so they run only when they are named. */
+/** These need an S3 server, the Kubernetes lab, or up to 20 GB of memory and much time, so they run only when they are named. */
 const ON_REQUEST: Readonly<Record<string, number>> = {
+  offsite: 1_500,
   kubernetes: 900,
   keeper: 1_800,
   "restore-1gb": 6_000,

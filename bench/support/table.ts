@@ -20,6 +20,20 @@ export function verdict(holds: boolean): Row["verdict"] {
   return holds ? "passed" : "FAILED";
 }
 
+/** The row of a figure that has an upper limit instead of a rival. */
+export function limitRow(promise: string, value: number, limit: number, unit: string): Row {
+  const ours = `${Number(value.toPrecision(3))} ${unit}`;
+  return {
+    promise,
+    rival: "",
+    ours,
+    theirs: "",
+    ratio: "",
+    bar: `≤ ${limit} ${unit}`,
+    verdict: verdict(value <= limit),
+  };
+}
+
 /** The row of a promise whose rival is not installed. */
 export function absent(promise: string, rival: string, bar: string, ours: string): Row {
   return { promise, rival, bar, ours, theirs: "not installed", ratio: "", verdict: "no rival" };
