@@ -31,6 +31,5 @@ export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
 export { type ClusterNote, writeClusterNotes } from "./store/edge/cluster-notes.ts";
 export { isBucketAddress } from "./offsite/address.ts";
 export { readUploadLags, recordUploadError, type UploadLag } from "./offsite/edge/status.ts";
-export { readUploadLags, type UploadLag } from "./offsite/edge/status.ts";
 export { StreamUploader } from "./offsite/edge/stream-uploader.ts";
 export { UPLOAD_STEP_MS } from "./offsite/edge/upload-loop.ts";
