@@ -1,0 +1,40 @@
+/** When a recovery depends on the bucket, and when an unreadable bucket must not stop it. */
+import { temporaryFolder } from "@ovnha/testkit";
+import { expect, test } from "vitest";
+import { OffsiteBackups } from "../../src/survey/edge/offsite-backups.ts";
+import { type OffsiteNeed, offsiteNeed } from "../../src/survey/offsite-need.ts";
+import { situationsOf } from "../../src/survey/situation.ts";
+import type { Survey, UnreadFile } from "../../src/survey/survey.ts";
+import { DAY_MS, plan, remembers, site, spares, surveyOf } from "../recovery/surveys.ts";
+import { CLUSTER } from "../rehearse/states.ts";
+
+const ADDRESS = "s3://ovn/site";
+
+function wiped(members: readonly number[], backups: Survey["backups"] = []): Survey {
+  return surveyOf((state) => state.with("wiped", ...members), { backups, history: remembers(CLUSTER) });
+}
+
+/** Returns what stays unread without keys. No request is made. */
+async function unreadBy(user: "operator" | "keeper", survey: Survey, need: OffsiteNeed): Promise<UnreadFile[]> {
+  const bucket = new OffsiteBackups(ADDRESS, user, { stateFolder: temporaryFolder(), env: {} });
+  await bucket.fetch(situationsOf(site, survey.observation, survey).map((situation) => ({ situation, need })));
+  return bucket.unread;
+}
+
+test.each<[string, Survey, OffsiteNeed]>([
+  ["a majority", wiped([3]), "identity"],
+  ["one member's file", wiped([2, 3]), "newer data"],
+  ["a current continuous backup", wiped([1, 2, 3], spares({ isContinuous: true })), "newer data"],
+  ["an old continuous backup", wiped([1, 2, 3], spares({ isContinuous: true, takenMs: -DAY_MS })), "source"],
+  ["a periodic backup", wiped([1, 2, 3], spares({})), "source"],
+])("an unreadable bucket, with %s left", async (_name, survey, need) => {
+  for (const situation of situationsOf(site, survey.observation, survey))
+    expect(offsiteNeed(site, situation, [], 0)).toBe(need);
+  expect(await unreadBy("keeper", survey, need)).toHaveLength(need === "source" ? 2 : 0);
+
+  const withUnread = { ...survey, unread: await unreadBy("operator", survey, need) };
+  expect(plan(withUnread).blockers[0]?.code).toBe(need === "source" ? "NO_FILE" : undefined);
+  const { blockers, losses } = plan(withUnread, { accept: ["NEWER_FILE"] });
+  expect(blockers).toEqual([]);
+  expect(losses.join().includes(ADDRESS)).toBe(need !== "identity");
+});
