@@ -29,8 +29,7 @@ import { findSources, type Sources, type TakeFlags } from "./sources.ts";
 import { upload } from "./upload.ts";
 
 const HELP = `
-Each backup is verified, and gets a manifest and a copy of the site file.
-With --into -, the backups go to standard output as a tar archive. Risks:
+Each backup is verified. --into - writes a tar archive to stdout. Risks:
   rows-lost     rows missing since the previous backup were deleted on purpose
   disconnected  allow stale or partial data: a disconnected member, a standby,
                 a relay, or a --file that is damaged, empty or a former member's

@@ -1,4 +1,5 @@
 /** What `ovnha recover` prints before its question and at its end. */
+import { existsSync } from "node:fs";
 import type { Site } from "@ovnha/cluster";
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
 import { asideName, isHalfDone, rehearsalText } from "@ovnha/operations/core";
@@ -140,9 +141,15 @@ export function printEnd(
   printQuestions(terminal, plan.questions, flags);
   if (plan.rebuilt.length > 0 && plan.questions.length === 0)
     terminal.out(
-      `Take a backup of the new cluster now:\n  ovnha backup take${siteArguments(flags)}${site.backups === undefined ? " --into ." : ""}\n`,
+      `Take a backup of the new cluster now:\n  ovnha backup take${siteArguments(flags)}${intoOption(site)}\n`,
     );
   else if (plan.questions.length === 0) printStatusCommand(terminal, flags);
+}
+
+/** A new machine lacks the site's backup directory, which `backup take` creates only with `--into`. */
+function intoOption({ backups }: Site): string {
+  if (backups === undefined) return " --into .";
+  return existsSync(backups) ? "" : ` --into ${quoted(backups)}`;
 }
 
 /** An undo is not offered: it cannot bring the service back, and the next plan begins with what it finds. */

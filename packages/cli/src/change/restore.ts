@@ -230,7 +230,7 @@ async function siteFor(paths: readonly string[], flags: Flags, terminal: Termina
   const download = paths.find(isDownload);
   const nothing = new UsageError(
     download !== undefined
-      ? `no site file found. ovnha does not use the copy in the bucket, because a site file contains commands. Download ${download}.site.yaml with any S3 client, review its commands and ssh settings, and pass it with --site`
+      ? `no site file found. ovnha does not use the copy in the bucket, because a site file contains commands. Download the site.yaml object of ${download} with any S3 client, review its commands and ssh settings, and pass it with --site`
       : `no site file found in the default locations or next to ${paths[0]}. List the cluster's members in a site file, and pass it with --site`,
   );
   return (await orKubeOvn(nothing, terminal)).site;

@@ -99,7 +99,7 @@ describe.skipIf(realOvs() !== "present").sequential("an archive in a pipe", { ti
     expect(must('cat "$ARCHIVE" | ovnha backup rehearse -')).toContain("Restored 1 row to");
   });
 
-  test.for(["backup@host:ovn", "host:/var/backups", "s3://bucket", "vault:"])("%s is no folder", (place) => {
+  test.for(["backup@host:ovn", "host:/var/backups", "s3:bucket", "vault:"])("%s is no folder", (place) => {
     expect(sh(`ovnha backup take --into ${place}`)).toMatchObject({
       code: 64,
       err: expect.stringContaining(`./${place}`),
