@@ -5,16 +5,22 @@ verb=$1 name=$2 number=${3:-}
 mkdir -p "/run/lab/$name"
 cd "/run/lab/$name"
 
-# ovnha refuses to restart a member whose files are in memory, so both usual places of the databases are on ext4.
+# make_disk NAME SIZE FOLDER...
+make_disk() {
+  truncate -s "$2" "$1.img"
+  mkfs.ext4 -q -m 0 -N 32768 -J size=4 "$1.img"
+  mount --mkdir -o loop "$1.img" "$1"
+  for folder in "${@:3}"; do
+    mkdir -p "$1/$folder"
+    mount --mkdir --bind "$1/$folder" "$folder"
+  done
+}
+
+# ovnha refuses databases, backups and saved state that are in memory, so their usual places are on ext4.
 make_disks() {
   mount --mkdir -t tmpfs -o mode=755 tmpfs var
-  truncate -s 512M disk.img
-  mkfs.ext4 -q -m 0 -J size=4 disk.img
-  mount --mkdir -o loop disk.img disk
-  for folder in etc/origin var/lib/ovn; do
-    mkdir -p disk/$folder
-    mount --mkdir --bind disk/$folder $folder
-  done
+  make_disk disk 512M etc/origin var/lib/ovn
+  make_disk backup-disk 8G var/backups var/lib/ovnha{,-state}
 }
 
 # Nodes have the numbers 1 to 9, and operators those from 100.
@@ -24,7 +30,11 @@ plug() {
   ip netns add "$name"
   ip link add "$name" master $bridge up type veth peer name eth0 address "$(printf 02:00:00:00:01:%02x "$number")" netns "$name"
   printf 'link set lo up\naddress add %s/24 dev eth0\nlink set eth0 up\n' "$address" | ip -n "$name" -batch -
-  [ "$number" -lt 100 ] || return 0
+  if [ "$number" -ge 100 ]; then
+    # The hub has this address in a lab with an S3 server.
+    ip -n "$name" route add 10.77.0.250/32 via 10.78.0.1
+    return
+  fi
   [ -d var ] || make_disks
   # The hub has the address of the service "kubernetes", so no proxy is needed.
   {

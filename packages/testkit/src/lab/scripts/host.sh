@@ -10,10 +10,16 @@ make() {
   ip link add "$name" master switch up type veth peer name eth0 netns "$name"
   printf 'link set lo up\naddress add %s/24 dev eth0\nlink set eth0 up\n' "$1" | ip -n "$name" -batch -
 
-  mkdir -p {etc,var}{,.upper,.work} root/.ssh home/ops/.ssh run tmp log/{ovn,journal} backups
+  # ovnha refuses to install if its backups or its state would be in memory, so they are on ext4.
+  truncate -s 8G system.img
+  mkfs.ext4 -q -m 0 -N 32768 -O ^has_journal,^resize_inode system.img
+  mount --mkdir -o loop,noinit_itable system.img system
+  mkdir -p system/{{etc,var}.{upper,work},root,backups}
+  for folder in root backups; do mount --mkdir --bind system/$folder $folder; done
   for folder in etc var; do
-    mount -t overlay -o "lowerdir=/$folder,upperdir=$PWD/$folder.upper,workdir=$PWD/$folder.work" overlay $folder
+    mount --mkdir -t overlay -o "lowerdir=/$folder,upperdir=system/$folder.upper,workdir=system/$folder.work" overlay $folder
   done
+  mkdir -p root/.ssh home/ops/.ssh run tmp log/{ovn,journal}
   # What the machine itself has in these places must not reach the host.
   rm -rf etc/{ovn,ovnha,ssh,systemd,sudoers.d,hosts,hostname,fstab,resolv.conf,machine-id} var/lib/{ovn,ovnha,systemd}
   mkdir -p etc/{ovn,ssh} var/{lib/ovn,backups}
