@@ -127,6 +127,9 @@ describe("examples of deployment", () => {
       "status",
       "backup",
       "recover",
+      "protect",
+      "backup",
+      "backup",
       "init",
     ]);
     await check(lines.flatMap(commandLines));

@@ -294,6 +294,7 @@ export const planProtection: CallSignature = {
   name: "planProtection", usage: "planProtection(site, { install, … })", isAsync: true, error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "options", kinds: ["object"], required: ["install"], options: {
+      acceptInRam: { kinds: ["boolean", "undefined"] },
       continuous: { kinds: ["boolean", "undefined"] },
       install: { kinds: ["object", "string"], choices: ["undo"], required: ["program", "units"] },
       memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },

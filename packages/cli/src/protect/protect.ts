@@ -19,11 +19,12 @@ import { addConfirmOptions, confirm, type ConfirmFlags } from "../terminal/confi
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
+import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { shipped } from "./shipped.ts";
 
-type Flags = SiteFlags & ConfirmFlags & { readonly undo?: boolean; readonly continuous?: boolean };
+type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly undo?: boolean; readonly continuous?: boolean };
 
 const HELP = `
 Run this as root on a host with systemd. That host gets automatic recovery
@@ -31,10 +32,12 @@ Run this as root on a host with systemd. That host gets automatic recovery
 the disk guard, which prevents a server from starting on an empty disk.
 No server is restarted. Hosts without Node.js 20.19 or newer are skipped with
 a warning, and the exit code is then 3.
+The keys for an off-site copy are read from /etc/ovnha/offsite.env.
 Run the command again after you upgrade ovnha or add a member.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"))
+  addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"));
+  addRiskOption(command, "in-ram: allow backups or keeper state in RAM", ["in-ram"])
     .option("--continuous", "also install the continuous backup (kept by later runs)")
     .option("--undo", "remove what this command installed, but keep the backups")
     .option("--json", "print JSON")
@@ -51,7 +54,13 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const site = await resolveSite(flags, terminal);
   const options = { memory: memoryOf(site, terminal), signal: terminal.signal };
   const isUndo = flags.undo === true;
-  const plan = await planProtection(site, { ...options, continuous, install: isUndo ? "undo" : shipped() });
+  const acceptInRam = flags.accept?.includes("in-ram");
+  const plan = await planProtection(site, {
+    ...options,
+    continuous,
+    acceptInRam,
+    install: isUndo ? "undo" : shipped(),
+  });
   const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
   if (flags.json !== true) show(terminal);
   const hasSteps = plan.steps.length > 0;

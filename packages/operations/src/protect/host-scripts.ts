@@ -144,6 +144,10 @@ const FAIL =
 export const RUN_UNITS: string = `${FAIL}
 for unit; do systemctl start --quiet "$unit" || fail "$unit" 'did not succeed'; done`;
 
+/** Arguments: the backup's unit, which has just run, and its status file. The unit tolerates a failed upload; an installation does not. */
+export const CHECK_UPLOADED: string = `${FAIL}
+if [ ! -e "$2" ] || grep -q '"error"' "$2"; then fail "$1" 'could not upload its backups'; fi`;
+
 /** Arguments: guard units that have just run. A guard also succeeds if its check crashes, but with another exit status. */
 export const CHECK_GUARD_RAN: string = `${FAIL}
 for unit; do

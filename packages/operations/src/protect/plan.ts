@@ -9,6 +9,7 @@ import {
   AWAIT_UNIT,
   CHECK_GUARD_RAN,
   CHECK_IDENTITY,
+  CHECK_UPLOADED,
   hasNode,
   type HostState,
   MARK_STOPPED,
@@ -31,6 +32,7 @@ import {
   UNIT_FOLDER,
 } from "./units.ts";
 import { type ProtectionFiles, siteLine, type UnitSet, unitText } from "./units.ts";
+import { type Offsite, offsiteLines } from "./offsite.ts";
 import { type InstallStep, withRollback } from "./rollback.ts";
 import type { Command, ProtectionPlan } from "./types.ts";
 
@@ -55,12 +57,14 @@ export type InstallFacts = ProtectionFacts & {
   readonly observation: Observation;
   readonly verdict: Verdict;
   readonly continuous?: boolean | undefined;
+  readonly offsite?: Offsite | undefined;
 };
 
 /** Part of the stored format: the undo finds this exact line in site files that earlier releases have edited. */
 export const BACKUPS_LINE: string = `backups: ${BACKUPS} # added by ovnha protect`;
 /** systemd gives spaces, quotes, `%` and `$` a meaning. */
 const PLAIN_PATH = /^\/[\w@+:,./-]+$/;
+const USING_BUCKET: readonly UnitSet[] = [KEEPER, BACKUP, CONTINUOUS_BACKUP];
 
 /** Joins plans, and keeps their order. */
 export function joinPlans(parts: readonly PlanPart[]): ProtectionPlan & PlanPart {
@@ -212,16 +216,20 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Plan
 }
 
 function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
-  const { site, decisionFile } = facts;
+  const { site, decisionFile, offsite } = facts;
   const folder = site.backups ?? BACKUPS;
-  const changes = { [BACKUPS]: folder, "[Service]\n": `[Service]\n${siteLine(site.path)}` };
+  const keyLines = offsite === undefined ? "" : offsiteLines(offsite);
+  const changesFor = (set: UnitSet): Installation["changes"] => ({
+    [BACKUPS]: folder,
+    "[Service]\n": `[Service]\n${siteLine(site.path)}${USING_BUCKET.includes(set) ? keyLines : ""}`,
+  });
   const start = (set: UnitSet, title: string, proof: Command[], leftovers: Command[] = []): PlanPart => {
     const isWorking = set.units.every((unit) => host.active.includes(unit));
     const stop = ["systemctl", "stop", ...set.units];
     return install(facts, host, {
       ...set,
       title,
-      changes,
+      changes: changesFor(set),
       isWorking,
       // Otherwise an interrupted update would leave the earlier program running behind a current unit.
       before: isWorking ? [stop, ...leftovers] : leftovers,
@@ -231,18 +239,20 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   };
   const keeperDecides = [script(AWAIT_UNIT, ...KEEPER.units, decisionFile)];
   const firstBackup = [["mkdir", "-p", "-m", "750", folder], script(RUN_UNITS, "ovnha-backup.service")];
-  // One backup that fails must not cost a timer that has worked before.
+  if (offsite !== undefined) firstBackup.push(script(CHECK_UPLOADED, "ovnha-backup.service", offsite.statusFile));
+  // One backup that fails must not cost a timer that has worked before, with the same directory and bucket.
   const hasTimer =
     BACKUP.units.every((unit) => host.enabled.includes(unit)) &&
-    host.own["ovnha-backup.service"]?.includes(`=${folder}\n`);
-  const backupTitle = `Back up to ${folder} ${hasTimer ? "" : "now and "}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
+    [`=${folder}\n`, keyLines].every((line) => host.own["ovnha-backup.service"]?.includes(line));
+  const targets = offsite === undefined ? folder : `${folder} and ${offsite.address}`;
+  const backupTitle = `Back up to ${targets} ${hasTimer ? "" : "now and "}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
   return joinPlans([
     site.backups === undefined ? nameBackups(site, host) : {},
     start(KEEPER, `Start the keeper (automatic recovery) with ${site.path}`, keeperDecides, [
       ["rm", "-f", decisionFile],
     ]),
     start(BACKUP, backupTitle, hasTimer ? [] : firstBackup),
-    startContinuousBackup(facts, host, changes),
+    startContinuousBackup(facts, host, changesFor(CONTINUOUS_BACKUP)),
     start(REHEARSAL, "Schedule a weekly restore test on a temporary server", []),
     start(EXPORTER, "Serve metrics on port 9476 (all addresses, no authentication)", [
       script(AWAIT_UNIT, ...EXPORTER.units),
@@ -268,14 +278,15 @@ function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes
   const backups = site.backups ?? BACKUPS;
   const directory = streamDirectoryIn(backups);
   const databases = observation.databases.map(({ database }) => database);
-  // The process reads the site file only once. With the addresses in the unit, protect restarts it when they change.
+  // The process reads the site file only once. With these settings in the unit, protect restarts it when they change.
   const addresses = JSON.stringify(site.members.map((member) => member.addresses));
+  const retention = site.retention === undefined ? "" : `# Retention: ${JSON.stringify(site.retention)}\n`;
   const isWorking = units.every((unit) => host.active.includes(unit));
   const stop = ["systemctl", "stop", ...units];
   return install(facts, host, {
     ...CONTINUOUS_BACKUP,
     title: `Back up every change to ${directory}`,
-    changes: { ...changes, "[Unit]\n": `# Members: ${addresses}\n[Unit]\n` },
+    changes: { ...changes, "[Unit]\n": `# Members: ${addresses}\n${retention}[Unit]\n` },
     isWorking,
     before: isWorking ? [stop] : [],
     proof: [

@@ -4,6 +4,7 @@ import { assess, parseSite } from "@ovnha/cluster";
 import { changeRow, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import {
+  CHECK_UPLOADED,
   MARK_STOPPED,
   PUT_UNIT,
   readHostState,
@@ -78,6 +79,31 @@ describe("the units", () => {
       expect(text).not.toMatch(/\/usr\/local\/bin|\/var\/backups/);
     }
     expect(texts["ovnha-backup.service"]).toContain("\nReadWritePaths=/srv/ovn\n");
+  });
+
+  test("get the key file if they use the bucket, and are restarted and tested when it changes", () => {
+    const local = { ...factsOf(), continuous: true };
+    expect(JSON.stringify(planInstall(local))).not.toContain("offsite");
+    const offsite = { address: "s3://ovn/site", keysModifiedMs: 1, statusFile: "/srv/status" };
+    const copying = installed({ ...local, offsite });
+    expect(planInstall(copying).steps).toEqual([]);
+    for (const before of [installed(local), copying]) {
+      const plan = planInstall({ ...before, offsite: { ...offsite, keysModifiedMs: 2 } });
+      const services = Object.entries(written(plan, "here")).filter(([name]) => name.endsWith(".service"));
+      expect(services.map(([name]) => name)).toEqual([
+        "ovnha-keep.service",
+        "ovnha-backup.service",
+        "ovnha-continuous-backup.service",
+      ]);
+      for (const [, text] of services) expect(text).toContain("\nEnvironmentFile=-/etc/ovnha/offsite.env\n");
+      expect(commandsAt(plan, "here")).toContainEqual(script(CHECK_UPLOADED, "ovnha-backup.service", "/srv/status"));
+    }
+  });
+
+  test("follow a new retention policy", () => {
+    const facts = installed({ ...factsOf(), continuous: true });
+    const plan = planInstall({ ...facts, site: { ...facts.site, retention: { days: 7 } } });
+    expect(Object.keys(written(plan, "here"))).toEqual(["ovnha-continuous-backup.service"]);
   });
 
   test("read a site file that the plan names, because a machine can have two", () => {

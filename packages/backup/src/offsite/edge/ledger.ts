@@ -36,9 +36,14 @@ export class Ledger {
     this.#prefix = `${bucketId}.${database === undefined ? "periodic" : `continuous-${database}`}.`;
   }
 
+  /** `protect` looks for the key "error" in this file after its first backup. */
+  get statusFile(): string {
+    return this.#pathOf("json");
+  }
+
   async readStatus(): Promise<UploadStatus> {
     try {
-      return statusSchema.parse(JSON.parse(await readSmallFile(this.#pathOf("json"))));
+      return statusSchema.parse(JSON.parse(await readSmallFile(this.statusFile)));
     } catch {
       return {};
     }

@@ -19,6 +19,7 @@ import type { ProtectionPlan, ProtectionStep } from "../types.ts";
 import { planUndo } from "../undo.ts";
 import { guardOf, type ProtectionFiles } from "../units.ts";
 import { hostAt, isForPractice, readHosts } from "./hosts.ts";
+import { checkDisks, checkOffsite } from "./storage.ts";
 import { INSTALL_CHART } from "./unprotected.ts";
 
 const SURVEY_MS = 30_000;
@@ -30,6 +31,8 @@ export type PlanProtectionOptions = {
   readonly install: ProtectionFiles | "undo";
   /** Also installs the continuous backup. Once installed, it is updated and removed with the other units. */
   readonly continuous?: boolean | undefined;
+  /** Installs even if the backups or the keeper's state are on a file system in RAM. An update never needs this. */
+  readonly acceptInRam?: boolean | undefined;
   /** Default: the memory that `ovnha` has of this site. */
   readonly memory?: SiteMemory | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -37,7 +40,7 @@ export type PlanProtectionOptions = {
 
 /** Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes nothing. */
 export async function planProtection(given: Site, options: PlanProtectionOptions): Promise<ProtectionPlan> {
-  const { install, continuous, memory, signal } = options;
+  const { install, continuous, acceptInRam = false, memory, signal } = options;
   const refusal = refusalOf(given);
   if (refusal !== undefined || given.path === undefined)
     return joinPlans([{ blockers: [refusal ?? "The systemd units need a site file. Create one with `ovnha init`."] }]);
@@ -60,6 +63,8 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
     );
     return { ...joinPlans([{ warnings }, planUndo(facts)]), isPartial: failures.length > 0 };
   }
+  const disks = await checkDisks(facts, acceptInRam);
+  const { offsite, ...bucket } = await checkOffsite(facts, signal);
   const shipped = { ...install, sha256: (await digestFile(install.program, signal)).sha256 };
   const { observation, verdict } = await examine(site, {
     depth: "databases",
@@ -67,7 +72,11 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
     memory,
     signal,
   });
-  const plan = planInstall({ ...facts, shipped, observation, verdict, continuous });
+  const plan = joinPlans([
+    disks,
+    bucket,
+    planInstall({ ...facts, shipped, observation, verdict, continuous, offsite }),
+  ]);
   if (plan.blockers.length > 0) return plan;
   const changed = hosts.filter(({ name }) => plan.steps.some(({ at }) => at === name));
   const refusals = await Promise.all(changed.map((host) => askGuard(site, host, signal)));
