@@ -1,4 +1,4 @@
-# find-site.sh NAMESPACE FOLDER [addresses]: writes FOLDER/site.yaml from the workloads of Kube-OVN and from /run/settings/keeper.
+# find-site.sh NAMESPACE FOLDER [addresses]: writes FOLDER/site.yaml from the workloads of Kube-OVN, $BACKUP_SETTINGS and /run/settings/keeper.
 # With "addresses", a member's node may be unknown: backups must go on after the node of a dead member was deleted.
 set -eu
 cd "$2"
@@ -13,6 +13,7 @@ fi
 keys='ca: /var/run/tls/cacert, certificate: /var/run/tls/cert, key: /var/run/tls/key, verifyHost: false'
 sed "s|^tls: {}|tls: { $keys }|" found.yaml >next.yaml
 echo 'backups: /var/backups/ovn' >>next.yaml
+[ -z "${BACKUP_SETTINGS-}" ] || printf '%s\n' "$BACKUP_SETTINGS" >>next.yaml
 cat next.yaml
 [ ! -e /run/settings/keeper ] || cat /run/settings/keeper >>next.yaml
 sync next.yaml

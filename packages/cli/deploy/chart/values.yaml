@@ -13,8 +13,11 @@ hostPath:
   # The node's name. The keeper and the backup jobs run there. Prefer a node that does not run ovn-central.
   node: ""
   # The chart creates ovn-backups and ovnha-state in this directory. Make sure that no boot script clears it.
-  # Default: /var/backups/ovnha
+  # Default: /var/backups/ovnha. On Harvester, /var is in RAM, so use /opt/ovnha.
   path: ""
+
+# Installs even if the backups or the keeper's state are on a file system in RAM, which a reboot erases.
+acceptInRam: false
 
 # The next four settings apply to all of the chart's pods.
 nodeSelector: {}
@@ -42,7 +45,7 @@ keeper:
 backups:
   # Also backs up every change as it happens. The keeper's action "restore" needs this.
   continuous: false
-  # The continuous backup's disk use per database, such as 500M or 4G. Default: 1G
+  # The continuous backup's disk use per database, such as 500M or 4G. Prefer retention.sizeGiB, which replaces it.
   continuousKeepSize: ""
   # The cron schedule for full backups.
   schedule: "17 2 * * *"
@@ -54,6 +57,13 @@ backups:
   existingClaim: ""
   # Takes a first backup during helm install. If the backup fails, the installation fails.
   atInstall: true
+
+# Copies the backups to an S3-compatible store outside the cluster: s3://BUCKET/PREFIX. First create the Secret ovnha-offsite,
+# with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, except for Amazon S3, AWS_ENDPOINT_URL.
+offsite: ""
+
+# How much history the continuous backup keeps of each database, such as { days: 14, sizeGiB: 4 }. Default: 1 GiB of any age.
+retention: {}
 
 # The volume for the keeper's saved state and the working files of a rebuild.
 # Allow room for one copy of each database per member, plus three more: six copies for three members.
@@ -84,5 +94,5 @@ prometheus:
 
 # The name of a ConfigMap with your own complete site file (ovnha's description of the cluster) under the key site.yaml.
 # This turns off Kube-OVN discovery. The keeper then reads its settings from that file, and "keeper" above only determines
-# the RBAC permissions.
+# the RBAC permissions. Put "retention" into that file, and "offsite" both there and above.
 siteConfigMap: ""

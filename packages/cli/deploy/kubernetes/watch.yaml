@@ -13,7 +13,9 @@ spec:
 # The exporter and the keeper. They share a directory, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: ovnha, namespace: "kube-system" }
+metadata:
+  name: ovnha
+  namespace: "kube-system"
 spec:
   replicas: 1
   # The port and the volume of the backups can be used by only one pod.

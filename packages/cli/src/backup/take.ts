@@ -25,6 +25,7 @@ import { count, duration, print, size, table } from "../terminal/text.ts";
 import { clusterCheck } from "./cluster-check.ts";
 import { follow } from "./follow.ts";
 import { printLossRemedy, verdictOf } from "./report.ts";
+import { requireDisk } from "./require-disk.ts";
 import { findSources, type Sources, type TakeFlags } from "./sources.ts";
 import { upload } from "./upload.ts";
 
@@ -99,6 +100,7 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const { accept = [] } = flags;
   const { signal } = terminal;
   const options = await optionsOf(flags, terminal);
+  await requireDisk(options.into, terminal);
   const taken = await takeBackup(options);
   terminal.progress.setWork?.("verifying the backups");
   const reports: VerifyReport[] = [];

@@ -1,4 +1,4 @@
-/** The chart, as Helm renders it. With OVNHA_UPDATE=1, this writes the manifests, and the chart's schema of the key `keeper`. */
+/** The chart, as Helm renders it. With OVNHA_UPDATE=1, this writes the manifests, and the chart's schema of the site file's keys. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,11 +35,12 @@ function render(values: readonly string[], ...options: readonly string[]): strin
   return execFileSync(join(fetchPrograms(), "bin/helm"), args, { cwd: DEPLOY, encoding: "utf8", stdio: "pipe" });
 }
 
-test("the chart has the version of the program, and the site file's schema for the keeper", () => {
+test("the chart has the version of the program, and the site file's schema for their common keys", () => {
   expect(parse(text("chart/Chart.yaml")).version).toBe(VERSION);
-  const { keeper } = JSON.parse(text("../../cluster/site.schema.json")).properties;
+  const { keeper, retention, offsite: address } = JSON.parse(text("../../cluster/site.schema.json")).properties;
   const schema = JSON.parse(text("chart/values.schema.json"));
-  const made = { ...schema, properties: { ...schema.properties, keeper } };
+  const offsite = { type: "string", pattern: `^$|${address.pattern}` };
+  const made = { ...schema, properties: { ...schema.properties, keeper, retention, offsite } };
   if (UPDATES) writeFileSync(join(DEPLOY, "chart/values.schema.json"), `${JSON.stringify(made, undefined, 2)}\n`);
   else expect(schema, "run this test with OVNHA_UPDATE=1").toEqual(made);
 });
@@ -62,6 +63,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     const values = [
       ...["keeper.may={rebuild}", "gate.enabled=true", "prometheus.serviceMonitor=true", "prometheus.labels.release=a"],
       ...["imagePullSecrets[0].name=mine", "backups.storageClass=one", "state.storageClass=two"],
+      ...["offsite=s3://ovn/site", "retention.days=7", "backups.continuous=true"],
     ];
     const objects = objectsOf(render(values, `--set-file=prometheus.rules=${RULES}`, "--namespace=ovn"));
     for (const each of objects) if (!each.apiVersion.startsWith("monitoring.")) checkSchema(each);
@@ -134,6 +136,33 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     },
   );
 
+  test("only the containers that use the bucket get its keys, and they start without the Secret", () => {
+    expect(render(["backups.continuous=true"])).not.toMatch(/offsite|AWS_|not-uploaded/);
+    const objects = objectsOf(render(["offsite=s3://ovn/site", "retention.days=7", "backups.continuous=true"]));
+    const pods = objects.flatMap(({ spec }) => (spec?.jobTemplate?.spec ?? spec)?.template?.spec ?? []);
+    const containers = pods.flatMap((pod) => [...pod.initContainers, ...pod.containers]);
+    const withKeys = containers.filter((container) => JSON.stringify(container).includes("AWS_SECRET_ACCESS_KEY"));
+    expect(new Set(withKeys.map(({ name }) => name))).toEqual(
+      new Set(["keeper", "continuous-backup", "take", "rotate"]),
+    );
+    for (const source of withKeys.flatMap(({ env }) => env).flatMap(({ valueFrom }) => valueFrom ?? []))
+      expect(source.secretKeyRef).toMatchObject({ name: "ovnha-offsite", optional: true });
+    for (const { env } of containers.filter(({ name }) => name === "find-site"))
+      expect(parse(env[0].value)).toEqual({ offsite: "s3://ovn/site", retention: { days: 7 } });
+    // With these two settings, a pod uses the node's routes and DNS.
+    for (const { hostNetwork, dnsPolicy } of pods) expect([hostNetwork, dnsPolicy]).toEqual([true, undefined]);
+    const { metadata } = objects.find(({ kind }) => kind === "Deployment");
+    expect(metadata.annotations).toEqual({ "ovnha.io/offsite": "s3://ovn/site" });
+  });
+
+  test("only the first backup fails because of its upload or a volume in RAM", () => {
+    const kindsWith = (word: string, ...values: readonly string[]): string[] =>
+      objectsOf(render(values)).flatMap((each) => (JSON.stringify(each).includes(word) ? each.kind : []));
+    expect(kindsWith("not-uploaded", "offsite=s3://ovn")).toEqual(["CronJob"]);
+    expect(kindsWith("OVNHA_REQUIRE_DISK")).toEqual(["Job"]);
+    expect(kindsWith("OVNHA_REQUIRE_DISK", "acceptInRam=true")).toEqual([]);
+  });
+
   test("names that look like numbers or truth values stay text", () => {
     const names = "--set-string=backups.existingClaim=2026,siteConfigMap=true";
     for (const each of objectsOf(render(["keeper.may={rebuild}", "gate.enabled=true"], names, "--namespace=1")))
@@ -183,6 +212,10 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     ["hostPath.node=a,hostPath.path=backups", /hostPath\/path/],
     ["hostPath.node=a,hostPath.path=/srv/../etc/origin/backups", /is in \/etc\/origin,/],
     ["backups.continuousKeepSize=much", /backups\/continuousKeepSize/],
+    ["offsite=https://s3.example/ovn", /offsite.*does not match/],
+    ["retention.days=0", /retention\/days/],
+    ["retention.sizeGiB=2,backups.continuousKeepSize=4G", /set the same limit/],
+    ["retention.days=7,siteConfigMap=mine", /move it to your site file/],
     ["keeper=null", /missing property 'keeper'/],
     ["backups.keep=dayly=7", /backups.keep .*"dayly=7"/],
     ["gate.enable=true", /'enable' not allowed/],
@@ -199,7 +232,7 @@ test("a start writes the site file, but only of the whole site, and a reboot kee
   const path = join(folder, "site.yaml");
   const start = (found: string, code: number = 0, ...mode: readonly string[]): number | null => {
     writeFileSync(join(folder, "ovnha"), `#!/bin/sh\nprintf %s "$FOUND"; exit ${code}\n`, { mode: 0o755 });
-    const env = { PATH: `${folder}:${process.env["PATH"]}`, FOUND: found };
+    const env = { PATH: `${folder}:${process.env["PATH"]}`, FOUND: found, BACKUP_SETTINGS: "offsite: s3://ovn/site" };
     return spawnSync("sh", [join(DEPLOY, "chart/find-site.sh"), "kube-system", folder, ...mode], { env }).status;
   };
   const site = (name: string): string =>
@@ -213,5 +246,6 @@ test("a start writes the site file, but only of the whole site, and a reboot kee
     members: [{ name: "first" }],
     tls: { key: "/var/run/tls/key" },
     backups: "/var/backups/ovn",
+    offsite: "s3://ovn/site",
   });
 });

@@ -68,10 +68,12 @@ resources:
   {{- mergeOverwrite $defaults (.Values.resources | default dict) | toYaml | nindent 2 }}
 {{- end }}
 
-{{- /* The fields that the containers have in common. A caller can add environment variables as "env". */}}
+{{- /* The fields that the containers have in common. A caller can add environment variables as "env", and those of the bucket with "usesBucket". */}}
 {{- define "ovnha.container" -}}
 {{ include "ovnha.imageAndResources" . }}
-{{- with concat (.env | default list) (.Values.extraEnv | default list) }}
+{{- $bucket := list }}
+{{- if and .usesBucket .Values.offsite }}{{ $bucket = include "ovnha.offsiteEnv" . | fromYamlArray }}{{ end }}
+{{- with concat (.env | default list) $bucket (.Values.extraEnv | default list) }}
 env:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -92,15 +94,22 @@ securityContext:
 {{- /* The init container that writes the site file. Its last field is the list of mounts, so that a pod can add one. */}}
 {{- define "ovnha.findSite" -}}
 - name: find-site
-  {{- include "ovnha.container" . | nindent 2 }}
+  {{- $settings := dict }}
+  {{- range $key, $value := pick .Values "offsite" "retention" }}
+  {{- if $value }}{{ $_ := set $settings $key $value }}{{ end }}
+  {{- end }}
+  {{- $env := list }}
+  {{- with $settings }}{{ $env = list (dict "name" "BACKUP_SETTINGS" "value" (toYaml .)) }}{{ end }}
+  {{- include "ovnha.container" (dict "Values" .Values "env" $env) | nindent 2 }}
   command: [sh, -c, {{ .Files.Get "find-site.sh" | toJson }}, find-site, {{ quote .Release.Namespace }}, /etc/ovnha{{ if .isForBackups }}, addresses{{ end }}]
   volumeMounts:
     - { name: site, mountPath: /etc/ovnha }
     - { name: scratch, mountPath: /tmp }
 {{- end }}
 
-{{- /* The spec of a Job that takes a backup. */}}
+{{- /* The spec of a Job that takes a backup. With "isFirst", it also fails if the upload fails or a volume is in RAM. */}}
 {{- define "ovnha.backupJob" -}}
+{{- $requiresDisk := and .isFirst (not .Values.acceptInRam) -}}
 backoffLimit: 2
 activeDeadlineSeconds: 3600
 template:
@@ -133,25 +142,40 @@ template:
           - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
       {{- end }}
       - name: take
-        args: [backup, take, --gzip]
+        args: [backup, take, --gzip{{ if and .Values.offsite (not .isFirst) }}, --accept, not-uploaded{{ end }}]
         # This container has no service account token, so it must not fall back to kubectl exec.
         {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") }}
-        {{- include "ovnha.container" (dict "Values" .Values "env" $env) | nindent 8 }}
+        {{- if $requiresDisk }}
+        {{- $env = append $env (dict "name" "OVNHA_REQUIRE_DISK" "value" "/var/backups/ovn:/volumes/state") }}
+        {{- end }}
+        {{- include "ovnha.container" (dict "Values" .Values "env" $env "usesBucket" true) | nindent 8 }}
         volumeMounts: &mounts
           - { name: site, mountPath: /etc/ovnha, readOnly: true }
           - { name: tls, mountPath: /var/run/tls, readOnly: true }
           - { name: backups, mountPath: /var/backups/ovn }
           - { name: scratch, mountPath: /tmp }
+          {{- if .Values.offsite }}
+          {{- include "ovnha.offsiteMount" . | nindent 10 }}
+          {{- end }}
+          {{- if $requiresDisk }}
+          - { name: state, mountPath: /volumes/state, readOnly: true }
+          {{- end }}
     containers:
       - name: rotate
         args: [backup, rotate, --keep, {{ quote .Values.backups.keep }}, --yes]
-        {{- include "ovnha.container" . | nindent 8 }}
+        {{- include "ovnha.container" (dict "Values" .Values "usesBucket" true) | nindent 8 }}
         volumeMounts: *mounts
     volumes:
       {{- include "ovnha.siteVolume" . | nindent 6 }}
       - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
       {{- include "ovnha.backupVolume" . | nindent 6 }}
       - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
+      {{- if .Values.offsite }}
+      {{- include "ovnha.offsiteVolume" . | nindent 6 }}
+      {{- end }}
+      {{- if $requiresDisk }}
+      {{- include "ovnha.stateVolume" . | nindent 6 }}
+      {{- end }}
       {{- if not .Values.siteConfigMap }}
       # Only the container that finds the site has the token.
       - name: token

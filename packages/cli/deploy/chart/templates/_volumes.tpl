@@ -28,6 +28,16 @@
 {{- end }}
 {{- end }}
 
+{{- define "ovnha.stateVolume" -}}
+{{ if include "ovnha.node" . -}}
+- { name: state, hostPath: { path: "{{ include "ovnha.hostPath" . }}/ovnha-state", type: DirectoryOrCreate } }
+{{- else if .Values.state.claim -}}
+- { name: state, persistentVolumeClaim: { claimName: ovnha-state } }
+{{- else -}}
+- { name: state, emptyDir: { sizeLimit: {{ .Values.state.size }} } }
+{{- end }}
+{{- end }}
+
 {{- /* Selects the node by its name, which can differ from its hostname label. */}}
 {{- define "ovnha.nodeAffinity" -}}
 nodeAffinity:

@@ -19,6 +19,13 @@
 {{- end }}
 {{- end }}
 
+{{- if and (.Values.retention).sizeGiB .Values.backups.continuousKeepSize }}
+{{- fail "retention.sizeGiB and backups.continuousKeepSize set the same limit; add --set backups.continuousKeepSize=" }}
+{{- end }}
+{{- if and .Values.retention .Values.siteConfigMap }}
+{{- fail "retention has no effect with siteConfigMap; move it to your site file" }}
+{{- end }}
+
 {{- /* Without a connection, as in "helm template", there is no list, not even an empty one. */}}
 {{- if lookup "apps/v1" "Deployment" .Release.Namespace "" }}
 {{- $central := lookup "apps/v1" "Deployment" .Release.Namespace "ovn-central" }}
@@ -42,9 +49,16 @@
 {{- include "ovnha.checkNodes" . }}
 {{- /* NOTES.txt prints the warnings that this returns. */}}
 {{- $_ := include "ovnha.checkStorage" . }}
+{{- if .Values.offsite }}{{ include "ovnha.checkOffsite" . }}{{ end }}
 {{- with .Values.siteConfigMap }}
-{{- if not (lookup "v1" "ConfigMap" $.Release.Namespace . | dig "data" "site.yaml" "") }}
+{{- $siteText := lookup "v1" "ConfigMap" $.Release.Namespace . | dig "data" "site.yaml" "" }}
+{{- if not $siteText }}
 {{- fail (printf "siteConfigMap: the namespace %s has no ConfigMap %s with the key site.yaml; create it first" $.Release.Namespace .) }}
+{{- end }}
+{{- $inSite := get (fromYaml $siteText) "offsite" }}
+{{- $inValues := $.Values.offsite | default "" }}
+{{- if ne $inSite $inValues }}
+{{- fail (printf "offsite is %q in the ConfigMap %s, but %q in the chart's values; set both to the same address" $inSite . $inValues) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,7 +1,13 @@
 # The exporter and the keeper. They share a directory, so that the exporter can report the keeper's decisions.
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: ovnha, namespace: {{ quote .Release.Namespace }} }
+metadata:
+  name: ovnha
+  namespace: {{ quote .Release.Namespace }}
+  {{- with .Values.offsite }}
+  # "ovnha recover" reads this on a machine that has no site file.
+  annotations: { ovnha.io/offsite: {{ quote . }} }
+  {{- end }}
 spec:
   replicas: 1
   # The port and the volume of the backups can be used by only one pod.
@@ -63,7 +69,7 @@ spec:
         - name: keeper
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, {{ if include "ovnha.recovers" . }}10s{{ else }}20s{{ end }}]
-          {{- include "ovnha.container" $observer | nindent 10 }}
+          {{- include "ovnha.container" (dict "Values" .Values "env" $observer.env "usesBucket" true) | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -72,6 +78,9 @@ spec:
             - { name: backups, mountPath: /var/backups/ovn }
             - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
             - { name: scratch, mountPath: /tmp }
+            {{- if .Values.offsite }}
+            {{- include "ovnha.offsiteMount" . | nindent 12 }}
+            {{- end }}
         - name: exporter
           args: [metrics, --listen, "{{ if .Values.exporter.ipv6 }}[::]{{ else }}0.0.0.0{{ end }}:9476"]
           ports: [{ name: metrics, containerPort: 9476 }]
@@ -93,12 +102,15 @@ spec:
           args: [backup, take, --follow{{ with .Values.backups.continuousKeepSize }}, --keep-size, {{ quote . }}{{ end }}]
           # It uses only the client ports, so it does not depend on the API server.
           {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") }}
-          {{- include "ovnha.container" (dict "Values" .Values "env" $env) | nindent 10 }}
+          {{- include "ovnha.container" (dict "Values" .Values "env" $env "usesBucket" true) | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: backups, mountPath: /var/backups/ovn }
             - { name: scratch, mountPath: /tmp }
+            {{- if .Values.offsite }}
+            {{- include "ovnha.offsiteMount" . | nindent 12 }}
+            {{- end }}
         {{- end }}
       volumes:
         {{- include "ovnha.siteVolume" . | nindent 8 }}
@@ -109,14 +121,11 @@ spec:
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true, defaultMode: 288 } }
         {{- include "ovnha.backupVolume" . | nindent 8 }}
-        {{- if include "ovnha.node" . }}
-        - { name: state, hostPath: { path: "{{ include "ovnha.hostPath" . }}/ovnha-state", type: DirectoryOrCreate } }
-        {{- else if .Values.state.claim }}
-        - { name: state, persistentVolumeClaim: { claimName: ovnha-state } }
-        {{- else }}
-        - { name: state, emptyDir: { sizeLimit: {{ .Values.state.size }} } }
-        {{- end }}
+        {{- include "ovnha.stateVolume" . | nindent 8 }}
         - { name: scratch, emptyDir: { sizeLimit: 4Gi } }
+        {{- if .Values.offsite }}
+        {{- include "ovnha.offsiteVolume" . | nindent 8 }}
+        {{- end }}
 ---
 apiVersion: v1
 kind: Service
