@@ -1,10 +1,8 @@
 /** A trial in which all masters are wiped at once, and the chart's keeper restores from the continuous backup. */
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
-import { setTimeout as pause } from "node:timers/promises";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
-import { without } from "../lab/oracle/verdict.ts";
 import { DATABASES, KEYS } from "../lab/server.ts";
+import { cutPowerDuringWrites, mustHaveWrites, timedWrite } from "../lab/timed-writes.ts";
 import { AGENTS, agentsOn } from "./agents.ts";
 import { NAMESPACE } from "./api.ts";
 import { mustLackNothing } from "./audit.ts";
@@ -26,10 +24,6 @@ const VALUES = [
 ];
 /** Only the writes of this last period before the power cut may be lost. */
 const LOSS_MS = 1_000;
-const WRITE_PAUSE_MS = 100;
-const WRITING_MS = 4_000;
-
-type Write = { readonly name: string; readonly acknowledgedMs: number };
 
 export const KEEPER_RESTORES: Trial = {
   about: "clients write, all three masters are wiped, and the chart's keeper restores from the continuous backup",
@@ -56,21 +50,16 @@ async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: Keeper
   // The cut therefore falls between two of its rounds.
   await keeper.nextRound();
   const ports = lab.acknowledged();
-  const { writes, cutMs } = await cutPowerDuringWrites(lab);
+  const cut = await cutPowerDuringWrites(lab.server("master1", "nb"), lab.nodes, LOSS_MS);
   for (const { name } of lab.nodes) await lab.wipe(name);
   await Promise.all(lab.nodes.map((node) => node.powerOn()));
   lab.note("the power was cut, all masters are wiped, and all have booted");
   await lab.until("the agents", () => lab.nodes.every((node) => agentsOn(node).length === AGENTS.length));
   oracle.before();
 
-  const result = await keeper.says(/^(done: .*restore|failed|stopped|needs-person)/, cutMs);
+  const result = await keeper.says(/^(done: .*restore|failed|stopped|needs-person)/, cut.atMs);
   assert.equal(result.name, "done", `the keeper has not restored: ${result.text}`);
-  const restored = [...(await namesIn(lab, "Logical_Switch_Port")), ...(await namesIn(lab, "Address_Set"))];
-  const due = writes.filter(({ acknowledgedMs }) => acknowledgedMs < cutMs - LOSS_MS).map(({ name }) => name);
-  const lost = without([...ports, ...due], restored);
-  assert.deepEqual(lost, [], `${lost.length} writes from more than a second before the cut are lost`);
-  const back = writes.filter(({ name }) => restored.includes(name));
-  lab.note(`${back.length} of ${writes.length} timed writes are back, ${due.length} of them required`);
+  lab.note(await mustHaveWrites(lab.server("master1", "nb"), cut, ports));
 
   const complaints = await oracle.judge(TIDY_MS);
   assert.deepEqual(complaints, [], complaints.join("; "));
@@ -78,32 +67,9 @@ async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: Keeper
   mustLackNothing(lab);
 }
 
-/** The controller writes only every few seconds, which is too rarely to measure a loss of one second. */
-async function cutPowerDuringWrites(lab: KubernetesLab): Promise<{ writes: Write[]; cutMs: number }> {
-  const writes: Write[] = [];
-  while (Date.now() - (writes[0]?.acknowledgedMs ?? Date.now()) < WRITING_MS) {
-    await pause(WRITE_PAUSE_MS);
-    writes.push(await write(lab));
-  }
-  const cutMs = Date.now();
-  await Promise.all(lab.nodes.map((node) => node.powerOff()));
-  return { writes, cutMs };
-}
-
-/** Adds an address set, which ovn-northd copies to Southbound. */
-async function write(lab: KubernetesLab): Promise<Write> {
-  const name = `write_${randomUUID().replaceAll("-", "")}`;
-  await lab.server("master1", "nb").transact([{ op: "insert", table: "Address_Set", row: { name } }]);
-  return { name, acknowledgedMs: Date.now() };
-}
-
-async function namesIn(lab: KubernetesLab, table: string): Promise<string[]> {
-  return (await lab.server("master1", "nb").select(table, ["name"])).map((row) => String(row["name"]));
-}
-
 /** Waits until a new write is in the continuous backup of both databases, and returns its name. */
 async function mustFollow(lab: KubernetesLab): Promise<string> {
-  const { name } = await write(lab);
+  const { name } = await timedWrite(lab.server("master1", "nb"));
   await lab.until("a write to reach the continuous backup", () => hasWrite(lab.node(NODE).path(STREAMS), name));
   lab.note("the continuous backup follows both databases");
   return name;

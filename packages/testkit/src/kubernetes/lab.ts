@@ -6,6 +6,8 @@ import { enter, type Hub, succeeded } from "../lab/hub.ts";
 import { SITE } from "../lab/lab.ts";
 import { textOf } from "../processes.ts";
 import { DATABASES, KEYS, type Key } from "../lab/server.ts";
+import type { S3Server } from "../s3.ts";
+import { startBucket } from "../lab/bucket.ts";
 import { waitFor } from "../wait-for.ts";
 import { Api, isReady, NAMESPACE } from "./api.ts";
 import { hosted, hostedName } from "./hosted.ts";
@@ -45,6 +47,7 @@ export class KubernetesLab implements AsyncDisposable {
   readonly #options: KubernetesOptions;
   readonly #lines: string[] = [];
   readonly #startMs = performance.now();
+  #bucket: S3Server | undefined;
 
   constructor(hub: Hub, options: KubernetesOptions) {
     this.#hub = hub;
@@ -152,6 +155,12 @@ export class KubernetesLab implements AsyncDisposable {
     return waitFor(condition, { what, deadlineMs: PATIENCE_MS, pauseMs: () => 500 });
   }
 
+  /** Starts an S3 server that every machine reaches, once. It ends with the lab. */
+  async startBucket(): Promise<S3Server> {
+    this.#bucket ??= await startBucket(this.#hub);
+    return this.#bucket;
+  }
+
   /** Copies the transcript, the logs, the databases, the operators' files and the state of all objects. */
   async copyTo(folder: string): Promise<void> {
     const copy = (from: string, to: string): void => {
@@ -206,6 +215,7 @@ export class KubernetesLab implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.nodes, this.operator.machine, this.colleague.machine].map((each) => each.powerOff()));
+    await this.#bucket?.[Symbol.asyncDispose]();
     await this.#hub.end();
   }
 

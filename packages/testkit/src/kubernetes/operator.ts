@@ -16,6 +16,8 @@ export class Operator {
   readonly machine: Machine;
   /** The home folder, as commands on the machine see it. */
   readonly home: string;
+  /** More environment variables for `ovnha`, as NAME=value. */
+  variables: readonly string[] = [];
   readonly #hub: Hub;
   readonly #report: (text: string) => void;
 
@@ -38,7 +40,7 @@ export class Operator {
     await this.machine.powerOn();
     this.#report(`${this.machine.name}$ ovnha ${args.join(" ")}`);
     const earlier = this.#calls().length;
-    const child = this.machine.start(["env", "-C", this.home, "ovnha", ...args], limitS);
+    const child = this.machine.start(["env", "-C", this.home, ...this.variables, "ovnha", ...args], limitS);
     const ran = await followSteps(child, this.#report, onStep);
     const kubectlCalls = this.#calls().slice(earlier);
     const time = `${(ran.ms / 1_000).toFixed(1)} s`;

@@ -18,6 +18,7 @@ import { LEADER_CHECKER } from "./leader-checker.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
 import { KEEPER_RESTORES } from "./keeper-restores.ts";
+import { OFFSITE } from "./offsite.ts";
 import { RESCUE } from "./rescue.ts";
 import { RIGHTS } from "./rights.ts";
 import { RUNBOOK } from "./runbook.ts";
@@ -159,6 +160,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...CHART,
   "keeper-rescues": RESCUE,
   "keeper-restores": KEEPER_RESTORES,
+  offsite: OFFSITE,
   runbook: RUNBOOK,
   ...LEADER_CHECKER,
   admission: ADMISSION,

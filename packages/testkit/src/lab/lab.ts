@@ -1,6 +1,8 @@
 /** A site of OVN on hosts: members with sshd and Debian's units, two hypervisors with guests, and two operators' machines. */
 import { cpSync, existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { S3Server } from "../s3.ts";
+import { startBucket } from "./bucket.ts";
 import { waitFor } from "../wait-for.ts";
 import { ELECTION_TIMER_MS, insertChassis, markerOf, writeClusterFiles } from "./content.ts";
 import { addGuestPorts, GUEST_PORTS, startHypervisor, startTraffic } from "./guests.ts";
@@ -45,6 +47,7 @@ export class Lab implements AsyncDisposable {
   readonly #lines: string[] = [];
   readonly #onLine: LabOptions["onLine"];
   readonly #startMs = performance.now();
+  #bucket: S3Server | undefined;
 
   constructor(hub: Hub, { members = 3, switches = 24, hasTls = false, onLine }: LabOptions) {
     this.#hub = hub;
@@ -167,6 +170,12 @@ export class Lab implements AsyncDisposable {
     return this.strangers;
   }
 
+  /** Starts an S3 server that every machine reaches, once. It ends with the lab. */
+  async startBucket(): Promise<S3Server> {
+    this.#bucket ??= await startBucket(this.#hub);
+    return this.#bucket;
+  }
+
   /** Copies the transcript, and the logs, disks and operators' files of all hosts. */
   copyTo(folder: string): void {
     const filter = (path: string): boolean => !/\/(filler|lost\+found|[^/]*\.(sock|ctl))$/.test(path);
@@ -199,6 +208,7 @@ export class Lab implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#hosts.map((host) => host.powerOff()));
+    await this.#bucket?.[Symbol.asyncDispose]();
     await this.#hub.end();
   }
 

@@ -21,6 +21,8 @@ export type Interruption = {
 
 export class Operator {
   readonly host: Host;
+  /** More environment variables for `ovnha`, as NAME=value. */
+  variables: readonly string[] = [];
   readonly #report: (text: string) => void;
 
   constructor(host: Host, report: (text: string) => void) {
@@ -37,7 +39,7 @@ export class Operator {
     this.#report(`${this.host.name}$ ovnha ${args.join(" ")}`);
     // The faults of this lab last until the command has ended, so a longer wait for a host would only cost time.
     const script = 'echo $$ >/run/ovnha.pid; OVNHA_OUTAGE_SECONDS=1 exec ovnha "$@"';
-    const child = this.host.start(["sh", "-c", script, "sh", ...args], LIMIT_S);
+    const child = this.host.start(["env", ...this.variables, "sh", "-c", script, "sh", ...args], LIMIT_S);
     let made: Promise<unknown> | undefined;
     const ran = await followSteps(child, this.#report, (step) => {
       if (made === undefined && interruption?.at(step)) made = interruption.make().catch((error: unknown) => error);

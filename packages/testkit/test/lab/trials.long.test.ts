@@ -12,6 +12,7 @@ import { revision } from "../../src/lab/pairs/record.ts";
 import { runTrial } from "../../src/lab/trials/run-trial.ts";
 import { TRIALS } from "../../src/lab/trials/trials.ts";
 import { canLab, NO_COMPLAINT, startLab } from "../../src/lab.ts";
+import { realS3 } from "../../src/s3.ts";
 
 const words = process.env["OVNHA_TRIALS"]?.split(",") ?? Object.keys(TRIALS);
 const named = words.filter((word) => word !== "any");
@@ -19,7 +20,7 @@ const others = Object.keys(TRIALS).filter((name) => !named.includes(name));
 
 describe.skipIf(!canLab()).concurrent("trial", () => {
   for (const name of [...named, ...sampleOf(others, words.length - named.length, revision())])
-    test(name, async () => {
+    test.skipIf(TRIALS[name]?.needsS3 && realS3() === "skip")(name, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab({ hasTls: trial.hasTls });
       const { worse, short } = await runTrial(lab, trial);

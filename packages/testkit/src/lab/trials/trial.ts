@@ -7,6 +7,8 @@ export type Trial = {
   readonly user?: string;
   /** The trial needs a lab with TLS and host names. */
   readonly hasTls?: true;
+  /** The trial needs an S3 server, and its test is skipped without one. */
+  readonly needsS3?: true;
   /** Runs before the oracle watches. */
   readonly setUp?: (lab: Lab) => Promise<void>;
   /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */

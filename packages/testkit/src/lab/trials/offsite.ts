@@ -1,0 +1,65 @@
+/** A trial in which the members and the backup host are lost together, and only the bucket has the data. */
+import assert from "node:assert/strict";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import type { S3Server } from "../../s3.ts";
+import { assignments, OFFSITE_LOSS_MS } from "../bucket.ts";
+import { reinstall } from "../damage.ts";
+import type { Lab } from "../lab.ts";
+import { cutPowerDuringWrites, mustHaveWrites, type PowerCut } from "../timed-writes.ts";
+import type { Trial } from "./trial.ts";
+
+const KEY_FILE = "etc/ovnha/offsite.env";
+
+type Outage = { readonly cut: PowerCut; readonly earlier: readonly string[] };
+const outages = new WeakMap<Lab, Outage>();
+
+export const OFFSITE: Trial = {
+  about: "clients write, all members and the backup host are wiped, and a new machine recovers from the bucket",
+  needsS3: true,
+  losesNoPacket: true,
+  async damage(lab) {
+    const { operator, colleague, members } = lab;
+    const s3 = await lab.startBucket();
+    operator.siteText += `offsite: s3://${s3.bucket}/site\n`;
+    await install(lab, s3);
+    await mustRotateWithoutKeys(lab);
+    colleague.siteText = operator.siteText;
+    colleague.variables = assignments(s3.env);
+
+    const earlier = lab.acknowledged();
+    const cut = await cutPowerDuringWrites(lab.server("m1", "nb"), [operator.host, ...members], OFFSITE_LOSS_MS);
+    outages.set(lab, { cut, earlier });
+    for (const name of readdirSync(operator.host.path("backups")))
+      rmSync(operator.host.path(`backups/${name}`), { recursive: true });
+    rmSync(operator.host.path("root/.local"), { recursive: true });
+    // Without their saved identities, the disk guards let the members bootstrap an empty cluster.
+    for (const host of members) rmSync(host.path("var/lib/ovnha"), { recursive: true });
+    await reinstall(lab, ...members.map(({ name }) => name));
+    await lab.moreWrites(2, "other");
+  },
+  async act(lab) {
+    const { cut, earlier } = outages.get(lab) as Outage;
+    await lab.colleague.must("recover", "--yes");
+    lab.note(await mustHaveWrites(lab.server("m1", "nb"), cut, earlier));
+  },
+};
+
+/** Runs protect, and verifies that the sandboxed units upload and that nothing shows the secret key. */
+async function install({ operator }: Lab, s3: S3Server): Promise<void> {
+  const { host } = operator;
+  mkdirSync(host.path("etc/ovnha"), { recursive: true });
+  writeFileSync(host.path(KEY_FILE), `${assignments(s3.env).join("\n")}\n`, { mode: 0o600 });
+  const plan = await operator.must("protect", "--continuous", "--yes", "--json");
+  assert.match(await s3.curl(s3.bucket), /<Key>site\/OVN_Northbound-/, "the first backup was not uploaded");
+  const visible = await host.run("sh", "-ec", "journalctl; ps -eww -o args; systemctl show 'ovnha-*'");
+  assert(!(plan + visible).includes(s3.env.AWS_SECRET_ACCESS_KEY), "a plan, log, unit or process shows the secret key");
+}
+
+/** The running services keep their keys, so only the nightly job fails to upload. */
+async function mustRotateWithoutKeys(lab: Lab): Promise<void> {
+  const { host } = lab.operator;
+  rmSync(host.path(KEY_FILE));
+  const log = await host.run("sh", "-c", "systemctl start ovnha-backup; journalctl -o cat -u ovnha-backup");
+  lab.note(log);
+  assert.match(log, /AWS_ACCESS_KEY_ID.*to keep/s, "a failed upload has prevented the local rotation");
+}
