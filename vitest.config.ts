@@ -26,6 +26,14 @@ const INTEGRATION_TESTS = [
   "test/{compat,examples,platforms,signatures}/**/*.test.ts",
 ];
 
+/** These never use Open vSwitch, so CI leaves them out when it repeats the tests with Open vSwitch. */
+const SIMULATIONS = [
+  "packages/simulator/test/*.test.ts",
+  "packages/simulator/test/{check,kernel,odds,page,plan,replay,scenario,world}/**/*.test.ts",
+  "packages/operations/test/{keeper/proof,plan/weak-evidence}.test.ts",
+];
+const ALREADY_RUN = process.env["OVNHA_SECOND_PASS"] === "1" ? SIMULATIONS : [];
+
 /** By default, a mode has every test except the long ones. */
 const INCLUDED: Readonly<Record<string, string[]>> = { integration: INTEGRATION_TESTS, long: [LONG_TESTS] };
 const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
@@ -77,7 +85,12 @@ export default defineConfig(({ mode }) => {
       // Tests of clusters mostly wait for timers, and a third file can compute meanwhile. With more, servers miss their heartbeats.
       maxWorkers: isLong ? 2 : 3,
       ...test,
-      exclude: [...configDefaults.exclude, ...(EXCLUDED[mode] ?? [LONG_TESTS]), ...(test.exclude ?? [])],
+      exclude: [
+        ...configDefaults.exclude,
+        ...ALREADY_RUN,
+        ...(EXCLUDED[mode] ?? [LONG_TESTS]),
+        ...(test.exclude ?? []),
+      ],
     },
   });
   const mocking = sharesProcesses ? filesThatMock() : undefined;

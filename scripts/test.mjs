@@ -23,6 +23,7 @@ const tier = { "--long": "long", "--integration": "integration", "--all": "all" 
 const args = tier === undefined ? given : given.slice(1);
 const mode = tier ?? (args.some((argument) => !argument.startsWith("-")) ? "all" : "quick");
 setup();
-const types = tier === undefined ? checkTypes() : 0;
+// CI runs the tests twice, and Open vSwitch makes no difference to the types.
+const types = tier === undefined && process.env.OVNHA_SECOND_PASS !== "1" ? checkTypes() : 0;
 const tests = run(bin("vitest"), ["run", `--mode=${mode}`, ...args]);
 process.exit((await types) || tests);
