@@ -1,5 +1,6 @@
-/** Chooses the verified backups that a new backup is checked against. */
+/** What the earlier backups in a directory say about a new one. */
 import type { Manifest } from "../store/manifest.ts";
+import type { CatalogueEntry } from "./entry.ts";
 
 export type Described = Pick<Manifest, "database" | "createdAt" | "cluster" | "rows"> & {
   readonly file: Pick<Manifest["file"], "name">;
@@ -29,4 +30,9 @@ export function previousOf<T extends Described>(backup: Described, verified: rea
 /** Returns whether any of the verified backups comes from this cluster, which settles a doubt about the cluster. */
 export function hasCluster(verified: readonly Described[], clusterId: string | undefined): boolean {
   return verified.some(({ cluster }) => cluster?.cid === clusterId);
+}
+
+/** Returns the last election timer that was recorded for a cluster. `entries` has the most recent backup first. */
+export function lastElectionTimerMs(entries: readonly CatalogueEntry[], clusterId: string): number | undefined {
+  return entries.find((entry) => entry.clusterId === clusterId && entry.electionTimerMs !== undefined)?.electionTimerMs;
 }

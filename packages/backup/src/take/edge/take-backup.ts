@@ -7,6 +7,8 @@ import { withoutSecrets } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
 import type { TlsSource } from "@ovnha/ovsdb";
+import { lastElectionTimerMs } from "../../catalogue/baseline.ts";
+import { readableEntries } from "../../catalogue/edge/read.ts";
 import { ramWarnings } from "../../directories/edge/ram.ts";
 import { BackupError } from "../../error.ts";
 import { digestFile } from "../../store/edge/digest.ts";
@@ -131,7 +133,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
         const timer =
           source.servers &&
           new ElectionTimerLookup({ site: () => site, database: source.database, backups: into, signal });
-        const taken = await withTimer(await takeOne(source, draft, gzipLevel, signal, options), timer);
+        const taken = await withTimer(await takeOne(source, draft, gzipLevel, signal, options), timer, into);
         options.onProgress?.({ ...progressOf(taken), phase: "hashing" });
         const digest = await digestFile(draft, signal);
         if (digest.bytes !== taken.bytes)
@@ -229,10 +231,14 @@ async function takeOne(
   return takeFromFile({ database, files, warning }, draft, { ...shared, accept, includeUncommitted });
 }
 
-async function withTimer(taken: Taken, timer: ElectionTimerLookup | undefined): Promise<Taken> {
-  const { cluster } = taken;
+/** Adds the election timer. If nothing reports it in time, the most recent backup of the same cluster supplies it. */
+async function withTimer(taken: Taken, timer: ElectionTimerLookup | undefined, into: string): Promise<Taken> {
+  const { database, cluster } = taken;
   if (cluster === undefined || cluster.electionTimerMs !== undefined) return taken;
-  return { ...taken, cluster: { ...cluster, electionTimerMs: await timer?.within(TIMER_LOOKUP_MS, cluster.cid) } };
+  const electionTimerMs =
+    (await timer?.within(TIMER_LOOKUP_MS, cluster.cid)) ??
+    lastElectionTimerMs(await readableEntries([into], database), cluster.cid);
+  return { ...taken, cluster: { ...cluster, electionTimerMs } };
 }
 
 function warningsOf({ database, source, doubt }: Manifest): string[] {

@@ -64,6 +64,16 @@ test("a manifest has the global row and the election timer, from a server and fr
   }
 });
 
+test("a backup that cannot ask for the election timer repeats that of the previous backup", async () => {
+  const { database, remote } = lab.server("m1");
+  const into = temporaryFolder();
+  const timers: unknown[] = [];
+  const clientPort = { databases: [{ database, remote }] };
+  for (const source of [clientPort, { site: lab.site }, clientPort])
+    timers.push((await takeBackup({ ...source, into })).backups[0]?.manifest.cluster?.electionTimerMs);
+  expect(timers).toEqual([undefined, expect.any(Number), timers[1]]);
+});
+
 test.skipIf(!existsSync("/dev/shm"))(
   "storage in RAM gets a warning, and keeps the exit code",
   async () => {
