@@ -168,14 +168,16 @@ export class StreamUploader {
     for (const entry of expired(entries)) {
       const name = basename(entry.path);
       if (this.#localOf(name) !== undefined) continue;
+      const keys = this.#copyOf(name).keys();
+      // If the deletion fails, the next listing shows what is left.
+      this.#copies.delete(name);
       remaining.delete(entry);
-      const isDeleted = await this.#delete(this.#copyOf(name).keys()).catch((error: unknown) => {
+      const isDeleted = await this.#delete(keys).catch((error: unknown) => {
         // The objects may be gone although the request failed.
         onRemoved?.(entry, [...remaining]);
         throw error;
       });
       if (!isDeleted) return;
-      this.#copies.delete(name);
       onRemoved?.(entry, [...remaining]);
     }
   }
