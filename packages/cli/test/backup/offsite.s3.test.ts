@@ -111,7 +111,7 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await lab.server("m1").transact(firstRows("nb", 1));
     for (const member of ["m2", "m3"]) await lab.server(member).join();
     await exits(0, `backup take --into ${backups}`);
-    await exits(0, "recover --yes");
+    expect(await exits(0, "recover --yes")).not.toContain("observed later commits");
     await expectEveryWrite();
   });
 

@@ -24,10 +24,15 @@ export function continuousBackupOf(
 }
 
 /** Returns whether this machine has seen a commit that the file may lack. */
-export function isBehindLastCommit({ database, cid, index = 0, takenMs }: SourceFacts, { history }: Evidence): boolean {
+export function isBehindLastCommit(
+  { database, cid, index = 0, takenMs }: SourceFacts,
+  { history, clusters }: Evidence,
+): boolean {
   const { clusterId, committed } = history?.databases[DATABASE_NAMES[database]] ?? {};
   if (committed === undefined) return false;
-  return clusterId === cid ? committed.index > index : committed.atMs > takenMs;
+  if (clusterId === cid) return committed.index > index;
+  // A new machine has seen only the cluster that the wiped members have bootstrapped, whose writes are reported separately.
+  return clusters?.[database]?.[clusterId ?? ""]?.began !== "empty" && committed.atMs > takenMs;
 }
 
 /** Describes what a restore from this file loses. The file does not show whether the cluster outlived the backup. */
