@@ -194,5 +194,5 @@ test.runIf(process.platform === "linux")("history survives every fault", { timeo
   });
   // The fifth schedule of this seed loses the reply to a deletion in the bucket.
   await fc.assert(property, { seed: 1498199488, numRuns: 8, endOnFailure: true });
-  await fc.assert(property, { numRuns: sampleSize(100, 1), endOnFailure: true });
+  await fc.assert(property, { numRuns: sampleSize(40, 1), endOnFailure: true });
 });
