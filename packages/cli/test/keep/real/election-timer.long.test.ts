@@ -69,7 +69,8 @@ describe.skipIf(realOvs() === "skip")("the election timers survive", { timeout: 
     await ovnha(lab, `backup take --into ${periodic}`);
     await stop();
     const at = new Date(Math.min(...(await listStreams(backups)).map(({ endMs }) => endMs))).toISOString();
-    for (const command of ["recover", `restore ${backups} --at ${at}`, `restore ${periodic}`]) {
+    const restore = (source: string): string => `restore ${source} --work ${join(temporaryFolder(), "work")}`;
+    for (const command of ["recover", restore(`${backups} --at ${at}`), restore(periodic)]) {
       await wipe(lab);
       await ovnha(lab, `${command} --yes`);
       await expectTimers(lab);
