@@ -6,7 +6,7 @@ export {
   readStreamState,
   unknownCoverage,
 } from "./catalogue/edge/streams.ts";
-export { coversMoment, STREAM_DIRECTORY, type StreamGap, type StreamState } from "./store/stream-state.ts";
+export { STREAM_DIRECTORY, type StreamGap, type StreamState } from "./store/stream-state.ts";
 export { downloadBackups } from "./remote/edge/download.ts";
 export { coverageHints, covers, entriesCovering, searchOrder, uncoveredPeriods } from "./catalogue/coverage.ts";
 export { type LogStart, readLogStart, REBUILT_MARKER } from "./catalogue/edge/log-start.ts";

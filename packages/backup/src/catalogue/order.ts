@@ -2,8 +2,15 @@
  * Decides which of two backups is newer. Within one cluster the log index decides, because it only grows, whatever the clocks of
  * the hosts show. Time decides between clusters, and for standalone databases, which have no index.
  */
-import type { Manifest } from "../store/manifest.ts";
-import { type CatalogueEntry, type ContinuousEntry, hasManifest, isContinuous, type ManifestEntry } from "./entry.ts";
+import {
+  type CatalogueEntry,
+  type ContinuousEntry,
+  hasManifest,
+  isContinuous,
+  type ManifestEntry,
+  type MarkedBackup,
+  manifestEntry,
+} from "./entry.ts";
 
 export type Moment = {
   readonly database: string;
@@ -65,9 +72,10 @@ export function byCluster<Entry extends CatalogueEntry>(entries: readonly Entry[
   return [...new Set(entries.map(keyOf))].map((key) => entries.filter((entry) => keyOf(entry) === key));
 }
 
-/** Returns the position in time that a backup's manifest records. */
-export function momentOf({ manifest: { database, createdAt, cluster } }: { readonly manifest: Manifest }): Moment {
-  return { database, createdMs: Date.parse(createdAt), cid: cluster?.cid, index: cluster?.index };
+/** Sorts backups with manifests in the order of {@link mostRecentFirst}. */
+export function sortedBackups<Backup extends MarkedBackup>(backups: readonly Backup[], nowMs: number): Backup[] {
+  const entries = backups.map((backup) => ({ ...manifestEntry(backup), backup }));
+  return mostRecentFirst(entries, nowMs).map(({ backup }) => backup);
 }
 
 export function isFromFuture({ createdMs }: Pick<Moment, "createdMs">, nowMs: number): boolean {

@@ -72,8 +72,3 @@ export function withGap(gaps: readonly StreamGap[], gap: StreamGap): StreamGap[]
   if (gaps.length < GAPS_MAX || first === undefined || second === undefined) return [...gaps, gap];
   return [{ fromMs: first.fromMs, toMs: second.toMs }, ...later, gap];
 }
-
-/** Returns whether the file can reproduce the rows of a moment, given in ms since 1970. */
-export function coversMoment({ startMs, currentMs, gaps }: StreamState, atMs: number): boolean {
-  return startMs <= atMs && atMs <= currentMs && !gaps.some(({ fromMs, toMs }) => fromMs < atMs && atMs < toMs);
-}

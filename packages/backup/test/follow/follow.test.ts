@@ -16,7 +16,7 @@ import { fillLab } from "@ovnha/testkit/lab-database";
 import { describe, expect, test } from "vitest";
 import { GAP_MS } from "../../src/follow/edge/stream-file.ts";
 import { followBackup, takeBackup, verifyBackup } from "../../src/index.ts";
-import { coversMoment, listStreams } from "../../src/internal.ts";
+import { covers, listStreams } from "../../src/internal.ts";
 import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, skipTime, startFollowing } from "./running.ts";
 
 const HAS_FLOCK = process.platform === "linux";
@@ -118,7 +118,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await backup.stop();
     expect(backup.reasons()).toEqual(["start", "cannot-resume"]);
     expect(state.gaps.some(({ fromMs, toMs }) => fromMs < missedMs && missedMs < toMs)).toBe(true);
-    expect((await listStreams(backup.into)).filter((each) => coversMoment(each.state, missedMs))).toEqual([]);
+    expect((await listStreams(backup.into)).filter((each) => covers(each, missedMs))).toEqual([]);
   });
 
   test("starts a new file after a schema change, a rebuild, and a move of its directory", async () => {
@@ -203,7 +203,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     proxy.heal();
     const later = async () => (await listStreams(backup.into)).find(({ state }) => state.currentMs > missedMs);
     const stream = await waitFor(later, { what: "the backup to catch up" });
-    expect([stream.path, coversMoment(stream.state, missedMs)]).toEqual([path, false]);
+    expect([stream.path, covers(stream, missedMs)]).toEqual([path, false]);
   });
 
   test("records a gap without changes if a restore and its undo could have happened unseen", async () => {

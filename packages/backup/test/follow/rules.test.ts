@@ -2,16 +2,12 @@
 import { expect, test } from "vitest";
 import { chooseCandidate } from "../../src/follow/edge/choose-source.ts";
 import type { Candidate } from "../../src/take/choose-member.ts";
+import { covers } from "../../src/catalogue/coverage.ts";
+import { continuousEntry } from "../../src/catalogue/entry.ts";
 import { continuesSite } from "../../src/catalogue/identity.ts";
 import { checkpointOf, type MemberReport } from "../../src/follow/progress.ts";
 import { nextAttemptMs, repeatedAttempt } from "../../src/follow/snapshot-pace.ts";
-import {
-  coversMoment,
-  formatStreamState,
-  parseStreamState,
-  type StreamGap,
-  withGap,
-} from "../../src/store/stream-state.ts";
+import { formatStreamState, parseStreamState, type StreamGap, withGap } from "../../src/store/stream-state.ts";
 import { fileTransaction } from "../../src/follow/transaction.ts";
 
 const STATE = {
@@ -36,9 +32,10 @@ test("a state file is read back, and any other text is ignored", () => {
 test("a file covers its own period, except for every gap that it ever had", () => {
   const all = Array.from({ length: 300 }, (_none, n) => ({ fromMs: 200 + 10 * n, toMs: 205 + 10 * n }));
   const state = { ...STATE, gaps: all.reduce<StreamGap[]>(withGap, []) };
+  const entry = continuousEntry({ path: "file", state });
   expect(state.gaps).toHaveLength(100);
-  expect(all.filter(({ fromMs }) => coversMoment(state, fromMs + 1))).toEqual([]);
-  expect([99, 100, 10_000, 10_001].map((ms) => coversMoment(state, ms))).toEqual([false, true, true, false]);
+  expect(all.filter(({ fromMs }) => covers(entry, fromMs + 1))).toEqual([]);
+  expect([99, 100, 10_000, 10_001].map((ms) => covers(entry, ms))).toEqual([false, true, true, false]);
 });
 
 test.each([

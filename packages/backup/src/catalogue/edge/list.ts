@@ -13,7 +13,7 @@ import {
   verifiedName,
 } from "../../store/names.ts";
 import { type DamagedMark, parseMark, type VerifiedMark } from "../../store/mark.ts";
-import { momentOf, newestFirst } from "../order.ts";
+import { sortedBackups } from "../order.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { aboutFile, archiveAround, namesIn } from "../../store/edge/stored.ts";
 
@@ -75,7 +75,7 @@ export async function listBackups(folder: string, nowMs: number = Date.now()): P
   }
   const archive = await archiveAround(`${folder}/`);
   if (archive?.damage !== undefined) broken.push({ path: archive.path, problem: archive.damage.message });
-  return { backups: newestFirst(backups, momentOf, nowMs), broken, debris };
+  return { backups: sortedBackups(backups, nowMs), broken, debris };
 }
 
 /** A mark or a site file whose backup does not exist. Files with other names belong to someone else. */

@@ -1,13 +1,13 @@
 /** Removes the backups that a policy does not keep. By default it only reports them. */
-import { rm } from "node:fs/promises";
 import { BackupError } from "../../error.ts";
-import { manifestName, siteName, verifiedName } from "../../store/names.ts";
+import { manifestName } from "../../store/names.ts";
 import { type Manifest, mayBeOld } from "../../store/manifest.ts";
 import type { MarkedBackup } from "../entry.ts";
 import { lineageOf } from "../order.ts";
 import { planRotation, type RotationPlan, type RotationPolicy, type RotationSet } from "../rotation.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { syncFolder } from "../../store/edge/publish.ts";
+import { removeBackup } from "../../store/edge/remove.ts";
 import { type BackupFolder, type ListedBackup, listBackups } from "./list.ts";
 import { archiveAround } from "../../store/edge/stored.ts";
 
@@ -54,11 +54,9 @@ export async function rotate(options: RotateOptions): Promise<Rotated> {
   ]);
   if (!dryRun) {
     if (removed.length > 0) await checkPillars(kept, removed, signal);
-    // The manifest is removed last: what is left of an interrupted removal can still be recognized.
-    const all = removed.flatMap(({ path }) => [path, verifiedName(path), siteName(path), manifestName(path)]);
-    for (const path of [...all, ...old]) {
+    for (const path of [...removed.map(({ path }) => path), ...old]) {
       if (signal?.aborted) throw new BackupError("ABORTED", "the rotation was canceled", { cause: signal.reason });
-      await rm(path, { force: true });
+      await removeBackup(path);
     }
     await syncFolder(folder);
   }

@@ -8,7 +8,7 @@ import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
 import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
 import { type CatalogueEntry, type ContinuousEntry, handMadeEntry, manifestEntry } from "../entry.ts";
 import { backupOfCompanion, manifestName } from "../../store/names.ts";
-import { momentOf, mostRecentFirst, newestFirst } from "../order.ts";
+import { mostRecentFirst, sortedBackups } from "../order.ts";
 import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
 import { type BackupFolder, listBackups } from "./list.ts";
 import { aboutFile, isFolder } from "../../store/edge/stored.ts";
@@ -74,9 +74,8 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
   const broken = new Map(parts.flatMap((part) => part.broken ?? []).map((one) => [one.path, one]));
   const streams = parts.flatMap((part) => part.continuous ?? []);
   return {
-    backups: newestFirst(
+    backups: sortedBackups(
       parts.flatMap((part) => part.backups ?? []),
-      momentOf,
       Date.now(),
     ),
     broken: [...broken.values()],

@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { ZERO_UUID } from "@ovnha/ovsdb/core";
 import { BackupError } from "../../error.ts";
-import { publish, writePartial } from "../../store/edge/publish.ts";
+import { draftPath, publish, writePartial } from "../../store/edge/publish.ts";
 import { backupName, siteName, streamStateName } from "../../store/names.ts";
 import { takeFromSession } from "../../take/edge/from-server.ts";
 import type { StreamState } from "../../store/stream-state.ts";
@@ -12,7 +12,7 @@ import type { SnapshotSource } from "./choose-source.ts";
 import type { FollowJob } from "./job.ts";
 import { RecordLog } from "./record-log.ts";
 import { freeBytesIn, LowSpaceError, snapshotBytesMax } from "./space.ts";
-import { draftPath, StreamFile } from "./stream-file.ts";
+import { StreamFile } from "./stream-file.ts";
 
 const CATCH_UP_MS = 5_000;
 

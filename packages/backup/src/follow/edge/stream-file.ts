@@ -1,10 +1,8 @@
 /** The file to which a continuous backup is appending, and its state file. */
-import { randomBytes } from "node:crypto";
-import { basename, dirname, join } from "node:path";
 import type { JsonObject } from "@ovnha/ovsdb/core";
 import { BackupError } from "../../error.ts";
 import { replaceFile } from "../../store/edge/publish.ts";
-import { partialName, streamStateName } from "../../store/names.ts";
+import { streamStateName } from "../../store/names.ts";
 import { globalTableOf } from "../../catalogue/identity.ts";
 import { formatStreamState, type StreamGap, type StreamState, withGap } from "../../store/stream-state.ts";
 import { fileTransaction } from "../transaction.ts";
@@ -12,11 +10,6 @@ import type { RecordLog } from "./record-log.ts";
 
 /** If the file was not known to be current for this long, the dates of the changes in that time are not reliable. */
 export const GAP_MS = 2_000;
-
-/** Returns a hidden, temporary name beside a file. */
-export function draftPath(path: string): string {
-  return join(dirname(path), partialName(basename(path), randomBytes(4).toString("hex")));
-}
 
 export class StreamFile implements Disposable {
   readonly path: string;

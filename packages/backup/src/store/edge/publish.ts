@@ -79,9 +79,14 @@ export async function writePartial(partial: string, text: string, mode = 0o640):
   }
 }
 
+/** Returns a hidden, temporary name beside a file. */
+export function draftPath(path: string): string {
+  return join(dirname(path), partialName(basename(path), randomBytes(4).toString("hex")));
+}
+
 /** Creates or replaces a small file, so that a crash leaves either the old or the new text. */
 export async function replaceFile(path: string, text: string): Promise<void> {
-  const partial = join(dirname(path), partialName(basename(path), randomBytes(4).toString("hex")));
+  const partial = draftPath(path);
   try {
     await writePartial(partial, text);
     await rename(partial, path);

@@ -1,8 +1,6 @@
 /** Writes a file under a temporary name first, so that another process never reads a part of it. It does not sync. */
-import { randomBytes } from "node:crypto";
 import { closeSync, ftruncateSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
-import { partialName } from "../names.ts";
+import { draftPath } from "./publish.ts";
 
 /** The new content of a file. Unless it is committed, disposing of it leaves the old file as it was. */
 export class Replacement implements Disposable {
@@ -13,7 +11,7 @@ export class Replacement implements Disposable {
 
   constructor(path: string, mode: number = 0o600) {
     this.#path = path;
-    this.#partial = join(dirname(path), partialName(basename(path), randomBytes(4).toString("hex")));
+    this.#partial = draftPath(path);
     this.#fd = openSync(this.#partial, "ax", mode);
   }
 
@@ -42,7 +40,7 @@ export class Replacement implements Disposable {
   }
 }
 
-/** Replaces the text of a small file. */
+/** Replaces the text of a small file that can be made again. Use `replaceFile` for one that must survive a crash. */
 export function replaceText(path: string, text: string, mode?: number): void {
   using file = new Replacement(path, mode);
   file.append(Buffer.from(text));

@@ -13,9 +13,9 @@ import { ramWarnings } from "../../directories/edge/ram.ts";
 import { BackupError } from "../../error.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { ioError } from "../../store/edge/io-error.ts";
-import { aborted, publish, writePartial } from "../../store/edge/publish.ts";
+import { aborted, draftPath, publish, writePartial } from "../../store/edge/publish.ts";
 import { formatManifest, type Manifest, totalRows } from "../../store/manifest.ts";
-import { backupName, manifestName, partialName, siteName, timeStamp } from "../../store/names.ts";
+import { backupName, manifestName, siteName, timeStamp } from "../../store/names.ts";
 import { VERSION } from "../../version.ts";
 import type { Servers } from "./ask.ts";
 import { type ClusterCheck, findDoubt } from "./doubt.ts";
@@ -121,7 +121,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
   const signal = options.signal === undefined ? giveUp.signal : AbortSignal.any([options.signal, giveUp.signal]);
   const partials: string[] = [];
   const partial = (name: string): string => {
-    const path = join(into, partialName(name, randomBytes(4).toString("hex")));
+    const path = draftPath(join(into, name));
     partials.push(path);
     return path;
   };
