@@ -206,6 +206,18 @@ test("retention deletes only expired files that this directory has uploaded and 
   expect([...bucket.objects.keys()].filter((key) => key.includes(basename(expired)))).toEqual([]);
 });
 
+test("a second uploader does not delete the parts of the first one's merged segments", async () => {
+  bucket.before = (method) => (method === "delete" ? fail() : undefined);
+  await site.run(20);
+  bucket.before = undefined;
+  const { size } = bucket.objects;
+  await new SimulatedSite(bucket).uploader.step();
+  expect(bucket.objects.size).toBe(size);
+  site.restartUploader();
+  await site.uploader.step();
+  expect(bucket.objects.size).toBeLessThan(size);
+});
+
 test("a deletion whose reply is lost is reported", async () => {
   const removed: string[] = [];
   site = new SimulatedSite(bucket, { expired: (all) => all, onRemoved: ({ path }) => removed.push(basename(path)) });

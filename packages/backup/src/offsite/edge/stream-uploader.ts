@@ -144,8 +144,9 @@ export class StreamUploader {
     }
   }
 
+  /** Deletes only segments of local files. The other files in the bucket may be another uploader's. */
   async #deleteSuperseded(): Promise<void> {
-    const copies = [...this.#copies.values()];
+    const copies = this.#locals.map(({ name }) => this.#copyOf(name));
     const superseded = copies.flatMap(({ chain }) => chain.superseded);
     const hasData = superseded.some(({ fromBytes, toBytes }) => fromBytes < toBytes);
     if (hasData || superseded.length >= EMPTY_SEGMENTS_MAX)
