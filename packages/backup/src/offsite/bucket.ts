@@ -26,10 +26,12 @@ export type BucketProblem = {
   /** The `s3://` path of the backup. */
   readonly path: string;
   readonly database: string;
+  /** Undefined for a standalone database, or if the manifest cannot be read. */
+  readonly clusterId?: string | undefined;
   /** Names the object, and says what is still usable. */
   readonly message: string;
   /** The time of the most recent data that the backup should have. */
-  readonly claimedMs?: number | undefined;
+  readonly claimedMs: number;
   /** The time up to which a continuous file is still usable. Undefined if no part of the backup is. */
   readonly intactMs?: number | undefined;
 };

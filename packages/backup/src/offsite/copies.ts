@@ -1,7 +1,6 @@
 /** Local copies of a bucket: where they are stored, and which of the bucket's problems matter to a restore. */
-import { brokenSince } from "../catalogue/choice.ts";
-import { type CatalogueEntry, isContinuous } from "../catalogue/entry.ts";
-import { STREAM_DIRECTORY } from "../store/stream-state.ts";
+import type { CatalogueEntry } from "../catalogue/entry.ts";
+import { REBUILT_INDEX_MIN } from "../catalogue/identity.ts";
 import { parseBucketAddress } from "./address.ts";
 import type { BucketProblem } from "./bucket.ts";
 
@@ -19,13 +18,14 @@ export function problemsHidingData(
   intact: readonly CatalogueEntry[],
   atMs: number = Number.POSITIVE_INFINITY,
 ): BucketProblem[] {
-  return problems.filter(({ path, database, message, claimedMs }) => {
-    const isStream = path.split("/").at(-2) === STREAM_DIRECTORY;
-    const supersedes = (entry: CatalogueEntry): boolean => {
-      if (claimedMs !== undefined) return entry.endMs >= Math.min(claimedMs, atMs);
-      // Only the time in the name is known. A continuous file may have grown until its successor began.
-      return (!isStream || isContinuous(entry)) && brokenSince([{ path, problem: message }], [entry]).length === 0;
-    };
-    return !intact.some((entry) => entry.database === database && supersedes(entry));
-  });
+  return problems.filter(
+    (problem) =>
+      !intact.some((entry) => canReplace(entry, problem) && entry.endMs >= Math.min(problem.claimedMs, atMs)),
+  );
+}
+
+/** A later backup of a bootstrapped cluster has none of the lost data, so only the same cluster or a rebuilt one counts. */
+function canReplace({ database, clusterId, index = 0, trust }: CatalogueEntry, lost: BucketProblem): boolean {
+  if (database !== lost.database || trust === "doubtful" || trust === "damaged") return false;
+  return lost.clusterId === undefined || lost.clusterId === clusterId || index >= REBUILT_INDEX_MIN;
 }

@@ -5,9 +5,10 @@ import { gzipSync } from "node:zlib";
 import { temporaryFolder } from "@ovnha/testkit";
 import { beforeEach, expect, test } from "vitest";
 import { BackupError, downloadBucket, listBucket } from "../../src/index.ts";
+import { problemsHidingData } from "../../src/internal.ts";
 import { MemoryBucket } from "./memory-bucket.ts";
 import { expectCurrent, restore } from "./restored.ts";
-import { SimulatedSite } from "./simulated-site.ts";
+import { SimulatedSite, uuid } from "./simulated-site.ts";
 
 let bucket: MemoryBucket;
 let site: SimulatedSite;
@@ -59,6 +60,17 @@ test("an older file takes the place of candidates that have lost their snapshots
   }
   const lost = { kind: "missing", intactMs: undefined };
   expect(await restore(site, bucket)).toMatchObject({ entries: [{ index: 4 }], problems: [lost, lost] });
+});
+
+test.each([
+  ["the same", uuid(1), 10, 0],
+  ["a rebuilt", uuid(2), 2e9, 0],
+  ["a bootstrapped", uuid(2), 10, 1],
+])("whether a later backup of %s cluster makes up for a lost segment", async (_, clusterId, index, count) => {
+  bucket.objects.delete(lastKey);
+  const { entries, problems } = await listBucket(bucket);
+  const later = entries.map((entry) => ({ ...entry, clusterId, index, endMs: site.nowMs + 1 }));
+  expect(problemsHidingData(problems, [...later, ...entries])).toHaveLength(count);
 });
 
 test("a merge during the download is not a problem", async () => {

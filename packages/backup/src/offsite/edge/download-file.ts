@@ -43,7 +43,7 @@ export async function downloadBackup(
   const existing = await digestFile(path, signal).catch(() => undefined);
   if (existing?.sha256 !== entry.manifest.file.sha256) {
     const fault = await receiveFile(transfer, entry.manifest, path);
-    if (fault !== undefined) return { problem: backupProblem(bucket, backup, fault) };
+    if (fault !== undefined) return { problem: backupProblem(bucket, backup, fault, entry.manifest) };
   }
   if (backup.sizes.has(siteName(backup.name))) await receiveSiteCopy(transfer, siteName(backup.name), path);
   const marked = await readStoredMark(bucket, backup, entry, signal);

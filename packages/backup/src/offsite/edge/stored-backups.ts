@@ -57,11 +57,11 @@ export async function readStoredManifest(
   signal: AbortSignal | undefined,
 ): Promise<ManifestRead> {
   const { name, sizes } = backup;
-  const failed = (fault: Fault): ManifestRead => ({ problem: backupProblem(bucket, backup, fault) });
+  let manifest: Manifest | undefined;
+  const failed = (fault: Fault): ManifestRead => ({ problem: backupProblem(bucket, backup, fault, manifest) });
   const key = manifestName(name);
   const text = await readText(bucket, key, signal);
   if (text === undefined) return failed(missingObject(bucket, key));
-  let manifest: Manifest;
   try {
     manifest = parseManifest(text, pathIn(bucket, key));
   } catch {
@@ -93,8 +93,18 @@ export async function readStoredMark(
 }
 
 /** Describes a backup that a fault has made unusable. */
-export function backupProblem(bucket: Bucket, { name, database, startMs }: StoredBackup, fault: Fault): BucketProblem {
-  return problemOf(fault, { path: pathIn(bucket, name), database, claimedMs: startMs });
+export function backupProblem(
+  bucket: Bucket,
+  { name, database, startMs }: StoredBackup,
+  fault: Fault,
+  manifest: Manifest | undefined,
+): BucketProblem {
+  return problemOf(fault, {
+    path: pathIn(bucket, name),
+    database,
+    clusterId: manifest?.cluster?.cid,
+    claimedMs: startMs,
+  });
 }
 
 /** Reads a small object. Returns undefined if it does not exist. */

@@ -122,5 +122,5 @@ export async function readStoredStream(
   const fault = [...faults.values()].at(-1) ?? missingObject(bucket, segmentPattern(name, chain.endBytes));
   const path = pathIn(bucket, streamKey(name));
   const times = { claimedMs: claimed.position.currentMs, intactMs: state?.currentMs };
-  return { state, problem: problemOf(fault, { path, database, ...times }) };
+  return { state, problem: problemOf(fault, { path, database, clusterId: claimed.position.clusterId, ...times }) };
 }
