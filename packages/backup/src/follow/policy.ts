@@ -16,11 +16,11 @@ export type DirectoryFacts = {
   readonly stored: RetentionPolicy | undefined;
   /** The site's files of this database. */
   readonly files: readonly ContinuousEntry[];
-  /** The size of the file system. Unlike the free space, it does not depend on other processes. */
-  readonly diskBytes: number;
+  /** It can only raise a stored limit, so a disk that is full for a while costs no history. */
+  readonly freeBytes: number;
 };
 
-const DEFAULT_SIZE = { bytes: 2 ** 30, diskShare: 0.25 };
+const DEFAULT_SIZE = { bytes: 2 ** 30, spaceShare: 0.25 };
 
 /** Returns the policy to apply and store. Only an explicit request lowers a limit. */
 export function choosePolicy(request: RetentionRequest, facts: DirectoryFacts): RetentionPolicy {
@@ -36,10 +36,9 @@ export function choosePolicy(request: RetentionRequest, facts: DirectoryFacts): 
   };
 }
 
-function presentPolicy({ stored, files, diskBytes }: DirectoryFacts): RetentionPolicy {
+function presentPolicy({ stored, files, freeBytes }: DirectoryFacts): RetentionPolicy {
   if (stored !== undefined && stored.hasDefaultSize !== true) return stored;
-  // Some network file systems report a size of 0.
-  const defaultBytes = Math.min(DEFAULT_SIZE.bytes, diskBytes * DEFAULT_SIZE.diskShare || DEFAULT_SIZE.bytes);
+  const defaultBytes = Math.min(DEFAULT_SIZE.bytes, (freeBytes + totalBytes(files)) * DEFAULT_SIZE.spaceShare);
   // Files without a stored policy were kept under an unknown limit. All of them stay, with room for the next file to grow.
   const presentBytes = totalBytes(files) + 2 * Math.max(0, ...files.map(({ state }) => state.syncedBytes));
   return {

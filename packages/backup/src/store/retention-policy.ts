@@ -6,7 +6,7 @@ export type RetentionPolicy = {
   readonly bytesMax: number;
   /** A file expires this long after its end. Default: never. */
   readonly ageMsMax?: number | undefined;
-  /** Nobody has chosen the size limit, so it can grow with the disk. */
+  /** Nobody has chosen the size limit, so it can grow with the free space. */
   readonly hasDefaultSize?: boolean | undefined;
 };
 

@@ -38,6 +38,16 @@ test("a record that does not fit is taken back, and written once there is space"
   expect(readFileSync(path, "utf8")).toMatch(/^OVSDB JSON .*\n.*first.*\nOVSDB JSON .*\n\{"_comment":"x{200000}"\}\n$/);
 });
 
+test("the default size limit leaves room on a disk that is mostly in use", async ({ skip }) => {
+  using disk = mountDisk(10, skip);
+  const { path } = disk;
+  writeFileSync(join(path, "other"), Buffer.alloc(9 * 2 ** 20));
+  const history = new History({ backups: path, directory: path, database: "Lab", retention: {}, emit: () => {} });
+  await history.identify({ clusterId: "a" });
+  await history.prune("current.db");
+  expect(JSON.parse(readFileSync(join(path, ".Lab.retention.json"), "utf8"))).toMatchObject({ bytesMax: 2 ** 18 });
+});
+
 test.skipIf(realOvs() === "skip")("the synced rows still open, and the backup catches up later", async ({ skip }) => {
   using disk = mountDisk(48, skip);
   await using cluster = await startCluster({ schema: SCHEMA, members: 1 });

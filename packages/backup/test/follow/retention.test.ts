@@ -80,13 +80,19 @@ test("a deletion loses only what no other file covers", () => {
 const STORED = { bytesMax: 20 * GIB, ageMsMax: DAY_MS };
 test.each([
   ["a new directory", {}, {}, { bytesMax: GIB }],
-  ["a small disk", {}, { diskBytes: GIB }, { bytesMax: GIB / 4 }],
+  ["a small disk", {}, { freeBytes: GIB }, { bytesMax: GIB / 4 }],
   ["a disk that has grown", {}, { stored: { bytesMax: 1, hasDefaultSize: true } }, { bytesMax: GIB }],
+  [
+    "a disk that has filled up",
+    {},
+    { stored: { bytesMax: GIB, hasDefaultSize: true }, freeBytes: 0 },
+    { bytesMax: GIB },
+  ],
   ["a run without options", {}, { stored: STORED }, STORED],
   ["a lower limit", { bytesMax: 1 }, { stored: STORED }, { ...STORED, bytesMax: 1 }],
   ["a removed period", { ageMsMax: Number.POSITIVE_INFINITY }, { stored: STORED }, { ageMsMax: undefined }],
   ["a former standby", { bytesMax: 1, ageMsMax: 1, wasStandby: true }, { stored: STORED }, STORED],
   ["files without a policy", {}, { files: [0, 1, 2].map((n) => day(n, { syncedBytes: GIB })) }, { bytesMax: 5 * GIB }],
 ])("the policy for %s", (_name, request, facts, expected) => {
-  expect(choosePolicy(request, { stored: undefined, files: [], diskBytes: 8 * GIB, ...facts })).toMatchObject(expected);
+  expect(choosePolicy(request, { stored: undefined, files: [], freeBytes: 8 * GIB, ...facts })).toMatchObject(expected);
 });

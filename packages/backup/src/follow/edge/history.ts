@@ -1,5 +1,5 @@
 /** Applies the catalogue's retention rules to one database's continuous backup. No other code deletes its finished files. */
-import { readdir, rm, stat, statfs } from "node:fs/promises";
+import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { listStreams } from "../../catalogue/edge/streams.ts";
 import type { ContinuousEntry } from "../../catalogue/entry.ts";
@@ -13,6 +13,7 @@ import { formatPolicy, parsePolicy, policyName, type RetentionPolicy } from "../
 import type { RemovalReason } from "../events.ts";
 import { choosePolicy } from "../policy.ts";
 import type { FollowJob } from "./job.ts";
+import { freeBytesIn } from "./space.ts";
 
 /** A temporary file that has not changed for this long was left by a killed process. */
 const ABANDONED_MS = 5 * 60_000;
@@ -50,8 +51,8 @@ export class History {
     const files = siteEntries(await this.entries(), { site });
     const found = parsePolicy(await this.#storedText());
     const stored = [site, ...files].some((own) => own.clusterId === found?.clusterId) ? found : undefined;
-    const { blocks, bsize } = await statfs(this.#job.directory);
-    const policy = choosePolicy(this.#job.retention, { stored, files, diskBytes: blocks * bsize });
+    const freeBytes = await freeBytesIn(this.#job.directory);
+    const policy = choosePolicy(this.#job.retention, { stored, files, freeBytes });
     this.#rules = { site, policy };
   }
 
