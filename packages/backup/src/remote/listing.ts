@@ -52,7 +52,7 @@ function parseEntry([path = "", ...texts]: readonly string[]): RemoteEntry {
   const bytes = Number.parseInt(size, 10);
   if (Number.isNaN(bytes)) throw new Error(`${path} is missing or unreadable`);
   const companions = COMPANION_SUFFIXES.flatMap((suffix, at) => (texts[at] ? { suffix, text: texts[at] } : []));
-  if (path.split("/").at(-2) !== STREAM_DIRECTORY) {
+  if (manifestText !== "" || path.split("/").at(-2) !== STREAM_DIRECTORY) {
     const manifest = parseManifest(manifestText, manifestName(path));
     const mark = parseMark(markText);
     const verified = mark?.level === "damaged" ? undefined : mark;

@@ -67,6 +67,12 @@ test("names the backups that it cannot read, and copies the others", async () =>
   expect(await download()).toEqual({ notes, indexes: [30] });
 });
 
+test('copies periodic backups from a directory that is named "continuous"', async () => {
+  remote = join(remote, "continuous");
+  await addBackup(REAL, 10);
+  expect(await download()).toEqual({ notes: [], indexes: [10] });
+});
+
 test("an incomplete transfer fails and leaves no file", async () => {
   const original = await addBackup(REAL, 10);
   const truncating: Runner = {
