@@ -54,9 +54,12 @@ function explainRefusal(settings: S3Settings, action: Action, s3Code: string, re
   if (/Quota|StorageFull/.test(s3Code)) return ["LIMIT", "the bucket is full", "free some space, or raise its quota"];
   if (s3Code === "EntityTooLarge")
     return ["LIMIT", "the backup is too large for one object", "take compressed backups"];
+  if (s3Code === "InvalidObjectState")
+    return ["REFUSED", "an object is archived", "restore the archived objects, and keep backups out of Glacier"];
   if (status === 401 || status === 403 || s3Code === "AccessDenied")
     return ["REFUSED", "access is denied", `check the keys, and grant them ${PERMISSIONS[action]}`];
-  if (status >= 500) return ["IO", `${origin} has failed`, "check the S3 server, and try again"];
+  if (status >= 500 || s3Code === "InternalError")
+    return ["IO", `${origin} has failed`, "check the S3 server, and try again"];
   if (region !== settings.region)
     return ["REFUSED", `the bucket is in region ${region}, not ${settings.region}`, `set AWS_REGION=${region}`];
   const reply = status >= 300 && status < 400 ? "a redirect, which ovnha does not follow" : "an unexpected reply";

@@ -55,6 +55,8 @@ test.each([
   [400, "<Code>ExpiredToken</Code><Message>hidden-token</Message>", "REFUSED", "AWS_SESSION_TOKEN", 1],
   [403, "<Code>hidden-id</Code>", "REFUSED", "s3:ListBucket", 1],
   [400, "<Region>eu-west-1</Region>", "REFUSED", "AWS_REGION=eu-west-1", 1],
+  [403, "<Code>InvalidObjectState</Code>", "REFUSED", "archived", 1],
+  [200, "<Error><Code>InternalError</Code></Error>", "IO", "has failed", 1],
   [307, "", "IO", "redirect", 1],
   [404, "<Code>NoSuchKey</Code>", "IO", "unexpected reply", 1],
   [200, "<html></html>", "IO", "unexpected reply", 1],
@@ -94,6 +96,6 @@ test("a private CA is trusted only with AWS_CA_BUNDLE", async () => {
   const { key, cert, ca } = (await makePki(temporaryFolder())).server;
   const env = await serve((_, reply) => reply.end(EMPTY), { key: readFileSync(key), cert: readFileSync(cert) });
   const trusting = openBucket(ADDRESS, { env: { ...env, AWS_CA_BUNDLE: ca } });
-  expect(await listBucket(trusting)).toEqual({ entries: [], problems: [] });
+  expect(await listBucket(trusting)).toEqual({ entries: [], backups: [], problems: [] });
   await expect(listBucket(openBucket(ADDRESS, { env }))).rejects.toThrow("AWS_CA_BUNDLE");
 });
