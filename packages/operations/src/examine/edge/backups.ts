@@ -4,14 +4,13 @@ import { entriesIn, hasManifest, isContinuous, listStreams, readUploadLags } fro
 import type { Observation, Site } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
-import { localRunner, RunnerError } from "@ovnha/runner";
+import { checkMount } from "../../memory/edge/mount.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
 import { readStreamLags } from "./stream-lag.ts";
 
 const HOUR_MS = 3_600_000;
 /** A nightly backup may be two hours late. */
 const AGE_MAX_HOURS = 26;
-const MOUNT_MS = 10_000;
 
 /** Returns one sample for each observed database of OVN. @throws if the folder cannot be read */
 export async function readBackups(
@@ -57,15 +56,5 @@ export async function expectsContinuousBackup({ backups }: Site, signal: AbortSi
     return (await readStreamLags(backups, await listStreams(backups))) !== undefined;
   } catch {
     return true;
-  }
-}
-
-/** A thread that waits for a dead file server keeps this process from ending. A child process can be killed instead. */
-async function checkMount(folder: string, signal: AbortSignal | undefined): Promise<void> {
-  try {
-    await localRunner().run("df", ["-P", folder], { timeoutMs: MOUNT_MS, signal });
-  } catch (cause) {
-    if (cause instanceof RunnerError && cause.code === "NOT_FOUND") return;
-    throw new Error(`the file system at ${folder} is not responding. Check the mount`, { cause });
   }
 }

@@ -100,8 +100,8 @@ export class Keeper {
   async #warnAboutStorage({ backups }: Site): Promise<void> {
     if (this.#checkedStorage !== undefined && this.#checkedStorage.backups === backups) return;
     this.#checkedStorage = { backups };
-    const { stateFolder, onEvent } = this.#options;
-    for (const text of await storageWarnings(backups, stateFolder)) onEvent?.({ event: "warning", text });
+    const { stateFolder, onEvent, signal } = this.#options;
+    for (const text of await storageWarnings(backups, stateFolder, signal)) onEvent?.({ event: "warning", text });
   }
 
   /** Returns the last examination if it was healthy, is recent, and the client ports show no change. */

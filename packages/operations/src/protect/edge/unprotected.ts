@@ -47,7 +47,7 @@ const ASK_MS = 10_000;
 export async function findUnprotected(site: Site, options: UnprotectedOptions = {}): Promise<Unprotected[]> {
   const { memory = new SiteMemory(site), signal } = options;
   const hasDecided = (await memory.lastDecision()) !== undefined;
-  const inRam = await storageWarnings(site.backups, hasDecided ? memory.folder : undefined);
+  const inRam = await storageWarnings(site.backups, hasDecided ? memory.folder : undefined, signal);
   return [...inRam.map(asInRam), ...(await findMissing(site, hasDecided, signal))];
 }
 
