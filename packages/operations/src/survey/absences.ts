@@ -6,7 +6,13 @@ import { hostFacts, type RestoreFacts } from "./facts.ts";
 import type { Situation } from "./situation.ts";
 
 /** From `fromMs` until at least `untilMs`, another cluster may have served the site in the place of `clusterId`. */
-export type Absence = { readonly clusterId: string; readonly fromMs: number; readonly untilMs: number };
+export type Absence = {
+  readonly clusterId: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** When the undo was complete, if its record says so. */
+  readonly backMs?: number | undefined;
+};
 
 /** Returns the absences that the members' records of undone plans show, and those that the continuous backup has witnessed. */
 export function absencesOf(
@@ -23,12 +29,16 @@ export function absencesOf(
       ...records.filter(({ undoes }) => undoes === plan).map((undo) => undo.atMs),
       ...aside.filter((file) => file.plan === plan).map(({ modifiedMs }) => modifiedMs),
     );
+  const backMs = (record: PlanRecord): number | undefined =>
+    (records.find(({ undoes, stage }) => undoes === record.plan && stage === "done") ?? record).updatedMs;
   const recorded = records
     .filter(({ stage }) => stage === "undone")
     .flatMap((record) =>
       record.successions
         .filter(({ database }) => database === key)
-        .flatMap(({ from }) => from.map((id) => ({ clusterId: id, fromMs: record.atMs, untilMs: undoneMs(record) }))),
+        .flatMap(({ from }) =>
+          from.map((id) => ({ clusterId: id, fromMs: record.atMs, untilMs: undoneMs(record), backMs: backMs(record) })),
+        ),
     );
   if (clusterId === undefined) return recorded;
   const others = backups.filter(isContinuous).filter((entry) => entry.clusterId !== clusterId);
@@ -36,8 +46,8 @@ export function absencesOf(
 }
 
 /**
- * Returns whether a cluster may have been set aside at the moment `atMs`. `lastWriteMs` is its last write before that moment. The
- * end of an absence is not known exactly, so only a later write proves that the cluster was back.
+ * Returns whether a cluster may have been set aside at the moment `atMs`. `lastWriteMs` is its last write before that moment. If
+ * the end of an absence is not recorded, only a later write proves that the cluster was back.
  */
 export function mayHaveBeenAbsent(
   absences: readonly Absence[],
@@ -45,5 +55,7 @@ export function mayHaveBeenAbsent(
   lastWriteMs: number,
   atMs: number,
 ): boolean {
-  return absences.some((one) => one.clusterId === clusterId && one.fromMs <= atMs && lastWriteMs < one.untilMs);
+  return absences
+    .filter(({ backMs }) => backMs === undefined || atMs < backMs)
+    .some((one) => one.clusterId === clusterId && one.fromMs <= atMs && lastWriteMs < one.untilMs);
 }

@@ -134,11 +134,13 @@ describe.skipIf(realOvs() === "skip")("restore", { timeout: 300_000 }, () => {
     await moment();
     const during = await moment();
     await exits(0, lab, "restore", "--undo", work, "--accept", "lose-writes", "--yes");
+    const afterUndo = follows ? [] : [new Date().toISOString()];
     await lab.write();
     kill.abort();
     await following;
 
-    for (const at of [before.at, "0s ago"]) await exits(0, lab, "restore", "--at", at, ...ALIVE, "--dry-run");
+    for (const at of [before.at, ...afterUndo, "0s ago"])
+      await exits(0, lab, "restore", "--at", at, ...ALIVE, "--dry-run");
     const risks = [...ALIVE, "--accept", "source-cluster"];
     const output = await exits(follows ? 0 : 3, lab, "restore", "--at", during.at, ...risks, "--yes");
     if (follows) await expectRows(lab, during);
