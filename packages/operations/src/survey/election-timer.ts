@@ -6,7 +6,7 @@ import type { MemberTimer, RestoreFacts, SourceFacts } from "./facts.ts";
 import { Lineage } from "./lineage.ts";
 import type { Situation } from "./situation.ts";
 
-type TimerFacts = Pick<RestoreFacts, "timers" | "records">;
+type TimerFacts = Pick<RestoreFacts, "timers" | "records" | "accidental">;
 
 /** Returns the timers that the members' servers or files show. A joining member has not learned its cluster's timer yet. */
 export function memberTimers({ key, servers }: Pick<Situation, "key" | "servers">): MemberTimer[] {
@@ -19,19 +19,28 @@ export function memberTimers({ key, servers }: Pick<Situation, "key" | "servers"
 }
 
 /**
- * Returns the most recent timer of the source's own cluster: from a member that is ahead of the source, or else from the source.
- * Failing that, it returns the longest one in the site file or on a member, whose start script may have set it.
+ * Returns the timer of a member that is ahead of the source. Otherwise the timer may have been raised since the backup, so it
+ * returns the longest one in the source, in the site file or on another cluster's members.
  */
 export function restoredTimerMs(site: Site, facts: TimerFacts, source: SourceFacts): number | undefined {
-  const others = (facts.timers ?? []).filter(({ database }) => database === source.database).map(({ ms }) => ms);
-  const longestMs = Math.max(expectedTimerMs(site, source.databaseName) ?? 0, ...others);
-  return ownTimerMs(facts, source) ?? (longestMs === 0 ? undefined : longestMs);
+  const own = ownTimers(facts, source);
+  const [newest] = own;
+  if (newest !== undefined && newest.index >= (source.index ?? 0)) return newest.ms;
+  const recordedMs = source.electionTimerMs ?? newest?.ms;
+  const others = (facts.timers ?? [])
+    .filter((timer) => timer.database === source.database && !own.includes(timer))
+    // A newly bootstrapped cluster shows only what its start script sets.
+    .filter(({ clusterId }) => recordedMs === undefined || !facts.accidental?.includes(clusterId));
+  const expectedMs = expectedTimerMs(site, source.databaseName);
+  const longestMs = Math.max(recordedMs ?? 0, expectedMs ?? 0, ...others.map(({ ms }) => ms));
+  return longestMs === 0 ? undefined : longestMs;
 }
 
 /** Returns a warning for each source whose cluster's timer is recorded nowhere. */
 export function timerWarnings(site: Site, facts: TimerFacts, sources: readonly SourceFacts[]): PlanFinding[] {
   return sources
-    .filter((source) => (ownTimerMs(facts, source) ?? expectedTimerMs(site, source.databaseName)) === undefined)
+    .filter((source) => ownTimers(facts, source).length === 0)
+    .filter((source) => (source.electionTimerMs ?? expectedTimerMs(site, source.databaseName)) === undefined)
     .map((source) => {
       const ms = restoredTimerMs(site, facts, source);
       const used = ms === undefined ? "the default of 1000 ms" : `the members' current ${ms} ms`;
@@ -43,11 +52,10 @@ export function timerWarnings(site: Site, facts: TimerFacts, sources: readonly S
     });
 }
 
-function ownTimerMs({ timers = [], records }: TimerFacts, source: SourceFacts): number | undefined {
+/** Returns the timers of the source's cluster and its family, the most recent first. */
+function ownTimers({ timers = [], records }: TimerFacts, source: SourceFacts): MemberTimer[] {
   const family = source.cid === undefined ? [] : new Lineage(records, source.database).generations(source.cid);
-  const [newest] = timers
+  return timers
     .filter(({ database, clusterId }) => database === source.database && family.includes(clusterId))
     .sort((a, b) => b.index - a.index);
-  if (newest !== undefined && newest.index >= (source.index ?? 0)) return newest.ms;
-  return source.electionTimerMs ?? newest?.ms;
 }

@@ -21,6 +21,8 @@ test.each<[string, Known, number, boolean]>([
   ["a member that is ahead of the backup", { backup: 9_000, member: {} }, 5_000, false],
   ["the backup, not an outdated member", { backup: 3_000, member: { index: 1 } }, 3_000, false],
   ["the backup, not a bootstrapped cluster", { backup: 3_000, member: { clusterId: OTHER } }, 3_000, false],
+  ["the site file, if that was raised since", { backup: 1_000, siteFile: 9_000 }, 9_000, false],
+  ["the working cluster, not an unrelated backup", { backup: 1_000, member: { clusterId: "working" } }, 5_000, false],
   ["the site file, not a bootstrapped cluster", { siteFile: 9_000, member: { clusterId: OTHER } }, 9_000, false],
   ["a bootstrapped cluster, with a warning", { member: { clusterId: OTHER } }, 5_000, true],
   ["the default, not the other database", { member: { database: "sb" } }, 1_000, true],
@@ -29,7 +31,7 @@ test.each<[string, Known, number, boolean]>([
   const facts = makeFacts(undefined, [{ ...source, ...(backup && { electionTimerMs: backup }) }]);
   const timers = member && [{ database: "nb" as const, clusterId: CID, index: 50, ms: 5_000, ...member }];
   const site = { ...makeSite(), expected: { ...(siteFile && { electionTimerMs: siteFile }) } };
-  expect(outcomeOf(planRestore(site, { ...facts, timers }))).toEqual({ timers: [ms], warns });
+  expect(outcomeOf(planRestore(site, { ...facts, timers, accidental: [OTHER] }))).toEqual({ timers: [ms], warns });
 });
 
 test("a recovery keeps the timer of each database, and waits long enough for an election", () => {

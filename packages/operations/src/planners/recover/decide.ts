@@ -100,7 +100,8 @@ function decideDatabases(site: Site, situations: readonly Situation[]): Decision
 function withRestoredTimer(site: Site, situation: Situation, decision: Decision): Decision {
   const source = decision.rebuild?.source;
   if (source === undefined || !("takenMs" in source)) return decision;
-  const facts = { records: situation.options.hosts?.records, timers: memberTimers(situation) };
+  const { options, accidental } = situation;
+  const facts = { records: options.hosts?.records, timers: memberTimers(situation), accidental };
   return { ...decision, timerMs: restoredTimerMs(site, facts, source) ?? decision.timerMs };
 }
 
