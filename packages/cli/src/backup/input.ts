@@ -1,7 +1,7 @@
 /** The backups of a command that are not local files yet: `-` for an archive on standard input, and `s3://` addresses. */
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { BackupError, type BucketProblem, type CatalogueEntry, downloadBucket } from "@ovnha/backup";
+import { BackupError, type BucketProblem, downloadBucket } from "@ovnha/backup";
 import {
   copyPathOf,
   isBucketAddress,
@@ -20,7 +20,8 @@ export const INPUT_FILE = "standard-input.tar";
 export type Selection = {
   readonly wanted?: "all";
   readonly atMs?: number | undefined;
-  readonly filter?: (entry: CatalogueEntry) => boolean;
+  /** Selects one database, by its schema name. */
+  readonly database?: string;
 };
 
 /** Stores a command's inputs in one directory, which is created when it is first needed. */
@@ -77,10 +78,16 @@ export class Inputs {
     const { bucket, name } = await openAddress(address, this.terminal);
     const into = copyPathOf(bucket.address, this.#ownDirectory());
     mkdirSync(into, { recursive: true, mode: 0o700 });
-    const chosen = name === undefined ? selection : ({ wanted: "all", names: [name] } as const);
-    const { entries, problems } = await downloadBucket(bucket, { ...chosen, into, signal }).finally(progress.clear);
+    const { database, wanted, atMs } = selection;
+    const filter = (backup: { readonly database: string }): boolean =>
+      name !== undefined || database === undefined || backup.database === database;
+    const names = name === undefined ? undefined : [name];
+    // Only the members' addresses are read from the site copies. They show whether a backup belongs to another site.
+    const options = { into, wanted, atMs, names, filter, siteCopies: true, signal };
+    const { entries, problems: all } = await downloadBucket(bucket, options).finally(progress.clear);
+    const problems = all.filter(filter);
     for (const { message } of problems) err(`warning: ${message}\n`);
-    this.problems.push(...(selection.wanted ? problems : problemsHidingData(problems, entries, selection.atMs)));
+    this.problems.push(...(wanted ? problems : problemsHidingData(problems, entries, atMs)));
     const path = copyPathOf(address, this.#ownDirectory());
     const remedy = `To see what the bucket has, run \`ovnha backup list ${bucket.address}\``;
     if (entries.length === 0 && problems.length > 0)

@@ -1,5 +1,5 @@
 /** The site's off-site copy as a default source of `restore` and `undelete`. */
-import { BackupError, type CatalogueEntry, listBucket, openBucket } from "@ovnha/backup";
+import { BackupError, listBucket, openBucket } from "@ovnha/backup";
 import { isVerified, mostRecentFirst, readableEntries } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
@@ -8,18 +8,13 @@ import { PlanError } from "@ovnha/operations/core";
 import type { Inputs, Selection } from "../backup/input.ts";
 import { quoted } from "../site/site.ts";
 
-/** Returns whether a backup is of the only database that `undelete`, and `restore --at` without a source, read. */
-export function isNorthbound({ database }: CatalogueEntry): boolean {
-  return database === DATABASE_NAMES.nb;
-}
-
 /** Returns the site with its bucket's Northbound backups beside the local ones, or unchanged if it has no readable bucket. */
 export async function withBucket(site: Site, inputs: Inputs, selection: Selection): Promise<Site> {
   const { signal, err } = inputs.terminal;
   const address = await findOffsiteAddress(site, signal);
   if (address === undefined) return site;
   try {
-    const backups = await inputs.download(address, { ...selection, filter: isNorthbound });
+    const backups = await inputs.download(address, { ...selection, database: DATABASE_NAMES.nb });
     const searched = { configuredBackups: site.backups, ...site, backups };
     return searched;
   } catch (error) {

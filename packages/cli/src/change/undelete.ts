@@ -1,5 +1,5 @@
 /** `ovnha undelete`: brings a deleted row of Northbound back, on the running cluster. */
-import type { Site } from "@ovnha/cluster";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import { chosenBackups } from "../backup/folder.ts";
@@ -19,7 +19,7 @@ import { visibleLine } from "../terminal/output.ts";
 import { addRiskOption, type RiskFlags, riskName } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print } from "../terminal/text.ts";
-import { isNorthbound, withBucket } from "./site-bucket.ts";
+import { withBucket } from "./site-bucket.ts";
 
 type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[]; readonly at?: number };
 
@@ -52,7 +52,7 @@ async function run(table: string, row: string, flags: Flags, inputs: Inputs): Pr
   if (flags.from?.includes("-") === true)
     throw new UsageError("--from does not read standard input. Save the archive to a file, and pass its path.");
   const site = await resolveSite(flags, terminal);
-  const places = flags.from && (await inputs.fetch(flags.from, { wanted: "all", filter: isNorthbound }));
+  const places = flags.from && (await inputs.fetch(flags.from, { wanted: "all", database: DATABASE_NAMES.nb }));
   const from = places && (await chosenBackups(places, "all", terminal, flags)).paths;
   const accept = RISKS.filter((risk) => flags.accept?.includes(riskName(risk)));
   const known = await memoryOf(site, terminal).recall();

@@ -117,10 +117,28 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
 
   test("undelete and restore --at find the site's bucket", async () => {
     expect(await exits(0, "undelete Logical_Switch doomed --dry-run")).toContain(bucket.address);
+    // An incomplete backup of the other database is irrelevant here.
+    const incomplete = "OVN_Southbound-20200101T000000.000Z.db";
+    await bucket.put(incomplete, () => [Buffer.from("garbage")]);
     const work = join(lab.folder, "work");
     await exits(0, `restore --at ${beforeDeletion} --accept still-alive --work ${work} --yes`);
+    await bucket.delete([incomplete]);
     expect(existsSync(join(work, "s3-copies"))).toBe(false);
     expect(await exits(1, "undelete Logical_Switch doomed --dry-run")).toContain("EXISTS");
+  });
+
+  test("old damage in the bucket does not block a recovery from a newer local backup", async () => {
+    for (const member of lab.members) await fault(lab, "wiped", member);
+    await bucket.put("OVN_Northbound-20200101T000000.000Z.db", () => [Buffer.from("garbage")]);
+    await exits(0, "recover --dry-run");
+  });
+
+  test("another site's backups are refused", async () => {
+    await loseEverything();
+    const copy = `${(await listBucket(bucket)).backups[0]?.manifest.file.name}.site.yaml`;
+    await bucket.put(copy, () => [Buffer.from(readFileSync(lab.path, "utf8").replaceAll("tcp:127.", "tcp:10."))]);
+    expect(await exits(1, "restore --dry-run")).toContain("is from another site");
+    await bucket.put(copy, () => [readFileSync(lab.path)]);
   });
 
   test("a damaged object is not passed over, and the bucket's site file is not used", async () => {

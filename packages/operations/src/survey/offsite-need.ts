@@ -1,14 +1,15 @@
 /** Decides whether a recovery needs the off-site copy of a database, after the members and the local backups were read. */
 import type { CatalogueEntry } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster/core";
+import { unfinishedRecords } from "../plan/record.ts";
 import { KEEPER_DEFAULTS } from "./keeper-defaults.ts";
-import { YOUNG_MS } from "./own-cluster.ts";
+import { sparesOf, YOUNG_MS } from "./own-cluster.ts";
 import { isListed, mayBeNew, mayNeedSource, type Situation } from "./situation.ts";
 
 export type OffsiteNeed =
   /** The cluster is lost, and nothing else has recent data. */
   | "source"
-  /** The cluster is lost, but a member's file or a current continuous backup is left. The bucket rarely has more. */
+  /** The cluster is lost, but a member's file, an interrupted plan's source or a current continuous backup is left. The bucket rarely has more. */
   | "newer data"
   /** Only the bucket can show whether the present cluster was bootstrapped in the place of the site's own. */
   | "identity";
@@ -24,12 +25,25 @@ export function offsiteNeed(
   if (servers.every(({ disk }) => disk === undefined)) return undefined;
   if (leader === undefined && mayNeedSource(situation)) {
     const hasFile = servers.some((server) => isListed(situation, server) && server.flaw === undefined);
-    return hasFile || hasCurrentBackup(site, situation, nowMs) ? "newer data" : "source";
+    return hasFile || hasInterruptedSource(situation) || hasCurrentBackup(site, situation, nowMs)
+      ? "newer data"
+      : "source";
   }
   if (!mayBeNew(situation) || lineage.wasChosen(clusterId) || options.accepted?.includes(clusterId)) return undefined;
   // A backup directory that was wiped with the members has only recent backups, all of the new cluster.
   const showsPast = local.some((entry) => entry.clusterId !== clusterId || entry.startMs < nowMs - YOUNG_MS);
   return showsPast ? undefined : "identity";
+}
+
+/** Returns whether the data that an interrupted plan has chosen is still there, as a set-aside file or a backup. */
+function hasInterruptedSource({ key, options }: Situation): boolean {
+  const source = unfinishedRecords(options.hosts?.records ?? [])
+    .flatMap(({ successions }) => successions)
+    .find(({ database }) => database === key)?.source;
+  if (source?.clusterId === undefined) return false;
+  return sparesOf(key, options).some(
+    ({ cid, index = 0, problems }) => cid === source.clusterId && index >= (source.index ?? 0) && problems.length === 0,
+  );
 }
 
 /** Returns whether the local continuous backup is intact, and recent enough for a keeper to restore it. */

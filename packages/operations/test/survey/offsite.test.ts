@@ -1,12 +1,13 @@
 /** When a recovery depends on the bucket, and when an unreadable bucket must not stop it. */
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { OffsiteBackups } from "../../src/survey/edge/offsite-backups.ts";
+import type { PlanRecord } from "../../src/plan/record.ts";
+import { OffsiteBackups, type OffsiteRequest } from "../../src/survey/edge/offsite-backups.ts";
 import { type OffsiteNeed, offsiteNeed } from "../../src/survey/offsite-need.ts";
 import { situationsOf } from "../../src/survey/situation.ts";
 import type { Survey, UnreadFile } from "../../src/survey/survey.ts";
-import { DAY_MS, plan, remembers, site, spares, surveyOf } from "../recovery/surveys.ts";
-import { CLUSTER } from "../rehearse/states.ts";
+import { aside, DAY_MS, plan, remembers, site, spares, surveyOf } from "../recovery/surveys.ts";
+import { CLUSTER, OTHER } from "../rehearse/states.ts";
 
 const ADDRESS = "s3://ovn/site";
 
@@ -14,10 +15,14 @@ function wiped(members: readonly number[], backups: Survey["backups"] = []): Sur
   return surveyOf((state) => state.with("wiped", ...members), { backups, history: remembers(CLUSTER) });
 }
 
+function requestsOf(survey: Survey, need: OffsiteNeed): OffsiteRequest[] {
+  return situationsOf(site, survey.observation, survey).map((situation) => ({ situation, need, local: [] }));
+}
+
 /** Returns what stays unread without keys. No request is made. */
 async function unreadBy(user: "operator" | "keeper", survey: Survey, need: OffsiteNeed): Promise<UnreadFile[]> {
   const bucket = new OffsiteBackups(ADDRESS, user, { stateFolder: temporaryFolder(), env: {} });
-  await bucket.fetch(situationsOf(site, survey.observation, survey).map((situation) => ({ situation, need })));
+  await bucket.fetch(requestsOf(survey, need));
   return bucket.unread;
 }
 
@@ -37,4 +42,35 @@ test.each<[string, Survey, OffsiteNeed]>([
   const { blockers, losses } = plan(withUnread, { accept: ["NEWER_FILE"] });
   expect(blockers).toEqual([]);
   expect(losses.join().includes(ADDRESS)).toBe(need !== "identity");
+});
+
+test("a keeper stops waiting for an unreadable bucket once the local backup is current", async () => {
+  const bucket = new OffsiteBackups(ADDRESS, "keeper", { stateFolder: temporaryFolder(), env: {} });
+  for (const need of ["source", "newer data", "source"] as const) {
+    await bucket.fetch(requestsOf(wiped([1, 2, 3]), need));
+    expect(bucket.unread).toHaveLength(need === "source" ? 2 : 0);
+  }
+});
+
+test.each<[number, OffsiteNeed]>([
+  [40, "newer data"],
+  [39, "source"],
+])("an interrupted rebuild from index 40, with a set-aside file at index %i, needs: %s", (index, need) => {
+  const source = { name: "m1", clusterId: CLUSTER, index: 40 };
+  const record: PlanRecord = {
+    version: 1,
+    plan: "0000aaaa",
+    kind: "recovery",
+    atMs: 0,
+    stage: "moved",
+    successions: [{ database: "nb", from: [CLUSTER], to: OTHER, source }],
+    ran: [],
+    isPaused: false,
+    isFrozen: false,
+    supersedes: [],
+  };
+  const empty = wiped([1, 2, 3]);
+  const survey = { ...empty, hosts: { ...empty.hosts, records: [record] }, setAside: aside("old", { index }) };
+  const [north] = situationsOf(site, survey.observation, survey);
+  expect(north && offsiteNeed(site, north, [], 0)).toBe(need);
 });

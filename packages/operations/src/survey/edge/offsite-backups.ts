@@ -18,7 +18,12 @@ export type OffsiteOptions = {
   readonly onNote?: ((text: string) => void) | undefined;
 };
 
-export type OffsiteRequest = { readonly situation: Situation; readonly need: OffsiteNeed };
+export type OffsiteRequest = {
+  readonly situation: Situation;
+  readonly need: OffsiteNeed;
+  /** The site's local backups of this database. */
+  readonly local: readonly CatalogueEntry[];
+};
 
 /** A bucket that takes longer to answer its first request is skipped, unless an operator's recovery depends on it. */
 const PROBE_MS = 4_000;
@@ -59,6 +64,7 @@ export class OffsiteBackups {
 
   /** Downloads what has not been asked for before, and returns whether there are new files. Failures go to `unread`. */
   async fetch(requests: readonly OffsiteRequest[]): Promise<boolean> {
+    for (const request of requests) this.#forgetOutdatedFailure(request);
     const open = requests.filter((request) => this.#isOpen(request));
     if (open.length === 0) return false;
     for (const { situation, need } of open) this.#handled.set(situation.key, need);
@@ -75,6 +81,13 @@ export class OffsiteBackups {
     } finally {
       this.#retryAtMs = performance.now() + RETRY_MS;
     }
+  }
+
+  /** A local source can appear after the bucket has failed, as when the continuous backup's last sync follows the outage. */
+  #forgetOutdatedFailure({ situation: { key, database }, need }: OffsiteRequest): void {
+    if (this.#handled.get(key) === need || this.hasDownloaded(database)) return;
+    this.#handled.delete(key);
+    this.#unread.delete(key);
   }
 
   #isOpen({ situation: { key, database, servers }, need }: OffsiteRequest): boolean {
@@ -108,7 +121,8 @@ export class OffsiteBackups {
     const filter = (entry: CatalogueEntry): boolean => requests.some((request) => isUseful(entry, request));
     const { entries, problems } = await downloadBucket(this.#open(), { into, filter, siteCopies: true, signal });
     for (const request of requests) {
-      const own = problemsHidingData(problems, entries).filter((one) => one.database === request.situation.database);
+      const intact = [...entries, ...verifiedLocally(request)];
+      const own = problemsHidingData(problems, intact).filter((one) => one.database === request.situation.database);
       this.#setUnread(request, own);
       if (request.need !== "source") for (const { message } of own) onNote?.(`warning: ${message}`);
     }
@@ -125,6 +139,17 @@ export class OffsiteBackups {
     const files = problems.map(({ path, message }) => ({ ...common, path, reason: message }));
     this.#unread.set(situation.key, files);
   }
+}
+
+/** Returns the local backups that make older damage in the bucket irrelevant. An emergency backup can be older than its date. */
+function verifiedLocally({ situation: { clusterId, options }, need, local }: OffsiteRequest): CatalogueEntry[] {
+  if (need === "identity") return [];
+  const read = (options.backups ?? []).filter(
+    ({ cid, problems }) => cid === (clusterId ?? cid) && problems.length === 0,
+  );
+  return local.filter(
+    ({ path, kind, trust }) => trust === "verified" && kind !== "emergency" && read.some((file) => file.path === path),
+  );
 }
 
 /** Returns whether a backup in the bucket could change the recovery of a database. */

@@ -59,8 +59,9 @@ export class SiteFiles {
     const { site } = this.#places;
     const requests: OffsiteRequest[] = [];
     for (const situation of situationsOf(site, survey.observation, survey)) {
-      const need = offsiteNeed(site, situation, (await siteBackups(site, situation)).own, Date.now());
-      if (need !== undefined) requests.push({ situation, need });
+      const { own: local } = await siteBackups(site, situation);
+      const need = offsiteNeed(site, situation, local, Date.now());
+      if (need !== undefined) requests.push({ situation, need, local });
     }
     return requests;
   }
