@@ -103,6 +103,14 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await exits(0, "recover --dry-run", WRONG_KEY);
   });
 
+  test("damage in the bucket does not count as a loss if a local backup is newer", async () => {
+    for (const member of lab.members) await fault(lab, "wiped", member);
+    const incomplete = "OVN_Northbound-20200101T000000.000Z.db";
+    await bucket.put(incomplete, () => [Buffer.from("garbage")]);
+    expect(await exits(0, "recover --dry-run")).not.toContain(incomplete);
+    await bucket.delete([incomplete]);
+  });
+
   test("recover replaces a bootstrapped cluster, even one that was uploaded since", async () => {
     await loseEverything();
     expect(await exits(1, "recover --yes", WRONG_KEY)).toContain(`cannot read ${bucket.address}`);
@@ -125,12 +133,6 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await bucket.delete([incomplete]);
     expect(existsSync(join(work, "s3-copies"))).toBe(false);
     expect(await exits(1, "undelete Logical_Switch doomed --dry-run")).toContain("EXISTS");
-  });
-
-  test("old damage in the bucket does not block a recovery from a newer local backup", async () => {
-    for (const member of lab.members) await fault(lab, "wiped", member);
-    await bucket.put("OVN_Northbound-20200101T000000.000Z.db", () => [Buffer.from("garbage")]);
-    await exits(0, "recover --dry-run");
   });
 
   test("another site's backups are refused", async () => {
