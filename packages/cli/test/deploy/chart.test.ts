@@ -155,6 +155,12 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     expect(metadata.annotations).toEqual({ "ovnha.io/offsite": "s3://ovn/site" });
   });
 
+  test("a failing bucket does not make the nightly job take more backups", () => {
+    const { spec } = objectsOf(render(["offsite=s3://ovn"])).find(({ kind }) => kind === "CronJob").spec.jobTemplate;
+    const onExitCodes = { containerName: spec.template.spec.containers[0].name, operator: "In", values: [1] };
+    expect(spec.podFailurePolicy.rules).toEqual([{ action: "FailJob", onExitCodes }]);
+  });
+
   test("only the first backup fails because of its upload or a volume in RAM", () => {
     const kindsWith = (word: string, ...values: readonly string[]): string[] =>
       objectsOf(render(values)).flatMap((each) => (JSON.stringify(each).includes(word) ? each.kind : []));

@@ -111,6 +111,11 @@ securityContext:
 {{- define "ovnha.backupJob" -}}
 {{- $requiresDisk := and .isFirst (not .Values.acceptInRam) -}}
 backoffLimit: 2
+{{- if .Values.offsite }}
+# If only the bucket has failed, a retry would take another backup, which could displace an older one.
+podFailurePolicy:
+  rules: [{ action: FailJob, onExitCodes: { containerName: rotate, operator: In, values: [1] } }]
+{{- end }}
 activeDeadlineSeconds: 3600
 template:
   spec:
