@@ -1,6 +1,6 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
 import { BackupError } from "@ovnha/backup";
-import { readLiveRows, searchOrder, type StreamState } from "@ovnha/backup/internal";
+import { covers, readLiveRows, searchOrder, type StreamState } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
@@ -158,6 +158,9 @@ async function planFrom(
   if (state === undefined || row === undefined) return "not then";
   const isAtMoment = atMs !== undefined && atMs < (deleted?.dateMs ?? Number.POSITIVE_INFINITY);
   if (isAtMoment && mayHaveBeenAbsent(absences, clusterId, state.dateMs ?? 0, atMs)) return "not then";
+  // A gap ends the search, because an older backup is even further from that moment.
+  if (isAtMoment && stream !== undefined && atMs <= stream.endMs && !covers(stream, atMs))
+    return refusal(notAtThatTime(table, wanted, atMs));
   const deletedBefore = deleted === undefined ? [] : await readDeletedBefore(file, state.content, deleted, signal);
   const lost = lostRows(state.content, { table, row }, deletedBefore);
   const live = await readLive(database, neededColumns(lost, database.schema));
