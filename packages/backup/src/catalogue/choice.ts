@@ -18,6 +18,8 @@ export type Choice = {
   readonly passedOver: readonly string[];
   /** Those of `paths` that were read from a standby, a relay or a member that was cut off. */
   readonly mayBeOld: readonly string[];
+  /** The latest backups of data from which `paths` do not descend. The chosen ones may then be of a bootstrapped cluster. */
+  readonly unrelated?: readonly string[];
   /** Files without a manifest that were not chosen. */
   readonly leftOut: readonly FoundDatabase[];
   /** Files without a manifest among which only a person can choose. */

@@ -39,3 +39,14 @@ export function withPredecessors(
   );
   return new Set([...clusterIds, ...earlier.flat().map(({ clusterId }) => clusterId)]);
 }
+
+/** Returns, for each chosen backup, the first of `entries` that has the same database but another site's data. */
+export function unrelatedBackups(chosenPaths: readonly string[], entries: readonly CatalogueEntry[]): string[] {
+  const identified = entries.filter(({ globalRow }) => globalRow !== undefined);
+  return identified
+    .filter(({ path }) => chosenPaths.includes(path))
+    .flatMap(({ database, globalRow }) => {
+      const other = identified.find((entry) => entry.database === database && entry.globalRow !== globalRow);
+      return other?.path ?? [];
+    });
+}

@@ -61,6 +61,10 @@ export async function chooseIn(
     say(
       `${path} was taken from a standby, a relay or a disconnected member, so an earlier backup may have newer data. Continuing with this backup. To use another one, find it with \`ovnha backup list\` and pass its path`,
     );
+  for (const path of choice.unrelated ?? [])
+    say(
+      `warning: the chosen backup does not continue the data in ${path}, so it may come from a newly bootstrapped empty cluster. To use that other backup, pass its path`,
+    );
   if (leftOut.length > 0) say(`skipping files without a backup manifest. To use one, pass its path:${listed(leftOut)}`);
   if (undecided.length > 0) {
     const isMembers = undecided.filter(({ format }) => format === "clustered").length > 1;

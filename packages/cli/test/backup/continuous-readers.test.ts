@@ -66,6 +66,16 @@ test("a named file is never exchanged for the one that covers the moment", async
   await expect(sourceAt(newer, 11)).rejects.toThrow(`covered by ${older}`);
 });
 
+test.each([
+  ["rebuilt", "first", false],
+  ["bootstrapped", "second", true],
+])("whether the choice of a %s cluster's file names the earlier data", async (_about, globalRow, isNamed) => {
+  const backups = newDirectory();
+  const earlier = writeStream(backups, [10], { globalRow: "first" });
+  writeStream(backups, [20], { clusterId: "other", globalRow });
+  expect((await chooseBackups([backups])).unrelated).toEqual(isNamed ? [earlier] : undefined);
+});
+
 test("of overlapping files, the highest index is the most recent", async () => {
   const { backups } = prepare();
   const longest = writeStream(backups, [19], { index: 99 });

@@ -9,6 +9,7 @@ import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
 import { type CatalogueEntry, type ContinuousEntry, handMadeEntry, manifestEntry } from "../entry.ts";
 import { backupOfCompanion, manifestName } from "../../store/names.ts";
 import { mostRecentFirst, sortedBackups } from "../order.ts";
+import { unrelatedBackups } from "../identity.ts";
 import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
 import { type BackupFolder, listBackups } from "./list.ts";
 import { aboutFile, isFolder } from "../../store/edge/stored.ts";
@@ -90,14 +91,19 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
  * @throws BackupError like {@link searchBackups}
  */
 export async function readCatalogue(place: string, options: SearchOptions = {}): Promise<Catalogue> {
-  const { backups, continuous = [], handMade, broken } = await searchBackups(place, options);
+  const found = await searchBackups(place, options);
+  const { handMade, broken } = found;
   return {
     entries: [
-      ...mostRecentFirst([...backups.map(manifestEntry), ...continuous], Date.now()),
+      ...entriesOf(found),
       ...handMade.flatMap((file) => (file.database === undefined ? [] : handMadeEntry(file, file.database))),
     ],
     broken: [...broken, ...handMade.flatMap(({ path, problem }) => (problem === undefined ? [] : { path, problem }))],
   };
+}
+
+function entriesOf({ backups, continuous = [] }: FoundBackups): CatalogueEntry[] {
+  return mostRecentFirst([...backups.map(manifestEntry), ...continuous], Date.now());
 }
 
 /**
@@ -115,6 +121,7 @@ export async function chooseBackups(
 ): Promise<Choice> {
   const { wanted = "certain", isNamed = true, atMs, signal } = options;
   const choices: Choice[] = [];
+  const unrelated: string[] = [];
   for (const given of places) {
     const path = await backupOf(given);
     const found = (await isFolder(path, signal)) ? await searchBackups(path, options) : undefined;
@@ -128,13 +135,17 @@ export async function chooseBackups(
         "ARGUMENT",
         `${path} has backups in ${folders.length} directories. Pass one of them, such as ${folders[0]}`,
       );
-    choices.push(found === undefined ? { ...NOTHING, paths: [path] } : choose(found, wanted, isNamed, atMs));
+    const choice = found === undefined ? { ...NOTHING, paths: [path] } : choose(found, wanted, isNamed, atMs);
+    choices.push(choice);
+    if (found !== undefined && wanted === "certain" && atMs === undefined)
+      unrelated.push(...unrelatedBackups(choice.paths, entriesOf(found)));
   }
   const all = <T>(of: (choice: Choice) => readonly T[]): T[] => [...new Set(choices.flatMap(of))];
   return {
     paths: all(({ paths }) => paths),
     passedOver: all(({ passedOver }) => passedOver),
     mayBeOld: all(({ mayBeOld }) => mayBeOld),
+    ...(unrelated.length > 0 && { unrelated }),
     leftOut: all(({ leftOut }) => leftOut),
     undecided: all(({ undecided }) => undecided),
   };
