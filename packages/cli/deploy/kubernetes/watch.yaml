@@ -65,7 +65,7 @@ spec:
             - -ec
             # One file that cannot be changed must not keep the keeper off. Under older profiles of seccomp, chmod -R fails for all.
             - mkdir -p /volume/keeper; find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
-          image: "registry.example/ovnha:0.3.0"
+          image: "registry.example/ovnha:0.4.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -82,7 +82,7 @@ spec:
         - name: keeper
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, 20s]
-          image: "registry.example/ovnha:0.3.0"
+          image: "registry.example/ovnha:0.4.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -112,7 +112,7 @@ spec:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
-          image: "registry.example/ovnha:0.3.0"
+          image: "registry.example/ovnha:0.4.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -138,7 +138,7 @@ spec:
         - name: continuous-backup
           args: [backup, take, --follow]
           # It uses only the client ports, so it does not depend on the API server.
-          image: "registry.example/ovnha:0.3.0"
+          image: "registry.example/ovnha:0.4.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
