@@ -90,7 +90,7 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 180_000 }, () => {
     };
     await recorded("lr-add edge", "lr-add other");
     expect(await site.ovnha("backup", "take", "--db", "nb")).toMatchObject({ code: 0 });
-    await recorded("lrp-add edge new 02:00:00:00:00:01 10.0.0.1/24");
+    const earlier = await recorded("lrp-add edge new 02:00:00:00:00:01 10.0.0.1/24");
     const { path, state } = await recorded("lr-del edge", "lr-del other");
     await compact(site);
     const text = await undeleted(site, "Logical_Router edge");
@@ -101,6 +101,8 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 180_000 }, () => {
     const statePath = `${path}.stream.json`;
     const gaps = [{ fromMs: state.startMs, toMs: state.currentMs }];
     writeFileSync(statePath, JSON.stringify({ ...JSON.parse(readFileSync(statePath, "utf8")), gaps }));
+    const inGap = new Date(earlier.endMs).toISOString();
+    await refused(site, `Logical_Router other --at ${inGap}`, "no file has its state");
     expect(await undeleted(site, `Logical_Router other --from ${path}`)).toContain("the continuous backup has a gap");
   });
 });
