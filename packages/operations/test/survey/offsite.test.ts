@@ -1,6 +1,9 @@
 /** When a recovery depends on the bucket, and when an unreadable bucket must not stop it. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { temporaryFolder } from "@ovnha/testkit";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { PlanRecord } from "../../src/plan/record.ts";
 import { OffsiteBackups, type OffsiteRequest } from "../../src/survey/edge/offsite-backups.ts";
 import { type OffsiteNeed, offsiteNeed } from "../../src/survey/offsite-need.ts";
@@ -73,4 +76,22 @@ test.each<[number, OffsiteNeed]>([
   const survey = { ...empty, hosts: { ...empty.hosts, records: [record] }, setAside: aside("old", { index }) };
   const [north] = situationsOf(site, survey.observation, survey);
   expect(north && offsiteNeed(site, north, [], 0)).toBe(need);
+});
+
+test("a bucket that misses the probe is still searched while the cluster has a leader", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const env = { AWS_ENDPOINT_URL: endpoint, AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret" };
+  const notes: string[] = [];
+  const onNote = (text: string): void => void notes.push(text);
+  const bucket = new OffsiteBackups(ADDRESS, "operator", { stateFolder: temporaryFolder(), env, onNote });
+
+  // The first request, which is the probe, gets no reply.
+  await once(server, "request");
+  const emptyListing = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
+  server.on("request", (_request, response) => response.end(emptyListing));
+  await bucket.fetch(requestsOf(wiped([3]), "identity"));
+  expect(notes).toEqual([expect.stringContaining(`warning: ${ADDRESS} has no backups`)]);
 });

@@ -14,7 +14,7 @@ export type OffsiteOptions = {
   /** The `AWS_*` variables for the off-site copy. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Called after a download, and with the reason if the bucket or one of its backups cannot be read. */
+  /** Called with the result of a search, and with the reason if the bucket or one of its backups cannot be read. */
   readonly onNote?: ((text: string) => void) | undefined;
 };
 
@@ -25,7 +25,7 @@ export type OffsiteRequest = {
   readonly local: readonly CatalogueEntry[];
 };
 
-/** A bucket that takes longer to answer its first request is skipped, unless an operator's recovery depends on it. */
+/** During an outage, a bucket that takes longer to answer its first request is skipped, unless an operator's recovery depends on it. */
 const PROBE_MS = 4_000;
 /** A keeper tries an unreadable bucket again after this time. */
 const RETRY_MS = 30_000;
@@ -69,8 +69,10 @@ export class OffsiteBackups {
     if (open.length === 0) return false;
     for (const { situation, need } of open) this.#handled.set(situation.key, need);
     const isVital = this.#earlyProbe !== undefined && open.some(({ need }) => need === "source");
+    // No outage is prolonged while there are leaders, and skipping a slow bucket would pass an empty cluster as healthy.
+    const canWait = requests.every(({ situation }) => situation.leader !== undefined);
     try {
-      if (!isVital) await (this.#earlyProbe ?? this.#probe());
+      if (!isVital && !canWait) await (this.#earlyProbe ?? this.#probe());
       return await this.#download(open);
     } catch (error) {
       if (this.#options.signal?.aborted === true) throw error;
@@ -118,7 +120,11 @@ export class OffsiteBackups {
   async #download(requests: readonly OffsiteRequest[]): Promise<boolean> {
     const { stateFolder, signal, onNote } = this.#options;
     const into = copyPathOf(this.#address, stateFolder);
-    const filter = (entry: CatalogueEntry): boolean => requests.some((request) => isUseful(entry, request));
+    let hasBackups = false;
+    const filter = (entry: CatalogueEntry): boolean => {
+      hasBackups = true;
+      return requests.some((request) => isUseful(entry, request));
+    };
     const { entries, problems } = await downloadBucket(this.#open(), { into, filter, siteCopies: true, signal });
     for (const request of requests) {
       const intact = [...entries, ...verifiedLocally(request)];
@@ -126,7 +132,10 @@ export class OffsiteBackups {
       this.#setUnread(request, own);
       if (request.need !== "source") for (const { message } of own) onNote?.(`warning: ${message}`);
     }
-    if (entries.length === 0) return false;
+    if (entries.length === 0) {
+      if (problems.length === 0 && this.#downloaded.length === 0) onNote?.(noDownloadNote(this.#address, hasBackups));
+      return false;
+    }
     const current = [...this.#downloaded, ...entries].map(({ path }) => path);
     for (const { path } of await entriesIn(into)) if (!current.includes(path)) await removeBackup(path);
     this.#downloaded.push(...entries);
@@ -150,6 +159,13 @@ function verifiedLocally({ situation: { clusterId, options }, need, local }: Off
   return local.filter(
     ({ path, kind, trust }) => trust === "verified" && kind !== "emergency" && read.some((file) => file.path === path),
   );
+}
+
+/** Names the address that was searched in vain, because S3 lists a mistyped prefix without an error. */
+function noDownloadNote(address: string, hasBackups: boolean): string {
+  return hasBackups
+    ? `note: found no additional data in ${address}`
+    : `warning: ${address} has no backups. If it should have some, check the prefix in "offsite" and the endpoint`;
 }
 
 /** Returns whether a backup in the bucket could change the recovery of a database. */
