@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import type { PlanRecord } from "../../src/plan/record.ts";
+import { lastBeforeBootstrap } from "../../src/survey/earlier-data.ts";
 import { OffsiteBackups, type OffsiteRequest } from "../../src/survey/edge/offsite-backups.ts";
 import { type OffsiteNeed, offsiteNeed } from "../../src/survey/offsite-need.ts";
 import { situationsOf } from "../../src/survey/situation.ts";
@@ -94,4 +95,16 @@ test("a bucket that misses the probe is still searched while the cluster has a l
   server.on("request", (_request, response) => response.end(emptyListing));
   await bucket.fetch(requestsOf(wiped([3]), "identity"));
   expect(notes).toEqual([expect.stringContaining(`warning: ${ADDRESS} has no backups`)]);
+});
+
+test.each<[string, (string | undefined)[], number, string | undefined]>([
+  ["a bootstrap", ["empty", "empty", "real"], 1, "real"],
+  ["a bootstrap without ovn-northd", [undefined, "real"], 1, "real"],
+  ["a bootstrap that was recovered from", ["real", "empty", "real"], 1, undefined],
+  ["a reinstallation long ago", ["new", "old"], 8, undefined],
+  ["an upgrade of ovnha", ["real", undefined], 1, undefined],
+])("the earlier data in a bucket after %s", (_name, globalRows, daysApart, expected) => {
+  const database = "OVN_Northbound";
+  const entries = globalRows.map((globalRow, at) => ({ database, globalRow, endMs: -at * daysApart * DAY_MS }));
+  expect(lastBeforeBootstrap(entries)?.globalRow).toBe(expected);
 });

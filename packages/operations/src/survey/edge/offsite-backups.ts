@@ -2,6 +2,7 @@
 import { type Bucket, type CatalogueEntry, downloadBucket, openBucket } from "@ovnha/backup";
 import { copyPathOf, entriesIn, isContinuous, problemsHidingData, removeBackup } from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { lastBeforeBootstrap } from "../earlier-data.ts";
 import type { OffsiteNeed } from "../offsite-need.ts";
 import { YOUNG_MS } from "../own-cluster.ts";
 import type { Situation } from "../situation.ts";
@@ -140,6 +141,8 @@ export class OffsiteBackups {
     for (const { path } of await entriesIn(into)) if (!current.includes(path)) await removeBackup(path);
     this.#downloaded.push(...entries);
     onNote?.(`note: downloaded the most recent backups from ${this.#address}`);
+    const earlier = lastBeforeBootstrap(entries);
+    if (earlier !== undefined) onNote?.(bootstrapWarning(this.#address, earlier));
     return true;
   }
 
@@ -159,6 +162,14 @@ function verifiedLocally({ situation: { clusterId, options }, need, local }: Off
   return local.filter(
     ({ path, kind, trust }) => trust === "verified" && kind !== "emergency" && read.some((file) => file.path === path),
   );
+}
+
+function bootstrapWarning(address: string, earlier: CatalogueEntry): string {
+  const time = new Date(earlier.endMs).toISOString();
+  const remedy = isContinuous(earlier)
+    ? `run \`ovnha restore ${address} --at ${time}\``
+    : `restore the backup of ${time} (\`ovnha backup list ${address}\`)`;
+  return `warning: the latest backups in ${address} are of a newly bootstrapped cluster, and may be empty. For the earlier data, ${remedy} instead`;
 }
 
 /** Names the address that was searched in vain, because S3 lists a mistyped prefix without an error. */
