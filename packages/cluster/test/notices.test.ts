@@ -364,3 +364,12 @@ test("no advice starts or resumes ovn-northd without a survey of the files", () 
   expect(command("paused")).toEqual(["ovnha", "recover"]);
   expect(command("stopped", new SampleCluster(3).kill(3))).toEqual(["ovnha", "recover"]);
 });
+
+test.each([
+  ["periodic", "ovnha backup take"],
+  ["continuous", "ovnha doctor"],
+] as const)("a failing %s upload leads to %s", (kind, command) => {
+  const offsite = [{ kind, lagMs: 1, error: "no keys" }];
+  const failing = backups(backup(1, 0)).backups.map((each) => ({ ...each, offsite }));
+  expect(noticesOf(factsOf({ backups: failing }))[0]?.command.join(" ")).toBe(command);
+});

@@ -16,6 +16,8 @@ export type FollowEvent = { readonly database: string } & (
   /** The file on disk has every change up to `index`, and every change committed before `currentMs`. */
   | { readonly type: "synced"; readonly path: string; readonly index: number; readonly currentMs: number }
   | ({ readonly type: "gap" } & StreamGap)
+  /** The first upload has succeeded, or the first since an upload problem. */
+  | { readonly type: "uploading"; readonly address: string }
   /** `lost` has the periods that no other file in the same directory or bucket covers. */
   | {
       readonly type: "removed";

@@ -6,7 +6,7 @@ export type BucketAddress = { readonly address: string; readonly name: string; r
 
 /** Returns whether a path is meant as the address of a bucket, valid or not. */
 export function isBucketAddress(text: string): boolean {
-  return text.startsWith("s3://");
+  return /^s3:\//i.test(text);
 }
 
 /** Parses `s3://BUCKET/PREFIX`. The error does not repeat the text, which may contain keys. @throws BackupError `ARGUMENT` */

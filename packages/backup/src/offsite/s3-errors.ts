@@ -78,6 +78,11 @@ function explainConnection(origin: string, systemCode: string): readonly [reason
     return [`the certificate of ${origin} is not trusted`, "check it, and set AWS_CA_BUNDLE for a private CA"];
   if (systemCode === "ENOTFOUND" || systemCode === "EAI_AGAIN")
     return [`the name in ${origin} does not resolve`, "use an endpoint that works without cluster DNS"];
+  if (systemCode === "EPROTO")
+    return [
+      `the TLS handshake with ${origin} failed`,
+      "if the server uses plain HTTP, start AWS_ENDPOINT_URL with http://",
+    ];
   const reason = systemCode === "ETIMEDOUT" ? `${origin} does not respond` : `the connection to ${origin} failed`;
   return [reason, "check AWS_ENDPOINT_URL, the S3 server and the firewall"];
 }

@@ -5,6 +5,7 @@ import { readSite } from "@ovnha/cluster";
 import { ovsdbTransact, realOvs, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { downloadBucket } from "../../src/index.ts";
+import { readUploadLags } from "../../src/internal.ts";
 import { MemoryBucket } from "../offsite/memory-bucket.ts";
 import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, skipTime, startFollowing } from "./running.ts";
 
@@ -40,6 +41,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await backup.problem("ARGUMENT");
     await expectCurrent(cluster, backup.into);
     await backup.stop();
+    expect((await readUploadLags(backup.into, settings.offsite))[0]?.error).toContain("AWS_ACCESS_KEY_ID");
     const stored = JSON.parse(readFileSync(join(backup.into, "continuous", ".Lab.retention.json"), "utf8"));
     expect(stored).toMatchObject({ bytesMax: 2 ** 31, ageMsMax: 86_400_000 });
   });
@@ -54,6 +56,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await expectCurrent(cluster, backup.into);
     bucket.before = undefined;
     await backup.stop();
+    expect(backup.events.filter(({ type }) => type === "uploading")).toMatchObject([{ address: bucket.address }]);
     const { entries } = await downloadBucket(bucket, { into: join(cluster.dir, "downloaded") });
     expect(await rowsOfFile(entries[0]?.path ?? "")).toEqual(await rowsOfServer(cluster.remote));
   });

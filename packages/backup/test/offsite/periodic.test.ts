@@ -8,6 +8,8 @@ import {
   downloadBucket,
   listBackups,
   listBucket,
+  listRowsAt,
+  readCatalogue,
   rotate,
   rotateBucket,
   uploadBackups,
@@ -67,6 +69,18 @@ test("a download has the ordinary layout, and is reused", async () => {
   expect((await listBackups(options.into)).backups).toMatchObject([
     { sitePath: undefined, verified: { level: "verified" } },
   ]);
+});
+
+test("a download accepts an entry's path, and refuses an unknown name", async () => {
+  await upload();
+  const download = (name: string) => downloadBucket(bucket, { into: temporaryFolder(), names: [name] });
+  expect((await download(`${bucket.address}/${basename(paths[0])}`)).entries).toHaveLength(1);
+  await expect(download("typo.db")).rejects.toMatchObject({ code: "NOT_FOUND" });
+});
+
+test("the local readers name the functions for a bucket", async () => {
+  await expect(readCatalogue(bucket.address)).rejects.toThrow("listBucket");
+  await expect(listRowsAt(bucket.address, { atMs: 0, table: "ACL" }).next()).rejects.toThrow("downloadBucket");
 });
 
 test.each([

@@ -4,6 +4,9 @@ import { type Bucket, listBucket, openBucket } from "@ovnha/backup";
 import { BUCKET_COPIES, isBackupName, STREAM_DIRECTORY } from "@ovnha/backup/internal";
 import type { Terminal } from "../terminal/terminal.ts";
 
+/** The remedy for an address without backups. S3 cannot tell a mistyped prefix from an empty one. */
+export const CHECK_PREFIX: string = 'Check that the prefix matches "offsite" in the site file';
+
 /** `name` is set if the address is that of one backup. */
 export type BucketPlace = { readonly bucket: Bucket; readonly name?: string | undefined };
 

@@ -1,5 +1,6 @@
 /** `ovnha backup take --follow`: runs a continuous backup until it is stopped. */
 import { type FollowEvent, followBackup } from "@ovnha/backup";
+import { isBucketAddress } from "@ovnha/backup/internal";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJsonLine } from "../terminal/json.ts";
@@ -69,14 +70,20 @@ function eventText(event: ShownEvent): string {
       return `started a new backup file ${event.path}${REASONS[event.reason]}`;
     case "resumed":
       return `now receiving changes from ${event.remote}`;
+    case "uploading":
+      return `now uploading changes to ${event.address}`;
     case "gap":
       return `caught up after a gap of ${duration(event.toMs - event.fromMs)}. You cannot restore to a time within this gap`;
     case "removed":
       return removalText(event);
     case "warning":
       return `warning: ${event.message}`;
-    case "problem":
-      return `warning: ${event.error.message}. Retrying automatically.`;
+    case "problem": {
+      const { code, path = "", message } = event.error;
+      // A running process cannot receive corrected AWS_* variables.
+      const needsRestart = code === "ARGUMENT" && isBucketAddress(path);
+      return `warning: ${message}. ${needsRestart ? "Then restart this backup" : "Retrying automatically"}.`;
+    }
   }
 }
 

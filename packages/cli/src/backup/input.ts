@@ -12,7 +12,7 @@ import {
 } from "@ovnha/backup/internal";
 import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { openAddress, showingAddresses, withAddresses } from "./bucket.ts";
+import { CHECK_PREFIX, openAddress, showingAddresses, withAddresses } from "./bucket.ts";
 
 export const INPUT_FILE = "standard-input.tar";
 
@@ -92,6 +92,8 @@ export class Inputs {
     const remedy = `To see what the bucket has, run \`ovnha backup list ${bucket.address}\``;
     if (entries.length === 0 && problems.length > 0)
       throw new BackupError("DAMAGED", `no intact backup was found at ${address}. ${remedy}`);
+    if (entries.length === 0)
+      throw new BackupError("NOT_FOUND", `no ${database ?? "usable"} backups found in ${address}. ${CHECK_PREFIX}`);
     if (!existsSync(path)) throw new BackupError("NOT_FOUND", `${address} does not exist. ${remedy}`);
     return path;
   }

@@ -12,9 +12,10 @@ import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print, size, table } from "../terminal/text.ts";
-import { openAddress } from "./bucket.ts";
+import { CHECK_PREFIX, openAddress } from "./bucket.ts";
 import { backupFolder } from "./folder.ts";
 import { printContinuous } from "./list-continuous.ts";
+import { bucketOf } from "./upload.ts";
 
 const HEAD = ["taken", "database", "rows", "size", "cluster", "index", "checked", "file"] as const;
 const DISPENSABLE = ["index", "cluster", "size", "database", "taken"] as const;
@@ -32,6 +33,10 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (given: string | undefined, { json, site }: { readonly json?: boolean; readonly site?: string }) => {
       const folder = await backupFolder(given, terminal, site);
       const isBucket = isBucketAddress(folder);
+      const offsite = isBucket || json === true ? undefined : await bucketOf(folder, site, terminal);
+      // This comes first, because the search fails if the directory is lost.
+      if (offsite !== undefined)
+        print(terminal, `To list the off-site copy:\n  ovnha backup list ${quoted(offsite)}\n\n`);
       const found = isBucket
         ? await searchBucket(folder, terminal)
         : await searchBackups(folder, { signal: terminal.signal });
@@ -40,6 +45,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (json === true) return printJson(terminal, { folder, ...found });
       const flags = site === undefined ? {} : { site };
       const take = completeCommand("ovnha backup take", flags);
+      const advice = isBucket ? `${CHECK_PREFIX}.` : `To take one, run: ${take}`;
       const rows = found.backups.map(({ path, manifest, verified, damagedAt }) => [
         manifest.createdAt.slice(0, 19).replace("T", " "),
         manifest.database,
@@ -58,7 +64,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (found.continuous !== undefined) printContinuous(terminal, folder, found.continuous);
       if (found.handMade.length > 0) printHandMade(terminal, found.handMade);
       else if (rows.length === 0 && found.continuous === undefined)
-        print(terminal, `No backups found in ${folder}. To take one, run: ${take}\n`);
+        print(terminal, `No backups found in ${folder}. ${advice}\n`);
       for (const { path, problem } of found.broken) terminal.err(`warning: unusable backup: ${path}: ${problem}\n`);
       for (const { path } of found.debris)
         terminal.err(

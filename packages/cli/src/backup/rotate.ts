@@ -1,8 +1,8 @@
 /** `ovnha backup rotate`: removes backups that no rule keeps. */
+import { posix } from "node:path";
 import { BackupError, openBucket, rotate, rotateBucket, type Rotated } from "@ovnha/backup";
 import type { RotationPolicy } from "@ovnha/backup/core";
-import { isBucketAddress } from "@ovnha/backup/internal";
-import { findSite, readSite } from "@ovnha/cluster";
+import { isBackupName, isBucketAddress } from "@ovnha/backup/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";
 import { bytes, integer, time } from "../terminal/arguments.ts";
@@ -14,7 +14,7 @@ import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, print, size, table } from "../terminal/text.ts";
 import { backupFolder } from "./folder.ts";
-import { offsiteOf } from "./upload.ts";
+import { bucketOf } from "./upload.ts";
 
 type Flags = ConfirmFlags &
   RiskFlags & { readonly site?: string; readonly keep?: RotationPolicy; readonly json?: boolean };
@@ -49,7 +49,7 @@ async function run(given: string | undefined, flags: Flags, terminal: Terminal):
     );
   const allowUnverified = flags.accept?.includes("unverified") === true;
   const options = { folder, policy: { ...flags.keep, allowUnverified }, signal: terminal.signal };
-  const address = await bucketOf(folder, flags, terminal);
+  const address = await bucketOf(folder, flags.site, terminal);
   const rotateBoth = async (dryRun: boolean): Promise<Rotation> => ({
     ...(await rotate({ ...options, dryRun })),
     offsite: address === undefined ? undefined : await rotateOffsite(address, { ...options, dryRun }, terminal),
@@ -86,12 +86,6 @@ type OffsiteRotation = {
   readonly error?: string;
 };
 type Rotation = Rotated & { readonly offsite: OffsiteRotation | undefined };
-
-/** A directory that was named on the command line is rotated even if the site file is invalid. */
-async function bucketOf(folder: string, { site }: Flags, { environment }: Terminal): Promise<string | undefined> {
-  const reading = site === undefined ? findSite(environment) : readSite(site);
-  return offsiteOf(await reading.catch(() => undefined), folder);
-}
 
 /** A failure is returned, because a dead bucket must not let the local disk fill up. */
 async function rotateOffsite(
@@ -139,6 +133,8 @@ function printPlan(terminal: Terminal, plan: Rotation): void {
   if (rows.length > 0) terminal.out(table(terminal, ["taken", "size", "action"], rows));
   if (plan.offsite?.files.length)
     print(terminal, `${count(plan.offsite.files.length, "file")} to delete from ${plan.offsite.address}.\n`);
+  const names = plan.offsite?.files.map((file) => posix.basename(file)) ?? [];
+  for (const name of names.filter(isBackupName)) terminal.out(`  ${name}\n`);
   for (const { path, problem } of plan.broken)
     terminal.err(`warning: skipping an unusable backup: ${path}: ${problem}\n`);
 }

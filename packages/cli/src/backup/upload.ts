@@ -2,15 +2,25 @@
 import { resolve } from "node:path";
 import { BackupError, openBucket, uploadBackups } from "@ovnha/backup";
 import { recordUploadError } from "@ovnha/backup/internal";
-import type { Site } from "@ovnha/cluster";
+import { findSite, readSite, type Site } from "@ovnha/cluster";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** `uploaded` has the addresses of the new copies. */
 export type Upload = { readonly address: string; readonly uploaded: readonly string[]; readonly error?: string };
 
 /** Returns the address to which a directory is copied. Another directory than the site's own may hold anything, so it has none. */
-export function offsiteOf(site: Site | undefined, directory: string): string | undefined {
+function offsiteOf(site: Site | undefined, directory: string): string | undefined {
   return resolve(site?.backups ?? directory) === resolve(directory) ? site?.offsite : undefined;
+}
+
+/** Like {@link offsiteOf}, but reads the site file. An invalid one is ignored, so that a named directory stays usable. */
+export async function bucketOf(
+  directory: string,
+  sitePath: string | undefined,
+  { environment }: Terminal,
+): Promise<string | undefined> {
+  const reading = sitePath === undefined ? findSite(environment) : readSite(sitePath);
+  return offsiteOf(await reading.catch(() => undefined), directory);
 }
 
 /** Uploads the backups that the bucket lacks, if the directory has one. A failure is returned, because it loses no backup. */

@@ -76,7 +76,7 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
 
   test("rotation goes on locally while the bucket fails", async () => {
     expect(await exits(1, "backup rotate --keep last=1 --yes", WRONG_KEY)).toContain("Deleted 2 backups");
-    await exits(0, "backup rotate --keep last=1 --yes");
+    expect((await exits(0, "backup rotate --keep last=1 --yes")).match(/OVN_Northbound-\S+/g)).toHaveLength(2);
     expect((await listBucket(bucket)).entries).toHaveLength(1);
   });
 
@@ -97,6 +97,18 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await exits(0, `undelete Logical_Switch doomed --from ${bucket.address} --dry-run`);
     await exits(3, "backup list s3://no-such-bucket");
     await exits(64, `backup take --into ${bucket.address}`);
+  });
+
+  test("a wrong address is explained, and list names the right one", async () => {
+    const typo = `${bucket.address}/continous`;
+    expect(await exits(0, `backup list ${typo}`)).toContain("Check that the prefix");
+    for (const command of ["restore", "undelete Logical_Switch doomed --from"])
+      expect(await exits(3, `${command} ${typo} --dry-run`)).toContain("Check that the prefix");
+    for (const address of ["s3:/ovn/site", "S3://ovn/site"])
+      expect(await exits(64, `backup list ${address}`)).toContain("s3://BUCKET/PREFIX");
+    expect(await exits(0, "backup list")).toContain(`ovnha backup list ${bucket.address}`);
+    const https = { AWS_ENDPOINT_URL: String(s3.env["AWS_ENDPOINT_URL"]).replace("http:", "https:") };
+    expect(await exits(3, `backup list ${bucket.address}`, https)).toContain("plain HTTP");
   });
 
   test("a healthy cluster does not depend on the bucket", async () => {

@@ -132,7 +132,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: `the off-site copy is more than ${OFFSITE_LAG_S / 60} minutes behind, or an upload has failed`,
     explanation: "Recent backups exist only in the backup directory, and would be lost with its disk.",
     remedy:
-      "Check the bucket, and the AWS_* variables of the backup services. The continuous backup retries by itself. Periodic backups are uploaded when you take the next one.",
+      "Check the bucket, and the AWS_* variables of the backup services. The continuous backup retries by itself, but needs a restart if you change a variable. Periodic backups are uploaded when you take the next one.",
     command: ["ovnha", "backup", "take"],
     alerts: { OvnOffsiteBackupLagging: [`ovn_backup_offsite_lag_seconds > ${OFFSITE_LAG_S}`] },
     check({ backups = [], duration }) {
@@ -143,7 +143,14 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
         ({ kind, database, lagMs }) => `The upload of the ${kind} ${database} backup is ${duration(lagMs)} behind.`,
       );
       const errors = late.flatMap(({ error }) => (error === undefined ? [] : `Last error: ${error}.`));
-      return occurrence([...lags, ...new Set(errors)]);
+      const found = occurrence([...lags, ...new Set(errors)]);
+      if (found === undefined || late.some(({ kind }) => kind === "periodic")) return found;
+      return {
+        ...found,
+        remedy:
+          "Check the bucket, and the AWS_* variables of the continuous backup. It retries by itself, but needs a restart if you change a variable.",
+        command: ["ovnha", "doctor"],
+      };
     },
   },
   {

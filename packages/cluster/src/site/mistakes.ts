@@ -88,13 +88,18 @@ function typeAdvice(input: unknown, path: KeyPath, meaning: string | undefined):
     .map(({ type }) => type);
   if (types.includes("string") && input !== true) return "if it is meant as text, put it in quotes";
   if (types.includes("array")) return "put the entries in [ ], or begin each with a dash";
+  if (shapesAt(path)[0]?.properties !== undefined) return `use the keys ${keysAt(path).join(", ")}`;
   if (typeof input === "string" && /^(\d+|true|false)$/.test(input)) return "write it without quotes";
   return meaning === undefined ? "correct it" : `correct it (${meaning})`;
 }
 
+function keysAt(path: KeyPath): string[] {
+  return shapesAt(path).flatMap(({ properties = {} }) => Object.keys(properties));
+}
+
 function keyAdvice(key: string, path: KeyPath): string {
   if (key.includes(":")) return "write a space after the colon of a key, and put a value with commas in quotes";
-  const keys = shapesAt(path).flatMap(({ properties = {} }) => Object.keys(properties));
+  const keys = keysAt(path);
   const lower = key.toLowerCase();
   const near =
     keys.find((each) => each.toLowerCase() === lower) ??

@@ -41,6 +41,7 @@ test.each([
   [`${A}expected: { electionTimerMs: { nb: 5 } }`, /^s:2:36: .*from 100 to 600000/],
   [`${A}expected: { clusterIds: { nb: 55d5 } }`, /full UUID/],
   [`${A}expected:`, /expected has no value/],
+  [`${A}retention: 7d`, /use the keys days, sizeGiB/],
   [`${A}values: { namspace: x }\nprofile: kube-ovn`, /^s:2:11: .*did you mean namespace\?/],
   [`${A}values: { __proto__: x }`, /^s:2:11: __proto__ cannot be a key/],
   [`${A}verifyHost: false`, /^s:2:1: .*move it to tls/],

@@ -2,6 +2,7 @@
 import { type DbFile, openDbFile } from "@ovnha/dbfile";
 import { type ListedRow, listRows, refuseLostSnapshot } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
+import { isBucketAddress } from "../../offsite/address.ts";
 import { fromDbFile } from "../../store/edge/file-error.ts";
 import { isFolder } from "../../store/edge/stored.ts";
 import { coverageHints, covers, entriesCovering } from "../coverage.ts";
@@ -35,7 +36,8 @@ export async function* listRowsAt(place: string, options: RowsAtOptions): AsyncG
   const { atMs, table, uuid, onWarning = refuse, signal } = options;
   if (typeof atMs !== "number" || Number.isNaN(new Date(atMs).getTime()))
     throw new BackupError("ARGUMENT", `atMs is ${atMs}`, { remedy: "pass a time in ms since 1970" });
-  const path = (await isFolder(place, signal)) ? await coveringFile(place, options) : place;
+  const isSearched = isBucketAddress(place) || (await isFolder(place, signal));
+  const path = isSearched ? await coveringFile(place, options) : place;
   try {
     const stream = await readContinuousEntry(path);
     using file = await openDbFile(path, { signal });

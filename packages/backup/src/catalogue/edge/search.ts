@@ -3,6 +3,7 @@ import { lstat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
+import { isBucketAddress } from "../../offsite/address.ts";
 import { continuousEntriesIn } from "./streams.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
 import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
@@ -91,6 +92,10 @@ export async function searchBackups(place: string, { signal }: SearchOptions = {
  * @throws BackupError like {@link searchBackups}
  */
 export async function readCatalogue(place: string, options: SearchOptions = {}): Promise<Catalogue> {
+  if (isBucketAddress(place))
+    throw new BackupError("ARGUMENT", "an s3:// address cannot be read as a local path", {
+      remedy: "list it with listBucket, or copy it to a directory with downloadBucket",
+    });
   const found = await searchBackups(place, options);
   const { handMade, broken } = found;
   return {

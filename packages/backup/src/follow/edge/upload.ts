@@ -1,5 +1,7 @@
 /** Runs the upload of one database's continuous backup beside its writer. No failure of the upload reaches the writer. */
+import type { Bucket } from "../../offsite/bucket.ts";
 import { Ledger } from "../../offsite/edge/ledger.ts";
+import { recordUploadError } from "../../offsite/edge/status.ts";
 import { uploadContinuously } from "../../offsite/edge/upload-loop.ts";
 import type { History } from "./history.ts";
 import type { FollowJob } from "./job.ts";
@@ -32,7 +34,7 @@ export class Upload {
     const history = this.#history;
     if (openBucket === undefined) return;
     await new Problems({ ...this.#job, signal }).every(RETRY_MS, async () => {
-      const bucket = openBucket();
+      const bucket = await this.#open(openBucket);
       // Until the cluster is identified, the directory may be another site's. An earlier upload continues even during an outage.
       const hasUploaded = (await new Ledger(backups, bucket.address, database).receipts()).size > 0;
       while (!hasUploaded && !history.isIdentified) {
@@ -47,6 +49,7 @@ export class Upload {
         expired: (entries) => history.expiredOffsite(entries),
         onRemoved: (entry, remaining) => history.reportRemoval(entry, remaining, "expired"),
         onUploaded: (path) => {
+          if (!this.#isWorking) emit({ type: "uploading", database, address: bucket.address });
           this.#isWorking = true;
           if (path === this.#awaited?.path) this.#awaited.isUploaded = true;
         },
@@ -56,5 +59,17 @@ export class Upload {
         },
       });
     });
+  }
+
+  /** Opens the bucket. A failure is recorded here, because there is no uploader yet to write the status. */
+  async #open(openBucket: () => Bucket): Promise<Bucket> {
+    const { backups, database, source } = this.#job;
+    try {
+      return openBucket();
+    } catch (error) {
+      const address = source().site?.offsite;
+      if (address !== undefined) await recordUploadError(backups, address, (error as Error).message, database);
+      throw error;
+    }
   }
 }

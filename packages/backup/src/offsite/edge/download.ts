@@ -1,8 +1,10 @@
 /** Chooses backups in a bucket, and downloads them into a directory with the ordinary layout. */
 import { mkdir } from "node:fs/promises";
+import { posix } from "node:path";
 import { restoreCandidates } from "../../catalogue/candidates.ts";
 import type { CatalogueEntry } from "../../catalogue/entry.ts";
 import { mostRecentFirst } from "../../catalogue/order.ts";
+import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { Bucket, BucketProblem } from "../bucket.ts";
 import { type Downloaded, downloadBackup, downloadStream } from "./download-file.ts";
@@ -15,7 +17,7 @@ export type BucketDownloadOptions = {
   readonly into: string;
   /** Default: `candidates`, the backups that a restore could choose. */
   readonly wanted?: "candidates" | "all" | undefined;
-  /** Downloads exactly the backups with these file names, if they exist. */
+  /** Downloads exactly the backups with these file names or `s3://` paths. An unknown one fails with `NOT_FOUND`. */
   readonly names?: readonly string[] | undefined;
   /** Adds the backups for this moment to the candidates, in ms since 1970. */
   readonly atMs?: number | undefined;
@@ -64,13 +66,23 @@ async function listOffers(
   const offers = new Map<CatalogueEntry, () => Promise<Downloaded>>();
   const problems: BucketProblem[] = [];
   const transfer = { bucket, into, siteCopies, signal };
-  const isWanted = ({ name }: { readonly name: string }): boolean => names?.includes(name) ?? true;
-  for (const backup of [...(await listStoredBackups(bucket, signal)).values()].filter(isWanted)) {
+  const backups = [...(await listStoredBackups(bucket, signal)).values()];
+  const streams = await listStoredStreams(bucket, "", signal);
+  const fileNames = names?.map((name) => posix.basename(name));
+  const stored = new Set([...backups, ...streams].map(({ name }) => name));
+  const unknown = fileNames?.find((name) => !stored.has(name));
+  if (unknown !== undefined)
+    throw new BackupError("NOT_FOUND", `${bucket.address} has no backup named ${unknown}`, {
+      path: bucket.address,
+      remedy: `check the name with \`ovnha backup list ${bucket.address}\``,
+    });
+  const isWanted = ({ name }: { readonly name: string }): boolean => fileNames?.includes(name) ?? true;
+  for (const backup of backups.filter(isWanted)) {
     const read = await readStoredManifest(bucket, backup, signal);
     if (read.entry === undefined) problems.push(read.problem);
     else offers.set(read.entry, () => downloadBackup(transfer, backup, read));
   }
-  for (const stream of (await listStoredStreams(bucket, "", signal)).filter(isWanted)) {
+  for (const stream of streams.filter(isWanted)) {
     const outline = outlineOf(bucket, stream);
     if (outline !== undefined) offers.set(outline, () => downloadStream(transfer, stream));
   }

@@ -21,6 +21,7 @@ const DELETION_KEYS_MAX = 1_000;
 /**
  * Returns the bucket at `s3://BUCKET/PREFIX`, without contacting it. It reads `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`,
  * `AWS_SESSION_TOKEN`, `AWS_REGION` or `AWS_DEFAULT_REGION`, `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, and `AWS_CA_BUNDLE`.
+ * The address is the site's `offsite`, without `/continuous` or a file name.
  *
  * Requests fail with the BackupError `REFUSED` (keys, permissions, clock or region), `NOT_FOUND` (the bucket), `LIMIT`
  * (throttling or quota), `IO` or `ABORTED`.

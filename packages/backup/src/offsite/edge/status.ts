@@ -26,9 +26,15 @@ export async function readUploadLags(
   return [...(await periodicLags(backups, address, nowMs)), ...(await continuousLags(backups, address, nowMs))];
 }
 
-/** Records why the periodic backups were not uploaded. `uploadBackups` cannot do that if the bucket fails to open. */
-export async function recordUploadError(backups: string, offsite: string, error: string): Promise<void> {
-  await new Ledger(backups, parseBucketAddress(offsite).address).writeStatus({ error });
+/** Records why an upload failed, which an uploader cannot do if the bucket fails to open. `database` names a continuous backup. */
+export async function recordUploadError(
+  backups: string,
+  offsite: string,
+  error: string,
+  database?: string,
+): Promise<void> {
+  const ledger = new Ledger(backups, parseBucketAddress(offsite).address, database);
+  await ledger.writeStatus({ ...(await ledger.readStatus()), error });
 }
 
 async function periodicLags(backups: string, address: string, nowMs: number): Promise<UploadLag[]> {
