@@ -50,6 +50,12 @@ async function loseEverything(): Promise<void> {
   for (const path of [backups, join(lab.folder, "operator")]) rmSync(path, { recursive: true, force: true });
 }
 
+async function bootstrap(): Promise<void> {
+  await fault(lab, "second-bootstrap", "m1");
+  await lab.server("m1").transact(firstRows("nb", 1));
+  for (const member of ["m2", "m3"]) await lab.server(member).join();
+}
+
 async function expectEveryWrite(): Promise<void> {
   expect(await writesOn(await lab.leader())).toEqual(expect.arrayContaining(lab.acknowledged.nb));
 }
@@ -127,9 +133,18 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await loseEverything();
     expect(await exits(1, "recover --yes", WRONG_KEY)).toContain(`cannot read ${bucket.address}`);
     expect(await exits(1, "restore --dry-run")).toContain(`ovnha restore ${bucket.address}/continuous/`);
-    await fault(lab, "second-bootstrap", "m1");
-    await lab.server("m1").transact(firstRows("nb", 1));
-    for (const member of ["m2", "m3"]) await lab.server(member).join();
+    await bootstrap();
+    await exits(0, `backup take --into ${backups}`);
+
+    // If that cluster is wiped too, only the operator can tell it from a reinstallation.
+    const [empty] = (await listBucket(bucket)).backups;
+    const advice = `ovnha restore ${bucket.address} --at `;
+    await loseEverything();
+    expect(await exits(1, "recover --yes")).toContain(advice);
+    await bootstrap();
+    expect(await exits(0, "recover --dry-run")).toContain(advice);
+    for await (const { key } of bucket.list(`${empty?.manifest.file.name}`)) await bucket.delete([key]);
+
     await exits(0, `backup take --into ${backups}`);
     expect(await exits(0, "recover --yes")).not.toContain("observed later commits");
     await expectEveryWrite();

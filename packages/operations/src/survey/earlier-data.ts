@@ -5,12 +5,13 @@ import { YOUNG_MS } from "./own-cluster.ts";
 
 type Backup = Pick<CatalogueEntry, "database" | "globalRow" | "endMs">;
 
-/** Returns the last Northbound backup from before a recent bootstrap, if any. `entries` has the most recent backup first. */
+/** Returns the last Northbound backup from before all recent bootstraps, if any. `entries` has the most recent backup first. */
 export function lastBeforeBootstrap<Entry extends Backup>(entries: readonly Entry[]): Entry | undefined {
   const north = entries.filter(({ database }) => database === DATABASE_NAMES.nb);
   const [latest] = north;
   if (latest === undefined) return undefined;
-  return north
+  const earlier = north
     .slice(north.findLastIndex(({ globalRow }) => globalRow === latest.globalRow) + 1)
-    .find(({ globalRow, endMs }) => globalRow !== undefined && endMs > latest.endMs - YOUNG_MS);
+    .filter(({ globalRow, endMs }) => globalRow !== undefined && endMs > latest.endMs - YOUNG_MS);
+  return earlier.find(({ globalRow }) => globalRow === earlier.at(-1)?.globalRow);
 }

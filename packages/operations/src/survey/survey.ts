@@ -30,6 +30,8 @@ export type UnreadFile = {
   readonly plan: string;
   /** For the off-site copy: the error, with its remedy. */
   readonly reason?: string | undefined;
+  /** Why the data is missed, if reading it has not failed. `reason` is then only the remedy. */
+  readonly summary?: string | undefined;
   /** Recent data is available without it, so a plan only names it among the possible losses. */
   readonly isDispensable?: boolean | undefined;
 };

@@ -79,7 +79,7 @@ test.each<[number, OffsiteNeed]>([
   expect(north && offsiteNeed(site, north, [], 0)).toBe(need);
 });
 
-test("a bucket that misses the probe is still searched while the cluster has a leader", async () => {
+test("a slow bucket is still searched while there is a leader, and an empty prefix is not passed over", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => server.close().closeAllConnections());
   await once(server, "listening");
@@ -95,10 +95,15 @@ test("a bucket that misses the probe is still searched while the cluster has a l
   server.on("request", (_request, response) => response.end(emptyListing));
   await bucket.fetch(requestsOf(wiped([3]), "identity"));
   expect(notes).toEqual([expect.stringContaining(`warning: ${ADDRESS} has no backups`)]);
+
+  const onlyOlderData = wiped([1, 2, 3], spares({}));
+  await bucket.fetch(requestsOf(onlyOlderData, "source"));
+  expect(plan({ ...onlyOlderData, unread: bucket.unread }).blockers[0]?.code).toBe("NO_FILE");
 });
 
 test.each<[string, (string | undefined)[], number, string | undefined]>([
   ["a bootstrap", ["empty", "empty", "real"], 1, "real"],
+  ["two bootstraps", ["second", "first", "real"], 1, "real"],
   ["a bootstrap without ovn-northd", [undefined, "real"], 1, "real"],
   ["a bootstrap that was recovered from", ["real", "empty", "real"], 1, undefined],
   ["a reinstallation long ago", ["new", "old"], 8, undefined],

@@ -105,9 +105,12 @@ const CHECK_FILE =
 function askAboutUnread(files: readonly UnreadFile[]): PlanFinding {
   const remedies = new Set(files.map(({ reason = CHECK_FILE }) => reason));
   const what = files.some(({ reason }) => reason !== undefined) ? "that data" : "the file";
+  const unreadable = files.filter(({ summary }) => summary === undefined).map(placeOf);
+  const texts = files.flatMap(({ summary }) => summary ?? []);
+  if (unreadable.length > 0) texts.unshift(`cannot read ${unreadable.join(", ")}, which may have the most recent data`);
   return {
     code: "NO_FILE",
-    text: `cannot read ${files.map(placeOf).join(", ")}, which may have the most recent data`,
+    text: texts.join("; "),
     remedy: `${[...remedies].join(". ")}. To recover without ${what}, add --accept newer-file`,
     flags: ["--accept", "newer-file"],
   };

@@ -1,6 +1,13 @@
 /** Adds the site's bucket to the backups of a survey. It downloads only what the members and the local backups lack. */
 import { type Bucket, type CatalogueEntry, downloadBucket, openBucket } from "@ovnha/backup";
-import { copyPathOf, entriesIn, isContinuous, problemsHidingData, removeBackup } from "@ovnha/backup/internal";
+import {
+  copyPathOf,
+  entriesIn,
+  isContinuous,
+  mostRecentFirst,
+  problemsHidingData,
+  removeBackup,
+} from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { lastBeforeBootstrap } from "../earlier-data.ts";
 import type { OffsiteNeed } from "../offsite-need.ts";
@@ -18,6 +25,8 @@ export type OffsiteOptions = {
   /** Called with the result of a search, and with the reason if the bucket or one of its backups cannot be read. */
   readonly onNote?: ((text: string) => void) | undefined;
 };
+
+type MissedData = Pick<UnreadFile, "path" | "summary" | "reason" | "isDispensable">;
 
 export type OffsiteRequest = {
   readonly situation: Situation;
@@ -78,7 +87,7 @@ export class OffsiteBackups {
     } catch (error) {
       if (this.#options.signal?.aborted === true) throw error;
       const { message } = error as Error;
-      for (const request of open) this.#setUnread(request, [{ path: this.#address, message }]);
+      for (const request of open) this.#setUnread(request, [{ path: this.#address, reason: message }]);
       if (!isVital) this.#options.onNote?.(`warning: the off-site copy was not checked for lost data: ${message}`);
       return false;
     } finally {
@@ -130,25 +139,32 @@ export class OffsiteBackups {
     for (const request of requests) {
       const intact = [...entries, ...verifiedLocally(request)];
       const own = problemsHidingData(problems, intact).filter((one) => one.database === request.situation.database);
-      this.#setUnread(request, own);
-      if (request.need !== "source") for (const { message } of own) onNote?.(`warning: ${message}`);
+      const hidden = dataBeforeBootstrap(this.#address, request, entries);
+      this.#setUnread(request, [
+        ...own.map(({ path, message }) => ({ path, reason: message })),
+        ...(hasBackups || problems.length > 0 ? [] : [emptyPrefix(this.#address)]),
+        ...hidden,
+      ]);
+      if (request.need === "source") continue;
+      for (const { message } of own) onNote?.(`warning: ${message}`);
+      for (const { summary, reason } of hidden) onNote?.(`warning: ${summary}; ${reason}`);
     }
     if (entries.length === 0) {
       if (problems.length === 0 && this.#downloaded.length === 0) onNote?.(noDownloadNote(this.#address, hasBackups));
       return false;
     }
     const current = [...this.#downloaded, ...entries].map(({ path }) => path);
-    for (const { path } of await entriesIn(into)) if (!current.includes(path)) await removeBackup(path);
+    // An earlier download may be the last intact copy of what the bucket has lost.
+    if (problems.length === 0)
+      for (const { path } of await entriesIn(into)) if (!current.includes(path)) await removeBackup(path);
     this.#downloaded.push(...entries);
     onNote?.(`note: downloaded the most recent backups from ${this.#address}`);
-    const earlier = lastBeforeBootstrap(entries);
-    if (earlier !== undefined) onNote?.(bootstrapWarning(this.#address, earlier));
     return true;
   }
 
-  #setUnread({ situation, need }: OffsiteRequest, problems: readonly { path: string; message: string }[]): void {
+  #setUnread({ situation, need }: OffsiteRequest, missed: readonly MissedData[]): void {
     const common = { database: situation.key, at: HERE, plan: "", isDispensable: need === "newer data" };
-    const files = problems.map(({ path, message }) => ({ ...common, path, reason: message }));
+    const files = missed.map((data) => ({ ...common, ...data }));
     this.#unread.set(situation.key, files);
   }
 }
@@ -164,19 +180,41 @@ function verifiedLocally({ situation: { clusterId, options }, need, local }: Off
   );
 }
 
-function bootstrapWarning(address: string, earlier: CatalogueEntry): string {
+/** Stops a recovery that would restore a newly bootstrapped cluster, which was backed up and then wiped too. */
+function dataBeforeBootstrap(
+  address: string,
+  { situation, local }: OffsiteRequest,
+  downloaded: readonly CatalogueEntry[],
+): MissedData[] {
+  const ofLostClusters = [...downloaded, ...local].filter(
+    ({ clusterId }) => !situation.servers.some((server) => server.clusterId === clusterId),
+  );
+  const earlier = lastBeforeBootstrap(mostRecentFirst(ofLostClusters, Date.now()));
+  if (earlier?.database !== situation.database || !downloaded.includes(earlier)) return [];
+  // The recovery chooses the earlier data by itself if it knows that cluster.
+  if (situation.lineage.generations(situation.clusterId ?? "").includes(earlier.clusterId ?? "")) return [];
   const time = new Date(earlier.endMs).toISOString();
   const remedy = isContinuous(earlier)
     ? `run \`ovnha restore ${address} --at ${time}\``
     : `restore the backup of ${time} (\`ovnha backup list ${address}\`)`;
-  return `warning: the latest backups in ${address} are of a newly bootstrapped cluster, and may be empty. For the earlier data, ${remedy} instead`;
+  const summary = "the latest backups are of a newly bootstrapped cluster, and may be empty";
+  return [{ path: address, summary, reason: `for the earlier data, ${remedy}`, isDispensable: false }];
 }
 
-/** Names the address that was searched in vain, because S3 lists a mistyped prefix without an error. */
+/** S3 lists a mistyped prefix without an error, so an empty one does not prove that there is no newer data. */
+function emptyPrefix(address: string): MissedData {
+  return {
+    path: address,
+    summary: `${address} has no backups`,
+    reason: 'check the prefix in "offsite", and the endpoint',
+  };
+}
+
 function noDownloadNote(address: string, hasBackups: boolean): string {
+  const { summary, reason } = emptyPrefix(address);
   return hasBackups
     ? `note: found no additional data in ${address}`
-    : `warning: ${address} has no backups. If it should have some, check the prefix in "offsite" and the endpoint`;
+    : `warning: ${summary}. If it should have some, ${reason}`;
 }
 
 /** Returns whether a backup in the bucket could change the recovery of a database. */
