@@ -4,11 +4,6 @@ import { BackupError } from "../error.ts";
 /** `prefix` is empty, or ends with a slash. `address` does not. */
 export type BucketAddress = { readonly address: string; readonly name: string; readonly prefix: string };
 
-/** Returns whether a path is meant as the address of a bucket, valid or not. */
-export function isBucketAddress(text: string): boolean {
-  return /^s3:\//i.test(text);
-}
-
 /** Parses `s3://BUCKET/PREFIX`. The error does not repeat the text, which may contain keys. @throws BackupError `ARGUMENT` */
 export function parseBucketAddress(text: string): BucketAddress {
   const [, name, path = ""] = /^s3:\/\/(\w[\w.-]*)(\/[^\s?#]*)?$/.exec(text) ?? [];

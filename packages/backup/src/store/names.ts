@@ -63,3 +63,8 @@ export function partialName(fileName: string, random: string): string {
 export function isPartialName(name: string): boolean {
   return PARTIAL.test(name);
 }
+
+/** Returns whether a path is meant as the address of a bucket, valid or not. */
+export function isBucketAddress(text: string): boolean {
+  return /^s3:\//i.test(text);
+}

@@ -2,7 +2,7 @@
 import { type DbFile, openDbFile } from "@ovnha/dbfile";
 import { type ListedRow, listRows, refuseLostSnapshot } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
-import { isBucketAddress } from "../../offsite/address.ts";
+import { isBucketAddress } from "../../store/names.ts";
 import { fromDbFile } from "../../store/edge/file-error.ts";
 import { isFolder } from "../../store/edge/stored.ts";
 import { coverageHints, covers, entriesCovering } from "../coverage.ts";
