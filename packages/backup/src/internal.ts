@@ -33,3 +33,4 @@ export { Ledger } from "./offsite/edge/ledger.ts";
 export { readUploadLags, recordUploadError, type UploadLag } from "./offsite/edge/status.ts";
 export { StreamUploader } from "./offsite/edge/stream-uploader.ts";
 export { UPLOAD_STEP_MS } from "./offsite/edge/upload-loop.ts";
+export { hasStoredStreams } from "./offsite/edge/stored-streams.ts";

@@ -1,7 +1,7 @@
 /** `s3://` addresses on the command line and in the output. */
 import { posix } from "node:path";
-import { type Bucket, listBucket, openBucket } from "@ovnha/backup";
-import { BUCKET_COPIES, isBackupName, STREAM_DIRECTORY } from "@ovnha/backup/internal";
+import { type Bucket, openBucket } from "@ovnha/backup";
+import { BUCKET_COPIES, hasStoredStreams, isBackupName, STREAM_DIRECTORY } from "@ovnha/backup/internal";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** The remedy for an address without backups. S3 cannot tell a mistyped prefix from an empty one. */
@@ -17,10 +17,10 @@ export async function openAddress(address: string, { environment: env, signal }:
   if (posix.basename(directory) === STREAM_DIRECTORY && /^s3:\/\/[^/]/.test(posix.dirname(directory))) {
     // The site's own prefix may also end with this word, and the keys may not be allowed to read its parent.
     const bucket = openBucket(posix.dirname(directory), { env });
-    const listed = await listBucket(bucket, { signal }).catch((error: { code?: string }) => {
+    const isParent = await hasStoredStreams(bucket, signal).catch((error: { code?: string }) => {
       if (error.code !== "REFUSED") throw error;
     });
-    if (listed?.entries.some(({ kind }) => kind === "continuous")) return { bucket, name };
+    if (isParent === true) return { bucket, name };
   }
   return { bucket: openBucket(directory, { env }), name };
 }

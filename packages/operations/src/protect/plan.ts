@@ -278,7 +278,7 @@ function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes
   const backups = site.backups ?? BACKUPS;
   const directory = streamDirectoryIn(backups);
   const databases = observation.databases.map(({ database }) => database);
-  // The process reads the site file only once. With these settings in the unit, protect restarts it when they change.
+  // With these settings in the unit, protect restarts the process when they change. It reads its retention only once.
   const addresses = JSON.stringify(site.members.map((member) => member.addresses));
   const retention = site.retention === undefined ? "" : `# Retention: ${JSON.stringify(site.retention)}\n`;
   const isWorking = units.every((unit) => host.active.includes(unit));

@@ -52,6 +52,12 @@ export async function listStoredStreams(
   return [...streams.values()];
 }
 
+/** Returns whether a bucket has any continuous file. This usually takes one request. @throws BackupError */
+export async function hasStoredStreams(bucket: Bucket, signal: AbortSignal | undefined): Promise<boolean> {
+  for await (const { key } of bucket.list(streamKey(""), signal)) if (parseSegmentKey(key) !== undefined) return true;
+  return false;
+}
+
 /** Forgets superseded segments, and returns the number of the others. */
 function prune(streams: Iterable<StoredStream>): number {
   let count = 0;
