@@ -11,6 +11,7 @@ import {
   type Site,
   track,
 } from "@ovnha/cluster/core";
+import { forwarded } from "../../arguments.ts";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
 import { findRelays } from "../relays.ts";
@@ -25,7 +26,6 @@ import { type SurveyOptions, surveyHosts } from "./hosts.ts";
 import { globalRowIn, readNorthd } from "./northd.ts";
 import { type Places, placesOf } from "./places.ts";
 import { callServer } from "./servers.ts";
-import type { SearchedSite } from "./site-backups.ts";
 import { SiteFiles } from "./site-files.ts";
 
 export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "databases"> {
@@ -58,12 +58,10 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   // An error of the first observation must not leave this one unhandled.
   asked.catch(() => {});
   const files = new SiteFiles(places);
-  // `observe` warns about keys that a site does not have.
-  const { bucket: _bucket, configuredBackups: _configured, ...plainSite }: SearchedSite = site;
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
   const sample = (isWhole: boolean): Promise<Observation> =>
-    observe(plainSite, {
+    observe(forwarded(site), {
       databases: databasesOf(site),
       extras: isWhole ? ["storage", "memory", "version", "log", "disk"] : ["storage", "memory", "log"],
       previous,
