@@ -146,8 +146,10 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await using cluster = await startFilled(1);
     await using backup = startFollowing(cluster.remote, { logBytesMin: 0, keepBytes: 0 });
     for (const files of [2, 3]) {
-      const { state } = await expectCurrent(cluster, backup.into);
-      await write(cluster, 1, "x".repeat(state.snapshotBytes));
+      await expectCurrent(cluster, backup.into);
+      // While two files overlap, either can have the most recent data. The new one has the larger snapshot.
+      const snapshotSizes = (await listStreams(backup.into)).map(({ state }) => state.snapshotBytes);
+      await write(cluster, 1, "x".repeat(Math.max(...snapshotSizes)));
       await waitFor(() => backup.reasons().length === files, { what: "the next file" });
     }
     await expectCurrent(cluster, backup.into);
