@@ -46,6 +46,7 @@ export {
 export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
 export { signHolds } from "./reach/kubernetes/holds.ts";
 export { KEEPER_RIGHTS } from "./site/keeper.ts";
+export type { KubeOvnMasters, MasterNode } from "./site/masters.ts";
 export { parseSite } from "./site/parse.ts";
 export { withoutSecrets } from "./site/without-secrets.ts";
 export { connectionCause, isSameCause, urgentRemedy } from "./verdict/causes.ts";

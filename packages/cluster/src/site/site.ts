@@ -1,6 +1,7 @@
 /** A cluster as its operator describes it once, with every path and command of its distribution filled in. Plain data. */
 import type { Runner } from "@ovnha/runner";
 import { ClusterError } from "../error.ts";
+import type { KubeOvnMasters } from "./masters.ts";
 import type { KeeperLimits } from "./keeper.ts";
 import {
   type Command,
@@ -131,6 +132,8 @@ export interface RepairObstacles {
   readonly podRejection?: string | undefined;
   /** The fail-closed admission webhooks that match those pods. */
   readonly webhooks?: readonly string[] | undefined;
+  /** The labelled nodes and the address lists, which differ while a master is being replaced. */
+  readonly masters?: KubeOvnMasters | undefined;
 }
 
 /** What earlier plans have left in Kubernetes, and what obstructs a new plan. */
@@ -141,7 +144,7 @@ export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   readonly needsAllPods?: boolean | undefined;
   /** The controllers are kept away. */
   readonly isFrozen: boolean;
-  /** The members whose nodes may lack the label of Kube-OVN. Their start gives it back. */
+  /** The members whose nodes may lack the label that ovn-central requires. */
   readonly unlabelled: readonly string[];
   /** Gives the workload of the databases its replicas back. Empty if it has them. */
   readonly scaleUp: readonly Command[];

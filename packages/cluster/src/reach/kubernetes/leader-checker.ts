@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import type { UnsafeLeaderChecker } from "../../site/site.ts";
+import { addressesIn } from "./workloads.ts";
 
 /** Each affected version, and the first version of its branch without that check. */
 const FIXED_IN: Readonly<Record<string, string>> = {
@@ -29,19 +30,32 @@ const pod = z.object({
 });
 
 /**
- * Returns the strictest unsafe leader checker among pods or pod templates of ovn-central. Every pod counts, because a rollout may
+ * Returns the containers of clustered databases among pods or pod templates of ovn-central. Every pod counts, because a rollout may
  * be incomplete. Terminating pods are ignored: on a node that is off, they would block every repair even after an upgrade.
  */
-export function unsafeLeaderChecker(pods: readonly unknown[]): UnsafeLeaderChecker | undefined {
-  const containers = pods
+function databaseContainers(pods: readonly unknown[]): { readonly image: string; readonly servers: number }[] {
+  return pods
     .flatMap((each) => pod.safeParse(each).data ?? [])
     .filter(({ metadata }) => metadata?.deletionTimestamp === undefined)
-    .flatMap(({ spec }) => spec.containers);
-  const found = containers.flatMap(({ image = "", env = [] }): UnsafeLeaderChecker[] => {
+    .flatMap(({ spec }) => spec.containers)
+    .map(({ image = "", env = [] }) => ({
+      image,
+      servers: addressesIn(env.findLast(({ name }) => name === "NODE_IPS")?.value ?? "").length,
+    }))
+    .filter(({ servers }) => servers > 1);
+}
+
+/** Returns the strictest unsafe leader checker among pods or pod templates of ovn-central. */
+export function unsafeLeaderChecker(pods: readonly unknown[]): UnsafeLeaderChecker | undefined {
+  const found = databaseContainers(pods).flatMap(({ image, servers }): UnsafeLeaderChecker[] => {
     const version = `v${TAG.exec(image)?.[1] ?? ""}`;
     const fixedIn = FIXED_IN[version];
-    const addresses = env.findLast(({ name }) => name === "NODE_IPS")?.value?.match(/[^\s,]+/g) ?? [];
-    return fixedIn === undefined || addresses.length < 2 ? [] : [{ version, fixedIn, serversMin: addresses.length }];
+    return fixedIn === undefined ? [] : [{ version, fixedIn, serversMin: servers }];
   });
   return found.sort((a, b) => b.serversMin - a.serversMin)[0];
+}
+
+/** Returns an image of these pods or pod templates whose tag shows no version, such as `latest` or a digest alone. */
+export function unknownImage(pods: readonly unknown[]): string | undefined {
+  return databaseContainers(pods).find(({ image }) => !TAG.test(image))?.image;
 }

@@ -2,6 +2,7 @@
 import { hostOf } from "../../address.ts";
 import { ClusterError } from "../../error.ts";
 import { KUBE_OVN } from "../../site/layouts/kubernetes.ts";
+import type { KubeOvnMasters } from "../../site/masters.ts";
 import {
   baseName,
   type ClientReset,
@@ -18,6 +19,7 @@ import type { Site, SiteMember } from "../../site/site.ts";
 import { beforeJoin } from "./before-join.ts";
 import { filePodOf } from "./file-pod.ts";
 import { CentralHolds, FREEZE, freezeCommands, HOLD, thawCommands } from "./holds.ts";
+import { needsLabel, requiredValue } from "./master-nodes.ts";
 import { type Cluster, kubectl, selectorOf } from "./own-pods.ts";
 import { podNameOf } from "./volumes.ts";
 import type { Workload, Workloads } from "./workloads.ts";
@@ -73,7 +75,13 @@ interface Fitting {
 }
 
 /** @throws ClusterError `INVALID_CONFIG` if the site is that of another cluster. */
-export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: readonly PlacedPod[]): Site {
+export function liveSite(
+  site: Site,
+  at: Cluster,
+  workloads: Workloads,
+  pods: readonly PlacedPod[],
+  masters?: KubeOvnMasters,
+): Site {
   const { central, controller } = workloads;
   const addresses = workloads.addresses.map((address) => address.toLowerCase());
   const own = site.members.flatMap((member) => addressOf(member) ?? []);
@@ -84,7 +92,12 @@ export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: re
     );
   const written = site.members.map(({ name, tools }) => ({ name, pod: tools.kind === "pod" ? tools : undefined }));
   const isSet = central.kind === "StatefulSet";
-  const role = isSet ? undefined : central.nodeSelector[OWN_LABEL];
+  const role = isSet ? undefined : requiredValue(central, OWN_LABEL);
+  const hasPod = (member: SiteMember): boolean =>
+    pods.some(({ app, node }) => app !== FREEZE && node === nodeOf(member));
+  // A pod outlives its node's label, but would not come back after a stop.
+  const mayLackLabel = (member: SiteMember): boolean =>
+    !hasPod(member) || masters?.labelled?.some(({ name }) => name === nodeOf(member)) === false;
   const fitting: Fitting = {
     at,
     workloads,
@@ -96,7 +109,7 @@ export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: re
     profile: site.profile,
     usual: resolveSite({ profile: site.profile.name, values: site.profile.values, members: written }, site.source),
     label: (member) =>
-      role === undefined || pods.some(({ app, node }) => app !== FREEZE && node === nodeOf(member))
+      role === undefined || hasPod(member)
         ? []
         : [kubectl(at, "label", "node", nodeOf(member), `${OWN_LABEL}=${role}`, "--overwrite")],
   };
@@ -119,7 +132,8 @@ export function liveSite(site: Site, at: Cluster, workloads: Workloads, pods: re
       held: site.members.filter(isHeld).map(({ name }) => name),
       ...(isSet ? { needsAllPods: true } : {}),
       isFrozen: pods.some(({ app }) => app === FREEZE),
-      unlabelled: site.members.filter((member) => fitting.label(member).length > 0).map(({ name }) => name),
+      unlabelled: !isSet && needsLabel(central) ? site.members.filter(mayLackLabel).map(({ name }) => name) : [],
+      masters,
       scaleUp,
       scaleUpController,
     },

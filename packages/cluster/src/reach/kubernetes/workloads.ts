@@ -1,6 +1,7 @@
 /** What the workloads of Kube-OVN say about its databases. */
 import { z } from "zod";
 import { ClusterError } from "../../error.ts";
+import type { DatabaseClient } from "../../site/masters.ts";
 import type { DatabaseKey, Owner } from "../../site/profile.ts";
 import { firstAddressOf } from "./subnet.ts";
 
@@ -32,7 +33,7 @@ export interface Volume extends Passed {
   readonly secret?: (Passed & { readonly secretName: string }) | undefined;
 }
 
-interface Requirement {
+export interface Requirement {
   readonly key: string;
   readonly operator: string;
   readonly values?: readonly string[] | undefined;
@@ -90,6 +91,8 @@ export interface Workloads {
   readonly monitor?: Workload | undefined;
   /** `NODE_IPS`, in order: the first one creates a cluster. Empty if the one server is not clustered. */
   readonly addresses: readonly string[];
+  /** The workloads that have `OVN_DB_IPS`. Without it, a client connects through a Service. */
+  readonly clients?: readonly DatabaseClient[] | undefined;
   readonly ports: Readonly<Record<DatabaseKey, { readonly client: number; readonly raft: number }>>;
   /** The folder of the database files on the nodes. Undefined if they are on volumes. */
   readonly hostFolder?: string | undefined;
@@ -214,7 +217,8 @@ export function parseWorkloads(objects: readonly unknown[]): Workloads | undefin
     central,
     controller: controller && workloadOf(controller),
     monitor: monitor && workloadOf(monitor),
-    addresses: variableOf(main, "NODE_IPS").match(/[^\s,]+/g) ?? [],
+    addresses: addressesIn(variableOf(main, "NODE_IPS")),
+    clients: parsed.data.map(clientOf).filter(({ addresses }) => addresses.length > 0),
     ports: {
       nb: { client: port("NB_PORT", 6641), raft: port("NB_CLUSTER_PORT", 6643) },
       sb: { client: port("SB_PORT", 6642), raft: port("SB_CLUSTER_PORT", 6644) },
@@ -231,6 +235,15 @@ export function parseWorkloads(objects: readonly unknown[]): Workloads | undefin
 /** Returns the workloads among any objects. */
 export function workloadsAmong(objects: readonly unknown[]): Workload[] {
   return objects.flatMap((each) => item.safeParse(each).data ?? []).map(workloadOf);
+}
+
+/** Splits the value of `NODE_IPS` or `OVN_DB_IPS`. */
+export function addressesIn(value: string): string[] {
+  return value.match(/[^\s,]+/g) ?? [];
+}
+
+function clientOf(from: Item): DatabaseClient {
+  return { name: from.metadata.name, addresses: addressesIn(variableOf(mainOf(from), "OVN_DB_IPS").toLowerCase()) };
 }
 
 function workloadOf(from: Item): Workload {

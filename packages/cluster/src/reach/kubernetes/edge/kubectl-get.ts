@@ -34,3 +34,9 @@ export async function kubectlGet(
     );
   }
 }
+
+/** Returns undefined for a failure of kubectl, such as a missing permission, and throws any other error again. */
+export function skipUnreadable(error: unknown): undefined {
+  if (error instanceof RunnerError && error.code !== "CANCELED") return undefined;
+  throw error;
+}

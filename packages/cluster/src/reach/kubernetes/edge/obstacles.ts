@@ -1,5 +1,4 @@
 /** Reads what in a Kube-OVN cluster can obstruct a repair. Whatever this user cannot read is skipped. */
-import { RunnerError } from "@ovnha/runner";
 import { z } from "zod";
 import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
 import type { RepairObstacles, Site, UnsafeLeaderChecker } from "../../../site/site.ts";
@@ -8,7 +7,7 @@ import { unsafeLeaderChecker } from "../leader-checker.ts";
 import { clusterOf } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
 import { rejectionOf, TO_CREATE_PODS } from "./dry-run.ts";
-import { kubectlGet } from "./kubectl-get.ts";
+import { kubectlGet, skipUnreadable } from "./kubectl-get.ts";
 import { missingRights } from "./missing-rights.ts";
 import { readWorkloads } from "./read-workloads.ts";
 
@@ -76,9 +75,4 @@ async function readWebhooks(at: Cluster, signal: AbortSignal | undefined): Promi
   if (configurations.length === 0 || at.namespace === undefined) return [];
   const [namespace] = await kubectlGet(at, ["namespace", at.namespace], signal);
   return failClosedWebhooks(configurations, namespace);
-}
-
-function skipUnreadable(error: unknown): undefined {
-  if (error instanceof RunnerError && error.code !== "CANCELED") return undefined;
-  throw error;
 }

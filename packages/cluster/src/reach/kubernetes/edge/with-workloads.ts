@@ -15,6 +15,7 @@ import { hasFileJobs } from "./file-pod-runner.ts";
 import { kubectlGet } from "./kubectl-get.ts";
 import { missingRights } from "./missing-rights.ts";
 import { hostedSite, withFilesOfStoppedPods } from "./on-volumes.ts";
+import { readMasters } from "./read-masters.ts";
 import { readWorkloads } from "./read-workloads.ts";
 
 export interface WorkloadOptions {
@@ -82,7 +83,7 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
     onNote?.(
       `${workloads.controller.name} is scaled to 0. ovnha will scale it back up only if it has a record of scaling it down`,
     );
-  const live = liveSite(site, at, workloads, pods);
+  const live = liveSite(site, at, workloads, pods, await readMasters(at, workloads, listed, signal));
   let podRejection = await dryRun(live, hasFileJobs());
   // A quota may have room for the first pod only.
   if (podRejection === undefined && !(await startFilePods(live, signal))) podRejection = await dryRun(live);
