@@ -1,4 +1,5 @@
 /** What `recover` and `runbook` plan from. */
+import { isIPv4 } from "node:net";
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_NAMES, type DatabaseKey, databasesOf, type History } from "@ovnha/cluster/core";
 import type { Command } from "commander";
@@ -28,7 +29,7 @@ export interface Known {
 
 /** Checks the flags, and returns the options of a survey with what this machine remembers. */
 export async function knownOf(site: Site, flags: RecoveryFlags, terminal: Terminal): Promise<Known> {
-  for (const name of flags.stopped ?? []) if (!name.includes(":")) memberNamed(name, site);
+  for (const name of flags.stopped ?? []) if (!name.includes(":") && !isIPv4(name)) memberNamed(name, site);
   const wanted = flags.db?.map((name) => databaseNamed(name, site));
   const databases = databasesOf(site).filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
   if (databases.length === 0)

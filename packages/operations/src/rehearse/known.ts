@@ -16,6 +16,7 @@ import {
 } from "@ovnha/cluster/core";
 import type { LoadedFile, LoadedMember } from "@ovnha/simulator/core";
 import { isStopped } from "../survey/conditions.ts";
+import { isDeclaredStopped } from "../survey/stopped.ts";
 import type { Plan } from "../plan/plan.ts";
 import { keyOfDatabase, memberOf } from "../plan/site.ts";
 import { alignLogs, fileOfFacts, fileOfStatus, newestFirst, REFUSED } from "./files.ts";
@@ -102,7 +103,7 @@ export function knownOf(
     .map((member) => asOthersSee(member, views))
     .map((member) =>
       // The operator's word counts only where no observation contradicts it.
-      member.process === "stopped" && stopped.some((word) => word === member.name || word === member.address)
+      member.process === "stopped" && (stopped.includes(member.name) || isDeclaredStopped(stopped, member.address))
         ? { ...member, isGivenUp: true, mayRun: false }
         : member,
     );

@@ -41,6 +41,19 @@ export function lists(listed: readonly Listed[], address: string | undefined): b
 }
 
 /**
+ * Returns whether the servers are pods of one Kubernetes workload. None of them can then be in the site by mistake, even at an
+ * address that the cluster has never listed.
+ */
+export function isOneWorkload(servers: readonly Server[]): boolean {
+  const workloads = servers.map(({ member: { tools } }) =>
+    tools.kind === "pod" && tools.selector !== undefined && tools.pod === undefined
+      ? JSON.stringify([tools.kubeconfig, tools.context, tools.namespace, tools.selector])
+      : undefined,
+  );
+  return workloads.every((workload) => workload !== undefined && workload === workloads[0]);
+}
+
+/**
  * - `foreign`: it has nothing to do with the operator's cluster, or has members outside of the site. It is never changed.
  * - `empty`: a wiped member created it, and no client has stored anything.
  * - `ended`: too few of its files are left for a majority, as after a rebuild.
@@ -59,7 +72,7 @@ export function judgeOther(
   const addresses = [...own, ...own.flatMap(({ listed }) => listed)].map(({ address }) => address);
   const isInSite = (address: string | undefined): boolean =>
     servers.some((server) => isSameAddress(server.address, address));
-  const isRelated = ours.length === 0 || addresses.some((address) => lists(ours, address));
+  const isRelated = ours.length === 0 || isOneWorkload(servers) || addresses.some((address) => lists(ours, address));
   if (!isRelated || !addresses.every(isInSite)) return "foreign";
   if (rows[clusterId] === 0) return "empty";
   const unread = servers.filter((server) => server.disk === undefined && server.clusterId === undefined);

@@ -2,7 +2,7 @@
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import { unfinishedRecords } from "../plan/record.ts";
-import { clustersOf, likeliestCluster } from "./clusters.ts";
+import { clustersOf, isOneWorkload, likeliestCluster } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";
 import type { Lineage } from "./lineage.ts";
 import { isSameAddress, type Server } from "./server.ts";
@@ -199,7 +199,7 @@ function familyRows(id: string, { key, lineage, evidence }: Candidates): number 
   return counts.findLast((count) => count !== undefined);
 }
 
-/** Whether every server of the cluster `id` is at an address that the cluster `real` had. */
+/** Whether every server of the cluster `id` is at an address that the cluster `real` had, or in the same workload as one. */
 function hasTakenPlaces(id: string, real: string, { key, servers, lineage, evidence }: Candidates): boolean {
   const database = DATABASE_NAMES[key];
   const family = lineage.generations(real);
@@ -210,7 +210,7 @@ function hasTakenPlaces(id: string, real: string, { key, servers, lineage, evide
   ];
   // A backup without a copy of the site file belongs to this site only if this machine has seen its cluster here.
   if (places.length === 0) return remembered !== undefined && family.includes(remembered);
-  return servers
-    .filter(({ clusterId }) => clusterId === id)
-    .every(({ address }) => places.some((place) => isSameAddress(place, address)));
+  const isInPlace = ({ address }: Server): boolean => places.some((place) => isSameAddress(place, address));
+  if (isOneWorkload(servers)) return servers.some(isInPlace);
+  return servers.filter(({ clusterId }) => clusterId === id).every(isInPlace);
 }

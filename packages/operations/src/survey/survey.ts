@@ -72,7 +72,7 @@ export type Evidence = JudgeOptions &
     readonly hosts?: (Pick<RestoreFacts, "members" | "records"> & Partial<Pick<RestoreFacts, "sources">>) | undefined;
     /** Members that are meant to join, and so are never taken for stopped relays. */
     readonly joining?: readonly string[] | undefined;
-    /** Members, or Raft addresses, whose servers cannot be reached and of which the operator knows that they stay stopped. */
+    /** Members, Raft addresses or IP addresses whose servers cannot be reached, and which the operator knows to stay stopped. */
     readonly stopped?: readonly string[] | undefined;
     /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */
     readonly accept?: readonly PlanCode[] | undefined;

@@ -1,5 +1,5 @@
 /** The way out while a majority of the listed servers runs or can be started: the cluster keeps its id. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { hostOf, majorityOf } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { commandText } from "../../plan/text.ts";
 import { connectionRemedy, hasFailed } from "./member-repair.ts";
@@ -8,6 +8,8 @@ import { isRiskyToGrow, releaseConflict } from "./new-voter.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { isLeaving, isListedAs, isWhole, type Listed, namesOf, newestFirst, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, isListed, type Situation, strangersOf, voterOf } from "../../survey/situation.ts";
+import { isOneWorkload } from "../../survey/clusters.ts";
+import { isDeclaredStopped } from "../../survey/stopped.ts";
 import type { Renewal, Decision } from "../../steps/decision.ts";
 
 /** Whether the server runs and counts for the majority, even if it could not start again. */
@@ -145,7 +147,7 @@ function ghostsOf(
     .flatMap(({ server }) => idsAt(situation, server).filter((line) => !isListedAs(server, line)));
   const isSilent = (line: Listed): boolean => !isHeard(situation, line);
   const strangers = strangersOf(situation).filter(isSilent);
-  const isConfirmed = ({ address }: Listed): boolean => situation.options.stopped?.includes(address) === true;
+  const isConfirmed = ({ address }: Listed): boolean => isDeclaredStopped(situation.options.stopped, address);
   const all = [...new Set([...replaced.filter(isSilent), ...strangers.filter(isConfirmed)])];
   const partial = all
     .filter((line) => !isWhole(line))
@@ -158,11 +160,23 @@ function ghostsOf(
     );
   return {
     ghosts: all.filter(isWhole),
-    unconfirmed: [...strangers.filter((line) => !isConfirmed(line)).map(askAboutStranger), ...partial],
+    unconfirmed: [
+      ...strangers.filter((line) => !isConfirmed(line)).map((line) => askAboutStranger(situation, line)),
+      ...partial,
+    ],
   };
 }
 
-export function askAboutStranger({ id, address }: Listed): PlanFinding {
+export function askAboutStranger({ servers }: Situation, { id, address }: Listed): PlanFinding {
+  if (isOneWorkload(servers)) {
+    const host = hostOf(address) ?? address;
+    return {
+      code: "ADDRESS",
+      text: `the Raft configuration still lists a server at ${host}, which is no longer a member of the site`,
+      remedy: `that node may have the newest data. Add --stopped ${host} only if it is powered off or deleted, and will not return`,
+      flags: ["--stopped", host],
+    };
+  }
   return {
     code: "ADDRESS",
     text:

@@ -2,9 +2,10 @@
 import { arrivalsOf, type Finding, folderOf, majorityOf } from "@ovnha/cluster/core";
 import { findContradiction } from "./contradictions.ts";
 import { repairOfOutsider } from "./other-clusters.ts";
+import { isDeclaredStopped } from "../../survey/stopped.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import { ROOM_BYTES } from "../../steps/disk-needs.ts";
-import { lists } from "../../survey/clusters.ts";
+import { isOneWorkload, lists } from "../../survey/clusters.ts";
 import { isListedAs, isSameAddress, namesOf, type Server } from "../../survey/server.ts";
 import {
   hasFinding,
@@ -168,10 +169,12 @@ function asksReturning(situation: Situation, { view }: Server): boolean {
 function renewWithoutData(situation: Situation, server: Server, problem: string): MemberRepair {
   // The recovery removes an id that the operator has given up before any member joins.
   const strangers = strangersOf(situation)
-    .filter((line) => isHeard(situation, line) || situation.options.stopped?.includes(line.address) !== true)
+    .filter((line) => isHeard(situation, line) || !isDeclaredStopped(situation.options.stopped, line.address))
     .map(({ address }) => address);
   if (server.address !== undefined && (strangers.length === 0 || lists(situation.listed, server.address)))
     return { server, kind: "renew", problem };
+  if (strangers.length > 0 && isOneWorkload(situation.servers))
+    return ask(server, problem, "ADDRESS", "it joins the cluster once the servers of former members have been removed");
   const hint = strangers.length === 0 ? "" : `. The Raft configuration lists ${[...new Set(strangers)].join(", ")}`;
   const detail = `${problem}, and the site file gives this member no Raft address that the cluster knows`;
   return ask(

@@ -16,6 +16,7 @@ import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
+import { isDeclaredStopped } from "../../survey/stopped.ts";
 import type { UnreadFile } from "../../survey/survey.ts";
 import { unknownServerIds } from "../../survey/unknown-servers.ts";
 import type { Decision } from "../../steps/decision.ts";
@@ -27,7 +28,8 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
   const isSpare = (server: Server): boolean =>
     server.state === "stopped" && server !== source && server.committed <= lastIndex;
   const isAway = ({ server }: MemberRepair): boolean =>
-    stopped.includes(server.name) && (isSpare(server) || mayBeStopped(situation, server));
+    (stopped.includes(server.name) || isDeclaredStopped(stopped, server.address)) &&
+    (isSpare(server) || mayBeStopped(situation, server));
   const isForeign = ({ question }: MemberRepair): boolean => question?.code === "NOT_THE_MEMBER";
   const present = given.filter((repair) => !isAway(repair) && !isForeign(repair));
   const repairs = present.map((repair) => guardNewerFile(situation, mustBeKnown(situation, repair), lastIndex));
@@ -37,7 +39,9 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
   const open = [
     ...(needed.length === 0 || options.accept?.includes("NEWER_FILE") === true ? [] : [askAboutUnread(needed)]),
     ...repairs.flatMap(({ question }) => question ?? []),
-    ...strangers.filter((line) => !stopped.includes(line.address) || isHeard(situation, line)).map(askAboutStranger),
+    ...strangers
+      .filter((line) => !isDeclaredStopped(stopped, line.address) || isHeard(situation, line))
+      .map((line) => askAboutStranger(situation, line)),
   ];
   const foreign = given.filter(isForeign);
   const aboutForeign = foreign.flatMap(({ question }) => question ?? []);
