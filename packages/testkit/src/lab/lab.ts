@@ -31,7 +31,8 @@ export const NETWORK = "10.77.0";
 export const SITE = "home";
 
 export class Lab implements AsyncDisposable {
-  readonly members: readonly Host[];
+  /** A trial that replaces a master changes this list. */
+  readonly members: Host[];
   /** Runs ovn-controller, the guest that pings, and the writer. It has no sshd, so ovnha cannot reset the controller. */
   readonly chassis: Host;
   /** Has the guest at the other end of the tunnel. */
@@ -136,11 +137,11 @@ export class Lab implements AsyncDisposable {
       });
   }
 
-  /** Gives the members, ovn-northd, the controllers and the writer the members' present addresses, as configuration management would. */
-  async configure(): Promise<void> {
-    for (const host of this.members) writeStartOptions(host, this.members);
+  /** Gives the members, ovn-northd, the controllers and the writer the addresses of these hosts, as configuration management would. */
+  async configure(members: readonly Host[] = this.members): Promise<void> {
+    for (const host of members) writeStartOptions(host, members);
     const settings = {
-      addresses: this.members.map(({ networkName }) => networkName),
+      addresses: members.map(({ networkName }) => networkName),
       marker: markerOf(SITE, "nb").name,
       tls: this.#hasTls ? TLS_FILES : undefined,
     };
@@ -148,7 +149,7 @@ export class Lab implements AsyncDisposable {
     writeFileSync(`${path}.new`, JSON.stringify(settings));
     renameSync(`${path}.new`, path);
     for (const host of this.hypervisors.filter(({ isOn }) => isOn))
-      await host.run("ovs-vsctl", "set", "open", ".", `external_ids:ovn-remote="${remotesOf(this.members, "sb")}"`);
+      await host.run("ovs-vsctl", "set", "open", ".", `external_ids:ovn-remote="${remotesOf(members, "sb")}"`);
   }
 
   /** Returns a new host with sshd and an empty disk. It is on, and is not in any site file. */

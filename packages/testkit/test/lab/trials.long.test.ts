@@ -16,11 +16,12 @@ import { realS3 } from "../../src/s3.ts";
 
 const words = process.env["OVNHA_TRIALS"]?.split(",") ?? Object.keys(TRIALS);
 const named = words.filter((word) => word !== "any");
-const others = Object.keys(TRIALS).filter((name) => !named.includes(name));
+const others = Object.keys(TRIALS).filter((name) => !named.includes(name) && !TRIALS[name]?.isSlow);
+const timeoutOf = (name: string) => (TRIALS[name]?.isSlow ? 1_200_000 : 600_000);
 
 describe.skipIf(!canLab()).concurrent("trial", () => {
   for (const name of [...named, ...sampleOf(others, words.length - named.length, revision())])
-    test.skipIf(TRIALS[name]?.needsS3 && realS3() === "skip")(name, async () => {
+    test.skipIf(TRIALS[name]?.needsS3 && realS3() === "skip")(name, { timeout: timeoutOf(name) }, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab({ hasTls: trial.hasTls });
       const { worse, short } = await runTrial(lab, trial);

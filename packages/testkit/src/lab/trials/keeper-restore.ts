@@ -4,14 +4,15 @@ import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "../../wait-for.ts";
 import { type Lab, pauseMs } from "../lab.ts";
+import type { Operator } from "../operator.ts";
 import { recordsBelow } from "../oracle/evidence.ts";
-import { DATABASES, KEYS } from "../server.ts";
+import { DATABASES, KEYS, type Key, type Server } from "../server.ts";
 import { SHORT_EVIDENCE_S } from "./running-keeper.ts";
 import type { Trial } from "./trial.ts";
 
 const PATIENCE_MS = 360_000;
 
-type BeforeCut = { readonly writes: readonly string[]; readonly clusterIds: readonly string[] };
+export type BeforeCut = { readonly writes: readonly string[]; readonly clusterIds: readonly string[] };
 const beforeCuts = new WeakMap<Lab, BeforeCut>();
 
 export const KEEPER_RESTORE: Trial = {
@@ -20,53 +21,65 @@ export const KEEPER_RESTORE: Trial = {
   async damage(lab) {
     lab.operator.siteText += `keeper: { may: [contain, rebuild, restore], evidenceSeconds: ${SHORT_EVIDENCE_S} }\n`;
     await lab.operator.must("protect", "--continuous", "--yes");
-    const clusterIds = await runningClusters(lab);
-    await lab.moreWrites(5);
-    await Promise.all(lab.members.map((host) => host.powerOff()));
-    // The writer pauses for a second after each write, so only the last one can be from the final second.
-    beforeCuts.set(lab, { writes: lab.acknowledged().slice(0, -1), clusterIds });
-    await Promise.all(lab.members.map((host) => host.wipe()));
-    // With their saved identities, the disk guards would prevent the empty cluster that the backup must refuse.
-    for (const host of lab.members) rmSync(host.path("var/lib/ovnha"), { recursive: true });
-    await Promise.all(lab.members.map((host) => host.boot()));
-    lab.note("all members are wiped, and have started OVN");
+    beforeCuts.set(lab, await wipeAllMembers(lab));
   },
-  async act(lab) {
-    const { writes, clusterIds } = beforeCuts.get(lab) as BeforeCut;
-    const isIdle = async (): Promise<boolean> =>
-      /done: .*restore the continuous backup.* idle/s.test(await journal(lab));
-    try {
-      await waitFor(isIdle, { what: "the keeper to restore", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
-    } finally {
-      lab.note(await journal(lab));
-    }
-    assert.match(
-      await journal(lab),
-      /refusing to back up cluster/,
-      "the continuous backup never met the empty cluster",
-    );
-
-    const select = { op: "select", table: "Address_Set", where: [], columns: ["name"] };
-    const [rows = []] = await lab.server("m1", "nb").transact([select]);
-    const missing = writes.filter((name) => !rows.some((row) => row["name"] === name));
-    assert.deepEqual(missing, [], `${missing.length} writes from before the last second are lost`);
-    lab.note(`all ${writes.length} writes from before the last second are back`);
-    await expectBackupFollows(lab, [...clusterIds, ...(await runningClusters(lab))]);
-  },
+  act: (lab) => expectRestore(lab, lab.operator, beforeCuts.get(lab) as BeforeCut),
 };
 
-function journal({ operator }: Lab): Promise<string> {
+/** Cuts the members' power during writes, and boots them with empty disks. */
+export async function wipeAllMembers(lab: Lab): Promise<BeforeCut> {
+  const clusterIds = await runningClusters(lab);
+  await lab.moreWrites(5);
+  await Promise.all(lab.members.map((host) => host.powerOff()));
+  // The writer pauses for a second after each write, so only the last one can be from the final second.
+  const writes = lab.acknowledged().slice(0, -1);
+  await Promise.all(lab.members.map((host) => host.wipe()));
+  // With their saved identities, the disk guards would prevent the empty cluster that the backup must refuse.
+  for (const host of lab.members) rmSync(host.path("var/lib/ovnha"), { recursive: true });
+  await Promise.all(lab.members.map((host) => host.boot()));
+  lab.note("all members are wiped, and have started OVN");
+  return { writes, clusterIds };
+}
+
+/** Waits until the keeper on this operator's host has restored the site, and verifies the writes and the continuous backup. */
+export async function expectRestore(lab: Lab, operator: Operator, { writes, clusterIds }: BeforeCut): Promise<void> {
+  const isIdle = async (): Promise<boolean> =>
+    /done: .*restore the continuous backup.* idle/s.test(await journal(operator));
+  try {
+    await waitFor(isIdle, { what: "the keeper to restore", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
+  } finally {
+    lab.note(await journal(operator));
+  }
+  assert.match(
+    await journal(operator),
+    /refusing to back up cluster/,
+    "the continuous backup never met the empty cluster",
+  );
+
+  const select = { op: "select", table: "Address_Set", where: [], columns: ["name"] };
+  const [rows = []] = await firstServer(lab, "nb").transact([select]);
+  const missing = writes.filter((name) => !rows.some((row) => row["name"] === name));
+  assert.deepEqual(missing, [], `${missing.length} writes from before the last second are lost`);
+  lab.note(`all ${writes.length} writes from before the last second are back`);
+  await expectBackupFollows(lab, operator, [...clusterIds, ...(await runningClusters(lab))]);
+}
+
+function firstServer(lab: Lab, key: Key): Server {
+  return lab.servers(key)[0] as Server;
+}
+
+export function journal(operator: Operator): Promise<string> {
   return operator.host.run("journalctl", "-b", "-o", "cat", "-u", "ovnha-keep", "-u", "ovnha-continuous-backup");
 }
 
 function runningClusters(lab: Lab): Promise<string[]> {
-  const servers = KEYS.map((key) => lab.server("m1", key));
+  const servers = KEYS.map((key) => firstServer(lab, key));
   return Promise.all(servers.map(async (server) => (await server.control("cluster/cid", server.database)).trim()));
 }
 
 /** Verifies that a new write reaches the continuous backup, and that its files are of exactly these clusters. */
-async function expectBackupFollows(lab: Lab, clusterIds: readonly string[]): Promise<void> {
-  const directory = join(lab.operator.host.path("backups"), "continuous");
+async function expectBackupFollows(lab: Lab, operator: Operator, clusterIds: readonly string[]): Promise<void> {
+  const directory = join(operator.host.path("backups"), "continuous");
   const followed = (): string[] =>
     readdirSync(directory)
       .filter((name) => name.endsWith(".stream.json"))

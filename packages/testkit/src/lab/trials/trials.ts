@@ -17,6 +17,7 @@ import { KEEPER_RESCUE } from "./keeper-rescue.ts";
 import { KEEPER_RESTORE } from "./keeper-restore.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
+import { REPLACE_MASTERS } from "./replace-masters.ts";
 import { OFFSITE } from "./offsite.ts";
 import { OUTDATED_NORTHD } from "./outdated-northd.ts";
 import { STANDALONE_TO_CLUSTER } from "./standalone.ts";
@@ -76,6 +77,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KEEPER_NORTHD_TRIALS,
   "keeper-rescues": KEEPER_RESCUE,
   "keeper-restores": KEEPER_RESTORE,
+  "replace-masters": REPLACE_MASTERS,
   offsite: OFFSITE,
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
