@@ -63,7 +63,6 @@ function statefulSet({ spec }: Item, nodes: readonly Node[]): Manifest {
         ...spec?.template,
         spec: {
           ...pod,
-          nodeSelector: { "kubernetes.io/os": "linux" },
           hostAliases: nodes.map(({ address }, index) => ({ ip: address, hostnames: [hostedName(index)] })),
           initContainers: pod?.initContainers?.map((each) => ({ ...fit(each), securityContext: ONLY_CHOWN })),
           containers: pod?.containers.map(fit),

@@ -36,8 +36,8 @@ const PATIENCE_MS = 420_000;
 
 export class KubernetesLab implements AsyncDisposable {
   readonly settings: Settings;
-  /** master1 to master3, in the order of NODE_IPS. */
-  readonly nodes: readonly Machine[];
+  /** Sorted by name, like NODE_IPS. A new lab has master1 to master3. */
+  nodes: readonly Machine[];
   readonly operator: Operator;
   readonly colleague: Operator;
   readonly api: Api;
@@ -45,6 +45,7 @@ export class KubernetesLab implements AsyncDisposable {
   hostFolder: string;
   readonly #hub: Hub;
   readonly #options: KubernetesOptions;
+  readonly #removed: Machine[] = [];
   readonly #lines: string[] = [];
   readonly #startMs = performance.now();
   #bucket: S3Server | undefined;
@@ -78,8 +79,29 @@ export class KubernetesLab implements AsyncDisposable {
 
   node(name: string): Machine {
     const found = this.nodes.find((node) => node.name === name);
-    if (found === undefined) throw new Error(`the lab has no node ${name}; it has master1 to master3`);
-    return found;
+    if (found !== undefined) return found;
+    throw new Error(`the lab has no node ${name}; it has ${this.nodes.map((node) => node.name).join(", ")}`);
+  }
+
+  /** Boots a node with a new address, empty disks and all images. Returns once it has registered, without any role label. */
+  async addNode(name: string): Promise<Machine> {
+    if (!/^master\d$/.test(name) || [...this.nodes, ...this.#removed].some((node) => node.name === name))
+      throw new Error(`cannot add the node ${name}; choose an unused name from master0 to master9`);
+    const node = new Machine(this.#hub, "node", name, Number(name.at(-1)));
+    await node.powerOn();
+    this.nodes = [...this.nodes, node].sort((a, b) => a.name.localeCompare(b.name));
+    await this.until(`${name} to register`, () => this.api.get(`/api/v1/nodes/${name}`));
+    this.note(`${name} has booted, with the address ${node.address}`);
+    return node;
+  }
+
+  /** Cuts a node's power for good. Its Node object stays until someone deletes it. */
+  async removeNode(name: string): Promise<void> {
+    const node = this.node(name);
+    await node.powerOff();
+    this.nodes = this.nodes.filter((each) => each !== node);
+    this.#removed.push(node);
+    this.note(`${name} is gone`);
   }
 
   /** Runs kubectl in kube-system, and returns its output. The operators' count does not include it. */
@@ -140,7 +162,7 @@ export class KubernetesLab implements AsyncDisposable {
 
   /** Returns the names of the controller's ports that were acknowledged: by a cluster with the site's content, or by another. */
   acknowledged(by: "site" | "other" = "site"): string[] {
-    return this.nodes
+    return [...this.#removed, ...this.nodes]
       .flatMap((node) => textOf(node.path("var/log/kube-ovn/writes")).split("\n"))
       .flatMap((line) => (line.endsWith(` ${by}`) ? line.split(" ", 1) : []));
   }
@@ -166,7 +188,7 @@ export class KubernetesLab implements AsyncDisposable {
     const copy = (from: string, to: string): void => {
       if (existsSync(from)) cpSync(from, join(folder, to), { recursive: true, verbatimSymlinks: true });
     };
-    for (const node of this.nodes)
+    for (const node of [...this.#removed, ...this.nodes])
       for (const part of ["var/log", this.hostFolder]) copy(node.path(part), join(node.name, part));
     for (const { machine } of [this.operator, this.colleague]) copy(machine.path("home"), machine.name);
     copy(`${this.folder}/log`, "log");
@@ -226,7 +248,7 @@ export class KubernetesLab implements AsyncDisposable {
 
   async #objects(): Promise<Manifest[]> {
     const addresses = this.nodes.map(({ address }) => address);
-    const objects = kubeOvn(this.settings, addresses);
+    const objects = kubeOvn(this.settings, { list: addresses.join(","), count: addresses.length });
     if (this.settings.hasTls) {
       const read = (name: string): string => readFileSync(`${this.folder}/pki/${name}`, "base64");
       const data = { cacert: read("ovn-ca.crt"), cert: read("ovn.crt"), key: read("ovn.key") };

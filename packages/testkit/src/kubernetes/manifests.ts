@@ -1,8 +1,8 @@
-/** The objects of an imitation of Kube-OVN. They show kubectl the names and facts that its chart has in v1.14. */
+/** The objects of an imitation of Kube-OVN. They have the names and the scheduling rules of its chart. */
 import { type Item, NAMESPACE, type Words } from "./api.ts";
 import type { Settings } from "./variants.ts";
 
-export const IMAGE = "lab.invalid/kubeovn/kube-ovn:imitation";
+export const IMAGE = "lab.invalid/kubeovn/kube-ovn:v1.14.0";
 export const CNI_FOLDER = "/etc/cni/net.d";
 const USER = 65534;
 
@@ -50,13 +50,17 @@ export function rights(account: string, rules: readonly Fields[]): Manifest[] {
   ];
 }
 
+/** The masters' addresses, separated by commas, and their number. In a chart, both are template expressions. */
+type Masters = { readonly list: string; readonly count: number | string };
+
 type Workload = {
   readonly name: string;
   /** Default: the name. */
   readonly app?: string;
   readonly account: string;
   /** Without it, the workload is a DaemonSet. */
-  readonly deployment?: { readonly replicas: number; readonly rollingUpdate: Fields };
+  readonly deployment?: { readonly replicas: Masters["count"]; readonly rollingUpdate: Fields };
+  readonly isOnMasters?: boolean;
   readonly mounts?: readonly Mount[];
   /** An init container of root gives these to the user of the pod. */
   readonly owned?: readonly Mount[];
@@ -65,10 +69,24 @@ type Workload = {
   readonly pod?: Fields;
 };
 
-function workload({ hasTls }: Settings, each: Workload): Manifest {
+/** Returns where a workload's pods may run. The chart selects masters by affinity, and other installers by a node selector. */
+function placement({ masterLabel: [key, value], hasOperator, isHosted }: Settings, each: Workload): Fields {
+  const nodeSelector = { "kubernetes.io/os": "linux" };
+  if (each.deployment === undefined) return { nodeSelector };
+  const apart = [{ labelSelector: { matchLabels: { app: each.name } }, topologyKey: "kubernetes.io/hostname" }];
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: apart } };
+  if (!each.isOnMasters || isHosted) return { nodeSelector, affinity };
+  if (hasOperator) return { nodeSelector: { ...nodeSelector, [key]: value }, affinity };
+  const isMaster = value === "" ? { key, operator: "Exists" } : { key, operator: "In", values: [value] };
+  const nodeSelectorTerms = [{ matchExpressions: [isMaster] }];
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+  return { nodeSelector, affinity: { ...affinity, nodeAffinity } };
+}
+
+function workload(settings: Settings, each: Workload): Manifest {
+  const { hasTls } = settings;
   const { name, app = name, deployment, mounts = [], owned = [] } = each;
   const image = { image: IMAGE, imagePullPolicy: "IfNotPresent" };
-  const apart = [{ labelSelector: { matchLabels: { app } }, topologyKey: "kubernetes.io/hostname" }];
   const init = {
     name: "hostpath-init",
     ...image,
@@ -89,11 +107,10 @@ function workload({ hasTls }: Settings, each: Workload): Manifest {
   };
   const spec = {
     tolerations: deployment ? tolerating("NoSchedule") : tolerating("NoSchedule", "NoExecute"),
-    ...(deployment && { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: apart } } }),
+    ...placement(settings, each),
     priorityClassName: deployment ? "system-cluster-critical" : "system-node-critical",
     serviceAccountName: each.account,
     hostNetwork: true,
-    nodeSelector: { "kubernetes.io/os": "linux" },
     ...(owned.length > 0 && { initContainers: [init] }),
     containers: [container],
     volumes: [...owned, ...mounts].map(([name, , source]) => ({ name, ...source })),
@@ -111,14 +128,12 @@ function workload({ hasTls }: Settings, each: Workload): Manifest {
   });
 }
 
-function workloads(settings: Settings, addresses: readonly string[]): Workload[] {
-  const { masterLabel, hostFolder, cniPriority, joinNetwork, hasOperator } = settings;
-  const onMasters = { "kubernetes.io/os": "linux", [masterLabel[0]]: masterLabel[1] };
+function workloads(settings: Settings, { list, count }: Masters): Workload[] {
+  const { hostFolder, cniPriority, joinNetwork, hasOperator } = settings;
   const files = onHost("host-config-ovn", "/etc/ovn", hostFolder);
   const cni = onHost("cni-conf", CNI_FOLDER, CNI_FOLDER);
   const probe = { exec: { command: ["bash", "/kube-ovn/ovn-healthcheck.sh"] }, periodSeconds: 15, timeoutSeconds: 45 };
   const secondary = hasOperator ? ["--non-primary-cni-mode=true"] : [];
-  const list = addresses.join(",");
   const installCni = {
     name: "install-cni",
     image: IMAGE,
@@ -135,7 +150,8 @@ function workloads(settings: Settings, addresses: readonly string[]): Workload[]
     {
       name: "ovn-central",
       account: "ovn-ovs",
-      deployment: { replicas: addresses.length, rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
+      isOnMasters: true,
+      deployment: { replicas: count, rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
       owned: [RUN_OVN, files, LOG_OVN],
       mounts: [TLS],
       env: {
@@ -145,12 +161,12 @@ function workloads(settings: Settings, addresses: readonly string[]): Workload[]
         ...(settings.deletesFiles && { LAB_DELETES_FILES: "true" }),
       },
       container: {
-        ...(settings.deletesFiles && { image: IMAGE.replace(":imitation", ":v1.15.10") }),
+        ...(settings.deletesFiles && { image: IMAGE.replace(":v1.14.0", ":v1.15.10") }),
         command: ["bash", "/kube-ovn/start-db.sh"],
         readinessProbe: probe,
         livenessProbe: { ...probe, initialDelaySeconds: 30, failureThreshold: 5 },
       },
-      pod: { tolerations: tolerating("NoSchedule", "NoExecute"), nodeSelector: onMasters },
+      pod: { tolerations: tolerating("NoSchedule", "NoExecute") },
     },
     {
       name: "kube-ovn-controller",
@@ -177,11 +193,11 @@ function workloads(settings: Settings, addresses: readonly string[]): Workload[]
     {
       name: "kube-ovn-monitor",
       account: "kube-ovn-app",
+      isOnMasters: true,
       deployment: { replicas: 1, rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } },
       owned: [LOG],
       mounts: [RUN_OVN, files, TLS],
       container: { command: ["/kube-ovn/start-ovn-monitor.sh"] },
-      pod: { nodeSelector: onMasters },
     },
     {
       name: "ovs-ovn",
@@ -235,8 +251,7 @@ function workloads(settings: Settings, addresses: readonly string[]): Workload[]
   ];
 }
 
-/** `addresses` are those of the masters, in the order of NODE_IPS. */
-export function kubeOvn(settings: Settings, addresses: readonly string[]): Manifest[] {
+export function kubeOvn(settings: Settings, masters: Masters): Manifest[] {
   const ports = { nb: 6641, sb: 6642, northd: 6643 };
   return [
     ...rights("ovn-ovs", [{ apiGroups: [""], resources: ["pods"], verbs: ["get", "patch"] }]),
@@ -249,6 +264,6 @@ export function kubeOvn(settings: Settings, addresses: readonly string[]): Manif
         },
       }),
     ),
-    ...workloads(settings, addresses).map((each) => workload(settings, each)),
+    ...workloads(settings, masters).map((each) => workload(settings, each)),
   ];
 }

@@ -19,15 +19,19 @@ function about(what: string, all: readonly string[]): string[] {
   return all.length === 0 ? [] : [`${what}: ${all.slice(0, SHOWN).join("; ")}${more}`];
 }
 
-/** The controller adds ports to one switch all the time. The ports themselves are compared. */
+/** The controller adds ports to this switch all the time. The ports themselves are compared. */
+const POD_SWITCH = /^Logical_Switch .*"ovn-default"/;
+/** A node that is added later binds its port. */
+const UNBOUND_NODE_PORT = /^Port_Binding .*"node-master.*\["set",\[\]\]\]$/;
+
 async function stableRowsOn(server: PodServer): Promise<string[]> {
-  return (await rowsOn(server)).filter((row) => !/^Logical_Switch .*"ovn-default"/.test(row));
+  return (await rowsOn(server)).filter((row) => !POD_SWITCH.test(row) && !UNBOUND_NODE_PORT.test(row));
 }
 
 export class Oracle {
   readonly #lab: KubernetesLab;
   readonly #rows: Readonly<Record<Key, readonly string[]>>;
-  readonly #shape: readonly string[];
+  #shape: readonly string[];
   /** Every node has the same kinds of flows. */
   readonly #flows: readonly string[];
   readonly #forgiven = new Set<string>();
@@ -52,6 +56,12 @@ export class Oracle {
     const folders = [...nodes.map((node) => node.path(hostFolder)), operator.machine.path("home")];
     const stored = folders.flatMap((each) => recordsBelow(each, DATABASES.nb.name).match(/pod-[\w-]+\.default/g) ?? []);
     this.forgive(without(acknowledged, stored));
+    this.#agents = this.#runningAgents();
+  }
+
+  /** Call it after masters were replaced. It accepts the present nodes, workloads and agents, but no lost data or leftover pod. */
+  async acceptUpgrade(): Promise<void> {
+    this.#shape = (await shapeOf(this.#lab)).filter((fact) => !fact.startsWith("pod "));
     this.#agents = this.#runningAgents();
   }
 
@@ -161,8 +171,9 @@ export class Oracle {
 
 /** Records the rows, the objects and the flows of a healthy site. */
 export async function startOracle(lab: KubernetesLab): Promise<Oracle> {
-  const [nb = [], sb = []] = await Promise.all(KEYS.map((key) => stableRowsOn(lab.server("master3", key))));
-  const oracle = new Oracle(lab, { nb, sb }, await shapeOf(lab), await flowsOn(lab.node("master3")));
+  const name = lab.nodes.at(-1)?.name ?? "";
+  const [nb = [], sb = []] = await Promise.all(KEYS.map((key) => stableRowsOn(lab.server(name, key))));
+  const oracle = new Oracle(lab, { nb, sb }, await shapeOf(lab), await flowsOn(lab.node(name)));
   // An earlier trial may have restored a backup.
   oracle.forgive(lab.acknowledged());
   return oracle;

@@ -2,6 +2,7 @@
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { foundingStory } from "./damage.ts";
+import { installKubeOvnChart } from "./kube-ovn-chart.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Machine } from "./machine.ts";
 import type { Oracle } from "./oracle.ts";
@@ -11,6 +12,9 @@ const JUDGE_MS = 20_000;
 export const ORDERS = `off NODE...        cut the power
 on NODE...         boot
 wipe NODE...       cut the power, and empty the folder of the databases
+add NODE...        boot a new node, from master0 to master9
+remove NODE...     cut the power for good
+chart              put Kube-OVN under Helm; the chart is ~/kubeovn/kube-ovn
 empty-cni NODE...  empty the CNI folder
 founding           make the founding story, and return when it is complete
 ready              wait until all nodes and pods are Ready
@@ -26,6 +30,9 @@ async function follow(
   if (verb === "off") await Promise.all(nodes().map((node) => node.powerOff()));
   else if (verb === "on") await Promise.all(nodes().map((node) => node.powerOn()));
   else if (verb === "wipe") await Promise.all(names.map((name) => lab.wipe(name)));
+  else if (verb === "add") for (const name of names) await lab.addNode(name);
+  else if (verb === "remove") for (const name of names) await lab.removeNode(name);
+  else if (verb === "chart") await installKubeOvnChart(lab);
   else if (verb === "empty-cni") for (const name of names) lab.emptyCniFolder(name);
   else if (verb === "founding") await foundingStory(lab).then(() => oracle?.before());
   else if (verb === "ready") await lab.until("Ready", async () => (await lab.notReady()).length === 0);

@@ -1,9 +1,9 @@
 #!/bin/bash
-# Both probes of ovn-central. They fail unless all three programs run, and while a server asks in vain for votes.
+# Both probes of ovn-central. They fail unless all three programs run, and while a server is joining or cannot win an election.
 set -eu
 . /kube-ovn/common.sh
 [ -e "/proc/$(</var/run/ovn/ovn-northd.pid)" ]
 for key in nb sb; do
   status=$(control $key cluster/status "${schema[$key]}")
-  case $status in *"Status: failed"* | *"Status: disconnected"*"Role: candidate"*) echo "$key has no quorum" && exit 1 ;; esac
+  case $status in *"Status: failed"* | *"Status: joining"* | *"Status: disconnected"*"Role: candidate"*) echo "$key has no quorum" && exit 1 ;; esac
 done

@@ -4,7 +4,8 @@
 router=$(flag cluster-router "$@") pods=$(flag default-ls "$@") join=$(flag node-switch "$@")
 nbctl() { ovn-nbctl --timeout=5 "${keys[@]}" --db="$(remotes "$OVN_DB_IPS" 6641)" "$@"; }
 own=(-- --may-exist lr-add "$router" -- --may-exist ls-add "$pods" -- --may-exist ls-add "$join")
-for number in 1 2 3; do own+=(-- --may-exist lsp-add "$join" "node-master$number"); done
+# It does not watch the nodes, so it also makes ports for those that a trial may add.
+for number in {0..9}; do own+=(-- --may-exist lsp-add "$join" "node-master$number"); done
 
 serve_probes 10660
 while :; do

@@ -10,7 +10,9 @@ done
 export NODE_IPS=${NODE_IPS//.svc/.svc.cluster.local} POD_IP=${POD_IP/%.svc/.svc.cluster.local}
 first=${NODE_IPS%%,*} listen=::
 [ "$ENABLE_BIND_LOCAL_IP" = false ] || listen=$POD_IP
-[[ ,$NODE_IPS, == *,$POD_IP,* ]] || { echo "$POD_IP is not in NODE_IPS, which is $NODE_IPS"; exit 1; }
+# Every failure from here on has exit code 0, so the container shows as Completed.
+trap '$ctl stop_northd; exit 0' EXIT
+[[ ,$NODE_IPS, == *,$POD_IP,* ]] || { echo "host ip $POD_IP not in env NODE_IPS $NODE_IPS"; exit; }
 
 # join KEY HEADER: writes a file that joins with given ids, which ovsdb-tool of Debian cannot do.
 join() {
@@ -64,7 +66,6 @@ prepare() {
     {\"op\":\"insert\",\"table\":\"Config\",\"row\":{\"connections\":[\"named-uuid\",\"own\"]}}]"
 }
 
-trap '$ctl stop_northd' EXIT
 $ctl stop_northd
 prepare nb
 prepare sb

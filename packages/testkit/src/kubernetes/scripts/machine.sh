@@ -23,7 +23,7 @@ make_disks() {
   make_disk backup-disk 8G var/backups var/lib/ovnha{,-state}
 }
 
-# Nodes have the numbers 1 to 9, and operators those from 100.
+# Nodes have the numbers 0 to 9, and operators those from 100.
 plug() {
   local bridge=switch address=10.77.0.1$number
   [ "$number" -lt 100 ] || bridge=office address=10.78.0.$number
@@ -39,7 +39,7 @@ plug() {
   # The hub has the address of the service "kubernetes", so no proxy is needed.
   {
     echo "route add 10.96.0.1/32 via 10.77.0.1"
-    for other in 1 2 3; do [ $other = "$number" ] || echo "route add 10.16.$other.0/24 via 10.77.0.1$other"; done
+    for other in {0..9}; do [ $other = "$number" ] || echo "route add 10.16.$other.0/24 via 10.77.0.1$other"; done
   } | ip -n "$name" -batch -
   ip route replace "10.16.$number.0/24" via "$address"
 }
