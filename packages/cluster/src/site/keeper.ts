@@ -23,6 +23,8 @@ export interface KeeperLimits {
   readonly actionsPerDay?: number | undefined;
   /** The keeper does not restore a continuous backup that ended longer ago than this, plus `evidenceSeconds`. Default: 3600. */
   readonly restoreMaxAgeSeconds?: number | undefined;
+  /** How many committed Raft log entries of each database a restore may lack, once every disk has been read. Default: 0. */
+  readonly restoreMaxLostEntries?: number | undefined;
   /** Receives a POST with JSON for each new decision. */
   readonly webhook?: string | undefined;
   /** The address of an Alertmanager, such as `http://10.0.0.9:9093`. It hears of a lost quorum, and of a keeper that needs a person. */

@@ -320,6 +320,14 @@ export const siteSchema: z.ZodType<SiteFile> = z.strictObject({
         .describe(
           "the keeper restores a continuous backup only if it was up to date within this time plus `evidenceSeconds`. Default: 3600",
         ),
+      restoreMaxLostEntries: z
+        .number()
+        .int()
+        .min(0)
+        .optional()
+        .describe(
+          "how many committed Raft log entries of each database the keeper may knowingly lose in a restore, once it has read every disk. Default: 0",
+        ),
       webhook: z
         .url({ protocol: /^https?$/, error: "must be an http or https URL, such as https://alerts.example/ovn" })
         .optional()

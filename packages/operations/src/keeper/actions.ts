@@ -1,12 +1,13 @@
 /** The table of everything that the keeper can do. docs/reference/keeper-rules.md is generated from it. */
 import type { KeeperRight } from "@ovnha/cluster/core";
+import { KEYS } from "./attempts.ts";
 import {
-  knownClusterKept,
+  liveMembersVisible,
   membersVisible,
-  noMaintenance,
-  planIsAutomatic,
-  podsAdmitted,
-} from "./preconditions/common.ts";
+  onlyAbsentHostsOpen,
+  votersHaveLastCommit,
+} from "./preconditions/absent-hosts.ts";
+import { knownClusterKept, noMaintenance, planIsAutomatic, podsAdmitted } from "./preconditions/common.ts";
 import {
   noInterruptedRebuild,
   northdNotPaused,
@@ -26,7 +27,7 @@ import {
   sourceHasLastCommit,
   sourceIsMemberFile,
 } from "./preconditions/rebuild.ts";
-import { noSideEffect, REPAIRABLE } from "./preconditions/repair.ts";
+import { majorityHasFiles, noRestart, noSideEffect, noSplitBrain, REPAIRABLE } from "./preconditions/repair.ts";
 import {
   allMembersInSite,
   backupHasLastCommit,
@@ -43,57 +44,101 @@ export interface ActionRule {
   /** `keeper.may` must list one of these. */
   readonly allowedBy: readonly [KeeperRight, ...KeeperRight[]];
   readonly preconditions: readonly Precondition[];
-  /** Whether the need must last for `evidenceSeconds`. Otherwise the keeper acts in the first round that shows it. */
-  readonly needsEvidence: boolean;
-  /** Whether the action is refused once `actionsPerDay` is reached. */
-  readonly obeysDailyLimit: boolean;
+  /** How its keys in the ledger begin. They are stored on the members, so this never changes. */
+  readonly ledgerKey: string;
+  /** The need must last for `evidenceSeconds` or for this time, whichever is shorter. With 0, one observation is enough. */
+  readonly evidenceSecondsMax: number;
+  /**
+   * How `actionsPerDay` applies. `limited`: each attempt that changes something counts, and the limit refuses the action.
+   * `counted`: each success counts, but the action is never refused. `exempt`: neither.
+   */
+  readonly dailyLimit: "limited" | "counted" | "exempt";
   readonly retry: RetryPolicy;
+  /** Queued actions take turns, and one that did not help or is unsafe stops them all. The others come first, each on its own. */
+  readonly isQueued: boolean;
+  /** Such an action waits for the emergency backup and for a survey of several samples. Afterwards, all evidence starts anew. */
+  readonly changesOwnCluster: boolean;
+  /** It needs a survey of the hosts, and not only the running servers. */
+  readonly needsHosts: boolean;
+  /** Such an action is undone if it fails early, finished if it was interrupted, and also recorded on the keeper's machine. */
+  readonly replacesCluster?: boolean;
+  /** ovn-northd may still be paused after a success, so the keeper surveys the hosts until it has seen it running. */
+  readonly mayLeavePause?: boolean;
+  /** The plan's steps leave a note instead of failing, so a note means that the attempt must be repeated. */
+  readonly failsWithNotes?: boolean;
+  /** The damage that continues while the action is prevented. If set, the keeper alerts without waiting for `evidenceSeconds`. */
+  readonly danger?: string;
 }
 
 /** The preconditions that every action has. */
-export const ALWAYS: readonly Precondition<unknown>[] = [podsAdmitted, knownClusterKept, membersVisible];
+export const ALWAYS: readonly Precondition<unknown>[] = [podsAdmitted, knownClusterKept];
+
+const IMMEDIATE = {
+  evidenceSecondsMax: 0,
+  dailyLimit: "exempt",
+  retry: UNTIL_DONE,
+  isQueued: false,
+  changesOwnCluster: false,
+  needsHosts: true,
+} as const;
 
 const REPAIR = {
-  preconditions: [...ALWAYS, ...REPAIRABLE, planIsAutomatic, noMaintenance, noSideEffect],
-  needsEvidence: true,
-  obeysDailyLimit: true,
+  evidenceSecondsMax: Infinity,
+  dailyLimit: "limited",
   retry: ONCE_A_DAY,
+  isQueued: true,
+  changesOwnCluster: true,
+  needsHosts: true,
 } as const;
+
+const NEW_CLUSTER = { ...REPAIR, ledgerKey: KEYS.rebuild, replacesCluster: true, mayLeavePause: true } as const;
+
+const MEMBERSHIP_CHANGE = [...ALWAYS, membersVisible, ...REPAIRABLE, planIsAutomatic, noMaintenance, noSideEffect];
 
 export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
+    ...IMMEDIATE,
     description:
       "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. If an ovn-northd does not respond, the new cluster's Northbound servers are stopped first, without the pause.",
     allowedBy: ["contain"],
-    preconditions: [...ALWAYS, noInterruptedRebuild, stopsOtherNorthbound, pauseIsVisible, planIsAutomatic],
-    needsEvidence: false,
-    obeysDailyLimit: false,
-    retry: UNTIL_DONE,
+    preconditions: [
+      ...ALWAYS,
+      liveMembersVisible,
+      noInterruptedRebuild,
+      stopsOtherNorthbound,
+      pauseIsVisible,
+      planIsAutomatic,
+    ],
+    ledgerKey: KEYS.contain,
+    dailyLimit: "counted",
+    mayLeavePause: true,
+    danger: "a newly bootstrapped cluster is accepting writes",
   },
   resume: {
+    ...IMMEDIATE,
     description:
       "Resumes an ovn-northd that a keeper has paused, once the original Northbound cluster is working and no other cluster is running.",
     allowedBy: ["contain", "rejoin", "start"],
-    preconditions: [...ALWAYS, noInterruptedRebuild],
-    needsEvidence: false,
-    obeysDailyLimit: false,
-    retry: UNTIL_DONE,
+    preconditions: [...ALWAYS, liveMembersVisible, noInterruptedRebuild],
+    ledgerKey: KEYS.resume,
+    failsWithNotes: true,
   },
   "close-records": {
+    ...IMMEDIATE,
     description:
       "Marks the keeper's failed or interrupted operations as finished on the members, once the databases are healthy.",
     allowedBy: ["contain", "rejoin", "start"],
-    preconditions: [...ALWAYS, noInterruptedRebuild, northdNotPaused],
-    needsEvidence: false,
-    obeysDailyLimit: false,
-    retry: UNTIL_DONE,
+    preconditions: [...ALWAYS, membersVisible, noInterruptedRebuild, northdNotPaused],
+    ledgerKey: KEYS.closeRecords,
   },
   rebuild: {
+    ...NEW_CLUSTER,
     description:
       "Creates a new cluster from the newest member file, when too few files are left for a quorum. It runs the plan of `ovnha recover`.",
     allowedBy: ["rebuild"],
     preconditions: [
       ...ALWAYS,
+      membersVisible,
       planIsAutomatic,
       noOperatorPlan,
       noMaintenance,
@@ -107,16 +152,15 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       sameFileSystems,
       otherRepairsAllowed,
     ],
-    needsEvidence: true,
-    obeysDailyLimit: true,
-    retry: ONCE_A_DAY,
   },
   restore: {
+    ...NEW_CLUSTER,
     description:
       "Creates a new cluster from the continuous backup, when no member has the data any more. It runs the plan of `ovnha recover`, and shares its daily attempt with `rebuild`.",
     allowedBy: ["restore"],
     preconditions: [
       ...ALWAYS,
+      membersVisible,
       planIsAutomatic,
       noOperatorPlan,
       noMaintenance,
@@ -134,31 +178,48 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       sameFileSystems,
       otherRepairsAllowed,
     ],
-    needsEvidence: true,
-    obeysDailyLimit: true,
-    retry: ONCE_A_DAY,
   },
   start: {
     ...REPAIR,
     description:
       "Starts a stopped server that has its own intact file, and ovn-northd if it stopped on the same member.",
     allowedBy: ["start"],
+    preconditions: [
+      ...ALWAYS,
+      liveMembersVisible,
+      majorityHasFiles,
+      onlyAbsentHostsOpen,
+      noSplitBrain,
+      noRestart,
+      votersHaveLastCommit,
+      planIsAutomatic,
+      noMaintenance,
+      noSideEffect,
+    ],
+    ledgerKey: "start",
   },
   "remove-ids": {
     ...REPAIR,
     description: "Removes a stale server ID whose host now has another ID, or is listed in `keeper.retired`.",
     allowedBy: ["remove-ids"],
+    preconditions: MEMBERSHIP_CHANGE,
+    ledgerKey: "remove-ids",
+    needsHosts: false,
   },
   rejoin: {
     ...REPAIR,
     description:
       "Removes the old server ID of a member that has lost its data, and joins the member again with a new file. Events call this `replace`.",
     allowedBy: ["rejoin"],
+    preconditions: MEMBERSHIP_CHANGE,
+    ledgerKey: "rejoin",
   },
   "hand-over": {
     ...REPAIR,
     description: "Transfers leadership away from a member with a slow disk, if all other members are healthy.",
     allowedBy: ["hand-over"],
-    preconditions: [...ALWAYS, ...REPAIRABLE],
+    preconditions: [...ALWAYS, membersVisible, ...REPAIRABLE],
+    ledgerKey: "hand-over",
+    needsHosts: false,
   },
 };

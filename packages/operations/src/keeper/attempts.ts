@@ -22,20 +22,3 @@ export function isInterrupted(key: string, actions: readonly PastAction[]): bool
   const [first, second] = attemptsToday(key, actions).filter(({ outcome }) => outcome !== "refused");
   return first?.outcome === "begun" && second === undefined;
 }
-
-/**
- * Returns the number of actions that count toward `actionsPerDay`: those that have changed the cluster. A containment is retried
- * until it succeeds, so only its success counts. Cleaning up after another action does not count.
- */
-export function countActionsToday(actions: readonly PastAction[]): number {
-  const counts = ({ key, outcome }: PastAction): boolean => {
-    if (key === KEYS.resume || key === KEYS.closeRecords) return false;
-    return key.startsWith(KEYS.contain) ? outcome === "done" : outcome !== "refused";
-  };
-  return actions.filter((action) => action.ageMs < DAY_MS && counts(action)).length;
-}
-
-/** Returns whether an action may have left ovn-northd paused or a plan unfinished. Only a survey of the hosts shows that. */
-export function mayHaveLeftovers({ key, outcome }: PastAction): boolean {
-  return outcome !== "done" || key === KEYS.rebuild || key.startsWith(KEYS.contain);
-}

@@ -1,9 +1,11 @@
 /** The third stage of a round: applies the table in actions.ts to one candidate. */
+import { timeText } from "../planners/recover/time-text.ts";
 import { ACTIONS } from "./actions.ts";
-import { countActionsToday, isInterrupted } from "./attempts.ts";
+import { isInterrupted } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
 import { isConfirmed, type KeeperEvidence } from "./evidence.ts";
 import { limitsOf, mayDo } from "./limits.ts";
+import { countActionsToday } from "./past-actions.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { BACKOFF, backoffOf } from "./retry.ts";
 import type { Candidate, KeeperDecision, Refusal } from "./types.ts";
@@ -22,24 +24,30 @@ export function needOf({ key, plan }: Candidate): string {
 export function authorize(context: KeeperContext, candidate: Candidate, evidence: KeeperEvidence): KeeperDecision {
   const { site, attempts } = context;
   const { action, key, plan, losses = [] } = candidate;
-  const { allowedBy, needsEvidence, obeysDailyLimit, retry } = ACTIONS[action];
+  const { allowedBy, evidenceSecondsMax, dailyLimit, retry } = ACTIONS[action];
   const { evidenceSeconds, actionsPerDay } = limitsOf(site);
   const { title } = plan;
   const { failures, isDue } = backoffOf(key, attempts);
   const wait = (text: string): KeeperDecision => failureAlert(failures, title) ?? { state: "waiting", text };
+  const right = allowedBy.find((entry) => mayDo(site, entry));
 
-  if (needsEvidence && !isConfirmed(evidence, needOf(candidate), evidenceSeconds))
-    return wait(`confirming that the fault persists before this repair: ${title}`);
+  const seconds = Math.min(evidenceSeconds, evidenceSecondsMax);
+  if (seconds > 0 && !isConfirmed(evidence, needOf(candidate), seconds)) {
+    const text = `confirming that the fault persists before this repair: ${title}`;
+    const { sinceMs } = evidence.seen.get(needOf(candidate)) ?? {};
+    if (right === undefined || sinceMs === undefined || retry.isExhausted(key, attempts)) return wait(text);
+    const dueMs = sinceMs + 1_000 * seconds;
+    return { ...wait(`${text}. The repair is due at ${timeText(dueMs)}`), dueMs };
+  }
 
   if (retry.isExhausted(key, attempts)) {
     const text = `the keeper already tried this repair in the last 24 hours, and will not repeat it although it is needed again: ${title}`;
     return { state: "stopped", code: "already-tried", text, nextCommand: "doctor" };
   }
 
-  const right = allowedBy.find((entry) => mayDo(site, entry));
   if (right === undefined) return { state: "proposing", right: allowedBy[0], action, key, plan, losses, text: title };
 
-  if (obeysDailyLimit && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts)) {
+  if (dailyLimit === "limited" && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts)) {
     const text = `the keeper has reached its daily limit (keeper.actionsPerDay is ${actionsPerDay}), and will not run this repair: ${title}`;
     return { state: "stopped", code: "daily-limit", text, nextCommand: "doctor" };
   }

@@ -28,7 +28,7 @@ export function runningDiscarded({ givenUp = [] }: Decision): Server[] {
  * pause. Stopping the other Southbound cluster is not: it would send an ovn-northd with the wrong rows to the real one.
  */
 export function proposeContainment(context: KeeperContext): Candidate[] {
-  if (context.recovery.flatMap(runningDiscarded).length === 0) return [];
+  if (context.containment.flatMap(runningDiscarded).length === 0) return [];
   const both = pictureFor(context, ["nb", "sb"]);
   if (both.accidental.length === 0) return [];
   const complete = candidateOf(context, both, false);
@@ -41,8 +41,8 @@ export function proposeContainment(context: KeeperContext): Candidate[] {
 }
 
 /** Returns the planner's input for a recovery that only stops the newly bootstrapped clusters of these databases. */
-function pictureFor({ site, facts, recovery }: KeeperContext, keys: readonly DatabaseKey[]): Picture {
-  const decisions = recovery.map((decision): Decision => {
+function pictureFor({ site, facts, containment }: KeeperContext, keys: readonly DatabaseKey[]): Picture {
+  const decisions = containment.map((decision): Decision => {
     const { repair: _repair, rebuild: _rebuild, proved: _proved, ...rest } = decision;
     // The files stay in place, so rows that clients write meanwhile are no reason to cancel the plan.
     const empty = (rest.empty ?? []).filter(({ clusterId = "" }) => !rest.accidental?.includes(clusterId));

@@ -5,17 +5,21 @@ import { decide } from "../planners/recover/decide.ts";
 import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import type { Decision } from "../steps/decision.ts";
 import { type RestoreFacts, uuidsFor } from "../survey/facts.ts";
-import { KEYS } from "./attempts.ts";
+import { strangersOf } from "../survey/situation.ts";
 import { mayDo } from "./limits.ts";
+import { replacedCluster } from "./past-actions.ts";
+import { unreadServers } from "./preconditions/absent-hosts.ts";
 import type { KeeperFacts, PastAction } from "./types.ts";
 
 export interface KeeperContext {
   readonly site: Site;
   readonly facts: RecoveryFacts & KeeperFacts;
-  /** What `ovnha recover` would do to each database without any flag. Containment and rebuilds are based on this. */
+  /** What `ovnha recover` would do to each database without any flag. Rebuilds are based on this. */
   readonly recovery: readonly Decision[];
   /** The same for repairs that keep the cluster. Here, retired hosts count as stopped for good. */
   readonly repairs: readonly Decision[];
+  /** The same if no silent host ever returns. This only tells which clusters to stop, and must not be used to move a file. */
+  readonly containment: readonly Decision[];
   /** The Raft addresses of the hosts in `keeper.retired`. */
   readonly retired: readonly string[];
   /** The plan IDs of rebuilds and restores that a keeper has begun and not finished. */
@@ -27,24 +31,32 @@ export interface KeeperContext {
 /** Runs the recovery planner on the facts. */
 export function contextOf(site: Site, given: KeeperFacts): KeeperContext {
   const facts = { ...given, hosts: given.hosts ?? unsurveyed(site) };
-  const { observation, history, rows, hosts, actions, halfDone = [] } = facts;
+  const { observation, history, rows, hosts, backups, actions, halfDone = [] } = facts;
   const retired = retiredAddresses(site, observation);
   // The planner discards a cluster with rows only if it knows the cluster's age. Only `contain` allows that in a repair.
-  const evidence = mayDo(site, "contain") ? facts : { history, rows, hosts };
+  const evidence = mayDo(site, "contain") ? facts : { history, rows, hosts, backups };
   const repairs = decide(site, observation, { ...evidence, stopped: retired });
   const hasSameInput = evidence === facts && retired.length === 0;
-  const recovery =
-    hasSameInput || !mayDo(site, "contain", "rebuild", "restore") ? repairs : decide(site, observation, facts);
+  const recovery = hasSameInput ? repairs : decide(site, observation, facts);
+  const stopped = recovery.some(({ isOpen }) => isOpen) ? recovery.flatMap(absentHosts) : [];
+  const containment = stopped.length === 0 ? recovery : decide(site, observation, { ...facts, stopped });
 
   const unfinished = [...halfDone, ...unfinishedRecords(hosts.records ?? []).map(({ plan }) => plan)];
-  const interruptedRebuilds = actions.flatMap(({ key, id = "" }) =>
-    key === KEYS.rebuild && unfinished.includes(id) ? id : [],
-  );
+  const interruptedRebuilds = actions
+    .filter(replacedCluster)
+    .flatMap(({ id = "" }) => (unfinished.includes(id) ? id : []));
   const attempts = actions.map(
     (past): PastAction =>
       past.outcome === "failed" && interruptedRebuilds.includes(past.id ?? "") ? { ...past, outcome: "begun" } : past,
   );
-  return { site, facts, recovery, repairs, retired, interruptedRebuilds, attempts };
+  return { site, facts, recovery, repairs, containment, retired, interruptedRebuilds, attempts };
+}
+
+/** Returns the names of the members that cannot be read, and the listed Raft addresses that no member has. */
+function absentHosts(decision: Decision): string[] {
+  const { servers } = decision;
+  const outside = strangersOf({ servers, listed: servers.flatMap(({ listed }) => listed) });
+  return [...unreadServers(decision).map(({ name }) => name), ...outside.map(({ address }) => address)];
 }
 
 /** Returns the listed Raft addresses whose hosts the site file declares as gone for good. */
@@ -60,7 +72,7 @@ export function retiredAddresses({ keeper }: Site, { databases }: Observation): 
 }
 
 /** Returns placeholder host facts. Plans that are made with them have the right steps, but dummy IDs and directories. */
-function unsurveyed(site: Site): RestoreFacts {
+export function unsurveyed(site: Site): RestoreFacts {
   const uuids = Array.from({ length: uuidsFor(site) }, () => "00000000-0000-0000-0000-000000000000");
   return {
     id: "00000000",

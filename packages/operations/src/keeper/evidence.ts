@@ -10,7 +10,8 @@ export interface KeeperEvidence {
   readonly last: Observation;
   /** The time since the last observation in which nothing was wrong, or since another operation began. */
   readonly wrongMs: number;
-  readonly seen: ReadonlyMap<string, { readonly forMs: number; readonly sightings: number }>;
+  /** `sinceMs` is the time of the first sighting, in ms since 1970. */
+  readonly seen: ReadonlyMap<string, { readonly forMs: number; readonly sightings: number; readonly sinceMs?: number }>;
 }
 
 /** Adds an observation to the evidence. While `isSuspended`, needs are not counted, because another operation may cause them. */
@@ -21,13 +22,18 @@ export function collectEvidence(
   isSuspended: boolean,
 ): KeeperEvidence {
   const gapMs = before === undefined ? 0 : elapsedBetween(before.last, observation);
+  const { startedMs, endedMs } = observation.monotonic ?? observation;
+  // An observation takes several seconds if it has to wait for a dead host.
+  const elapsedMs = before === undefined ? 0 : Math.min(gapMs + Math.max(0, endedMs - startedMs), GAP_MS_MAX);
   const seen = (isSuspended ? [] : needs).map((need) => {
     const past = gapMs > GAP_MS_MAX ? undefined : before?.seen.get(need);
-    const now = past ? { forMs: past.forMs + gapMs, sightings: past.sightings + 1 } : { forMs: 0, sightings: 1 };
+    const now = past
+      ? { ...past, forMs: past.forMs + elapsedMs, sightings: past.sightings + 1 }
+      : { forMs: 0, sightings: 1, sinceMs: observation.endedMs };
     return [need, now] as const;
   });
   const hasOperationBegun = isSuspended && (before?.seen.size ?? 0) > 0;
-  const wrongMs = needs.length === 0 || hasOperationBegun ? 0 : (before?.wrongMs ?? 0) + Math.min(gapMs, GAP_MS_MAX);
+  const wrongMs = needs.length === 0 || hasOperationBegun ? 0 : (before?.wrongMs ?? 0) + elapsedMs;
   return { last: { ...observation, databases: [] }, wrongMs, seen: new Map(seen) };
 }
 

@@ -8,13 +8,14 @@ import { DAY_MS, KEYS } from "./attempts.ts";
 import { runningDiscarded } from "./containment.ts";
 import type { KeeperContext } from "./context.ts";
 import { northboundWorks } from "./northd.ts";
+import { replacedCluster } from "./past-actions.ts";
 import { keeperPlan } from "./repair-plans.ts";
 import type { Candidate, PastAction } from "./types.ts";
 
 /** Proposes to end the keeper's pause of ovn-northd. The real cluster can return without a rebuild, as when a slow member boots. */
 export function proposeResume(context: KeeperContext): Candidate[] {
-  const { site, facts, recovery } = context;
-  if (!ownsPause(context) || !northboundWorks(context) || recovery.flatMap(runningDiscarded).length > 0) return [];
+  const { site, facts, recovery, containment } = context;
+  if (!ownsPause(context) || !northboundWorks(context) || containment.flatMap(runningDiscarded).length > 0) return [];
   const { paused } = northdNeeds(site, facts, recovery);
   if (paused.length === 0) return [];
   const steps = resumeSteps(pictureOf(site, facts.hosts, recovery, { northd: NO_NORTHD_NEEDS }).context, paused);
@@ -50,7 +51,7 @@ function ownsPause(context: KeeperContext): boolean {
   // A plan succeeds even if an instance could not be resumed yet, so only a survey shows that the pause has ended.
   if (cleanedUp !== undefined && containedMs < DAY_MS) return true;
   const resumedMs = newestMs(
-    actions.filter(({ key, outcome }) => (key === KEYS.resume || key === KEYS.rebuild) && outcome === "done"),
+    actions.filter((past) => (past.key === KEYS.resume || replacedCluster(past)) && past.outcome === "done"),
   );
   return containedMs < Math.min(resumedMs, 7 * DAY_MS);
 }

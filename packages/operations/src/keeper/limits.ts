@@ -8,6 +8,7 @@ export function limitsOf({ keeper }: Site): Readonly<Record<keyof typeof KEEPER_
     evidenceSeconds: keeper?.evidenceSeconds ?? KEEPER_DEFAULTS.evidenceSeconds,
     actionsPerDay: keeper?.actionsPerDay ?? KEEPER_DEFAULTS.actionsPerDay,
     restoreMaxAgeSeconds: keeper?.restoreMaxAgeSeconds ?? KEEPER_DEFAULTS.restoreMaxAgeSeconds,
+    restoreMaxLostEntries: keeper?.restoreMaxLostEntries ?? KEEPER_DEFAULTS.restoreMaxLostEntries,
   };
 }
 

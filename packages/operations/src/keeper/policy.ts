@@ -8,13 +8,15 @@ import { collectEvidence, isConfirmed, type KeeperEvidence } from "./evidence.ts
 import { limitsOf, mayDo } from "./limits.ts";
 import { findProblem, type Problem } from "./problem.ts";
 import { propose } from "./propose.ts";
-import type { Candidate, KeeperDecision, KeeperFacts } from "./types.ts";
+import type { Candidate, KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
 
 /** The keeper alerts if it is still waiting this long after the evidence time, in ms. A hold of the gate expires sooner. */
 export const OVERDUE_MS: number = 20 * 60_000;
 
 /** The name under which evidence is collected for a problem that the keeper cannot repair. */
 const MANUAL_ACTION = "person";
+/** The same for a danger that the keeper may not stop. A few sightings are needed, because a booting host is briefly unreadable. */
+export const DANGER = "danger";
 
 /**
  * Decides what a keeper does after one observation, which needs the extras `disk` and `log`. The site has the wanted members and
@@ -27,7 +29,11 @@ export function decideKeeper(
 ): { readonly decision: KeeperDecision; readonly evidence: KeeperEvidence } {
   const context = chooseContext(site, facts);
   const needs = findNeeds(context);
-  const names = [...[...needs.urgent, ...needs.repairs].map(needOf), ...(needs.problem ? [MANUAL_ACTION] : [])];
+  const names = [
+    ...[...needs.urgent, ...needs.repairs].map(needOf),
+    ...(needs.problem ? [MANUAL_ACTION] : []),
+    ...(needs.danger ? [DANGER] : []),
+  ];
   const evidence = collectEvidence(before, facts.observation, names, facts.otherOperation !== undefined);
   const decision = choose(context, needs, evidence);
 
@@ -38,34 +44,48 @@ export function decideKeeper(
 }
 
 interface Needs {
-  /** The candidates that have passed their preconditions: those that need no evidence, and the others. */
+  /** The candidates that have passed their preconditions: those that are not queued, and the others. */
   readonly urgent: readonly Candidate[];
   readonly repairs: readonly Candidate[];
   /** What is wrong, if no repair has passed. */
   readonly problem: Problem | undefined;
+  /** Why an action that would stop continuing damage is refused. */
+  readonly danger: Problem | undefined;
 }
 
 function findNeeds(context: KeeperContext): Needs {
-  const isRepair = ({ action }: Candidate): boolean => ACTIONS[action].needsEvidence;
+  const isRepair = ({ action }: Candidate): boolean => ACTIONS[action].isQueued;
   const checked = propose(context).map((candidate) => ({ candidate, refusal: checkPreconditions(context, candidate) }));
   const passed = checked.filter(({ refusal }) => refusal === undefined).map(({ candidate }) => candidate);
   const repairs = passed.filter(isRepair);
-  const refusal = checked.find(({ candidate }) => isRepair(candidate))?.refusal;
+  const refused = checked.filter(({ candidate }) => !passed.some(({ action }) => action === candidate.action));
+  const { refusal } = refused.find(({ candidate }) => isRepair(candidate)) ?? refused[0] ?? {};
+  const [danger] = refused.flatMap((one) => dangerOf(one.candidate, one.refusal));
   return {
     urgent: passed.filter((candidate) => !isRepair(candidate)),
     repairs,
     problem: repairs.length > 0 ? undefined : findProblem(context, refusal),
+    danger,
   };
+}
+
+/** Returns the alert for a refused action, if the table names a danger for it. */
+function dangerOf({ action }: Candidate, refusal: Refusal | undefined): Problem[] {
+  const { danger } = ACTIONS[action];
+  if (danger === undefined || refusal === undefined) return [];
+  return [{ code: refusal.code, text: `${danger}, but ${refusal.text}`, nextCommand: "recover" }];
 }
 
 /** A round has one decision. Acting comes before alerting, and alerting before waiting. */
 const PRECEDENCE: readonly KeeperDecision["state"][] = ["acting", "stopped", "needs-person", "proposing", "waiting"];
 
-function choose(context: KeeperContext, { urgent, repairs, problem }: Needs, evidence: KeeperEvidence): KeeperDecision {
+function choose(context: KeeperContext, needs: Needs, evidence: KeeperEvidence): KeeperDecision {
+  const { urgent, repairs, problem, danger } = needs;
   const { otherOperation, isGateHeld } = context.facts;
   const decisions = [...urgent, ...nextRepair(context, repairs)].map((candidate) =>
     authorize(context, candidate, evidence),
   );
+  if (danger !== undefined && isConfirmed(evidence, DANGER, 0)) decisions.push({ state: "needs-person", ...danger });
   if (problem !== undefined) {
     const hasLasted = isConfirmed(evidence, MANUAL_ACTION, limitsOf(context.site).evidenceSeconds);
     decisions.push(
@@ -76,8 +96,9 @@ function choose(context: KeeperContext, { urgent, repairs, problem }: Needs, evi
   if (first === undefined) return { state: "idle", text: "nothing to repair" };
   if (otherOperation === undefined) return first;
 
-  if (isGateHeld === true && urgent.some(({ action }) => action === "contain")) {
-    const text = `a newly bootstrapped cluster is accepting writes, and the keeper cannot stop it while ${otherOperation}. Cancel the reservation with \`ovnha gate --release\``;
+  const [blocked] = urgent.flatMap(({ action }) => ACTIONS[action].danger ?? []);
+  if (isGateHeld === true && blocked !== undefined) {
+    const text = `${blocked}, and the keeper cannot stop it while ${otherOperation}. Cancel the reservation with \`ovnha gate --release\``;
     return { state: "needs-person", code: "other-operation", text, nextCommand: "doctor" };
   }
   return { state: "waiting", code: "other-operation", text: otherOperation };

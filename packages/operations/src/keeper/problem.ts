@@ -4,6 +4,7 @@ import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { ALWAYS } from "./actions.ts";
 import type { KeeperContext } from "./context.ts";
+import { membersVisible } from "./preconditions/absent-hosts.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
@@ -20,7 +21,7 @@ export function findProblem(context: KeeperContext, refusal: Refusal | undefined
 }
 
 function describeProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
-  const reason = refusal ?? firstViolation([...ALWAYS, ...REPAIRABLE], context, undefined);
+  const reason = refusal ?? firstViolation([...ALWAYS, membersVisible, ...REPAIRABLE], context, undefined);
   const symptoms = summarize(context.recovery).problems.join("; ");
   const advice = adviceFor(context);
   if (reason !== undefined && !repeatsSymptom(context, reason, symptoms))

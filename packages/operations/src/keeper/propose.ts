@@ -4,11 +4,11 @@ import { planRecovery } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { ACTIONS } from "./actions.ts";
-import { KEYS } from "./attempts.ts";
 import { proposeContainment } from "./containment.ts";
 import type { KeeperContext } from "./context.ts";
 import { proposeClosingRecords, proposeResume } from "./leftovers.ts";
 import { mayDo } from "./limits.ts";
+import { lostEntries } from "./observed-clusters.ts";
 import { repairParts } from "./repair-parts.ts";
 import { proposeHandOvers, proposeRepair } from "./repair-plans.ts";
 import type { Candidate } from "./types.ts";
@@ -35,10 +35,8 @@ export function proposeRecovery(context: KeeperContext): Candidate[] {
 }
 
 /** Proposes the unchanged plan of `ovnha recover`. */
-function proposeRebuild(
-  { site, facts, recovery, interruptedRebuilds }: KeeperContext,
-  action: "rebuild" | "restore",
-): Candidate {
+function proposeRebuild(context: KeeperContext, action: "rebuild" | "restore"): Candidate {
+  const { site, facts, recovery, interruptedRebuilds } = context;
   // With a list of notices, the plan restarts no ovn-controller unless a notice reports stale clients.
   const survey = { ...facts, notices: facts.notices ?? [] };
   const plan = planRecovery(site, survey, { unfinished: interruptedRebuilds, resetClients: true });
@@ -47,11 +45,22 @@ function proposeRebuild(
   const blockers = [...plan.blockers, ...plan.questions];
   return {
     action,
-    key: KEYS.rebuild,
+    key: ACTIONS[action].ledgerKey,
     plan: { ...plan, title, blockers },
     decisions: recovery,
-    losses: summarize(recovery.map(withoutSetAside)).losses,
+    losses: [
+      ...recovery.flatMap((decision) => knownLoss(decision, context)),
+      ...summarize(recovery.map(withoutSetAside)).losses,
+    ],
   };
+}
+
+function knownLoss(decision: Decision, context: KeeperContext): string[] {
+  const count = lostEntries(decision, context);
+  if (count === 0) return [];
+  return [
+    `[${decision.key}] at least ${count} committed Raft log ${count === 1 ? "entry" : "entries"} that the backup lacks`,
+  ];
 }
 
 /** Leaves out the losses that name a discarded cluster. The result reports its rows, counted after it was stopped. */

@@ -44,6 +44,8 @@ export type KeeperDecision = {
   readonly nextCommand?: "doctor" | "recover" | "restore" | undefined;
   /** For `restore`: the directory in which the keeper has found the backup. */
   readonly backups?: string | undefined;
+  /** While the keeper collects evidence for an allowed action: when it will have enough, in ms since 1970. */
+  readonly dueMs?: number | undefined;
 } & (
   | { readonly state: "idle" | "waiting" | "stopped" | "needs-person" }
   | {

@@ -13,8 +13,8 @@ import {
 import type { Agent } from "@ovnha/simulator/core";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
 import { ACTIONS } from "../../src/keeper/actions.ts";
-import { KEYS } from "../../src/keeper/attempts.ts";
 import { learnClusters, type ObservedClusters } from "../../src/keeper/observed-clusters.ts";
+import { DANGER } from "../../src/keeper/policy.ts";
 import { learnVolumes, type Volumes } from "../../src/keeper/volumes.ts";
 import type { Step } from "../../src/plan/step.ts";
 import { NB } from "../rehearse/states.ts";
@@ -147,10 +147,10 @@ class SimulatedKeeper {
         evidence,
       );
       evidence = next.evidence;
-      const isCalm = ["idle", "needs-person", "stopped"].includes(next.decision.state);
+      const isCalm = !evidence.seen.has(DANGER) && ["idle", "needs-person", "stopped"].includes(next.decision.state);
       calm = isCalm ? { shape, untilMs: observation.endedMs + CALM_MS } : undefined;
       if (next.decision.state !== "acting") continue;
-      if (ACTIONS[next.decision.action].needsEvidence) evidence = undefined;
+      if (ACTIONS[next.decision.action].changesOwnCluster) evidence = undefined;
       yield* this.#act(site, next.decision, history);
     }
   }
@@ -187,11 +187,12 @@ class SimulatedKeeper {
     if (reachableIn(seen).length < majorityOf(site.members.length)) return;
     witness.begins(key);
     record(seen, "begun");
+    const { replacesCluster = false } = ACTIONS[action];
     const execution = new Execution(plan, { site, hosts, history, onStep }, seen);
-    const outcome = yield* execution.run(key === KEYS.rebuild);
+    const outcome = yield* execution.run(replacesCluster);
     witness.acting = undefined;
     const entry = record(execution.seen, outcome);
-    if (key === KEYS.rebuild && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
+    if (replacesCluster && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
     if (outcome === "done" && action === "rebuild") witness.deeds.add("rebuilt");
     if (outcome === "done" && action === "restore") witness.deeds.add("restored");
     if (outcome === "done" && action === "contain") witness.deeds.add("contained");

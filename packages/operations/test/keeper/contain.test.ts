@@ -40,8 +40,21 @@ describe("contain", () => {
       expect(last(mounted, more).state).toBe("needs-person");
   });
 
-  test("changes nothing while a host cannot be reached", () => {
-    expect(last((state) => firstAlone(state).with("unreachable", 3), rivals()).state).toBe("needs-person");
+  test("acts while a host is dead, although the recovery must wait for it", async () => {
+    const fault = (state: State) => state.cluster(OTHER, [1]).with("unreachable", 3);
+    const decision = first(fault, rivals());
+    if (!("plan" in decision)) expect.fail(decision.text);
+    expect(stepsOf(decision)).toEqual(["pause", "stop-accidental"]);
+    const survey = surveyOf(fault, { history: seen(), ...rivals() });
+    const simulated = await rehearseInSurvey(decision.plan, site, survey, { budgetMs: Infinity, variationsMax: 4 });
+    expect(simulated.blockers).toEqual([]);
+    expect(last((state) => fault(state).with("dead", 1), rivals()).code).toBe("members-visible");
+  });
+
+  test("reports its own refusal before the evidence time has passed", () => {
+    const interrupted = { hosts: { records: [record("stopped")] }, actions: [did("rebuild", "begun")] };
+    const [, , third] = decisions(founding, { ...rivals(), ...interrupted });
+    expect(third).toMatchObject({ state: "needs-person", code: "no-interrupted-rebuild" });
   });
 
   test("is needed for giving up rows without a rebuild", () => {

@@ -116,7 +116,7 @@ describe("each action needs its own right", () => {
 
 describe("evidence", () => {
   test("is the same need in every observation for the whole time", () => {
-    expect(states(down)).toBe("waiting waiting waiting waiting acting");
+    expect(states(down)).toBe("waiting waiting waiting acting acting");
     expect(states((cluster, at) => at !== 30 && cluster.kill(3))).toBe("waiting waiting idle waiting waiting");
     expect(last((cluster, at) => (at < 30 ? cluster.kill(3) : wipe(cluster, 3))).state).toBe("waiting");
   });
@@ -153,7 +153,7 @@ describe("it leaves to a person", () => {
   const shared = siteWith((member) => ({ start: [["up", member]], stop: [["down", member]] }));
   test.each<[string, Fault, Case, RegExp]>([
     ["a rebuild", (one) => leaderless(wipe(one, 1, 2), 3), {}, /only by rebuilding/],
-    ["any repair while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot read .* node2/],
+    ["a rejoin while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot read .* node2/],
     ["a silent host that is not retired", down, { wanted: 2 }, new RegExp(addressOf(3))],
     [
       "a retired host that still runs",

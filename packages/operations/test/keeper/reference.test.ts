@@ -8,17 +8,24 @@ import { BACKOFF } from "../../src/keeper/retry.ts";
 
 const PAGE = new URL("../../../../docs/reference/keeper-rules.md", import.meta.url);
 const actions = Object.entries(ACTIONS);
-const preconditions = [...new Set(actions.flatMap(([, rule]) => rule.preconditions))];
+const preconditions = [...new Set(actions.flatMap(([, rule]) => rule.preconditions))].sort((a, b) =>
+  a.code.localeCompare(b.code, "en"),
+);
 const code = (name: string): string => `\`${name}\``;
 const rows = (cells: readonly (readonly string[])[]): string => cells.map((row) => `| ${row.join(" | ")} |`).join("\n");
 
+function startOf(secondsMax: number): string {
+  if (secondsMax === 0) return "immediately";
+  return `after \`evidenceSeconds\`${secondsMax === Infinity ? "" : `, but at most ${secondsMax} s`}`;
+}
+
 function page(): string {
   const purposes = actions.map(([name, rule]) => [code(name), rule.description, rule.allowedBy.map(code).join(" or ")]);
-  const limits = actions.map(([name, { needsEvidence, obeysDailyLimit, retry }]) => [
+  const limits = actions.map(([name, { evidenceSecondsMax, dailyLimit, retry }]) => [
     code(name),
-    needsEvidence ? "after `evidenceSeconds`" : "immediately",
+    startOf(evidenceSecondsMax),
     retry.rule,
-    obeysDailyLimit ? "yes" : "no",
+    { limited: "yes", counted: "no, but each success counts", exempt: "no" }[dailyLimit],
   ]);
   const rules = preconditions.map((one) => {
     const names = actions.filter(([, rule]) => rule.preconditions.includes(one)).map(([name]) => code(name));
@@ -42,7 +49,7 @@ ${rows(purposes)}
 
 The keeper considers only repairs that \`ovnha recover\` would plan without extra flags. If a problem needs manual action instead,
 the keeper reports it with the code \`no-open-question\`. Each code below names a precondition, and appears in the log when that
-precondition is **not** met.
+precondition is **not** met. If \`contain\` is refused in ${SIGHTINGS_MIN} checks in a row, the keeper alerts without waiting for \`evidenceSeconds\`.
 
 | code | what must be true | applies to |
 |---|---|---|
@@ -58,7 +65,7 @@ To avoid reacting to a brief fault, most actions wait for \`evidenceSeconds\`. E
 There must be at least ${SIGHTINGS_MIN} checks, no more than ${GAP_MS_MAX / 1_000} s apart.
 After an unsuccessful attempt, the keeper waits ${BACKOFF.firstMs / 1_000} s before any retry, and doubles the delay each time, up to ${BACKOFF.mostMs / 60_000} minutes.
 
-\`actionsPerDay\` counts each successful \`contain\` action. For the actions marked "yes" above, it counts every attempt that started to
+For the actions marked "yes" above, \`actionsPerDay\` counts every attempt that started to
 change a server or a file. The keeper finishes an interrupted action even after reaching the limit.
 
 ## Other codes
@@ -75,8 +82,8 @@ change a server or a file. The keeper finishes an interrupted action even after 
 `;
 }
 
-test("each precondition has a code of its own", () => {
-  expect(new Set(preconditions.map((one) => one.code)).size).toBe(preconditions.length);
+test.each(actions)("each precondition of %s has a code of its own", (_name, rule) => {
+  expect(new Set(rule.preconditions.map((one) => one.code)).size).toBe(rule.preconditions.length);
 });
 
 test("the manual shows the table that the keeper applies", () => {

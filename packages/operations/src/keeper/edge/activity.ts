@@ -3,6 +3,7 @@ import type { Site } from "@ovnha/cluster/core";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
 import { KEYS } from "../attempts.ts";
 import { mayDo } from "../limits.ts";
+import { replacedCluster } from "../past-actions.ts";
 import type { KeeperFacts } from "../types.ts";
 import { type Entry, readLedger } from "./ledger.ts";
 import type { SavedState } from "./saved-state.ts";
@@ -23,7 +24,7 @@ export async function readActivity(site: Site, state: SavedState): Promise<Activ
     rebuilt === undefined || entries.some(({ id }) => id === rebuilt.id)
       ? []
       : [{ id: rebuilt.id, key: KEYS.rebuild, outcome: "done", ageMs: Math.abs(Date.now() - rebuilt.atMs) }];
-  const rebuilds = mayDo(site, "rebuild", "restore") ? entries.filter(({ key }) => key === KEYS.rebuild) : [];
+  const rebuilds = mayDo(site, "rebuild", "restore") ? entries.filter(replacedCluster) : [];
   const own = locks.filter((lock) => lock.state === "unfinished" && rebuilds.some(({ id }) => id === lock.plan));
   const other = locks.find((lock) => !own.includes(lock));
   return {

@@ -18,6 +18,7 @@ import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clusterNotes } from "../cluster-notes.ts";
+import { unsurveyed } from "../context.ts";
 import { learnClusters } from "../observed-clusters.ts";
 import { followMove } from "../set-aside.ts";
 import type { KeeperFacts } from "../types.ts";
@@ -80,16 +81,18 @@ export class KeeperExaminer {
     return { observation, history: before, verdict, notices, hosts, volumes, observed, ...activity };
   }
 
-  /** Adds what only whole files show, such as the rows of a second cluster. Each file is read once, and again before an action. */
-  async addFiles(site: Site, facts: Facts): Promise<Facts> {
+  /**
+   * Adds what only whole files show: the rows of a second cluster and, if `isThorough`, the backups. Each file is read once, and
+   * again before an action.
+   */
+  async addFiles(site: Site, facts: Facts, isThorough: boolean): Promise<Facts> {
     const { signal } = this.#options;
-    const { hosts } = facts;
+    const { hosts = unsurveyed(site) } = facts;
     this.#files ??= new SiteFiles(placesOf(await this.#withBackups(site), undefined, signal));
-    const counted =
-      hosts === undefined
-        ? { rows: await this.#files.countSplit(facts) }
-        : await this.#files.add({ ...facts, hosts, accepted: await this.#memory(site).acceptedClusters() });
-    const complete = { ...facts, ...counted };
+    const counted = isThorough
+      ? await this.#files.add({ ...facts, hosts, accepted: await this.#memory(site).acceptedClusters() })
+      : { rows: await this.#files.countSplit(facts) };
+    const complete = { ...facts, ...counted, hosts: facts.hosts };
     if (Object.keys(complete.rows ?? {}).length === 0 && !complete.backups?.length) this.#files = undefined;
     return complete;
   }
@@ -152,7 +155,7 @@ function serverStates({ databases }: Observation): string {
 }
 
 function fileClusters({ databases }: Observation): string {
-  return databases.flatMap(({ members }) => members.map((seen) => diskOf(seen)?.file?.clusterId)).join();
+  return databases.flatMap(({ members }) => members.map((seen) => [seen.member, diskOf(seen)?.file?.clusterId])).join();
 }
 
 /** The planner of `ovnha recover` does not read the clients' logs, because their complaints must not block a repair. */

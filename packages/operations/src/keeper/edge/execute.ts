@@ -9,7 +9,7 @@ import { unfinishedRecords } from "../../plan/record.ts";
 import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { KEYS } from "../attempts.ts";
+import { ACTIONS } from "../actions.ts";
 import { rebuiltCluster } from "../observed-clusters.ts";
 import { hasChangedCluster } from "../outcome.ts";
 import type { ActingDecision, KeeperResult } from "../types.ts";
@@ -51,6 +51,7 @@ export async function executeAction(execution: Execution): Promise<KeeperResult>
 
 async function runPlan({ site, decision, survey, state, signal, onProgress }: Execution): Promise<KeeperResult> {
   const { plan, key, text } = decision;
+  const { replacesCluster = false } = ACTIONS[decision.action];
   const { actions, history } = survey;
   const record = (outcome: Entry["outcome"]): Promise<void> =>
     writeLedger(site, { id: plan.id, key, outcome }, actions);
@@ -64,7 +65,7 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
     isRecorded = true;
     return true;
   };
-  const options = { site, history, signal, onProgress, confirm, takesBack: key === KEYS.rebuild };
+  const options = { site, history, signal, onProgress, confirm, takesBack: replacesCluster };
   const result = await execute(plan, options).catch((error: unknown) => {
     if (isRecorded || signal?.aborted === true) throw error;
     return { outcome: "not begun", reason: (error as Error).message } as const;
@@ -74,7 +75,7 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
     return { outcome: "refused", text: `${text}: skipped, because another keeper may have already acted` };
 
   const outcome = outcomeOf(decision, result);
-  if (key === KEYS.rebuild && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");
+  if (replacesCluster && outcome !== "refused") await recordRebuild(state, plan, outcome === "done");
   // If this write fails, the entry stays `begun`, which counts toward the limits too.
   await record(outcome).catch(() => {});
   if (outcome === "refused") await removeRepeatedRecord(site, plan, survey);
@@ -85,8 +86,7 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
 function outcomeOf({ action, plan }: ActingDecision, result: Result): KeeperResult["outcome"] {
   if (result.outcome === "stopped")
     return !result.isTakenBack && hasChangedCluster(plan, result.state) ? "failed" : "refused";
-  // The resume step does not fail. It leaves a note for each instance that is still paused.
-  return action === "resume" && result.notes.length > 0 ? "refused" : "done";
+  return ACTIONS[action].failsWithNotes === true && result.notes.length > 0 ? "refused" : "done";
 }
 
 /** An action can fail at the pause for days. The record of its first attempt says all that those of the retries would. */

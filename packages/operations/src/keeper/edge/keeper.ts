@@ -10,11 +10,12 @@ import { storageWarnings } from "../../memory/edge/ram.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { ACTIONS } from "../actions.ts";
-import { countActionsToday, DAY_MS, mayHaveLeftovers } from "../attempts.ts";
+import { DAY_MS } from "../attempts.ts";
 import { failureAlert } from "../authorize.ts";
 import { retiredAddresses } from "../context.ts";
 import type { KeeperEvidence } from "../evidence.ts";
 import { limitsOf, mayDo } from "../limits.ts";
+import { countActionsToday, mayHaveLeftovers } from "../past-actions.ts";
 import { decideKeeper } from "../policy.ts";
 import { hasOtherCluster, hasQuorum } from "../quorum.ts";
 import { Reporter, type ReportOptions } from "../report.ts";
@@ -115,13 +116,13 @@ export class Keeper {
   async #examine(written: Site): Promise<Examined> {
     const { signal, workFolder } = this.#options;
     this.#quiet = undefined;
-    // A survey starts pods on Kubernetes, so it runs only while something is wrong, and only if the keeper may act on it.
-    const maySurvey = mayDo(written, "start", "rejoin", "contain", "rebuild", "restore");
-    const isSurveyed = maySurvey && this.#needsSurvey;
+    // A survey runs only while something is wrong.
+    const isThorough = this.#needsSurvey;
+    const isSurveyed = isThorough && maySurvey(written);
     const site = isSurveyed ? await withWorkloads(written, { signal }) : written;
     const found = await this.#examiner.examine(site, isSurveyed ? ownWorkFolder(workFolder) : undefined);
     await this.#reactAtOnce(site, found);
-    const facts = await this.#examiner.addFiles(site, found);
+    const facts = await this.#examiner.addFiles(site, found, isThorough);
     const examined = { site, facts, decision: this.#decide(site, facts) };
 
     const isOutage = hasOutage(examined);
@@ -129,8 +130,8 @@ export class Keeper {
       this.#rescuer.endOutage();
       this.#reporter.endOutage(examined.decision);
     }
-    this.#needsSurvey = isOutage || (await this.#hasUncheckedActions(examined));
-    if (maySurvey && this.#needsSurvey && !isSurveyed) {
+    this.#needsSurvey = isOutage || (maySurvey(written) && (await this.#hasUncheckedActions(examined)));
+    if (this.#needsSurvey && !isThorough) {
       if (isOutage) this.#reporter.decision({ state: "waiting", text: "found a fault; inspecting the hosts" });
       // A split brain cannot wait for the next round.
       return this.#examine(written);
@@ -188,17 +189,16 @@ export class Keeper {
   /** Surveys the site again, simulates the plan, and executes it if the action is still authorized. */
   async #act(site: Site, first: ActingDecision): Promise<KeeperResult | undefined> {
     const { signal, onProgress, workFolder } = this.#options;
-    const isUrgent = !ACTIONS[first.action].needsEvidence;
-    if (!isUrgent) await this.#rescuer.finish();
-    const survey = await this.#examiner.survey(site, ownWorkFolder(workFolder), isUrgent);
+    const { changesOwnCluster } = ACTIONS[first.action];
+    if (changesOwnCluster) await this.#rescuer.finish();
+    const survey = await this.#examiner.survey(site, ownWorkFolder(workFolder), !changesOwnCluster);
     // The time that the survey took is not a gap in the evidence.
     this.#evidence &&= { ...this.#evidence, last: survey.observation };
-    const decision = await this.#confirm(site, survey);
+    const decision = await this.#confirm(site, survey, first);
     await this.#announce({ site, facts: survey, decision });
     if (decision.state !== "acting") return undefined;
 
-    // A repair is followed by new evidence, whatever its result. The urgent actions do not touch the site's own cluster.
-    if (ACTIONS[decision.action].needsEvidence) this.#evidence = undefined;
+    if (changesOwnCluster) this.#evidence = undefined;
     const { failures } = backoffOf(decision.key, this.#attempts(survey));
     const result = await executeAction({ site, decision, survey, state: this.#state, signal, onProgress });
     if (result.outcome === "refused") this.#noteRefusal(decision);
@@ -209,18 +209,21 @@ export class Keeper {
     return result;
   }
 
-  async #confirm(site: Site, survey: Facts & Survey): Promise<KeeperDecision> {
+  async #confirm(site: Site, survey: Facts & Survey, first: ActingDecision): Promise<KeeperDecision> {
     const decision = this.#decide(site, survey);
     // Only a full examination can show that the site is healthy.
     if (decision.state === "idle") return { state: "waiting", text: "the planned repair is no longer needed" };
     if (decision.state !== "acting") return decision;
+    // The survey was only as thorough as the first action requires.
+    if (decision.action !== first.action)
+      return { state: "waiting", text: "the fault has changed; inspecting the hosts again" };
     const options = { stopped: retiredAddresses(site, survey.observation), signal: this.#options.signal };
     const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, options)).blockers;
     if (blocker === undefined) return decision;
     const text = `the keeper will not run the repair "${decision.text}", because it is unsafe: ${withRemedy(blocker)}`;
     const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "recover" } as const;
     // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
-    if (ACTIONS[decision.action].needsEvidence) this.#unsafe = { key: simulationKey(decision), alert };
+    if (ACTIONS[decision.action].isQueued) this.#unsafe = { key: simulationKey(decision), alert };
     else this.#noteRefusal(decision);
     return alert;
   }
@@ -234,6 +237,12 @@ export class Keeper {
     await this.#options.onDecision?.(decision, budget);
     this.#reporter.decision(decision);
   }
+}
+
+/** On Kubernetes, a survey starts pods. The keeper has the permissions for that only if an allowed action needs pods too. */
+function maySurvey(site: Site): boolean {
+  const allowed = Object.values(ACTIONS).filter(({ allowedBy }) => mayDo(site, ...allowedBy));
+  return site.members.every(({ tools }) => tools.kind !== "pod") || allowed.some(({ needsHosts }) => needsHosts);
 }
 
 /** Returns whether the databases or a plan need attention. A notice such as an expiring certificate can last for days without that. */

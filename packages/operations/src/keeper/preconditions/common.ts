@@ -2,24 +2,13 @@
 import type { StepEffect } from "../../plan/effect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { isByHand } from "../../plan/step.ts";
-import { KEYS } from "../attempts.ts";
-import { aboutMembers, type Precondition } from "./precondition.ts";
+import type { Precondition } from "./precondition.ts";
 
 export const podsAdmitted: Precondition<unknown> = {
   code: "pods-admitted",
   rule: "On Kubernetes, the API server admits the pods that a repair needs. An admission webhook can fail together with the pod network.",
   violations: ({ repairs }) =>
     repairs.flatMap(({ questions }) => questions).flatMap(({ code, text }) => (code === "PODS_REJECTED" ? text : [])),
-};
-
-export const membersVisible: Precondition<unknown> = {
-  code: "members-visible",
-  rule: "The keeper has read the server state and the disk of every member. An unreachable host may still be running, and may have the newest data.",
-  violations: ({ repairs }) =>
-    aboutMembers(
-      repairs.flatMap(({ servers }) => servers).filter(({ state, disk }) => state === "unknown" || disk === undefined),
-      (names) => `the keeper cannot repair safely, because it cannot read the server state or the disk on ${names}`,
-    ),
 };
 
 export const knownClusterKept: Precondition<unknown> = {
@@ -48,11 +37,12 @@ export const planIsAutomatic: Precondition = {
 export const noMaintenance: Precondition = {
   code: "no-maintenance",
   rule: "On Kubernetes, the database Deployment is not scaled to 0, and no affected node has lost its label. An operator may have removed the pods on purpose.",
-  violations({ site: { platform } }, { key, plan }) {
+  violations({ site: { platform } }, { decisions, plan }) {
     if ((platform?.scaleUp.length ?? 0) > 0)
       return ["the keeper does not make repairs while the database Deployment is scaled to 0"];
+    const affectsAll = decisions.some(({ rebuild }) => rebuild !== undefined);
     return (platform?.unlabelled ?? [])
-      .filter((name) => key === KEYS.rebuild || serverEffects(plan).some(({ member }) => member === name))
+      .filter((name) => affectsAll || serverEffects(plan).some(({ member }) => member === name))
       .map((name) => `${name} has no database pod. Check whether its node has the label that the pod requires`);
   },
 };

@@ -16,9 +16,9 @@ export const noInterruptedRebuild: Precondition<unknown> = {
 export const stopsOtherNorthbound: Precondition = {
   code: "stops-other-northbound",
   rule: "The plan stops every server of the newly bootstrapped Northbound cluster. Otherwise ovn-northd could copy that cluster's content to the original Southbound database.",
-  violations({ recovery }, { plan }) {
+  violations({ containment }, { plan }) {
     const stopped = serverEffects(plan).filter(({ database }) => database === DATABASE_NAMES.nb);
-    const running = recovery.filter(({ key }) => key === "nb").flatMap(runningDiscarded);
+    const running = containment.filter(({ key }) => key === "nb").flatMap(runningDiscarded);
     return aboutMembers(
       running.filter(({ name }) => !stopped.some(({ member }) => member === name)),
       (names) => `the keeper cannot stop the second Northbound cluster on ${names} (split brain)`,

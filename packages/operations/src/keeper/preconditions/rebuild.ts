@@ -1,10 +1,10 @@
 /** Preconditions for replacing a lost cluster with a new one. Together they show that no newer data exists than the source file. */
-import type { KnownCluster } from "@ovnha/cluster/core";
 import { asBackup } from "../../planners/recover/continuous.ts";
 import { isRebuilt, type Rebuilt } from "../../planners/recover/rebuild-steps.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import type { KeeperContext } from "../context.ts";
 import { mayDo } from "../limits.ts";
+import { knownOf } from "../observed-clusters.ts";
 import { repairParts } from "../repair-parts.ts";
 import { changedVolume, unmountedId } from "../volumes.ts";
 import { aboutMembers, firstViolation, type Precondition } from "./precondition.ts";
@@ -153,7 +153,8 @@ export const otherRepairsAllowed: Precondition = {
     // An interrupted rebuild has stopped the servers and moved their files itself.
     if (context.interruptedRebuilds.length > 0) return [];
     const repairs = context.recovery.filter((decision) => !isRebuilt(decision));
-    const refusal = firstViolation(REPAIRABLE, { ...context, repairs, attempts: [], retired: [] }, undefined);
+    const others = { ...context, recovery: repairs, repairs, attempts: [], retired: [] };
+    const refusal = firstViolation(REPAIRABLE, others, undefined);
     if (refusal !== undefined) return [refusal.text];
     return repairParts(repairs)
       .filter(({ action }) => !mayDo(context.site, action))
@@ -179,14 +180,6 @@ function sourceOf({ rebuild: { source } }: Rebuilt): SourcePosition {
   if ("takenMs" in source)
     return { member: source.at, clusterId: source.cid, index: source.index ?? 0, term: source.term ?? 0 };
   return { member: source.name, clusterId: source.clusterId, index: source.log.index, term: source.log.term ?? 0 };
-}
-
-/** Returns the saved cluster and its last commit. The client ports show later commits than the history has, but not their term. */
-export function knownOf({ database }: Rebuilt, { facts }: KeeperContext): KnownCluster {
-  const known: KnownCluster = facts.history?.databases[database] ?? {};
-  const polled = facts.observed?.[known.clusterId ?? ""]?.commit;
-  if (polled === undefined || polled.index <= (known.committed?.index ?? 0)) return known;
-  return { ...known, committed: { term: 0, ...known.committed, ...polled } };
 }
 
 /** Returns whether an interrupted rebuild has checked the source, and this keeper has no commit to compare it with. */

@@ -1,8 +1,7 @@
-/**
- * Preconditions for repairs that keep the cluster. Most of them look at the whole recovery: if any part of it needs an operator,
- * the keeper carries out no part.
- */
+/** Preconditions for repairs that keep the cluster. Most of them look at the whole recovery, and not only at one part of it. */
 import { majorityOf } from "@ovnha/cluster/core";
+import { asBackup } from "../../planners/recover/continuous.ts";
+import { summarize } from "../../planners/recover/summary.ts";
 import type { ClusterRepair, Decision, Renewal } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
 import { isInterrupted } from "../attempts.ts";
@@ -12,13 +11,17 @@ import { changedVolume, unmountedId } from "../volumes.ts";
 import { serverEffects } from "./common.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 
-const majorityHasFiles: Precondition<unknown> = {
+export const majorityHasFiles: Precondition<unknown> = {
   code: "majority-has-files",
   rule: "A majority of the members still have their database files. Otherwise the cluster needs a rebuild.",
-  violations: ({ repairs }) =>
-    repairs.some(({ rebuild }) => rebuild !== undefined)
-      ? ["the quorum can be restored only by rebuilding the cluster from a database file or a backup"]
-      : [],
+  violations({ site, recovery, repairs }) {
+    const rebuilt = [recovery, repairs].find((decisions) => decisions.some(({ rebuild }) => rebuild !== undefined));
+    if (rebuilt === undefined) return [];
+    const right = rebuilt.some(({ rebuild }) => asBackup(rebuild?.source) !== undefined) ? "restore" : "rebuild";
+    const reason = mayDo(site, right) ? "" : `, and keeper.may does not list "${right}"`;
+    const proposal = summarize(rebuilt).actions.join("; ");
+    return [`the quorum can be restored only by rebuilding the cluster${reason}. Proposed repair: ${proposal}`];
+  },
 };
 
 const noOpenQuestion: Precondition<unknown> = {
@@ -27,7 +30,7 @@ const noOpenQuestion: Precondition<unknown> = {
   violations: ({ repairs }) => repairs.flatMap(({ questions }) => questions.map(({ text }) => text)),
 };
 
-const noSplitBrain: Precondition<unknown> = {
+export const noSplitBrain: Precondition<unknown> = {
   code: "no-split-brain",
   rule: "A cluster without a quorum is not started while another cluster is serving its clients. The clients would have two databases to write to.",
   violations: ({ repairs }) =>
@@ -40,7 +43,7 @@ const noSplitBrain: Precondition<unknown> = {
     ),
 };
 
-const noRestart: Precondition<unknown> = {
+export const noRestart: Precondition<unknown> = {
   code: "no-restart",
   rule: "No running server needs a restart. A server that seems to hang may be loading a large file, and would have to start over.",
   violations: ({ repairs }) =>
@@ -102,7 +105,7 @@ const retiredHostsGone: Precondition<unknown> = {
     ),
 };
 
-/** What must be true of the site before any repair. */
+/** What must be true of the site before the keeper changes its members or its leader. */
 export const REPAIRABLE: readonly Precondition<unknown>[] = [
   majorityHasFiles,
   noOpenQuestion,

@@ -8,8 +8,9 @@ import type { SourceFacts } from "../../survey/facts.ts";
 import { isSameAddress } from "../../survey/server.ts";
 import type { KeeperContext } from "../context.ts";
 import { limitsOf, mayDo } from "../limits.ts";
+import { knownOf, lostEntries } from "../observed-clusters.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
-import { eachRebuilt, knownOf, notMemberFile } from "./rebuild.ts";
+import { eachRebuilt, notMemberFile } from "./rebuild.ts";
 
 export const noMemberHasData: Precondition = {
   code: "no-member-has-data",
@@ -36,7 +37,7 @@ export const hasContinuousBackup: Precondition = {
 
 export const backupHasLastCommit: Precondition = {
   code: "backup-has-last-commit",
-  rule: "This keeper has observed the cluster while it worked, and the continuous backup reaches the last commit that it observed.",
+  rule: "This keeper has observed the cluster while it worked, and the backup reaches the last commit that it observed. The backup may lack up to `restoreMaxLostEntries` entries if the keeper has read the disk of every server in the cluster, which excludes a cluster that still lists a retired host.",
   violations: eachRestored((file, decision, context) => {
     const { database } = decision;
     const { clusterId, committed } = knownOf(decision, context);
@@ -49,9 +50,16 @@ export const backupHasLastCommit: Precondition = {
       return [
         `${database} has lost committed Raft log entries before, so the keeper cannot tell whether the surviving data is up to date`,
       ];
-    if ((file.index ?? 0) >= committed.index) return [];
+    const lost = lostEntries(decision, context);
+    const { restoreMaxLostEntries } = limitsOf(context.site);
+    const [unread] = addressesOutsideSite(decision, context) ?? [];
+    if (lost <= (unread === undefined ? restoreMaxLostEntries : 0)) return [];
+    const reason =
+      unread === undefined
+        ? `keeper.restoreMaxLostEntries is ${restoreMaxLostEntries}`
+        : `the server at ${unread} may still have it`;
     return [
-      `a restore could lose writes: the continuous backup of ${database} ends at Raft log entry ${file.index}, but the keeper saw entry ${committed.index} committed`,
+      `a restore could lose writes: the backup of ${database} ends at Raft log entry ${committed.index - lost}, but the keeper saw entry ${committed.index} committed (${reason})`,
     ];
   }),
 };
@@ -72,8 +80,9 @@ export const backupIsRecent: Precondition = {
 export const allMembersInSite: Precondition = {
   code: "all-members-in-site",
   rule: "Every server that the keeper last saw in the cluster's configuration is a member in the site file, or is listed in `keeper.retired`. Any other server has a disk that the keeper has not read.",
-  violations: eachRestored((file, { database, servers, clusterId = "" }, context) => {
-    const addresses = context.facts.observed?.[clusterId]?.addresses;
+  violations: eachRestored((file, decision, context) => {
+    const { database } = decision;
+    const addresses = addressesOutsideSite(decision, context);
     if (addresses === undefined)
       return wasAuthorized(file, context)
         ? []
@@ -82,7 +91,6 @@ export const allMembersInSite: Precondition = {
           ];
     const retired = context.site.keeper?.retired?.map((host) => host.toLowerCase()) ?? [];
     return addresses
-      .filter((address) => !servers.some((server) => isSameAddress(server.address, address)))
       .filter((address) => !retired.includes(hostOf(address) ?? address))
       .map(
         (address) =>
@@ -90,6 +98,12 @@ export const allMembersInSite: Precondition = {
       );
   }),
 };
+
+/** Returns the servers of the lost cluster whose disks the keeper has not read, or undefined if it never saw the configuration. */
+function addressesOutsideSite({ servers, clusterId = "" }: Rebuilt, { facts }: KeeperContext): string[] | undefined {
+  const addresses = facts.observed?.[clusterId]?.addresses;
+  return addresses?.filter((address) => !servers.some((server) => isSameAddress(server.address, address)));
+}
 
 function fileFor({ key, clusterId, rebuild }: Rebuilt, { facts }: KeeperContext): SourceFacts | undefined {
   const backup = asBackup(rebuild.source);
