@@ -6,13 +6,14 @@ import { clusterIdOf, presentClusters } from "../survey/shared-identity.ts";
 /** Returns a note for each cluster on the members. Only a leader's timer counts, because another member's may be outdated. */
 export function clusterNotes({ databases }: Observation, history: History): ClusterNote[] {
   return databases.flatMap((seen) => {
-    const ownId = history.databases[seen.database]?.clusterId;
+    const { clusterId: ownId, acceptedMs } = history.databases[seen.database] ?? {};
     return presentClusters(seen).map((clusterId) => {
       const statuses = seen.members.filter((member) => clusterIdOf(member) === clusterId).map(statusOf);
       return {
         clusterId,
         electionTimerMs: statuses.find((status) => status?.role === "leader")?.electionTimer?.ms,
         isUnaccepted: ownId !== undefined && ownId !== clusterId,
+        ...(ownId === clusterId && acceptedMs !== undefined && { isAccepted: true as const }),
       };
     });
   });

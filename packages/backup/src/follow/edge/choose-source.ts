@@ -3,6 +3,7 @@ import { readdir } from "node:fs/promises";
 import { listRows } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
 import { listBackups } from "../../catalogue/edge/list.ts";
+import { readClusterNotes } from "../../store/edge/cluster-notes.ts";
 import { isBackupName } from "../../store/names.ts";
 import { canPause } from "../../take/can-pause.ts";
 import { type Candidate, chooseMembers, type MemberAnswer } from "../../take/choose-member.ts";
@@ -122,7 +123,8 @@ async function requireSiteCluster(
     (name) => name.startsWith(`${job.database}-`) && isBackupName(name),
   );
   const isPlausible = index >= REBUILT_INDEX_MIN || (otherId === undefined && !hasFiles);
-  const isOwn = (await job.isSiteCluster?.(job.database, clusterId)) ?? isPlausible;
+  const note = (await readClusterNotes(job.backups)).find((each) => each.clusterId === clusterId);
+  const isOwn = (await job.isSiteCluster?.(job.database, clusterId)) ?? note?.isAccepted ?? isPlausible;
   if (!isOwn) throw otherClusterError(clusterId, otherId);
 }
 
@@ -133,7 +135,7 @@ function otherClusterError(clusterId: string, expectedId: string | undefined): B
     `refusing to back up cluster ${clusterId}, because it may be a newly bootstrapped empty cluster (nothing shows that it was rebuilt from ${expected})`,
     {
       remedy:
-        "run `ovnha doctor`. If you created this cluster on purpose, add its ID to expected.clusterIds in the site file, and restart the backup",
+        "run `ovnha doctor`. If you created this cluster on purpose, accept it as that command suggests, or add its ID to expected.clusterIds in the site file",
     },
   );
 }

@@ -1,6 +1,6 @@
 /**
  * What the keeper has observed about the running clusters. It leaves these notes in the backup directory, because the chart's
- * backup containers can reach only the client ports, which report neither fact.
+ * backup containers can reach only the client ports, which report none of this.
  */
 import { join } from "node:path";
 import { z } from "zod";
@@ -12,6 +12,8 @@ export type ClusterNote = {
   readonly electionTimerMs?: number | undefined;
   /** The cluster has appeared in place of the site's own, and no operator or plan has accepted it. */
   readonly isUnaccepted: boolean;
+  /** An operator has accepted the cluster. It is not enough that a keeper without saved state has found it running. */
+  readonly isAccepted?: true | undefined;
 };
 
 const FILE = ".clusters.json";
@@ -21,7 +23,12 @@ const notesSchema = z.object({
   format: z.literal(FORMAT),
   formatVersion: z.literal(1),
   clusters: z.array(
-    z.object({ clusterId: z.string(), electionTimerMs: z.number().int().min(0).optional(), isUnaccepted: z.boolean() }),
+    z.object({
+      clusterId: z.string(),
+      electionTimerMs: z.number().int().min(0).optional(),
+      isUnaccepted: z.boolean(),
+      isAccepted: z.literal(true).optional(),
+    }),
   ),
 });
 
@@ -38,10 +45,11 @@ export async function readClusterNotes(directory: string | undefined): Promise<C
 /** Replaces the notes if they have changed. A cluster whose timer was not observed this time keeps its earlier value. */
 export async function writeClusterNotes(directory: string, observed: readonly ClusterNote[]): Promise<void> {
   const earlier = await readClusterNotes(directory);
-  const clusters = observed.map(({ clusterId, electionTimerMs, isUnaccepted }) => ({
+  const clusters = observed.map(({ clusterId, electionTimerMs, isUnaccepted, isAccepted }) => ({
     clusterId,
     electionTimerMs: electionTimerMs ?? earlier.find((note) => note.clusterId === clusterId)?.electionTimerMs,
     isUnaccepted,
+    isAccepted,
   }));
   if (clusters.length === 0 || JSON.stringify(clusters) === JSON.stringify(earlier)) return;
   await replaceFile(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
