@@ -4,7 +4,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { sameSchema } from "@ovnha/ovsdb/internal";
 import { uncoveredPeriods } from "../../catalogue/coverage.ts";
 import { ioError } from "../../store/edge/io-error.ts";
-import { syncFolder } from "../../store/edge/publish.ts";
+import { replaceFile, syncFolder } from "../../store/edge/publish.ts";
+import { readSmallFile } from "../../store/edge/read-small.ts";
+import { siteName } from "../../store/names.ts";
 import type { Candidate } from "../../take/choose-member.ts";
 import type { NewFileReason } from "../events.ts";
 import type { MemberReport } from "../progress.ts";
@@ -24,6 +26,7 @@ import type { Upload } from "./upload.ts";
 
 const STEP_MS = 100;
 const SYNC_MS = 500;
+const SITE_COPY_MS = 2_000;
 const PRUNE_MS = 10 * 60_000;
 /** Coverage that has not advanced for this long is reported, whatever the cause. */
 const STALLED_MS = 10_000;
@@ -78,6 +81,7 @@ export class Follower {
       this.#problems.every(SYNC_MS, () => this.#sync(this.#stream?.file)),
       this.#problems.every(SYNC_MS, () => this.#sync(this.#retiring?.file)),
       this.#problems.every(SYNC_MS, () => this.#checkSpace()),
+      this.#problems.every(SITE_COPY_MS, () => this.#updateSiteCopy()),
       this.#stalls.every(SYNC_MS, () => this.#checkProgress()),
     ]);
     await this.#starting;
@@ -211,6 +215,17 @@ export class Follower {
       this.#stalls.clear();
     }
     this.#job.emit({ type: "synced", database, path: file.path, index, currentMs });
+  }
+
+  /** After a total wipe, only the addresses in this copy show whose backup it is. It changes only while they serve that cluster. */
+  async #updateSiteCopy(): Promise<void> {
+    const { siteCopy } = this.#job.source();
+    const file = this.#stream?.file;
+    if (siteCopy === undefined || file === undefined) return;
+    if (!this.#watch.reports.some(({ row }) => row?.cid === file.state.clusterId)) return;
+    const path = siteName(file.path);
+    const stored = await readSmallFile(path).catch(() => siteCopy.text);
+    if (stored !== siteCopy.text) await replaceFile(path, siteCopy.text, siteCopy.mode);
   }
 
   #checkProgress(): void {

@@ -24,6 +24,8 @@ export class StreamCopy {
   /** The state in the segment with this key, or undefined if that is damaged. */
   #known: { readonly key: string; readonly state: StreamState | undefined } | undefined;
   #needsSiteCopy: boolean = true;
+  /** The local copy of the site file, as it was last read. */
+  #siteText: string | undefined;
   #mayMerge: boolean = true;
 
   constructor(bucket: Bucket, name: string, signal: AbortSignal | undefined) {
@@ -84,11 +86,13 @@ export class StreamCopy {
     await this.#put(path, fromBytes, last.syncedBytes, last);
   }
 
-  /** Uploads the copy of the site file, if there is one and the bucket lacks it. */
-  async addSiteCopy({ path }: ListedStream): Promise<void> {
-    if (!this.#needsSiteCopy || this.#chain.reached === undefined) return;
+  /** Uploads the copy of the site file if the bucket lacks it. That of the current file also changes with the members. */
+  async addSiteCopy({ path }: ListedStream, isCurrent: boolean): Promise<void> {
+    if (!(this.#needsSiteCopy || isCurrent) || this.#chain.reached === undefined) return;
     const text = await readSmallFile(siteName(path)).catch(() => undefined);
-    if (text !== undefined) await this.#bucket.put(streamSiteKey(this.name), () => [Buffer.from(text)], this.#signal);
+    if (text !== undefined && (this.#needsSiteCopy || text !== this.#siteText))
+      await this.#bucket.put(streamSiteKey(this.name), () => [Buffer.from(text)], this.#signal);
+    this.#siteText = text;
     this.#needsSiteCopy = false;
   }
 

@@ -94,7 +94,7 @@ export class StreamUploader {
         await this.#withFile(local, (copy) => copy.merge(local));
       }
       for (const local of locals.slice(ACTIVE_FILES)) if (await this.#extend(local, true)) break;
-      for (const local of locals) await this.#copyOf(local.name).addSiteCopy(local);
+      for (const local of locals) await this.#copyOf(local.name).addSiteCopy(local, local === locals[0]);
       await this.#deleteSuperseded();
       if (this.#mayDelete && this.#hasElapsed(RETENTION_MS, this.#retainedMs)) await this.#deleteExpired();
     });

@@ -85,10 +85,10 @@ export function draftPath(path: string): string {
 }
 
 /** Creates or replaces a small file, so that a crash leaves either the old or the new text. */
-export async function replaceFile(path: string, text: string): Promise<void> {
+export async function replaceFile(path: string, text: string, mode?: number): Promise<void> {
   const partial = draftPath(path);
   try {
-    await writePartial(partial, text);
+    await writePartial(partial, text, mode);
     await rename(partial, path);
     await syncFolder(dirname(path));
   } catch (error) {
