@@ -219,6 +219,7 @@ export const passGate: CallSignature = {
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "options", kinds: ["object", "undefined"], options: {
       accept: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
+      currentSite: { kinds: ["function", "undefined"] },
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       holdMs: { kinds: ["number", "undefined"] },
       keepsMemory: { kinds: ["boolean", "undefined"] },

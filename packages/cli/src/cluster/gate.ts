@@ -1,5 +1,5 @@
 /** `ovnha gate`: whether a member may go down now. With `--hold` or `-- COMMAND`, it also reserves that right. */
-import type { Site } from "@ovnha/cluster";
+import type { SiteSource } from "@ovnha/cluster/internal";
 import { type Passage, passGate } from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -7,6 +7,7 @@ import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { memberNamed } from "../site/members.ts";
 import { resolveSite, siteArguments } from "../site/site.ts";
+import { siteSourceOf } from "../site/source.ts";
 import { option, time } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
@@ -61,14 +62,15 @@ export function define(command: Command, { terminal, end, rest }: CommandContext
         throw new UsageError("missing command after --. Add the command to run, or remove the --.");
       if (flags.release === true && rest !== undefined)
         throw new UsageError("--release cannot run a command. Remove either --release or the command.");
-      const site = await resolveSite(flags, terminal);
+      const source = siteSourceOf(await resolveSite(flags, terminal), flags, terminal);
+      const site = await source.read();
       if (member !== undefined) memberNamed(member, site);
       if (flags.release === true) return end(await release(site, member, flags, terminal));
-      if (rest === undefined) return end(await answer(site, member, flags, terminal));
+      if (rest === undefined) return end(await answer(source, member, flags, terminal));
       // The command has standard output for itself.
       const aside = { ...terminal, out: terminal.err };
       const pass = async (): Promise<Passage> => {
-        const passage = await ask(site, member, { ...flags, hold: true }, terminal);
+        const passage = await ask(source, member, { ...flags, hold: true }, terminal);
         if (!passage.isOpen || passage.accepted !== undefined || flags.json === true)
           printAnswer(aside, passage, flags);
         return passage;
@@ -77,8 +79,13 @@ export function define(command: Command, { terminal, end, rest }: CommandContext
     });
 }
 
-async function answer(site: Site, member: string | undefined, flags: Flags, terminal: Terminal): Promise<number> {
-  const passage = await ask(site, member, flags, terminal);
+async function answer(
+  source: SiteSource,
+  member: string | undefined,
+  flags: Flags,
+  terminal: Terminal,
+): Promise<number> {
+  const passage = await ask(source, member, flags, terminal);
   await passage.hold?.[Symbol.asyncDispose]();
   printAnswer(terminal, passage, flags);
   if (passage.hold !== undefined && flags.json !== true) printHold(terminal, member, flags.limit, flags);
@@ -87,7 +94,8 @@ async function answer(site: Site, member: string | undefined, flags: Flags, term
   return Math.max(EXIT.warning, exitOfHealth(passage.health));
 }
 
-function ask(site: Site, member: string | undefined, flags: Flags, terminal: Terminal): Promise<Passage> {
+async function ask(source: SiteSource, member: string | undefined, flags: Flags, terminal: Terminal): Promise<Passage> {
+  const site = await source.read();
   let shown = "";
   terminal.progress.show("querying the members …");
   return passGate(site, {
@@ -100,6 +108,7 @@ function ask(site: Site, member: string | undefined, flags: Flags, terminal: Ter
     waitMs: flags.wait === true ? flags.limit : 0,
     signal: terminal.signal,
     track: (history, observation) => memoryOf(site, terminal).track(history, observation),
+    currentSite: () => source.read(true),
     onWaiting: ([first]) => {
       if (first === undefined || first.code === shown) return;
       shown = first.code;

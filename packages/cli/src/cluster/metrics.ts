@@ -1,12 +1,14 @@
 /** `ovnha metrics`: for Prometheus, once on standard output, or as an exporter. */
 import type { History, Site } from "@ovnha/cluster";
+import type { SiteSource } from "@ovnha/cluster/internal";
 import { expose } from "@ovnha/cluster/metrics";
 import { Examiner } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
-import { readSiteFor, resolveSite } from "../site/site.ts";
+import { resolveSite } from "../site/site.ts";
+import { siteSourceOf } from "../site/source.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type Routes, serveHttp } from "../terminal/http-server.ts";
@@ -50,6 +52,7 @@ function routesOf(exporter: Exporter): Routes {
 
 class Exporter implements Disposable {
   #site: Site;
+  readonly #source: SiteSource;
   readonly #flags: Flags;
   readonly #terminal: Terminal;
   #examiner: Examiner;
@@ -59,6 +62,7 @@ class Exporter implements Disposable {
 
   constructor(site: Site, flags: Flags, terminal: Terminal) {
     this.#site = site;
+    this.#source = siteSourceOf(site, flags, terminal);
     this.#flags = flags;
     this.#terminal = terminal;
     this.#examiner = this.#newExaminer();
@@ -88,11 +92,9 @@ class Exporter implements Disposable {
     return this.#current;
   }
 
-  /** While the site file is not valid, the last valid one counts. */
   async #reload(): Promise<void> {
-    const { path, text } = this.#site;
-    const site = path === undefined ? undefined : await readSiteFor(path, this.#flags).catch(() => undefined);
-    if (site === undefined || site.text === text) return;
+    const site = await this.#source.read();
+    if (site === this.#site) return;
     this.#examiner[Symbol.dispose]();
     this.#site = site;
     this.#examiner = this.#newExaminer();

@@ -7,7 +7,8 @@ import type { Command } from "commander";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
 import type { KubernetesFlags } from "../site/kubernetes.ts";
-import { readSiteFor, resolveSite } from "../site/site.ts";
+import { resolveSite } from "../site/site.ts";
+import { siteSourceOf } from "../site/source.ts";
 import { option, time } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -39,22 +40,27 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         throw new UsageError(
           "the keeper needs a site file that lists the OVN database members. Create one with: ovnha init",
         );
-      await keep(site, site.path, flags, terminal);
+      await keep(site, flags, terminal);
       end(EXIT.good);
     });
 }
 
-async function keep(first: Site, path: string, flags: Flags, terminal: Terminal): Promise<void> {
+async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void> {
   const { signal } = terminal;
   let site = first;
   const log = new KeeperLog(flags, terminal);
   const memory = memoryOf(site, terminal);
+  const source = siteSourceOf(first, flags, terminal, (problem) => {
+    if (problem.source === "kubernetes") log.event({ event: "warning", text: problem.text }, site);
+  });
+  let isIdle = true;
   const keeper: Keeper = new Keeper({
     workFolder: memory.folder,
     stateFolder: memory.folder,
     signal,
     onDecision: async (decision, budget) => {
       const { state, text } = decision;
+      isIdle = state === "idle";
       const setAside = await keeper.setAsideWrites();
       log.decision(decision, site);
       log.setAside(setAside);
@@ -77,15 +83,19 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
   let rights: string | undefined;
   while (!signal.aborted) {
     try {
-      // The wanted members may have changed. While the file is not valid, nothing is decided.
-      site = await readSiteFor(path, flags).catch((error: Error) => {
-        throw new Error(log.invalidSiteFile(error.message), { cause: error });
-      });
-      if (rights !== rightsOf(site)) log.line("limits", rightsOf(site));
+      const before = site;
+      site = await source.read(!isIdle);
+      if (membersOf(site) !== membersOf(before)) log.line("members", membersOf(site));
+      const fileProblem = source.problem?.source === "file" ? source.problem.text : undefined;
+      log.siteFile(fileProblem);
+      // The failed edit may have been meant to withdraw an action. Alerts and emergency backups need no permission.
+      if (fileProblem !== undefined) site = { ...site, keeper: { ...site.keeper, may: [] } };
+      else if (rights !== rightsOf(site)) log.line("limits", rightsOf(site));
       rights = rightsOf(site);
       const result = await keeper.round(site);
       if (result !== undefined) log.setAside(await keeper.setAsideWrites());
     } catch (error) {
+      isIdle = false;
       if (!signal.aborted) log.error((error as Error).message);
     }
     void log.flush(site);
@@ -96,6 +106,10 @@ async function keep(first: Site, path: string, flags: Flags, terminal: Terminal)
   if (last !== undefined && last.state !== "idle")
     await memory.recordDecision({ ...last, state: "waiting", text: "the keeper has exited" }).catch(() => {});
   await log.flush(site);
+}
+
+function membersOf({ members }: Site): string {
+  return members.map(({ name }) => name).join(", ");
 }
 
 function rightsOf({ keeper }: Site): string {

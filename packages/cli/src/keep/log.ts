@@ -30,7 +30,8 @@ export class KeeperLog {
   /** The text of the last decision that needed an operator, until the problem is gone. */
   #alert: string | undefined;
   #lastState: KeeperDecision["state"] | undefined;
-  #wasSiteFileInvalid = false;
+  #siteFileAlert: string | undefined;
+  #isSiteFileCorrected = false;
   #lastNotices: readonly FoundNotice[] = [];
   /** The webhook has heard of a problem, so it gets the next `idle` too. */
   #hasPostedProblem = false;
@@ -59,19 +60,20 @@ export class KeeperLog {
     const event = { event: state, text, decision };
     if (state === "needs-person" || state === "stopped") this.#alert = this.#textOf(event, site);
     if (state === "idle" || state === "proposing") this.#alert = undefined;
-    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, this.#alert);
+    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, this.#siteFileAlert ?? this.#alert);
     // An unchanged state causes no event, but the operator must see that the keeper works again.
-    if (this.#wasSiteFileInvalid && state === this.#lastState) this.event(event, site);
-    this.#wasSiteFileInvalid = false;
+    if (this.#isSiteFileCorrected && state === this.#lastState) this.event(event, site);
+    this.#isSiteFileCorrected = false;
     this.#lastState = state;
   }
 
-  /** Raises an alert, because the keeper sees no outage without its site file. The next decision ends it. Returns its text. */
-  invalidSiteFile(reason: string): string {
-    const text = `the keeper cannot watch or repair the site until you correct the site file: ${reason}`;
-    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, text);
-    this.#wasSiteFileInvalid = true;
-    return text;
+  /** Raises an alert for as long as the site file has a problem. */
+  siteFile(problem: string | undefined): void {
+    this.#isSiteFileCorrected = problem === undefined && this.#siteFileAlert !== undefined;
+    this.#siteFileAlert = problem && `the keeper makes no repairs until you correct the site file. It is ${problem}`;
+    if (this.#siteFileAlert === undefined) return;
+    this.#alertmanager.set({ alertname: "OvnKeeperNeedsPerson" }, this.#siteFileAlert);
+    this.error(this.#siteFileAlert);
   }
 
   quorum(database: string, hasQuorum: boolean): void {

@@ -58,7 +58,7 @@ export async function namedSite(
 }
 
 /** Reads a site file, with the options of Kubernetes in place of what it says. */
-export async function readSiteFor(path: string, flags: KubernetesFlags): Promise<Site> {
+async function readSiteFor(path: string, flags: KubernetesFlags): Promise<Site> {
   const [site, at] = [await readSite(path), placeIn(flags)];
   if (at === undefined) return site;
   if (fits(site, {})) return aimed(site, at);

@@ -1,4 +1,4 @@
-/** A keeper whose site file becomes invalid sees no outage, so it must call a person. */
+/** A keeper whose site file becomes invalid makes no repairs, so it must call a person. */
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -32,7 +32,7 @@ test("a misspelt right fires an alert until it is corrected", { timeout: 120_000
     what: "an alert",
   });
   expect(fired.labels.alertname).toBe("OvnKeeperNeedsPerson");
-  expect(fired.annotations.summary).toMatch(/cannot watch or repair the site.*did you mean rebuild/);
+  expect(fired.annotations.summary).toMatch(/makes no repairs.*did you mean rebuild/);
 
   allow("rebuild");
   await keeper.until("idle", 2);

@@ -6,7 +6,7 @@ const LINE_MAX = 100;
 
 /**
  * Returns the YAML text of a site file. `missing`: what its reader has to add. Only those lines begin with "# - ", by which the
- * chart's find-site.sh recognizes an incomplete file.
+ * find-site.sh of earlier charts recognizes an incomplete file.
  */
 export function formatSite(file: SiteFile, title: string, missing: readonly string[]): string {
   const { members, expected, tls, ...first } = file;

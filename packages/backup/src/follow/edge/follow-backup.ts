@@ -23,7 +23,7 @@ export type FollowOptions = FollowServers &
     readonly keepBytes?: number | undefined;
     /** Receives a copy of the files. Default: the site's `offsite`, with the keys in the `AWS_*` variables. */
     readonly bucket?: Bucket | undefined;
-    /** Called after the site file has changed, and returns the new servers. Default: only `site` is read again. */
+    /** Called after the site file or the members in Kubernetes have changed, and returns the new servers. Default: only `site` is read again. */
     readonly onSiteChange?: (() => Promise<FollowServers>) | undefined;
     /** A new file starts when the appended changes are larger than both the snapshot and this. Default: 4 MiB. */
     readonly logBytesMin?: number | undefined;
@@ -81,13 +81,15 @@ export async function followBackup(options: FollowOptions): Promise<void> {
     signal,
     emit,
   };
-  for (const message of await ramWarnings(directory))
+  const onWarning = (message: string): void => {
     for (const database of sources.keys()) emit({ type: "warning", database, message });
+  };
+  for (const message of await ramWarnings(directory)) onWarning(message);
   const runs = [
     ...[...sources].map(([database, first]) =>
       runWriter({ ...shared, database, source: () => sources.get(database) ?? first }),
     ),
-    reloadSources(sources, { ...options, connectMs, signal }),
+    reloadSources(sources, { ...options, onWarning, connectMs, signal }),
   ];
   await Promise.all(runs.map((run) => run.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();

@@ -1,8 +1,6 @@
-/** Keeps a continuous backup's member lists up to date with the site file. */
-import { stat } from "node:fs/promises";
-import { readSite } from "@ovnha/cluster";
+/** Keeps a continuous backup's member lists up to date. */
+import { SiteSource } from "@ovnha/cluster/internal";
 import { BackupError } from "../../error.ts";
-import { readSmallFile } from "../../store/edge/read-small.ts";
 import { membersOf } from "../../take/edge/ask.ts";
 import { copyOf, type DatabaseSource, sourcesOf, type TakeOptions } from "../../take/edge/take-backup.ts";
 import type { FollowSource } from "./job.ts";
@@ -33,26 +31,29 @@ export async function findSources(options: FollowServers, connectMs: number): Pr
 
 type ReloadOptions = FollowServers & {
   readonly onSiteChange?: (() => Promise<FollowServers>) | undefined;
+  readonly onWarning: (message: string) => void;
   readonly connectMs: number;
   readonly signal: AbortSignal;
 };
 
-/** Updates `sources` whenever the site file changes, until the signal is aborted. */
+/** Updates `sources` whenever the site changes, until the signal is aborted. */
 export async function reloadSources(sources: Map<string, FollowSource>, options: ReloadOptions): Promise<void> {
-  const { site, onSiteChange, connectMs, signal } = options;
-  const path = site?.path;
-  let lastText = site?.text;
-  while (path !== undefined && !signal.aborted) {
+  const { onSiteChange, onWarning, connectMs, signal } = options;
+  if (options.site === undefined) return;
+  const siteSource = new SiteSource(options.site, { onProblem: ({ text }) => onWarning(text), signal });
+  let applied = options.site;
+  let reported = options.site;
+  while (!signal.aborted) {
     await pause(RELOAD_MS, signal);
+    const site = await siteSource.read();
+    if (site === applied) continue;
     try {
-      // A pipe, such as /dev/stdin, can be read only once.
-      const text = (await stat(path)).isFile() ? await readSmallFile(path) : lastText;
-      if (text === lastText) continue;
-      const servers = (await onSiteChange?.()) ?? { ...options, site: await readSite(path) };
+      const servers = (await onSiteChange?.()) ?? { ...options, site };
       for (const [database, source] of await findSources(servers, connectMs)) sources.set(database, source);
-      lastText = text;
-    } catch {
-      // The last valid site file counts. If its members are no longer enough, the backup reports that it has stalled.
+      applied = site;
+    } catch (error) {
+      if (site !== reported) onWarning(`using the last known members: ${(error as Error).message}`);
+      reported = site;
     }
   }
 }

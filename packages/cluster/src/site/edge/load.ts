@@ -35,7 +35,12 @@ export function siteFiles(environment: Readonly<Record<string, string | undefine
  * @throws ClusterError `INVALID_CONFIG` with the path, the reason and the remedy.
  */
 export async function readSite(path: string): Promise<Site> {
-  return { ...parseSite((await readTrusted(path)) ?? "", path), path: resolve(path) };
+  return { ...parseSite(await readSiteText(path), path), path: resolve(path) };
+}
+
+/** Reads a site file without parsing it. @throws as `readSite` does */
+export async function readSiteText(path: string): Promise<string> {
+  return (await readTrusted(path)) ?? "";
 }
 
 /** Reads the first site file that exists. Returns undefined if there is none; `$OVNHA_SITE` must exist. */

@@ -75,10 +75,11 @@ export function textOf({ file, facts, missing }: Described): string {
   return formatSite(file, [title, ...facts].join("\n"), missing);
 }
 
-/** Returns undefined if the namespace has no ovn-central. */
+/** Returns undefined if the namespace has no ovn-central. With `needsNodes`, an unreadable list of nodes is an error. */
 export async function describeNamespace(
   at: Omit<PodSpec, "kind">,
   signal: AbortSignal | undefined,
+  { needsNodes = false }: { readonly needsNodes?: boolean } = {},
 ): Promise<(Described & { readonly uid: string | undefined }) | undefined> {
   const asked = [
     readWorkloads(at, signal),
@@ -88,7 +89,7 @@ export async function describeNamespace(
   await Promise.allSettled(asked);
   const [workloads, pods] = await Promise.all(asked);
   if (workloads === undefined) return undefined;
-  const described = describeWorkloads(workloads, await nodesOf(at, workloads, pods, signal));
+  const described = describeWorkloads(workloads, await nodesOf(at, workloads, pods, needsNodes, signal));
   if (described.file.members.length > 0) return { ...described, uid: workloads.central.uid };
   throw new ClusterError(
     "INVALID_CONFIG",
@@ -111,6 +112,7 @@ async function nodesOf(
   at: Omit<PodSpec, "kind">,
   { central, addresses }: Workloads,
   pods: readonly unknown[],
+  needsNodes: boolean,
   signal: AbortSignal | undefined,
 ): Promise<Map<string, string>> {
   const names = new Map<string, string>();
@@ -119,7 +121,7 @@ async function nodesOf(
   if (central.kind === "StatefulSet" || addresses.every((address) => names.has(address.toLowerCase()))) return names;
   // Without the right, such a member goes by its address.
   const nodes = await kubectlGet(at, ["nodes"], signal).catch((error: unknown) => {
-    if (error instanceof RunnerError && error.code !== "CANCELED") return [];
+    if (!needsNodes && error instanceof RunnerError && error.code !== "CANCELED") return [];
     throw error;
   });
   for (const { metadata, status } of nodes.flatMap((each) => node.safeParse(each).data ?? []))

@@ -45,6 +45,8 @@ export interface PassOptions extends Pick<GateOptions, "member" | "settleMs" | "
   readonly holdMs?: number | undefined;
   /** How long to wait for a gate that is shut, in ms. Default: 0. */
   readonly waitMs?: number | undefined;
+  /** Called before each further attempt, so that a waiting gate follows replaced members. Return the same object if nothing has changed. */
+  readonly currentSite?: (() => Promise<Site>) | undefined;
   readonly onWaiting?: ((reasons: readonly GateReason[]) => void) | undefined;
   /** Replaces `track` of `@ovnha/cluster`, to add known cluster ids. `before` is the history that the verdict used. */
   readonly track?: ((history: History, observation: Observation) => Promise<Tracked>) | undefined;
@@ -74,14 +76,18 @@ export async function passGate(site: Site, options: PassOptions = {}): Promise<P
     );
   checkAccepted(options.accept);
   refuseNarrowing(site, options);
-  const look = looker(site, options);
+  let current = site;
+  let look = looker(site, options);
   const endMs = performance.now() + waitMs;
   for (let tries = 1; ; tries++) {
-    const passage = await attempt(site, options, look);
+    const passage = await attempt(current, options, look);
     const isPassing = tries < PASSING_TRIES && passage.reasons.every(({ code }) => PASSING.includes(code));
     if (passage.isOpen || (performance.now() >= endMs && !isPassing)) return passage;
     if (!isPassing) options.onWaiting?.(passage.reasons);
     await pause(POLL_MS, undefined, { signal }).catch(() => {});
+    const next = (await options.currentSite?.()) ?? current;
+    if (next !== current) look = looker(next, options);
+    current = next;
   }
 }
 
