@@ -12,6 +12,9 @@ imagePullPolicy: IfNotPresent
 hostPath:
   # The node's name. The keeper and the backup jobs run there. Prefer a node that does not run ovn-central.
   node: ""
+  # Lets the pod move to another node when its own is drained, dies or is deleted. Requires "offsite", because the backups stay
+  # behind. "node" is then only a preference, and the keeper's state is an emptyDir.
+  anyNode: false
   # The chart creates ovn-backups and ovnha-state in this directory. Make sure that no boot script clears it.
   # Default: /var/backups/ovnha. On Harvester, /var is in RAM, so use /opt/ovnha.
   path: ""
@@ -40,7 +43,7 @@ skipPreflight: false
 keeper:
   may: []
 
-# Unless hostPath.node is set, "backups" and "state" each use a PersistentVolumeClaim. Choose storage that works while the
+# Unless hostPath.node or hostPath.anyNode is set, "backups" and "state" each use a PersistentVolumeClaim. Choose storage that works while the
 # pod network is down. An empty storageClass selects the default storage class.
 backups:
   # Also backs up every change as it happens. The keeper's action "restore" needs this.
@@ -56,6 +59,7 @@ backups:
   # The name of an existing PersistentVolumeClaim to use instead of creating one.
   existingClaim: ""
   # Takes a first backup during helm install. If the backup fails, the installation fails.
+  # With hostPath, a backup is also taken whenever the pod arrives on a node that has none from the last day.
   atInstall: true
 
 # Copies the backups to an S3-compatible store outside the cluster: s3://BUCKET/PREFIX. First create the Secret ovnha-offsite,

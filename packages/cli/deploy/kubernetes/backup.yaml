@@ -47,7 +47,7 @@ spec:
             - { operator: Exists, key: node.kubernetes.io/not-ready }
             - { operator: Exists, key: node.kubernetes.io/network-unavailable }
           affinity:
-            # The exporter has mounted the volume, to report the age of the last backup.
+            # The backup volume is on the node where the keeper runs now.
             podAffinity:
               requiredDuringSchedulingIgnoredDuringExecution:
                 - topologyKey: kubernetes.io/hostname

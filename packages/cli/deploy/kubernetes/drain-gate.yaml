@@ -52,6 +52,15 @@ spec:
       priorityClassName: system-cluster-critical
       tolerations:
         - { operator: Exists, effect: NoSchedule, key: node-role.kubernetes.io/control-plane }
+      # The keeper's node is known to have the image, which a new node may lack.
+      affinity:
+        podAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: { app: ovnha }
       containers:
         - name: gate
           command: [tini, --, sleep, infinity]

@@ -7,6 +7,8 @@ metadata:
   labels: { app: ovnha }
 spec:
   clusterIP: None
+  # The metrics matter most while the keeper is not ready.
+  publishNotReadyAddresses: true
   selector: { app: ovnha }
   ports: [{ name: metrics, port: 9476, targetPort: metrics }]
 ---
@@ -52,7 +54,7 @@ spec:
         # If possible, it does not go down together with a member.
         nodeAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
+            - weight: 50
               preference:
                 matchExpressions: [{ key: kube-ovn/role, operator: DoesNotExist }]
       # The keeper first finishes a command that runs on a member.
@@ -62,9 +64,12 @@ spec:
         - name: private-folder
           command:
             - sh
-            - -ec
-            # One file that cannot be changed must not keep the keeper off. Under older profiles of seccomp, chmod -R fails for all.
-            - mkdir -p /volume/keeper; find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
+            - -c
+            # A failure must not keep the keeper off; its readiness probe reports it. Under older profiles of seccomp, chmod -R fails.
+            # Saved paths, and "ovnha recover" on other machines, reach the state through the link.
+            - >-
+              mkdir -p /volume/keeper/ovnha; ln -sfn keeper/ovnha /volume/ovnha;
+              find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
           image: "registry.example/ovnha:0.4.0"
           imagePullPolicy: IfNotPresent
           resources:
@@ -82,6 +87,15 @@ spec:
         - name: keeper
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, 20s]
+          # A keeper that cannot save its state rebuilds nothing after a power cut.
+          readinessProbe:
+            exec:
+              command:
+                - sh
+                - -ec
+                - cd "$XDG_STATE_HOME/ovnha"; for each in . */; do [ ! -d "$each" ] || echo >"$each/.writable"; done
+            periodSeconds: 20
+            timeoutSeconds: 10
           image: "registry.example/ovnha:0.4.0"
           imagePullPolicy: IfNotPresent
           resources:
@@ -91,8 +105,12 @@ spec:
               cpu: 100m
               memory: 256Mi
           env:
+            - name: XDG_STATE_HOME
+              value: /var/lib/ovnha/keeper
             - name: OVNHA_EXPECT_CONTINUOUS_BACKUP
               value: "1"
+            - name: OVNHA_PRIVATE_VOLUME
+              value: /var/lib/ovnha
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -103,7 +121,7 @@ spec:
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             # In an outage, the keeper saves an emergency backup here.
             - { name: backups, mountPath: /var/backups/ovn }
-            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: state, mountPath: /var/lib/ovnha }
             - { name: scratch, mountPath: /tmp }
         - name: exporter
           args: [metrics, --listen, "0.0.0.0:9476"]
@@ -121,6 +139,8 @@ spec:
               cpu: 100m
               memory: 256Mi
           env:
+            - name: XDG_STATE_HOME
+              value: /var/lib/ovnha/keeper
             - name: OVNHA_EXPECT_CONTINUOUS_BACKUP
               value: "1"
           securityContext:
@@ -132,7 +152,7 @@ spec:
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
-            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: state, mountPath: /var/lib/ovnha }
             - { name: scratch, mountPath: /tmp }
         # It shares the keeper's pod, so that the keeper sees its files on any kind of volume.
         - name: continuous-backup

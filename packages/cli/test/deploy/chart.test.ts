@@ -92,10 +92,11 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     for (const pod of pods) {
       expect(pod.nodeSelector).toEqual({ disk: "ssd" });
       expect(pod.tolerations).toContainEqual({ key: "mine" });
-      if (JSON.stringify(pod.volumes).includes("hostPath")) expect(JSON.stringify(pod.affinity)).toContain("worker1");
+      expect(JSON.stringify(pod.affinity)).toContain("worker1");
       for (const { name, secret } of pod.volumes) if (name === "tls") expect(secret.defaultMode).toBe(0o440);
       for (const { name, env, resources } of [...pod.initContainers, ...pod.containers]) {
-        expect(resources).toEqual({ requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "4Gi" } });
+        const requests = name === "first-backup" ? { cpu: "10m", memory: "16Mi" } : { cpu: "100m", memory: "256Mi" };
+        expect(resources).toEqual({ requests, limits: { memory: "4Gi" } });
         if (name !== "set-owner") expect(env).toContainEqual({ name: "A", value: "b" });
       }
     }
@@ -132,7 +133,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
       for (const { volumeMounts } of [keeper, backup])
         expect(volumeMounts).toContainEqual({ name: "backups", mountPath: "/var/backups/ovn" });
       for (const { env } of [keeper, exporter])
-        expect(env).toEqual([{ name: "OVNHA_EXPECT_CONTINUOUS_BACKUP", value: "1" }]);
+        expect(env).toContainEqual({ name: "OVNHA_EXPECT_CONTINUOUS_BACKUP", value: "1" });
     },
   );
 
@@ -182,10 +183,23 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     expect(all).toContain('--listen, "[::]:9476"');
   });
 
-  test("only the backups go on without the name of a member's node", () => {
-    const objects = objectsOf(render(["gate.enabled=true"]));
-    const lenient = objects.filter((each) => JSON.stringify(each).includes('"/etc/ovnha","addresses"]'));
-    expect(lenient.map(({ kind }) => kind)).toEqual(["CronJob", "Job"]);
+  test.each(["", "worker1"])("with anyNode and the node %j, the pod can leave, and leaves no state behind", (node) => {
+    const objects = objectsOf(render(["hostPath.anyNode=true", `hostPath.node=${node}`, "offsite=s3://ovn"]));
+    for (const each of objects) checkSchema(each);
+    expect(JSON.stringify(objects)).not.toMatch(/persistentVolumeClaim|io\/unreachable|io\/unschedulable|subPath/i);
+    const { affinity, volumes } = objects.find(({ kind }) => kind === "Deployment").spec.template.spec;
+    expect(Object.keys(affinity.nodeAffinity)).toEqual(["preferredDuringSchedulingIgnoredDuringExecution"]);
+    expect(volumes).toContainEqual({ name: "state", emptyDir: { sizeLimit: "10Gi" } });
+    const job = objects.find(({ kind }) => kind === "CronJob").spec.jobTemplate.spec.template.spec;
+    expect(Object.keys(job.affinity)).toEqual(["podAffinity"]);
+  });
+
+  test("only the keeper and the gate rewrite the site file, and only a generated one", () => {
+    const pods = objectsOf(render(["gate.enabled=true"])).flatMap(({ spec }) => spec?.template?.spec ?? []);
+    const writers = pods.flatMap((pod) => pod.containers).filter((each) => /GENERATED_SITE/.test(JSON.stringify(each)));
+    expect(writers.map(({ name }) => name)).toEqual(["gate", "keeper"]);
+    for (const { volumeMounts } of writers) expect(volumeMounts[0]).toEqual({ name: "site", mountPath: "/etc/ovnha" });
+    expect(text("kubernetes/watch.yaml")).not.toContain("GENERATED_SITE");
   });
 
   test("the keeper starts and stays on a node without a network, from the image that is there", () => {
@@ -215,6 +229,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     ["keeper.alertmanager=alertmanager:9093", /keeper.alertmanager must begin with http/],
     ["keeper.retired={10.0.0.3:6643}", /keeper.retired .*"10.0.0.3:6643"/],
     ["hostPath.path=/srv/ovnha", /--set hostPath.node=NODE/],
+    ["hostPath.anyNode=true", /--set offsite=/],
     ["hostPath.node=a,hostPath.path=backups", /hostPath\/path/],
     ["hostPath.node=a,hostPath.path=/srv/../etc/origin/backups", /is in \/etc\/origin,/],
     ["backups.continuousKeepSize=much", /backups\/continuousKeepSize/],
@@ -232,20 +247,19 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   });
 });
 
-test("a start writes the site file, but only of the whole site, and a reboot keeps it", ({ onTestFinished }) => {
+test("a start writes the site file, even without a member's Node, and a reboot keeps it", ({ onTestFinished }) => {
   const folder = temporaryFolder();
   onTestFinished(() => removeFolder(folder));
   const path = join(folder, "site.yaml");
-  const start = (found: string, code: number = 0, ...mode: readonly string[]): number | null => {
+  const start = (found: string, code: number = 0): number | null => {
     writeFileSync(join(folder, "ovnha"), `#!/bin/sh\nprintf %s "$FOUND"; exit ${code}\n`, { mode: 0o755 });
     const env = { PATH: `${folder}:${process.env["PATH"]}`, FOUND: found, BACKUP_SETTINGS: "offsite: s3://ovn/site" };
-    return spawnSync("sh", [join(DEPLOY, "chart/find-site.sh"), "kube-system", folder, ...mode], { env }).status;
+    return spawnSync("sh", [join(DEPLOY, "chart/find-site.sh"), "kube-system", folder], { env }).status;
   };
   const site = (name: string): string =>
     `profile: kube-ovn\nmembers: [{ name: ${name}, address: 10.0.0.1 }]\ntls: {}\n`;
   const partial = `# - the node of a member\n${site("unknown")}`;
-  expect([start("", 3), start(partial), existsSync(path)]).toEqual([1, 1, false]);
-  expect([start("", 3, "addresses"), start(partial, 0, "addresses"), existsSync(path)]).toEqual([1, 0, true]);
+  expect([start("", 3), existsSync(path), start(partial), existsSync(path)]).toEqual([1, false, 0, true]);
   rmSync(path);
   expect([start(site("first")), start(site("second")), start("", 3), start(partial)]).toEqual([0, 0, 0, 0]);
   expect(parseSite(readFileSync(path, "utf8"), path)).toMatchObject({

@@ -54,7 +54,7 @@
 {{- define "ovnha.checkStorage" }}
   {{- $claims := dict }}
   {{- if not (include "ovnha.backupDirectory" .) }}{{ $_ := set $claims (include "ovnha.backupClaim" .) .Values.backups }}{{ end }}
-  {{- if and .Values.state.claim (not (include "ovnha.node" .)) }}{{ $_ := set $claims "ovnha-state" .Values.state }}{{ end }}
+  {{- if and .Values.state.claim (not (include "ovnha.usesHostPath" .)) }}{{ $_ := set $claims "ovnha-state" .Values.state }}{{ end }}
   {{- /* The kubelet mounts these volumes itself. Even a CSI driver for local disks may need the pod network to start. */}}
   {{- $localProvisioners := list "rancher.io/local-path" "openebs.io/local" "microk8s.io/hostpath" "k8s.io/minikube-hostpath" }}
   {{- $remedy := "To use a node's disk instead, add --set hostPath.node=NODE" }}
@@ -93,12 +93,14 @@
 {{- define "ovnha.movedBackups" }}
   {{- $pod := lookup "apps/v1" "Deployment" .Release.Namespace "ovnha" | dig "spec" "template" "spec" dict }}
   {{- $wanted := include "ovnha.backupVolume" . | fromYamlArray | first }}
-  {{- $isSameNode := deepEqual $pod.affinity (include "ovnha.nodeAffinity" . | fromYaml) }}
+  {{- $isSameNode := or (.Values.hostPath).anyNode (deepEqual $pod.affinity (include "ovnha.nodeAffinity" . | fromYaml)) }}
+  {{- $remedy := "Take a backup now, by creating a Job from cronjob/ovnha-backup" }}
+  {{- if and $wanted.hostPath .Values.backups.atInstall }}{{ $remedy = "The new pod takes a full backup" }}{{ end }}
   {{- range $pod.volumes }}
     {{- if and (eq .name "backups") (or (not (deepEqual . $wanted)) (and .hostPath (not $isSameNode))) }}
       {{- $old := print "on the PersistentVolumeClaim " (.persistentVolumeClaim).claimName }}
       {{- with .hostPath }}{{ $old = printf "in %s on the previous pod's node" .path }}{{ end }}
-      {{- printf "The backup location has changed. Earlier backups remain %s, but ovnha will no longer find them. Take a backup now, by creating a Job from cronjob/ovnha-backup.\n" $old }}
+      {{- printf "The backup location has changed. Earlier backups remain %s, but ovnha will no longer find them. %s.\n" $old $remedy }}
     {{- end }}
   {{- end }}
 {{- end }}

@@ -61,7 +61,7 @@ tolerations:
 
 {{- /* With the tag "latest", the default pull policy would need the registry after each reboot. */}}
 {{- define "ovnha.imageAndResources" -}}
-{{- $defaults := dict "requests" (dict "cpu" "100m" "memory" "256Mi") "limits" (dict "memory" "1Gi") -}}
+{{- $defaults := dict "requests" (.requests | default (dict "cpu" "100m" "memory" "256Mi")) "limits" (dict "memory" "1Gi") -}}
 image: {{ include "ovnha.image" . | quote }}
 imagePullPolicy: {{ .Values.imagePullPolicy | default "IfNotPresent" }}
 resources:
@@ -83,12 +83,31 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end }}
 
+{{- /* The fields of a container that takes backups in the keeper's pod. */}}
+{{- define "ovnha.backupContainer" -}}
+{{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") -}}
+{{ include "ovnha.container" (dict "Values" .Values "requests" .requests "env" $env "usesBucket" true) }}
+volumeMounts:
+  - { name: site, mountPath: /etc/ovnha, readOnly: true }
+  - { name: tls, mountPath: /var/run/tls, readOnly: true }
+  - { name: backups, mountPath: /var/backups/ovn }
+  - { name: scratch, mountPath: /tmp }
+  {{- if .Values.offsite }}
+  {{- include "ovnha.offsiteMount" . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
 {{- define "ovnha.siteVolume" -}}
 {{ if .Values.siteConfigMap -}}
 - { name: site, configMap: { name: {{ quote .Values.siteConfigMap }} } }
 {{- else -}}
 - { name: site, emptyDir: { sizeLimit: 1Mi } }
 {{- end }}
+{{- end }}
+
+{{- /* The environment of the one container in a pod that keeps the generated site file's members up to date. */}}
+{{- define "ovnha.followEnv" -}}
+{{ if not .Values.siteConfigMap }}[{ name: OVNHA_GENERATED_SITE, value: /etc/ovnha/site.yaml }]{{ else }}[]{{ end }}
 {{- end }}
 
 {{- /* The init container that writes the site file. Its last field is the list of mounts, so that a pod can add one. */}}
@@ -101,7 +120,7 @@ securityContext:
   {{- $env := list }}
   {{- with $settings }}{{ $env = list (dict "name" "BACKUP_SETTINGS" "value" (toYaml .)) }}{{ end }}
   {{- include "ovnha.container" (dict "Values" .Values "env" $env) | nindent 2 }}
-  command: [sh, -c, {{ .Files.Get "find-site.sh" | toJson }}, find-site, {{ quote .Release.Namespace }}, /etc/ovnha{{ if .isForBackups }}, addresses{{ end }}]
+  command: [sh, -c, {{ .Files.Get "find-site.sh" | toJson }}, find-site, {{ quote .Release.Namespace }}, /etc/ovnha]
   volumeMounts:
     - { name: site, mountPath: /etc/ovnha }
     - { name: scratch, mountPath: /tmp }
@@ -130,7 +149,7 @@ template:
       {{- if include "ovnha.node" . }}
       {{- include "ovnha.nodeAffinity" . | nindent 6 }}
       {{- else }}
-      # The exporter has mounted the volume, to report the age of the last backup.
+      # The backup volume is on the node where the keeper runs now.
       podAffinity:
         requiredDuringSchedulingIgnoredDuringExecution:
           - topologyKey: kubernetes.io/hostname
@@ -143,7 +162,7 @@ template:
       {{- include "ovnha.setOwner" (dict "Values" .Values "volumes" (list "backups")) | nindent 6 }}
       {{- end }}
       {{- if not .Values.siteConfigMap }}
-      {{- include "ovnha.findSite" (dict "Values" .Values "Files" .Files "Release" .Release "isForBackups" true) | nindent 6 }}
+      {{- include "ovnha.findSite" . | nindent 6 }}
           - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
       {{- end }}
       - name: take

@@ -1,8 +1,13 @@
 {{- /* Where the backups and the keeper's state are stored. */}}
 
-{{- /* The node with the hostPath volumes. Empty if the chart uses claims. */}}
+{{- /* Not empty if the chart uses a node's disk instead of claims. */}}
+{{- define "ovnha.usesHostPath" -}}
+{{ if or (.Values.hostPath).node (.Values.hostPath).anyNode }}true{{ end }}
+{{- end }}
+
+{{- /* The node to which the pod is tied. Empty if the chart uses claims, or any node. */}}
 {{- define "ovnha.node" -}}
-{{ (.Values.hostPath).node | default "" }}
+{{ if not (.Values.hostPath).anyNode }}{{ (.Values.hostPath).node | default "" }}{{ end }}
 {{- end }}
 
 {{- /* The default is outside /var/lib, where a cleanup script's pattern such as ovn* would match it. */}}
@@ -12,7 +17,7 @@
 
 {{- /* The backup directory on the node. Empty if the backups are on a claim. */}}
 {{- define "ovnha.backupDirectory" -}}
-{{ if and (include "ovnha.node" .) (not .Values.backups.existingClaim) }}{{ include "ovnha.hostPath" . }}/ovn-backups{{ end }}
+{{ if and (include "ovnha.usesHostPath" .) (not .Values.backups.existingClaim) }}{{ include "ovnha.hostPath" . }}/ovn-backups{{ end }}
 {{- end }}
 
 {{- define "ovnha.backupClaim" -}}
@@ -28,10 +33,14 @@
 {{- end }}
 {{- end }}
 
+{{- /*
+With anyNode, the state ends with the pod. On returning to a node, a keeper would otherwise take an old cluster and its old backup
+for the current ones. An emptyDir survives a reboot.
+*/}}
 {{- define "ovnha.stateVolume" -}}
 {{ if include "ovnha.node" . -}}
 - { name: state, hostPath: { path: "{{ include "ovnha.hostPath" . }}/ovnha-state", type: DirectoryOrCreate } }
-{{- else if .Values.state.claim -}}
+{{- else if and .Values.state.claim (not (include "ovnha.usesHostPath" .)) -}}
 - { name: state, persistentVolumeClaim: { claimName: ovnha-state } }
 {{- else -}}
 - { name: state, emptyDir: { sizeLimit: {{ .Values.state.size }} } }
@@ -44,6 +53,13 @@ nodeAffinity:
   requiredDuringSchedulingIgnoredDuringExecution:
     nodeSelectorTerms:
       - matchFields: [{ key: metadata.name, operator: In, values: [{{ include "ovnha.node" . | quote }}] }]
+{{- end }}
+
+{{- /* An entry of preferredDuringSchedulingIgnoredDuringExecution. */}}
+{{- define "ovnha.preferNode" -}}
+- weight: 100
+  preference:
+    matchFields: [{ key: metadata.name, operator: In, values: [{{ quote . }}] }]
 {{- end }}
 
 {{- /* An init container that gives "volumes" to the pod's user. The kubelet creates a hostPath as root, and ignores fsGroup for it. */}}

@@ -1,4 +1,4 @@
-{{- if not (or .Values.backups.existingClaim (include "ovnha.node" .)) }}
+{{- if not (or .Values.backups.existingClaim (include "ovnha.usesHostPath" .)) }}
 # Choose a storage class whose volumes work without the network of the pods.
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -39,10 +39,17 @@
 {{- end }}
 {{- end }}
 
-{{- if include "ovnha.node" . }}
+{{- if (.Values.hostPath).anyNode }}
+{{- if not .Values.offsite }}
+{{- fail "hostPath.anyNode needs an off-site copy, because the backups stay behind when the pod moves; add --set offsite=s3://BUCKET/PREFIX" }}
+{{- else if .Values.backups.existingClaim }}
+{{- fail "hostPath.anyNode stores the backups on the node, and cannot use a claim; add --set backups.existingClaim=" }}
+{{- end }}
+{{- end }}
+{{- if include "ovnha.usesHostPath" . }}
 {{- include "ovnha.checkHostPath" . }}
 {{- else if (.Values.hostPath).path }}
-{{- fail "hostPath.path is set without a node; add --set hostPath.node=NODE" }}
+{{- fail "hostPath.path is set without a node; add --set hostPath.node=NODE, or --set hostPath.anyNode=true" }}
 {{- end }}
 
 {{- if include "ovnha.runsPreflight" . }}

@@ -32,6 +32,20 @@ spec:
         {{- range .Values.tolerations }}
         - {{ toJson . }}
         {{- end }}
+      # The keeper's node is known to have the image, which a new node may lack.
+      affinity:
+        {{- with (.Values.hostPath).node }}
+        nodeAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- include "ovnha.preferNode" . | nindent 12 }}
+        {{- end }}
+        podAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: { app: ovnha }
       {{- if not .Values.siteConfigMap }}
       initContainers:
         {{- include "ovnha.findSite" . | nindent 8 }}
@@ -45,9 +59,9 @@ spec:
             periodSeconds: 30
             timeoutSeconds: 120
             failureThreshold: 1
-          {{- include "ovnha.container" . | nindent 10 }}
+          {{- include "ovnha.container" (dict "Values" .Values "env" (include "ovnha.followEnv" . | fromYamlArray)) | nindent 10 }}
           volumeMounts:
-            - { name: site, mountPath: /etc/ovnha, readOnly: true }
+            - { name: site, mountPath: /etc/ovnha{{ if .Values.siteConfigMap }}, readOnly: true{{ end }} }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             - { name: scratch, mountPath: /tmp }

@@ -37,46 +37,66 @@ spec:
         # If possible, it does not go down together with a member.
         nodeAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
+            {{- with (.Values.hostPath).node }}
+            {{- include "ovnha.preferNode" . | nindent 12 }}
+            {{- end }}
+            - weight: 50
               preference:
                 matchExpressions: [{ key: kube-ovn/role, operator: DoesNotExist }]
         {{- end }}
       # The keeper first finishes a command that runs on a member.
       terminationGracePeriodSeconds: 300
       initContainers:
-        {{- if include "ovnha.node" . }}
-        {{- $volumes := ternary (list "state") (list "state" "backups") (empty (include "ovnha.backupDirectory" .)) }}
+        {{- $volumes := list }}
+        {{- if include "ovnha.node" . }}{{ $volumes = append $volumes "state" }}{{ end }}
+        {{- if include "ovnha.backupDirectory" . }}{{ $volumes = append $volumes "backups" }}{{ end }}
+        {{- if $volumes }}
         {{- include "ovnha.setOwner" (dict "Values" .Values "volumes" $volumes) | nindent 8 }}
         {{- end }}
         # The keeper refuses a directory that others can write to, as they often can to the top of a volume.
         - name: private-folder
           command:
             - sh
-            - -ec
-            # One file that cannot be changed must not keep the keeper off. Under older profiles of seccomp, chmod -R fails for all.
-            - mkdir -p /volume/keeper; find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
+            - -c
+            # A failure must not keep the keeper off; its readiness probe reports it. Under older profiles of seccomp, chmod -R fails.
+            # Saved paths, and "ovnha recover" on other machines, reach the state through the link.
+            - >-
+              mkdir -p /volume/keeper/ovnha; ln -sfn keeper/ovnha /volume/ovnha;
+              find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
           {{- include "ovnha.container" . | nindent 10 }}
           volumeMounts: [{ name: state, mountPath: /volume }]
         {{- if not .Values.siteConfigMap }}
         {{- include "ovnha.findSite" . | nindent 8 }}
             - { name: settings, mountPath: /run/settings, readOnly: true }
         {{- end }}
-      {{- $observer := dict "Values" .Values }}
+      {{- /* No subPath: a kubelet that runs in a container, as on Talos, would resolve it in its own file system. */}}
+      {{- $observerEnv := list (dict "name" "XDG_STATE_HOME" "value" "/var/lib/ovnha/keeper") }}
       {{- if .Values.backups.continuous }}
-      {{- $_ := set $observer "env" (list (dict "name" "OVNHA_EXPECT_CONTINUOUS_BACKUP" "value" "1")) }}
+      {{- $observerEnv = append $observerEnv (dict "name" "OVNHA_EXPECT_CONTINUOUS_BACKUP" "value" "1") }}
       {{- end }}
+      {{- $keeperEnv := concat $observerEnv (include "ovnha.followEnv" . | fromYamlArray) }}
+      {{- $keeperEnv = append $keeperEnv (dict "name" "OVNHA_PRIVATE_VOLUME" "value" "/var/lib/ovnha") }}
       containers:
         - name: keeper
           # Each round runs kubectl several times for each member.
           args: [keep, --interval, {{ if include "ovnha.recovers" . }}10s{{ else }}20s{{ end }}]
-          {{- include "ovnha.container" (dict "Values" .Values "env" $observer.env "usesBucket" true) | nindent 10 }}
+          # A keeper that cannot save its state rebuilds nothing after a power cut.
+          readinessProbe:
+            exec:
+              command:
+                - sh
+                - -ec
+                - cd "$XDG_STATE_HOME/ovnha"; for each in . */; do [ ! -d "$each" ] || echo >"$each/.writable"; done
+            periodSeconds: 20
+            timeoutSeconds: 10
+          {{- include "ovnha.container" (dict "Values" .Values "env" $keeperEnv "usesBucket" true) | nindent 10 }}
           volumeMounts:
-            - { name: site, mountPath: /etc/ovnha, readOnly: true }
+            - { name: site, mountPath: /etc/ovnha{{ if .Values.siteConfigMap }}, readOnly: true{{ end }} }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             # In an outage, the keeper saves an emergency backup here.
             - { name: backups, mountPath: /var/backups/ovn }
-            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: state, mountPath: /var/lib/ovnha }
             - { name: scratch, mountPath: /tmp }
             {{- if .Values.offsite }}
             {{- include "ovnha.offsiteMount" . | nindent 12 }}
@@ -88,29 +108,26 @@ spec:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
-          {{- include "ovnha.container" $observer | nindent 10 }}
+          {{- include "ovnha.container" (dict "Values" .Values "env" $observerEnv) | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
             - { name: backups, mountPath: /var/backups/ovn, readOnly: true }
-            - { name: state, mountPath: /var/lib/ovnha, subPath: keeper }
+            - { name: state, mountPath: /var/lib/ovnha }
             - { name: scratch, mountPath: /tmp }
         {{- if .Values.backups.continuous }}
         # It shares the keeper's pod, so that the keeper sees its files on any kind of volume.
         - name: continuous-backup
           args: [backup, take, --follow{{ with .Values.backups.continuousKeepSize }}, --keep-size, {{ quote . }}{{ end }}]
           # It uses only the client ports, so it does not depend on the API server.
-          {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") }}
-          {{- include "ovnha.container" (dict "Values" .Values "env" $env "usesBucket" true) | nindent 10 }}
-          volumeMounts:
-            - { name: site, mountPath: /etc/ovnha, readOnly: true }
-            - { name: tls, mountPath: /var/run/tls, readOnly: true }
-            - { name: backups, mountPath: /var/backups/ovn }
-            - { name: scratch, mountPath: /tmp }
-            {{- if .Values.offsite }}
-            {{- include "ovnha.offsiteMount" . | nindent 12 }}
-            {{- end }}
+          {{- include "ovnha.backupContainer" (dict "Values" .Values) | nindent 10 }}
+        {{- end }}
+        {{- if and .Values.backups.atInstall (include "ovnha.backupDirectory" .) }}
+        # Not an init container, because the keeper must not wait for it. It sleeps afterwards.
+        - name: first-backup
+          command: [sh, -c, {{ .Files.Get "first-backup.sh" | toJson }}, first-backup, /var/backups/ovn, /tmp/first-backup-done]
+          {{- include "ovnha.backupContainer" (dict "Values" .Values "requests" (dict "cpu" "10m" "memory" "16Mi")) | nindent 10 }}
         {{- end }}
       volumes:
         {{- include "ovnha.siteVolume" . | nindent 8 }}
@@ -135,9 +152,11 @@ metadata:
   labels: { app: ovnha }
 spec:
   clusterIP: None
+  # The metrics matter most while the keeper is not ready.
+  publishNotReadyAddresses: true
   selector: { app: ovnha }
   ports: [{ name: metrics, port: 9476, targetPort: metrics }]
-{{- if and .Values.state.claim (not (include "ovnha.node" .)) }}
+{{- if and .Values.state.claim (not (include "ovnha.usesHostPath" .)) }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -10,7 +10,7 @@ export const BACKUP_READER = "ovnha-backup-reader";
 /** Local copies of the chart's backups are in a directory with this prefix and the Deployment's UID. */
 export const CHART_BACKUPS_PREFIX = "chart-backups-";
 
-/** The backup directory and the keeper's `XDG_STATE_HOME`, as a container sees them. */
+/** The backup directory and the parent of the keeper's state directory `ovnha`, as a container sees them. */
 export type ChartPaths = { readonly backups: string; readonly state: string };
 export const KEEPER_PATHS: ChartPaths = { backups: "/var/backups/ovn", state: "/var/lib/ovnha" };
 /** The reader mounts whole volumes, because the kubelet would create a missing subPath as root and lock the keeper out. */

@@ -97,7 +97,9 @@ async function requireOwnFolder(folder: string): Promise<void> {
 
 async function lookAt(path: string): Promise<PathPart[]> {
   const found: PathPart[] = [];
-  for (const part of pathParts(path)) {
+  // Kubernetes often makes the top of a volume writable for everyone, but the chart's pod has only one user.
+  const parts = pathParts(path).filter((part) => part !== process.env["OVNHA_PRIVATE_VOLUME"]);
+  for (const part of parts) {
     const stat = await lstat(part).catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return undefined;
       throw ioError(error, part);

@@ -30,7 +30,7 @@ export type ChartVolumes = ChartPaths & {
 };
 
 const podSchema = z.object({
-  metadata: z.object({ name: z.string() }),
+  metadata: z.object({ name: z.string(), deletionTimestamp: z.string().optional() }),
   spec: z.object({ nodeName: z.string() }),
   status: z.object({ phase: z.enum(["Pending", "Running", "Unknown"]) }),
 });
@@ -45,7 +45,9 @@ export async function reachChartVolumes(site: Site, signal?: AbortSignal): Promi
   if (found === undefined) return undefined;
   const { at, chart } = found;
   const pods = await kubectlGet(at, ["pods", "--selector=app=ovnha"], signal);
-  const [pod] = pods.flatMap((each) => podSchema.safeParse(each).data ?? []);
+  const placed = pods.flatMap((each) => podSchema.safeParse(each).data ?? []);
+  // An evicted pod stays listed for as long as its node is dead.
+  const pod = placed.find(({ metadata }) => metadata.deletionTimestamp === undefined) ?? placed[0];
   if (pod?.status.phase === "Running") {
     const runner = runnerOf({ ...at, pod: pod.metadata.name, container: "keeper" });
     const answer = await runner.run("true", [], { timeoutMs: KEEPER_ANSWER_MS, signal }).catch(() => undefined);
