@@ -32,7 +32,9 @@ const SIMULATIONS = [
   "packages/simulator/test/{check,kernel,odds,page,plan,replay,scenario,world}/**/*.test.ts",
   "packages/operations/test/{keeper/proof,plan/weak-evidence}.test.ts",
 ];
-const ALREADY_RUN = process.env["OVNHA_SECOND_PASS"] === "1" ? SIMULATIONS : [];
+/** `npm run check` repeats the first with Open vSwitch, and the second only reads the sources. */
+const INTERFACE_TESTS = ["test/compat/**/*.test.ts", "test/signatures/signatures.test.ts"];
+const ALREADY_RUN = process.env["OVNHA_SECOND_PASS"] === "1" ? [...SIMULATIONS, ...INTERFACE_TESTS] : [];
 
 /** By default, a mode has every test except the long ones. */
 const INCLUDED: Readonly<Record<string, string[]>> = { integration: INTEGRATION_TESTS, long: [LONG_TESTS] };

@@ -8,8 +8,8 @@ import { delimiter, join } from "node:path";
 
 /** How long the earlier stages of CI took. */
 const ELAPSED_MS = Number(process.env.OVNHA_CI_ELAPSED_SECONDS ?? 0) * 1000;
-/** No further file starts after 7 minutes of the rotation, or after 55 minutes of the whole run. The first file always runs. */
-const BUDGET_MS = Math.min(7 * 60_000, 55 * 60_000 - ELAPSED_MS);
+/** No further file starts after 7 minutes of the rotation, or after 50 minutes of the whole run. The first file always runs. */
+const BUDGET_MS = Math.min(7 * 60_000, 50 * 60_000 - ELAPSED_MS);
 /** A slow machine must not reach this limit, so a file of the rotation should take a third of it at most. */
 const FILE_S = 900;
 /** CI never runs these. packages/testkit/CI.md gives the reason for each, and a test compares the two lists. */

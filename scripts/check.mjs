@@ -1,5 +1,7 @@
 // npm run check: lint, types, compatibility, build, documentation, the archives, bundles, and every way to install.
 // With an empty folder as its argument, it leaves the archives there.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +10,7 @@ import { buildReference } from "./docs.mjs";
 import { checkBundles } from "./bundles.mjs";
 import { checkInstalls } from "./installs.mjs";
 import { checkPublished } from "./published.mjs";
-import { bin, libraries, manifestOf, publicPackages, run, setup } from "./setup.mjs";
+import { bin, libraries, manifestOf, publicPackages, root, run, setup } from "./setup.mjs";
 
 const [, , kept] = process.argv;
 const archives = kept ?? mkdtempSync(join(tmpdir(), "ovnha-archives-"));
@@ -25,16 +27,18 @@ function judgeArchives() {
 }
 
 setup();
+// These tests mostly wait for servers, and do not use the build, so they run beside the steps that need only one core.
+const compatibility = once(spawn("npm", ["run", "--silent", "check:compat"], { cwd: root, stdio: "inherit" }), "exit");
 const steps = [
   ["lint", () => run("npm", ["run", "--silent", "lint"])],
   ["types", () => run("npm", ["run", "--silent", "typecheck"])],
-  ["what earlier releases offered and stored", () => run("npm", ["run", "--silent", "check:compat"])],
   ["build", build],
   ["publint, attw", judgeArchives],
-  ["the packages as published", () => checkPublished(archives)],
   ["bundles and sizes", () => checkBundles(archives)],
-  ["the ways to install", () => checkInstalls(archives)],
   ["typedoc", buildReference],
+  ["what earlier releases offered and stored", async () => (await compatibility)[0]],
+  ["the packages as published", () => checkPublished(archives)],
+  ["the ways to install", () => checkInstalls(archives)],
 ];
 
 // A failed step does not stop the others, so that one run reports everything.
