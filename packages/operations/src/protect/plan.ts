@@ -278,15 +278,14 @@ function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes
   const backups = site.backups ?? BACKUPS;
   const directory = streamDirectoryIn(backups);
   const databases = observation.databases.map(({ database }) => database);
-  // With these settings in the unit, protect restarts the process when they change. It reads its retention only once.
-  const addresses = JSON.stringify(site.members.map((member) => member.addresses));
+  // The process reads its retention only once. With that setting in the unit, protect restarts it after a change.
   const retention = site.retention === undefined ? "" : `# Retention: ${JSON.stringify(site.retention)}\n`;
   const isWorking = units.every((unit) => host.active.includes(unit));
   const stop = ["systemctl", "stop", ...units];
   return install(facts, host, {
     ...CONTINUOUS_BACKUP,
     title: `Back up every change to ${directory}`,
-    changes: { ...changes, "[Unit]\n": `# Members: ${addresses}\n${retention}[Unit]\n` },
+    changes: { ...changes, "[Unit]\n": `${retention}[Unit]\n` },
     isWorking,
     before: isWorking ? [stop] : [],
     proof: [

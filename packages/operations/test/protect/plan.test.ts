@@ -247,9 +247,9 @@ describe("the continuous backup", () => {
     expect(plan.steps.flatMap(({ onFailure }) => onFailure)).not.toContainEqual(MARK);
   });
 
-  test("is restarted after a membership change", () => {
+  test("keeps running after a membership change", () => {
     const plan = planInstall({ ...done, site: { ...done.site, members: done.site.members.slice(1) } });
-    expect(commandsAt(plan, "here")).toContainEqual(["systemctl", "restart", UNIT]);
+    expect(commandsAt(plan, "here")).toEqual([]);
   });
 
   test("is refused for a standalone server", () => {

@@ -12,7 +12,8 @@ import type { Trial } from "./trial.ts";
 /** The command blocks of the procedure, in the manual's order. */
 const BLOCKS = ["prepare", "restart", "leave", "kick", "join", "protect", "move-services"] as const;
 const ASKS_TO_CONFIRM = /^ovnha (leave|kick|join|protect(?! --check))/;
-const ALLOWED_ACTIONS = "[start, remove-ids, rejoin, hand-over, contain, rebuild, restore]";
+/** With `rejoin` and the short evidence time, the keeper would race with the operator's `join`. */
+const ALLOWED_ACTIONS = "[start, remove-ids, hand-over, contain, rebuild, restore]";
 
 const beforeCuts = new WeakMap<Lab, BeforeCut>();
 
