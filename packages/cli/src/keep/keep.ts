@@ -99,7 +99,7 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
       if (!signal.aborted) log.error((error as Error).message);
     }
     void log.flush(site);
-    await pause(flags.interval, undefined, { signal }).catch(() => {});
+    await pause(keeper.pauseMs(flags.interval), undefined, { signal }).catch(() => {});
   }
   // A keeper that has ended no longer sees a repair, so its last request for one must not outlive it.
   const last = await memory.lastDecision().catch(() => undefined);

@@ -36,6 +36,11 @@ export class Reporter {
     this.#options = options;
   }
 
+  /** Whether a database was last reported to have no quorum. */
+  get lacksQuorum(): boolean {
+    return this.#withoutQuorum.size > 0;
+  }
+
   /** Reports a decision, unless it repeats one of the same outage. A server in a crash loop alternates between a few faults. */
   decision(decision: KeeperDecision): void {
     const { state, text } = decision;

@@ -10,6 +10,8 @@ export type Volumes = Readonly<Record<string, Volume & { readonly serverId?: str
 
 /** File systems that share a pool, as with ZFS, change their size a little all the time. */
 const SIZE_PART = 0.05;
+/** Replaced members leave their entries behind. A current member whose entry is dropped gets it back in the next round. */
+const ENTRIES_MAX = 128;
 
 function isSame(before: Volume | undefined, now: Volume | undefined): boolean {
   if (before === undefined || now === undefined) return false;
@@ -37,7 +39,7 @@ export function learnVolumes(before: Volumes, { databases }: Observation, histor
       return isNews ? [[name, { ...volume, serverId: file?.serverId }] as const] : [];
     });
   });
-  return news.length === 0 ? before : { ...before, ...Object.fromEntries(news) };
+  return news.length === 0 ? before : Object.fromEntries([...Object.entries(before), ...news].slice(-ENTRIES_MAX));
 }
 
 function isOwn(file: DiskFacts["file"], clusterId: string | undefined): boolean {

@@ -1,5 +1,5 @@
 /** A keeper of a real cluster. A round has five stages: examine, propose, authorize, execute and report. */
-import type { FoundNotice, Site } from "@ovnha/cluster/core";
+import { elapsedBetween, type FoundNotice, type Site } from "@ovnha/cluster/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
 import { withRemedy } from "@ovnha/ovsdb/internal";
@@ -13,7 +13,7 @@ import { ACTIONS } from "../actions.ts";
 import { DAY_MS } from "../attempts.ts";
 import { failureAlert } from "../authorize.ts";
 import { retiredAddresses } from "../context.ts";
-import type { KeeperEvidence } from "../evidence.ts";
+import { GAP_MS_MAX, type KeeperEvidence } from "../evidence.ts";
 import { limitsOf, mayDo } from "../limits.ts";
 import { countActionsToday, mayHaveLeftovers } from "../past-actions.ts";
 import { decideKeeper } from "../policy.ts";
@@ -48,6 +48,8 @@ const QUIET = { pollsMax: 5, msMax: 60_000 };
 /** A new finding gets this many full examinations in a row to be confirmed. A hint from a log alone never is. */
 const UNCERTAIN_ROUNDS_MAX = 5;
 const REFUSALS_MAX = 20;
+/** The pause between rounds while the next one may begin a repair or its evidence time, in ms. */
+const SHORT_PAUSE_MS = 2_000;
 
 type Examined = { readonly site: Site; readonly facts: Facts; readonly decision: KeeperDecision };
 
@@ -63,6 +65,8 @@ export class Keeper {
   #quiet: { readonly examined: Examined; readonly siteJson: string; readonly atMs: number; polls: number } | undefined;
   #uncertainRounds = 0;
   #needsSurvey = false;
+  /** When the next round is worth running early, in ms since 1970. */
+  #nextRoundMs = Infinity;
   /** The backup directory at the last check for storage in RAM. */
   #checkedStorage: Pick<Site, "backups"> | undefined;
   /** Refused attempts, for the backoff. Those that never got the operation lock are missing from the ledger. */
@@ -85,11 +89,17 @@ export class Keeper {
    * An emergency backup may continue after the round, until it is complete or the signal is raised.
    */
   async round(written: Site): Promise<KeeperResult | undefined> {
+    this.#nextRoundMs = Infinity;
     const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
     if (examined.decision.state === "acting") return this.#act(examined.site, examined.decision);
     await this.#announce(examined);
     if (!hasOutage(examined)) await this.#warnAboutStorage(written);
     return undefined;
+  }
+
+  /** Returns how long to pause before the next round: `intervalMs`, or less if that would prolong an outage. */
+  pauseMs(intervalMs: number): number {
+    return Math.min(intervalMs, Math.max(SHORT_PAUSE_MS, this.#nextRoundMs - Date.now()));
   }
 
   /** Returns the acknowledged writes that this keeper has set aside in the last 24 hours. */
@@ -192,8 +202,9 @@ export class Keeper {
     const { changesOwnCluster } = ACTIONS[first.action];
     if (changesOwnCluster) await this.#rescuer.finish();
     const survey = await this.#examiner.survey(site, ownWorkFolder(workFolder), !changesOwnCluster);
-    // The time that the survey took is not a gap in the evidence.
-    this.#evidence &&= { ...this.#evidence, last: survey.observation };
+    // However long the survey took, it is not a break in the evidence.
+    if (this.#evidence !== undefined && elapsedBetween(this.#evidence.last, survey.observation) > GAP_MS_MAX)
+      this.#evidence = { ...this.#evidence, last: survey.observation };
     const decision = await this.#confirm(site, survey, first);
     await this.#announce({ site, facts: survey, decision });
     if (decision.state !== "acting") return undefined;
@@ -233,6 +244,9 @@ export class Keeper {
   }
 
   async #announce({ site, facts, decision }: Examined): Promise<void> {
+    // Without a quorum, the keeper is usually waiting for a host to boot.
+    const isUrgent = decision.state === "acting" || (decision.state === "waiting" && this.#reporter.lacksQuorum);
+    this.#nextRoundMs = decision.dueMs ?? (isUrgent && facts.otherOperation === undefined ? 0 : Infinity);
     const budget = { actionsToday: countActionsToday(facts.actions), actionsPerDay: limitsOf(site).actionsPerDay };
     await this.#options.onDecision?.(decision, budget);
     this.#reporter.decision(decision);
