@@ -44,6 +44,25 @@ describe("a disk that may not be mounted", () => {
   });
 });
 
+describe("while a host is dead", () => {
+  const oneStopped = (state: State) => state.with("dead", 2).with("unreachable", 3);
+
+  test("an intact server is started at the announced time", () => {
+    const [first, , , fourth] = decisions(oneStopped);
+    expect(first).toMatchObject({ state: "waiting", dueMs: healthy.observation.endedMs + 60_000 });
+    expect(fourth).toMatchObject({ state: "acting", key: "start m2" });
+  });
+
+  test("no server is started if only that host can have the last commit", () => {
+    expect(last(oneStopped, { history: seen(LAST + 1) }).code).toBe("voters-have-last-commit");
+  });
+
+  test("the keeper ends its own pause of ovn-northd", () => {
+    const paused = { hosts: { northd: { m1: "paused", m2: "paused" } }, actions: [did("contain m1")] } as const;
+    expect(last((state) => state.with("unreachable", 3), paused)).toMatchObject({ state: "acting", action: "resume" });
+  });
+});
+
 describe("rebuild", () => {
   test("waits for its evidence, and then has the steps of recover", () => {
     const all = decisions(twoWiped);

@@ -82,6 +82,35 @@ test.each<[string, Case]>([
   });
 });
 
+const BOUNDED: Case = { history: seen(LAST + 8), limits: { restoreMaxLostEntries: 8, retired: ["10.0.0.9"] } };
+
+test("accepts a known loss up to restoreMaxLostEntries, and reports it", () => {
+  const losses = expect.arrayContaining([expect.stringContaining("[nb] at least 8 ")]);
+  expect(decide(allWiped, BOUNDED)).toMatchObject({ state: "acting", action: "restore", losses });
+});
+
+test.each<[string, Fault, Case, string]>([
+  ["it is one entry larger", allWiped, { history: seen(LAST + 9) }, "backup-has-last-commit"],
+  ["a host is unreachable", (state) => twoWiped(state).with("unreachable", 3), {}, "members-visible"],
+  ["a volume may be unmounted", allWiped, { m1: { ...DISK, isRoot: true } }, "same-file-systems"],
+  [
+    "a retired host is still a voter",
+    allWiped,
+    observing({ addresses: ["tcp:10.0.0.9:6643"] }),
+    "backup-has-last-commit",
+  ],
+])("accepts no known loss if %s", (_about, fault, given, code) => {
+  expect(decide(fault, { ...BOUNDED, ...given }).code).toBe(code);
+});
+
+test.each<[string, Fault, Case]>([
+  ["empty", allWiped, {}],
+  ["in a new cluster", bootstrapped, rivals()],
+])("proposes the restore without any allowed action if all members are %s", (_about, fault, given) => {
+  const text = expect.stringContaining("restore the continuous backup");
+  expect(decide(fault, { ...given, may: [] })).toMatchObject({ state: "needs-person", nextCommand: "recover", text });
+});
+
 test("finishes an interrupted restore without being allowed to rebuild", () => {
   const left = { hosts: { records: [record("moved")] }, setAside: aside("ready", { cid: NEXT, index: 9e12, term: 1 }) };
   const decision = decide(allWiped, { ...left, actions: [did("rebuild", "begun")] });

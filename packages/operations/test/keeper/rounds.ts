@@ -1,5 +1,5 @@
 /** Runs the keeper's policy for a few rounds on a simulated site with both databases. */
-import { EMPTY_DATABASE, type History, type KeeperRight } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE, type History, type KeeperLimits, type KeeperRight } from "@ovnha/cluster/core";
 import {
   decideKeeper,
   type KeeperDecision,
@@ -50,6 +50,7 @@ export type Case = More &
     Pick<KeeperFacts, "actions" | "volumes" | "halfDone" | "observed" | "otherOperation" | "isGateHeld" | "cleanedUp">
   > & {
     may?: readonly KeeperRight[];
+    limits?: KeeperLimits;
     m1?: typeof DISK;
   };
 
@@ -57,6 +58,7 @@ export type Case = More &
 export function decisions(fault: (state: State) => State, given: Case = {}): KeeperDecision[] {
   const {
     may = ALL,
+    limits,
     m1 = DISK,
     actions = [],
     volumes = VOLUMES,
@@ -83,7 +85,7 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
       isGateHeld,
       cleanedUp,
     };
-    const next = decideKeeper({ ...site, keeper: { may, evidenceSeconds: 60 } }, facts, evidence);
+    const next = decideKeeper({ ...site, keeper: { may, evidenceSeconds: 60, ...limits } }, facts, evidence);
     evidence = next.evidence;
     return next.decision;
   });

@@ -113,6 +113,21 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       neverRebuilt(keeper);
     },
   ),
+  "keeper-dead-host": keeperTrial(
+    "m3 is dead, and the servers on m2 are stopped; the keeper starts them, and then reports m3",
+    SHORT_EVIDENCE_S,
+    async (lab) => {
+      await lab.member("m3").powerOff();
+      await lab.member("m2").service("stop", "ovn-nb-ovsdb", "ovn-sb-ovsdb");
+    },
+    async (lab, keeper) => {
+      await keeper.says(/done: .*start m2/);
+      await lab.moreWrites();
+      await keeper.says(/needs-person: .*m3/);
+      await lab.member("m3").boot();
+      await keeper.says(/^idle/);
+    },
+  ),
   "keeper-killed": keeperTrial(
     "the keeper's machine dies when it has moved the old files, and a second keeper finishes its rebuild; no database copies remain",
     SHORT_EVIDENCE_S,
