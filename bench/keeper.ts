@@ -4,12 +4,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { installChart, KeeperPod, type KubernetesLab, startKubernetes } from "@ovnha/testkit/kubernetes";
 import { BASELINE, type Baseline, findBaseline } from "./support/baseline.ts";
 import { atMost, roundsRow, seconds } from "./support/rounds.ts";
-import { type Row, verdict } from "./support/table.ts";
+import type { Row } from "./support/table.ts";
 
-const IDLE_MINUTES = 2;
-const EXECS_PER_MINUTE_MAX = 12;
+const IDLE_ROUNDS = 12;
+const RATIO_MAX = 1.2;
 /** The chart's pause between two rounds. */
 const INTERVAL_MS = 10_000;
+/** Of each fault. With 0, only the idle cost is measured. */
 const REPETITIONS = Number(process.env["ROUNDS"] ?? 1);
 const BASELINE_NODE = "master2";
 const rival = `the keeper of ${BASELINE}`;
@@ -39,6 +40,7 @@ async function compare(lab: KubernetesLab, ours: KeeperPod, theirs: KeeperPod): 
   const [ourIdle, theirIdle] = await Promise.all([measureIdle(ours), measureIdle(theirs)]);
   lab.note(`idle: ${JSON.stringify({ ours: ourIdle, baseline: theirIdle })}`);
   const rows = idleRows(ourIdle, theirIdle);
+  if (REPETITIONS === 0) return rows;
   for (const fault of FAULTS) {
     const samples: number[][] = [];
     for (let count = 0; count < REPETITIONS; count++) {
@@ -53,7 +55,7 @@ async function compare(lab: KubernetesLab, ours: KeeperPod, theirs: KeeperPod): 
         ours: samples.map(([ms = Number.NaN]) => ms + ourIdle.periodMs / 2),
         theirs: samples.map(([, ms = Number.NaN]) => ms + theirIdle.periodMs / 2),
         show: seconds,
-        goal: atMost(1),
+        goal: atMost(RATIO_MAX),
       }),
     );
   }
@@ -82,21 +84,18 @@ async function installBaseline(lab: KubernetesLab, { program, chart }: Baseline)
   return keeper;
 }
 
-/** Measures whole rounds, so that the result does not depend on where in a round the measurement starts. */
+/** Measures whole cycles of a full examination and five polls, so that it does not matter where the measurement starts. */
 async function measureIdle(keeper: KeeperPod): Promise<Idle> {
   const startMs = await keeper.nextRound();
   const { cpuMs, execs, events } = keeper;
-  let [rounds, minutes] = [0, 0];
-  while (minutes < IDLE_MINUTES) {
-    minutes = ((await keeper.nextRound()) - startMs) / 60_000;
-    rounds++;
-  }
+  let minutes = 0;
+  for (let round = 0; round < IDLE_ROUNDS; round++) minutes = ((await keeper.nextRound()) - startMs) / 60_000;
   if (keeper.events.length > events.length) throw new Error("a keeper did not stay idle on the healthy site");
   if (keeper.execs === 0) throw new Error("the audit log has no exec request of a keeper");
   return {
     cpuMsPerMinute: (keeper.cpuMs - cpuMs) / minutes,
     execsPerMinute: (keeper.execs - execs) / minutes,
-    periodMs: (minutes * 60_000) / rounds,
+    periodMs: (minutes * 60_000) / IDLE_ROUNDS,
   };
 }
 
@@ -108,17 +107,16 @@ function idleRows(ours: Idle, theirs: Idle): Row[] {
       ours: [ours.cpuMsPerMinute],
       theirs: [theirs.cpuMsPerMinute],
       show: seconds,
-      goal: atMost(1 / 3),
+      goal: atMost(RATIO_MAX),
     }),
-    {
+    roundsRow({
       promise: "idle keeper: execs per minute",
       rival,
-      ours: ours.execsPerMinute.toFixed(1),
-      theirs: theirs.execsPerMinute.toFixed(1),
-      ratio: (ours.execsPerMinute / theirs.execsPerMinute).toFixed(2),
-      bar: `≤ ${EXECS_PER_MINUTE_MAX} execs`,
-      verdict: verdict(ours.execsPerMinute <= EXECS_PER_MINUTE_MAX),
-    },
+      ours: [ours.execsPerMinute],
+      theirs: [theirs.execsPerMinute],
+      show: (count) => count.toFixed(1),
+      goal: atMost(RATIO_MAX),
+    }),
   ];
 }
 

@@ -39,11 +39,12 @@ const LIMITS: Readonly<Record<string, number>> = {
   server: 240,
   alerts: 240,
 };
-/** These need an S3 server, the Kubernetes lab, or up to 20 GB of memory and much time, so they run only when they are named. */
+/** These need an S3 server, a lab, or up to 20 GB of memory and much time, so they run only when they are named. */
 const ON_REQUEST: Readonly<Record<string, number>> = {
   offsite: 1_500,
   kubernetes: 900,
   keeper: 1_800,
+  "keeper-outage": 900,
   "restore-1gb": 6_000,
   memory: 3_600,
 };

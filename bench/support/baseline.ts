@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { temporaryFolder } from "@ovnha/testkit";
 
-export const BASELINE = "dda4f55";
+export const BASELINE = "974982f";
 const REPOSITORY = fileURLToPath(new URL("../..", import.meta.url));
 
 export type Baseline = { readonly program: string; readonly chart: string };
