@@ -34,3 +34,5 @@ export { readUploadLags, recordUploadError, type UploadLag } from "./offsite/edg
 export { StreamUploader } from "./offsite/edge/stream-uploader.ts";
 export { UPLOAD_STEP_MS } from "./offsite/edge/upload-loop.ts";
 export { hasStoredStreams } from "./offsite/edge/stored-streams.ts";
+export { type RemoteCatalogue, readRemoteCatalogue } from "./remote/edge/catalogue.ts";
+export { type BackupReach, backupReachOf, usableFor } from "./catalogue/reach.ts";

@@ -25,7 +25,7 @@ export type Moment = {
 export const CLOCK_SLACK_MS = 3_600_000;
 
 /** Allows for the clocks of two machines that write to one backup directory. */
-const WRITERS_SLACK_MS = 60_000;
+export const WRITERS_SLACK_MS = 60_000;
 
 /** Sorts backups by database, the most recent data first. Data that a cluster has abandoned comes last in that cluster. */
 export function mostRecentFirst<Entry extends CatalogueEntry>(entries: readonly Entry[], nowMs: number): Entry[] {

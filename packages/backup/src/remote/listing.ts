@@ -24,6 +24,7 @@ export const LIST_SCRIPT: string = `for backups in $*; do
     printf '%s\\0' "$(wc -c <"$file")"
   done
 done`;
+export const LIST_LIMITS = { timeoutMs: 30_000, outputBytesMax: 67_108_864 } as const;
 const FIELDS = COMPANION_SUFFIXES.length + 2;
 
 export type RemoteEntry = CatalogueEntry & {
@@ -56,7 +57,8 @@ function parseEntry([path = "", ...texts]: readonly string[]): RemoteEntry {
     const manifest = parseManifest(manifestText, manifestName(path));
     const mark = parseMark(markText);
     const verified = mark?.level === "damaged" ? undefined : mark;
-    return { ...manifestEntry({ path, manifest, verified }), bytes, companions };
+    const damagedAt = mark?.level === "damaged" ? mark.verifiedAt : undefined;
+    return { ...manifestEntry({ path, manifest, verified, damagedAt }), bytes, companions };
   }
   const state = parseStreamState(stateText);
   if (state === undefined) throw new Error(`${streamStateName(path)} is not a valid state file`);

@@ -2,7 +2,7 @@
 import { type Verdict, weightOf } from "@ovnha/cluster/core";
 import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
 import type { Examination } from "@ovnha/operations/site";
-import { findUnprotected } from "@ovnha/operations/watch";
+import { checkProtection } from "@ovnha/operations/watch";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { memoryOf } from "../site/memory.ts";
@@ -21,7 +21,7 @@ import { printNotices, typedNotices } from "../report/notices.ts";
 import { printHeadline } from "../report/headline.ts";
 import { printStatus } from "../report/render.ts";
 import { examineShown } from "../report/examine.ts";
-import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
+import { lostParts, printProtection, typedUnprotected } from "../report/unprotected.ts";
 import { printLogErrors } from "../report/log-errors.ts";
 
 type Flags = SiteFlags &
@@ -77,18 +77,20 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const { health, observation, verdict, causes, probes, contents, operations } = examined;
   const recovery = outlineRecovery(site, observation, { history: examined.before });
   const notices = typedNotices(examined.notices, flags);
-  const report = { health, verdict, notices, operations: completeRemedies(operations, flags) };
-  const rejected = notices.find(({ code }) => code === "pods-rejected");
-  const next = recoveryStep(verdict, recovery, flags);
-  const conclusion = conclude(report, next && rejected ? { ...next, text: AFTER_REJECTION } : next);
   // During a fault or an operation, the last lines must be about that.
   const hasFault = notices.some(({ severity, code }) => severity !== "info" && !LACK_OF_PROTECTION.includes(code));
   const isCalm = exitOfHealth(verdict.health) === EXIT.good && !hasFault && operations.length === 0;
-  const asked = { memory: memoryOf(site, terminal), signal: terminal.signal };
-  const unprotected = isCalm ? typedUnprotected(await findUnprotected(site, asked), flags) : undefined;
+  const asked = { memory: memoryOf(site, terminal), observation, quick: true, signal: terminal.signal };
+  const protection = isCalm ? await checkProtection(site, asked) : undefined;
+  const lostProtection = protection && lostParts(protection);
+  const report = { health, verdict, notices, lostProtection, operations: completeRemedies(operations, flags) };
+  const rejected = notices.find(({ code }) => code === "pods-rejected");
+  const next = recoveryStep(verdict, recovery, flags);
+  const conclusion = conclude(report, next && rejected ? { ...next, text: AFTER_REJECTION } : next);
   if (flags.json === true) {
     const found = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
-    printJson(terminal, { ...found, logErrors: examined.logErrors, unprotected });
+    const unprotected = protection && typedUnprotected(protection.unprotected, flags);
+    printJson(terminal, { ...found, logErrors: examined.logErrors, unprotected, lostProtection });
   } else {
     printHeadline(terminal, report, rejected === undefined ? "\n" : "");
     if (rejected !== undefined) {
@@ -103,7 +105,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       print(terminal, `${database}: data comparison between members: ${COMPARISONS[type]}\n`);
     const others = notices.filter((notice) => notice !== rejected);
     printConclusion(terminal, { ...report, notices: others }, conclusion, `(checked ${count(samples, "time")}).`);
-    printUnprotected(terminal, unprotected ?? []);
+    if (protection !== undefined) printProtection(terminal, protection, notices, flags);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
 }

@@ -1,6 +1,7 @@
 /** `ovnha protect`: installs the keeper, the backups and the exporter on this machine, and the disk guard on every member. */
 import { readSite } from "@ovnha/cluster";
 import {
+  checkProtection,
   findUnprotected,
   planProtection,
   protect,
@@ -22,9 +23,17 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
+import { checkText } from "./check-text.ts";
 import { shipped } from "./shipped.ts";
 
-type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly undo?: boolean; readonly continuous?: boolean };
+type Flags = SiteFlags &
+  ConfirmFlags &
+  RiskFlags & {
+    readonly undo?: boolean;
+    readonly continuous?: boolean;
+    readonly check?: boolean;
+    readonly ssh?: string;
+  };
 
 const HELP = `
 Run this as root on a host with systemd. That host gets automatic recovery
@@ -33,20 +42,43 @@ the disk guard, which prevents a server from starting on an empty disk.
 No server is restarted. Hosts without Node.js 20.19 or newer are skipped with
 a warning, and the exit code is then 3.
 The keys for an off-site copy are read from /etc/ovnha/offsite.env.
-Run the command again after you upgrade ovnha or add a member.`;
+Run the command again after you upgrade ovnha or add a member.
+
+--check also works on Kubernetes and from other machines. It exits with 0 if
+everything that was set up works, 1 if not, and 3 if it could not tell.`;
+
+const EXIT_OF_CHECK = { protected: EXIT.good, unprotected: EXIT.warning, unknown: EXIT.unknown };
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addConfirmOptions(command.option("--site <file>", "the site file, which describes the cluster"));
   addRiskOption(command, "in-ram: allow backups or keeper state in RAM", ["in-ram"])
     .option("--continuous", "also install the continuous backup (kept by later runs)")
     .option("--undo", "remove what this command installed, but keep the backups")
+    .option("--check", "check that the protection works, and change nothing")
+    .option("--ssh <host>", "with --check: the services' host, if it is not a member")
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
-    .action(async (flags: Flags) => end(await run(flags, terminal)));
+    .action(async (flags: Flags) => end(await (flags.check === true ? check : run)(flags, terminal)));
+}
+
+async function check(flags: Flags, terminal: Terminal): Promise<number> {
+  if (flags.undo || flags.continuous || flags.accept?.length)
+    throw new UsageError("--check changes nothing. Omit --undo, --continuous and --accept");
+  const site = await resolveSite(flags, terminal);
+  const found = await checkProtection(site, {
+    memory: memoryOf(site, terminal),
+    ssh: flags.ssh,
+    signal: terminal.signal,
+  });
+  if (flags.json === true) printJson(terminal, { ...found, unprotected: typedUnprotected(found.unprotected, flags) });
+  else print(terminal, completeCommands(checkText(found), flags));
+  return EXIT_OF_CHECK[found.state];
 }
 
 async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const { continuous } = flags;
+  if (flags.ssh !== undefined)
+    throw new UsageError("--ssh needs --check. To install or remove the services, run this command on their host");
   if (flags.undo === true && continuous === true)
     throw new UsageError(
       "--undo removes all ovnha units, not only the continuous backup. To remove them all, omit --continuous",
@@ -95,7 +127,7 @@ function printResult(terminal: Terminal, flags: Flags, plan: ProtectionPlan, lef
   if (left.some(({ command }) => command !== "")) return;
   const option = isUndo ? " --undo" : flags.continuous === true ? " --continuous" : "";
   if (plan.isPartial) print(terminal, `Fix the warnings above, then run: ovnha protect${option}${site}\n`);
-  else if (!isUndo) print(terminal, `To check the cluster and its protection, run: ovnha doctor${site}\n`);
+  else if (!isUndo) print(terminal, `To check the protection, run: ovnha protect --check${site}\n`);
 }
 
 function planText({ blockers, warnings, steps, isPartial }: ProtectionPlan): string {

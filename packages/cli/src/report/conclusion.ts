@@ -1,6 +1,7 @@
 /** The end of `status` and `doctor`: the exit code, and the last lines. */
 import { type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
 import type { UnderWay } from "@ovnha/operations";
+import type { ProtectionPart } from "@ovnha/operations/watch";
 import { type Notice, printNotices } from "./notices.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
@@ -12,6 +13,8 @@ export type Report = {
   readonly verdict: Verdict;
   readonly notices: readonly Notice[];
   readonly operations: readonly UnderWay[];
+  /** Protection that was set up, but is not known to work. It does not change the exit code, on which monitoring relies. */
+  readonly lostProtection?: readonly ProtectionPart[] | undefined;
 };
 
 /** What to do about the findings of the databases. */
@@ -27,11 +30,20 @@ export type Conclusion = NextStep & {
     | "The state is not known";
 };
 
+/** Returns a clause about the protection that is not known to work, if there is any. */
+export function protectionClause({ lostProtection = [] }: Report): string | undefined {
+  if (lostProtection.length === 0) return undefined;
+  return `some protection ${lostProtection.some(({ state }) => state === "failing") ? "is not working" : "could not be checked"}`;
+}
+
 /** Returns the exit code, and the words for the health. `next` counts only if a database is not well. */
-export function conclude({ health, verdict, notices }: Report, next?: NextStep): Conclusion {
+export function conclude(report: Report, next?: NextStep): Conclusion {
+  const { health, verdict, notices } = report;
   const end = { code: exitOfHealth(health), commands: [] };
   const findings = verdict.databases.flatMap((database) => database.findings);
   if (end.code === EXIT.good) {
+    const lost = protectionClause(report);
+    if (lost !== undefined) return { ...end, headline: "The databases work", text: `${lost}.` };
     if (findings.some(({ code }) => code === "not-judged"))
       return { ...end, headline: "The databases work", text: "some checks could not be run, as explained above." };
     const hasAdvice = notices.length > 0 || findings.some(({ remedy }) => remedy.kind === "repair");

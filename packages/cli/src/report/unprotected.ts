@@ -1,13 +1,43 @@
 /** What is not protected yet, for the terminal. */
-import type { Unprotected } from "@ovnha/operations/watch";
+import type { ProtectionCheck, ProtectionPart, Unprotected } from "@ovnha/operations/watch";
+import { problemsText } from "../protect/check-text.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { completeCommand } from "./advice.ts";
+import { completeCommand, completeCommands } from "./advice.ts";
 
 /** Adds the user's site options to the commands of `ovnha`. */
 export function typedUnprotected(found: readonly Unprotected[], flags: SiteFlags): Unprotected[] {
   return found.map((each) => ({ ...each, command: completeCommand(each.command, flags) }));
+}
+
+/** The codes of the notices and the missing protections that describe a fault of the same part. */
+const CODES_OF_PART: Partial<Record<ProtectionPart["name"], readonly string[]>> = {
+  keeper: ["no-keeper"],
+  backups: ["no-backups", "backup-stale"],
+  "continuous-backup": ["no-continuous-backup", "backup-lagging"],
+  offsite: ["offsite-lagging"],
+  "disk-guards": ["no-guard"],
+};
+
+/** Returns the parts that were set up, but are not known to work. */
+export function lostParts({ parts }: ProtectionCheck): ProtectionPart[] {
+  return parts.filter(({ state }) => state === "failing" || state === "unknown");
+}
+
+/** Prints the lost protection that the notices above have not explained, and then what was never set up. */
+export function printProtection(
+  terminal: Terminal,
+  check: ProtectionCheck,
+  notices: readonly { readonly code: string }[],
+  flags: SiteFlags,
+): void {
+  const isAbout = ({ name }: ProtectionPart, code: string): boolean => CODES_OF_PART[name]?.includes(code) === true;
+  const lost = lostParts(check).filter((part) => !notices.some(({ code }) => isAbout(part, code)));
+  if (lost.length > 0)
+    print(terminal, completeCommands(`\n${problemsText(lost)}For details, run \`ovnha protect --check\`.\n`, flags));
+  const others = check.unprotected.filter(({ code }) => !lost.some((part) => isAbout(part, code)));
+  printUnprotected(terminal, typedUnprotected(others, flags));
 }
 
 export function printUnprotected(terminal: Terminal, found: readonly Unprotected[]): void {

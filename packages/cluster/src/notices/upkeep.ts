@@ -9,7 +9,7 @@ export const SLOW_WRITE_MS = 1_000;
 const SHRANK_DAYS = 2;
 const SHRANK_ROWS_LEAST = 100;
 /** Longer than a leader election, during which the continuous backup cannot confirm that it is up to date. */
-const BACKUP_LAG_S = 30;
+export const BACKUP_LAG_S = 30;
 /** Allows for the upload of a large snapshot, and for an idle database, whose copy is refreshed only once a minute. */
 const OFFSITE_LAG_S = 300;
 const DRILL_DAYS = 35;
@@ -138,7 +138,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     check({ backups = [], duration }) {
       const late = backups
         .flatMap(({ database, offsite = [] }) => offsite.map((upload) => ({ ...upload, database })))
-        .filter(({ lagMs, error }) => lagMs > (error === undefined ? OFFSITE_LAG_S * 1_000 : 0));
+        .filter(isUploadLate);
       const lags = late.map(
         ({ kind, database, lagMs }) => `The upload of the ${kind} ${database} backup is ${duration(lagMs)} behind.`,
       );
@@ -253,9 +253,25 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
   },
 ];
 
+/** Returns whether an upload has failed, or is further behind than a working one can be. */
+export function isUploadLate({
+  lagMs,
+  error,
+}: {
+  readonly lagMs: number;
+  readonly error?: string | undefined;
+}): boolean {
+  return lagMs > (error === undefined ? OFFSITE_LAG_S * 1_000 : 0);
+}
+
+/** Returns whether a working keeper would have replaced a decision of this age. */
+export function isKeeperSilent(state: string | undefined, ageMs: number): boolean {
+  return ageMs > 1_000 * KEEPER_SILENT_S[state === "acting" ? "acting" : "waiting"];
+}
+
 function keeperSilentMs({ keeper, observation }: NoticeFacts): number | undefined {
   const ageMs = observation.endedMs - (keeper?.atMs ?? observation.endedMs);
-  return ageMs > 1_000 * KEEPER_SILENT_S[keeper?.state === "acting" ? "acting" : "waiting"] ? ageMs : undefined;
+  return isKeeperSilent(keeper?.state, ageMs) ? ageMs : undefined;
 }
 
 /** The last words of a keeper that has ended say nothing about the present. */

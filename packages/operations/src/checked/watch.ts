@@ -2,10 +2,15 @@
 import { checked } from "../arguments.ts";
 import { drill as uncheckedDrill } from "../execute/drill/edge/drill.ts";
 import { planDrill as uncheckedPlanDrill } from "../planners/drill.ts";
+import { checkProtection as uncheckedCheckProtection } from "../protect/check/edge/check.ts";
 import { planProtection as uncheckedPlanProtection, protect as uncheckedProtect } from "../protect/edge/protect.ts";
 import { findUnprotected as uncheckedFindUnprotected } from "../protect/edge/unprotected.ts";
 import * as signatures from "../signatures.ts";
 
+export const checkProtection: typeof uncheckedCheckProtection = /* @__PURE__ */ checked(
+  uncheckedCheckProtection,
+  signatures.checkProtection,
+);
 export const drill: typeof uncheckedDrill = /* @__PURE__ */ checked(uncheckedDrill, signatures.drill);
 export const findUnprotected: typeof uncheckedFindUnprotected = /* @__PURE__ */ checked(
   uncheckedFindUnprotected,

@@ -103,6 +103,9 @@ export interface LastDecision {
   readonly actionsPerDay: number;
   /** The acknowledged writes that this keeper has set aside in the last 24 hours. */
   readonly setAside?: readonly SetAsideWrites[] | undefined;
+  /** The names of the protections whose loss this keeper has reported. */
+  readonly lostProtection?: readonly string[] | undefined;
+  readonly hasExited?: boolean | undefined;
 }
 
 export const setAsideSchema: z.ZodType<SetAsideWrites> = z.object({
@@ -120,4 +123,6 @@ export const decisionSchema: z.ZodType<LastDecision> = z.object({
   actionsToday: z.number(),
   actionsPerDay: z.number(),
   setAside: z.array(setAsideSchema).optional(),
+  lostProtection: z.array(z.string()).optional(),
+  hasExited: z.boolean().optional(),
 });

@@ -18,6 +18,9 @@ node --version | tag node
 sha256sum < ${PROGRAM} | cut -c-64 | tag program
 tag identity < "$1"
 systemctl list-units --state=active --plain --no-legend 'ovn*' | cut -d' ' -f1 | tag active
+systemctl list-units --state=failed --plain --no-legend 'ovnha-*' | cut -d' ' -f1 | tag failed
+systemctl show --value -p Environment -p ExecStart ovnha-keep ovnha-backup ovnha-continuous-backup ovnha-metrics |
+  grep -oE '(OVNHA_SITE=|XDG_STATE_HOME=|--(site|listen)[ =])[^ ]+' | tag setting
 grep -rlF --exclude='.ovnha-*' ${PROGRAM} ${UNIT_FOLDER} | tag runs
 grep -rlF --exclude='.ovnha-*' check-dirs ${UNIT_FOLDER} | tag checks
 for file in ${UNIT_FOLDER}/*.wants/ovnha-* ${UNIT_FOLDER}/*.requires/ovnha-*; do
@@ -41,6 +44,9 @@ export type HostState = {
   /** The text of the identity file; empty without one. */
   readonly identity: string;
   readonly active: readonly string[];
+  readonly failed: readonly string[];
+  /** The options and variables that name the services' site file, state directory and port, including those of drop-ins. */
+  readonly settings: string;
   readonly enabled: readonly string[];
   /** The texts of the units that `protect` wrote, by their names. */
   readonly own: Readonly<Record<string, string>>;
@@ -63,6 +69,8 @@ export function readHostState(output: string): HostState {
     program: lines("program")[0],
     identity: lines("identity").join("\n"),
     active: lines("active"),
+    failed: lines("failed"),
+    settings: lines("setting").join(" "),
     enabled: lines("enabled"),
     own: Object.fromEntries(names.map((name) => [name, `${lines(`text:${name}`).join("\n")}\n`])),
     foreign: lines("foreign"),

@@ -27,3 +27,18 @@ export type ProtectionPlan = {
   /** None if nothing is left to do. */
   readonly steps: readonly ProtectionStep[];
 };
+
+export type Unprotected = {
+  /** Stable; safe to switch on. */
+  readonly code:
+    | "keeper-rights"
+    | "no-guard"
+    | "no-backups"
+    | "no-continuous-backup"
+    | "no-keeper"
+    | "no-chart"
+    | "in-ram";
+  readonly text: string;
+  /** The command that adds the protection. Empty if the text says what to do. */
+  readonly command: string;
+};

@@ -6,7 +6,7 @@
  */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { z } from "zod";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { replaceText } from "../../store/edge/replacement.ts";
@@ -22,17 +22,23 @@ const statusSchema: z.ZodType<UploadStatus> = z.object({
   uploadedMs: z.number().optional(),
   error: z.string().optional(),
 });
+export const LEDGER_DIRECTORY = ".offsite";
 const RECEIPT_SUFFIX = ".uploaded";
 
 export class Ledger {
   readonly #directory: string;
   /** Starts every file name, and differs for each bucket and uploader. */
   readonly #prefix: string;
+  readonly #records: ReadonlyMap<string, string> | undefined;
 
-  /** `database` names a continuous backup. Without it, the ledger is that of the periodic backups. */
-  constructor(backups: string, address: string, database?: string) {
+  /**
+   * `database` names a continuous backup. Without it, the ledger is that of the periodic backups.
+   * `records` has the texts of another host's files by name, which are then read instead of the local ones.
+   */
+  constructor(backups: string, address: string, database?: string, records?: ReadonlyMap<string, string>) {
+    this.#records = records;
     const bucketId = createHash("sha256").update(address).digest("hex").slice(0, 8);
-    this.#directory = join(backups, ".offsite");
+    this.#directory = join(backups, LEDGER_DIRECTORY);
     this.#prefix = `${bucketId}.${database === undefined ? "periodic" : `continuous-${database}`}.`;
   }
 
@@ -43,7 +49,8 @@ export class Ledger {
 
   async readStatus(): Promise<UploadStatus> {
     try {
-      return statusSchema.parse(JSON.parse(await readSmallFile(this.statusFile)));
+      const text = this.#records ? this.#records.get(basename(this.statusFile)) : await readSmallFile(this.statusFile);
+      return statusSchema.parse(JSON.parse(text ?? ""));
     } catch {
       return {};
     }
@@ -55,7 +62,7 @@ export class Ledger {
 
   /** Returns the names of the backups that have a receipt. */
   async receipts(): Promise<Set<string>> {
-    const names = await readdir(this.#directory).catch(() => []);
+    const names = this.#records ? [...this.#records.keys()] : await readdir(this.#directory).catch(() => []);
     const own = names.filter((name) => name.startsWith(this.#prefix) && name.endsWith(RECEIPT_SUFFIX));
     return new Set(own.map((name) => name.slice(this.#prefix.length, -RECEIPT_SUFFIX.length)));
   }

@@ -1,5 +1,6 @@
 /** Uploads the periodic and emergency backups of a directory. */
 import { type ListedBackup, listBackups } from "../../catalogue/edge/list.ts";
+import { type ManifestEntry, manifestEntry } from "../../catalogue/entry.ts";
 import type { BackupError } from "../../error.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
@@ -37,16 +38,13 @@ export async function uploadBackups(
   }
 }
 
-/** Lists the backups that belong in the bucket. A damaged one does not, because its earlier copy there may be intact. */
-export async function uploadableBackups(directory: string): Promise<ListedBackup[]> {
-  const { backups } = await listBackups(directory);
-  return backups.filter(
-    ({ manifest, damagedAt }) => damagedAt === undefined && parseBackupName(manifest.file.name) !== undefined,
-  );
+/** Returns whether a backup belongs in the bucket. A damaged one does not, because its earlier copy there may be intact. */
+export function isUploadable({ manifest, trust }: ManifestEntry): boolean {
+  return trust !== "damaged" && parseBackupName(manifest.file.name) !== undefined;
 }
 
 async function uploadMissing(bucket: Bucket, ledger: Ledger, { from, signal }: BucketUploadOptions): Promise<string[]> {
-  const backups = await uploadableBackups(from);
+  const backups = (await listBackups(from)).backups.filter((backup) => isUploadable(manifestEntry(backup)));
   const stored = await listStoredBackups(bucket, signal);
   await ledger.pruneReceipts((name) => stored.has(name));
   const receipts = await ledger.receipts();

@@ -11,7 +11,7 @@ import { digestFile } from "../../store/edge/digest.ts";
 import { removeBackup } from "../../store/edge/remove.ts";
 import { Replacement, replaceText } from "../../store/edge/replacement.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
-import { LIST_SCRIPT, parseListing, type RemoteEntry } from "../listing.ts";
+import { LIST_LIMITS, LIST_SCRIPT, parseListing, type RemoteEntry } from "../listing.ts";
 
 export type DownloadOptions = {
   /** Shell patterns of the remote directories, without spaces. Missing directories are skipped. */
@@ -24,7 +24,6 @@ export type DownloadOptions = {
   readonly onNote?: ((text: string) => void) | undefined;
 };
 
-const LISTING_BYTES_MAX = 64 * 2 ** 20;
 const COMMAND_MS = 30_000;
 /** The slowest transfer that is waited for: 100 kB/s. */
 const BYTES_PER_MS_MIN = 100;
@@ -105,7 +104,7 @@ async function reusableBytes(
 }
 
 async function list(runner: Runner, { from, signal }: DownloadOptions): Promise<string> {
-  const limits = { timeoutMs: COMMAND_MS, outputBytesMax: LISTING_BYTES_MAX, signal };
+  const limits = { ...LIST_LIMITS, signal };
   const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", LIST_SCRIPT, "ovnha", ...from], forwarded(limits));
   if (exitCode === 0) return stdout;
   throw new BackupError("IO", `cannot list the backups in ${runner.name}: ${stderr.trim().slice(-500)}`);

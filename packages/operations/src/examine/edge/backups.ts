@@ -6,11 +6,10 @@ import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { checkMount } from "../../memory/edge/mount.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
+import { backupAgeMaxMs } from "../backup-age.ts";
 import { readStreamLags } from "./stream-lag.ts";
 
 const HOUR_MS = 3_600_000;
-/** A nightly backup may be two hours late. */
-const AGE_MAX_HOURS = 26;
 
 /** Returns one sample for each observed database of OVN. @throws if the folder cannot be read */
 export async function readBackups(
@@ -20,7 +19,7 @@ export async function readBackups(
 ): Promise<BackupSample[]> {
   if (site.backups === undefined) return [];
   await checkMount(site.backups, signal);
-  const ageMaxMs = (site.expected?.backupAgeHours ?? AGE_MAX_HOURS) * HOUR_MS;
+  const ageMaxMs = backupAgeMaxMs(site);
   const entries = await entriesIn(site.backups);
   const good = entries
     .filter(hasManifest)

@@ -2,32 +2,21 @@
 import { resolve } from "node:path";
 import { findRamFileSystem } from "@ovnha/backup/internal";
 import { hostRunners } from "@ovnha/cluster";
-import { databasesOf, HERE, runnerAt, type Site } from "@ovnha/cluster/core";
+import { databasesOf, runnerAt, type Site } from "@ovnha/cluster/core";
 import { KEEPER_RIGHTS, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
 import { expectsContinuousBackup } from "../../examine/edge/backups.ts";
 import { storageWarnings } from "../../memory/edge/ram.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { mayDo } from "../../keeper/limits.ts";
 import { IDENTITY_PATH } from "../../survey/facts.ts";
+import type { ChartSurvey } from "../check/edge/on-kubernetes.ts";
+import { cannotRead } from "../check/edge/service-files.ts";
+import { type HostSurvey, isUnarmed, runs, unitStatus } from "../check/systemd.ts";
 import { hasNode } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
-import { BACKUP, CONTINUOUS_BACKUP, GUARD_OF_BOTH, guardOf, KEEPER, siteLine, type UnitSet } from "../units.ts";
+import type { Unprotected } from "../types.ts";
+import { BACKUP, CONTINUOUS_BACKUP, KEEPER, siteLine, type UnitSet } from "../units.ts";
 import { isForPractice, readHosts } from "./hosts.ts";
-
-export type Unprotected = {
-  /** Stable; safe to switch on. */
-  readonly code:
-    | "keeper-rights"
-    | "no-guard"
-    | "no-backups"
-    | "no-continuous-backup"
-    | "no-keeper"
-    | "no-chart"
-    | "in-ram";
-  readonly text: string;
-  /** The command that adds the protection. Empty if the text says what to do. */
-  readonly command: string;
-};
 
 export type UnprotectedOptions = {
   /** Default: the memory that `ovnha` has of this site. */
@@ -46,30 +35,64 @@ const ASK_MS = 10_000;
 /** Returns what is known to lack protection. A host that does not answer is left out. */
 export async function findUnprotected(site: Site, options: UnprotectedOptions = {}): Promise<Unprotected[]> {
   const { memory = new SiteMemory(site), signal } = options;
+  return listUnprotected(site, await surveySetup(site, memory, signal), memory, signal);
+}
+
+/** What is installed. `hasDecided`: a keeper has run on this machine. `chart` is set if the servers run in pods. */
+export type Setup = HostSurvey & { readonly hasDecided: boolean; readonly chart?: ChartSurvey };
+
+/** Asks systemd or Kubernetes what is installed. */
+export async function surveySetup(site: Site, memory: SiteMemory, signal: AbortSignal | undefined): Promise<Setup> {
   const hasDecided = (await memory.lastDecision()) !== undefined;
-  const inRam = await storageWarnings(site.backups, hasDecided ? memory.folder : undefined, signal);
-  return [...inRam.map(asInRam), ...(await findMissing(site, hasDecided, signal))];
+  const withoutHosts = { hasDecided, hosts: [], failures: [], identitiesInRam: [] };
+  const pod = site.members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
+  if (pod !== undefined) {
+    const { kind, namespace, context, kubeconfig, kubectl } = pod;
+    const at = { kind, namespace, context, kubeconfig, kubectl };
+    const asked = kubectlGet(at, ["deployment/ovnha", "--ignore-not-found"], signal);
+    return { ...withoutHosts, chart: { at, deployments: await asked.catch(cannotRead("the ovnha Deployment")) } };
+  }
+  if (!canHaveUnits(site)) return withoutHosts;
+  const { hosts, failures } = await readHosts(site, ASK_MS, signal);
+  const identitiesInRam = (await Promise.all(hosts.map((host) => findIdentityInRam(site, host)))).flat();
+  return { hasDecided, hosts, failures, identitiesInRam };
+}
+
+/** Like {@link findUnprotected}, for a setup that was already read. */
+export async function listUnprotected(
+  site: Site,
+  setup: Setup,
+  memory: SiteMemory,
+  signal: AbortSignal | undefined,
+): Promise<Unprotected[]> {
+  const inRam = await storageWarnings(site.backups, setup.hasDecided ? memory.folder : undefined, signal);
+  return [...[...inRam, ...setup.identitiesInRam].map(asInRam), ...(await findMissing(site, setup, signal))];
+}
+
+function canHaveUnits(site: Site): site is Site & { readonly path: string } {
+  return site.path !== undefined && !isForPractice(site) && databasesOf(site).length > 0;
 }
 
 function asInRam(warning: string): Unprotected {
   return { code: "in-ram", text: `${warning}.`, command: "" };
 }
 
-async function findIdentityInRam(site: Site, { name, member, identity }: ProtectedHost): Promise<Unprotected[]> {
+async function findIdentityInRam(site: Site, { name, member, identity }: ProtectedHost): Promise<string[]> {
   if (member === undefined || identity.length === 0) return [];
   const path = site.identity ?? IDENTITY_PATH;
   const found = await findRamFileSystem(path, runnerAt(hostRunners(site), name));
   if (found === undefined) return [];
   const text = `${path} on ${name} is in RAM (${found}), so after a reboot the disk guard cannot detect a wipe. Set "identity" in the site file to a path on a disk`;
-  return [asInRam(text)];
+  return [text];
 }
 
-/** Returns the missing services and permissions. `hasDecided`: a keeper has run on this machine. */
-async function findMissing(site: Site, hasDecided: boolean, signal: AbortSignal | undefined): Promise<Unprotected[]> {
-  const pod = site.members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
-  if (pod !== undefined) {
+/** Returns the missing services and permissions. */
+async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undefined): Promise<Unprotected[]> {
+  const { hasDecided, hosts, chart } = setup;
+  if (chart !== undefined) {
+    const { at, deployments } = chart;
     if (site.profile.name !== "kube-ovn") return [];
-    const namespace = `--namespace ${pod.namespace ?? "kube-system"}`;
+    const namespace = `--namespace ${at.namespace ?? "kube-system"}`;
     const upgrade = `helm upgrade ovnha deploy/chart ${namespace} --reuse-values`;
     const noStream = {
       ...NO_CONTINUOUS_BACKUP,
@@ -80,25 +103,22 @@ async function findMissing(site: Site, hasDecided: boolean, signal: AbortSignal 
     const allow = `${upgrade} --set 'keeper.may={${KEEPER_RIGHTS}}'`;
     if (hasDecided)
       return [...((await expectsContinuousBackup(site, signal)) ? [] : [noStream]), ...missingRights(site, "", allow)];
-    const asked = kubectlGet(pod, ["deployment/ovnha", "--ignore-not-found"], signal);
     // Without the right to ask, nothing is known.
-    const deployments = await asked.catch(() => undefined);
-    if (deployments === undefined) return [];
+    if (deployments instanceof Error) return [];
     if (deployments.length > 0)
       return parseChartDeployment(deployments[0])?.hasContinuousBackup === false ? [noStream] : [];
     const text =
       "The ovnha Deployment was not found. Install the bundled Helm chart for automatic recovery, backups and metrics.";
     return [{ code: "no-chart", text, command: `${INSTALL_CHART} ${namespace}` }];
   }
-  if (site.path === undefined || isForPractice(site) || databasesOf(site).length === 0) return [];
+  if (!canHaveUnits(site)) return [];
 
-  const { hosts } = await readHosts(site, ASK_MS, signal);
   const unarmed = hosts.filter((host) => isUnarmed(site, host));
   const keepers = hosts.filter((host) => runs(host, KEEPER));
   const backsUpElsewhere = hosts.some((host) => !host.isHere && runs(host, BACKUP));
   const stoppedKeeper = findStopped(hosts, KEEPER, "no-keeper");
   const canProtect = hosts.some(({ member, machine }) => member !== undefined && machine !== undefined);
-  const found = (await Promise.all(hosts.map((host) => findIdentityInRam(site, host)))).flat();
+  const found: Unprotected[] = [];
   const add = (code: Unprotected["code"], text: string, without: string): unknown =>
     found.push({ code, text, command: canProtect ? PROTECT : without });
   if (unarmed.length > 0) add("no-guard", unarmedText(unarmed), "");
@@ -137,35 +157,16 @@ function unarmedText(hosts: readonly ProtectedHost[]): string {
   return withoutNode.length === 0 ? text : `${text} First install Node.js 20.19 or newer on ${namesOf(withoutNode)}.`;
 }
 
-function runs({ active }: ProtectedHost, { units }: UnitSet): boolean {
-  return units.every((unit) => active.includes(unit));
-}
-
 /** Names a unit that `protect` has installed, if it runs on no host. */
 function findStopped(hosts: readonly ProtectedHost[], set: UnitSet, code: Unprotected["code"]): Unprotected[] {
   const host = hosts.find(({ own }) => set.files.every((name) => name in own));
   if (host === undefined || hosts.some((each) => runs(each, set))) return [];
-  const units = set.units.join(" ");
-  const place = host.name === HERE ? "this machine" : host.name;
-  const text = `${units} is not running on ${place}. To start it, run as root on that host:\nsystemctl enable --now ${units}`;
-  return [{ code, text, command: "" }];
+  return [{ code, text: unitStatus(host, set)?.text ?? "", command: "" }];
 }
 
 /** A unit that the operator wrote on this machine is taken to read the same file. */
 function keeperReads({ isHere, own }: ProtectedHost, path: string): boolean {
   return isHere && KEEPER.files.every((name) => own[name]?.includes(siteLine(path)) ?? true);
-}
-
-/** Only root can read the identity, and sees the Node.js that systemd finds. */
-function isUnarmed(site: Site, host: ProtectedHost): boolean {
-  const { member, active, enabled, identity, isRoot, own, program } = host;
-  const guard = member && guardOf(site, member, active);
-  if (member === undefined || guard === undefined) return false;
-  const isEnabled = [guard, GUARD_OF_BOTH].some(({ units }) => units.every((unit) => enabled.includes(unit)));
-  const isRemembered = member.serves.every((key) => identity.includes(member.databases[key].file));
-  // A guard that cannot run neither compares identities nor learns new ones.
-  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasNode(host));
-  return !isEnabled || (isRoot && (!isRemembered || isSkipped));
 }
 
 function missingRights(site: Site, remedy: string, command: string): Unprotected[] {

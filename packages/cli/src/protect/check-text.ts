@@ -1,0 +1,89 @@
+/** The result of a protection check, for the terminal. */
+import type { ProtectionCheck, ProtectionPart } from "@ovnha/operations/watch";
+import { visibleLine } from "../terminal/output.ts";
+import { duration } from "../terminal/text.ts";
+
+export const PART_LABELS: Readonly<Record<ProtectionPart["name"], string>> = {
+  keeper: "keeper",
+  backups: "periodic backups",
+  "continuous-backup": "continuous backup",
+  offsite: "off-site copy",
+  "disk-guards": "disk guards",
+  exporter: "exporter",
+  gate: "drain gate",
+};
+
+/** Returns the whole screen of `ovnha protect --check`. */
+export function checkText(check: ProtectionCheck): string {
+  const { parts, unprotected } = check;
+  const inState = (...states: readonly string[]): ProtectionPart[] =>
+    parts.filter(({ state }) => states.includes(state));
+  const working = inState("working").map(({ name, text }) => `  ${PART_LABELS[name].padEnd(19)}${visibleLine(text)}\n`);
+  const absent = inState("not-set-up");
+  const isEmpty = absent.length === parts.length;
+  const install = unprotected.findLast(({ command }) => /^(helm|ovnha protect)/.test(command))?.command;
+  const warnings = unprotected.filter(
+    ({ code, text }) => code === "in-ram" && !parts.some((part) => part.text === text),
+  );
+  return [
+    `${isEmpty ? "NOT PROTECTED: nothing is set up" : headline(check)}.\n\n`,
+    `If all members were wiped now:\n  ${lossText(check)}\n  ${repairText(check)}\n`,
+    `History: ${historyText(check)}.\n\n`,
+    section("Working", working),
+    absent.length === 0 ? "" : `Not set up: ${labelsOf(absent)}.\n`,
+    problemsText(parts),
+    ...warnings.map(({ text }) => `warning: ${text}\n`),
+    isEmpty && install !== undefined ? `To set up protection, run \`${install}\`.\n` : "",
+  ].join("");
+}
+
+/** Lists the parts that do not work or could not be checked. Parts with a common cause share a line. */
+export function problemsText(parts: readonly ProtectionPart[]): string {
+  const failing = parts.filter(({ state }) => state === "failing");
+  const unread = parts.filter(({ state }) => state === "unknown" || state === "not-found");
+  const linesOf = (some: readonly ProtectionPart[]): string[] =>
+    [...new Set(some.map(({ text }) => text))].map((text) => {
+      const isExplained = some === unread && failing.some((part) => part.text === text);
+      const reason = isExplained ? "see above." : text.split("\n").map(visibleLine).join("\n    ");
+      return `  ${labelsOf(some.filter((part) => part.text === text))}: ${reason}\n`;
+    });
+  return section("Not working", linesOf(failing)) + section("Could not be checked", linesOf(unread));
+}
+
+function section(title: string, lines: readonly string[]): string {
+  return lines.length === 0 ? "" : `${title}:\n${lines.join("")}`;
+}
+
+function labelsOf(parts: readonly ProtectionPart[]): string {
+  return parts.map(({ name }) => PART_LABELS[name]).join(", ");
+}
+
+function headline({ state, parts, backups }: ProtectionCheck): string {
+  if (state === "protected") return "Protected: everything that was set up is working";
+  if (state === "unknown") return "Unknown: some of the protection could not be checked";
+  if (parts.some((part) => part.state === "failing")) return "NOT PROTECTED: something that was set up is not working";
+  return `NOT PROTECTED: ${backups === "none" ? "there is no backup" : "the keeper could not use its allowed actions now"}`;
+}
+
+function lossText({ backups, parts }: ProtectionCheck): string {
+  if (backups === "unknown") return "It is not known how much would be lost.";
+  const hasOffsite = parts.some(({ name, state }) => name === "offsite" && state !== "not-set-up");
+  if (backups === "none")
+    return hasOffsite ? "Everything that the off-site copy lacks would be lost." : "Everything would be lost.";
+  const loss = `The writes of the last ${duration(backups.lossMs)} would be lost.`;
+  if (!backups.isOnMember) return loss;
+  const otherwise = hasOffsite ? "Otherwise only the off-site copy is left" : "There is no off-site copy";
+  return `${loss}\n  That requires the backups on ${backups.host}, a member, to survive. ${otherwise}.`;
+}
+
+function repairText({ repair: { wouldRestore, reasons } }: ProtectionCheck): string {
+  if (wouldRestore === true) return "The keeper would restore the site by itself.";
+  return `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
+}
+
+function historyText({ backups }: ProtectionCheck): string {
+  if (typeof backups === "string") return backups;
+  const { historyMs, pointInTimeMs } = backups;
+  const moments = pointInTimeMs === undefined ? "" : `, and cover every moment of the last ${duration(pointInTimeMs)}`;
+  return `the backups go back ${duration(historyMs)}${moments}`;
+}

@@ -1,0 +1,128 @@
+/** Evaluates the backups of one installation. Only those that hold the data of the running clusters count. */
+import { backupReachOf, type RemoteCatalogue, usableFor } from "@ovnha/backup/internal";
+import { formatDuration } from "@ovnha/cluster/core";
+import { BACKUP_LAG_S, isUploadLate } from "@ovnha/cluster/internal";
+import { backupAgeMaxMs } from "../../examine/backup-age.ts";
+import type { CheckFacts, Installation, RunningCluster, Status, Statuses } from "./facts.ts";
+import { failing, unknown, working } from "./facts.ts";
+import type { ProtectionCheck } from "./types.ts";
+
+type Entries = RemoteCatalogue["entries"];
+type BackedUp = RunningCluster & { readonly entries: Entries };
+
+export type BackupEvidence = { readonly statuses: Statuses; readonly summary: ProtectionCheck["backups"] };
+
+const CHECK_STREAM = "Check the log of the continuous backup.";
+
+/** Returns the status of each kind of backup that is set up, and what the backups can restore. */
+export function evaluateBackups(installation: Installation, clusters: CheckFacts["clusters"]): BackupEvidence {
+  const { host, files, services } = installation;
+  if (files instanceof Error) return withoutEvidence(installation, files.message);
+  const { catalogue, known, site } = files;
+  if (catalogue === undefined)
+    return withoutEvidence(installation, `Set "backups" in the site file on ${host}.`, "none");
+  if (catalogue instanceof Error) return withoutEvidence(installation, catalogue.message);
+  if (clusters instanceof Error) return withoutEvidence(installation, clusters.message);
+
+  const { nowMs } = catalogue;
+  const databases = clusters.map(({ database, clusterId }): BackedUp => {
+    const ancestors = known[database]?.clusterId === clusterId ? known[database]?.ancestors : [];
+    const entries = catalogue.entries.filter((entry) => entry.database === database);
+    return { database, clusterId, entries: usableFor([clusterId, ...(ancestors ?? [])], entries, nowMs) };
+  });
+  const stream = continuousStatus(databases, nowMs);
+  const isCurrent = stream.state === "working";
+  const hasStream = isCurrent || services["continuous-backup"] !== undefined;
+  const statuses = {
+    backups: periodicStatus(databases, nowMs, backupAgeMaxMs(site)),
+    "continuous-backup": hasStream ? stream : undefined,
+    offsite: site.offsite === undefined ? undefined : offsiteStatus(databases, catalogue, hasStream),
+  };
+  return { statuses, summary: summarize(installation, databases, nowMs, isCurrent) };
+}
+
+function withoutEvidence(
+  { files, services }: Installation,
+  reason: string,
+  summary: "none" | "unknown" = "unknown",
+): BackupEvidence {
+  const status = summary === "none" ? failing(reason) : unknown(reason);
+  const site = files instanceof Error ? undefined : files.site;
+  const unseen: Status | undefined = site === undefined ? { state: "not-found", text: reason } : undefined;
+  const statuses = {
+    backups: (services.backups ?? site?.backups) === undefined ? unseen : status,
+    "continuous-backup": services["continuous-backup"] && status,
+    offsite: site?.offsite === undefined ? unseen : status,
+  };
+  return { statuses, summary };
+}
+
+/** Returns the database whose most recent matching backup is the oldest. The age is infinite if it has none. */
+function furthestBehind(
+  databases: readonly BackedUp[],
+  nowMs: number,
+  matches: (entry: Entries[number], cluster: RunningCluster) => boolean,
+): { readonly database: string; readonly ageMs: number } {
+  const ages = databases.map((cluster) => {
+    const newestMs = backupReachOf(cluster.entries.filter((entry) => matches(entry, cluster)))?.newestMs ?? -Infinity;
+    return { database: cluster.database, ageMs: Math.max(0, nowMs - newestMs) };
+  });
+  return ages.reduce((worst, each) => (each.ageMs > worst.ageMs ? each : worst));
+}
+
+function periodicStatus(databases: readonly BackedUp[], nowMs: number, ageMaxMs: number): Status {
+  const { database, ageMs } = furthestBehind(databases, nowMs, ({ kind }) => kind !== "continuous");
+  const remedy = "Run the scheduled backup job now, and check its log.";
+  if (ageMs === Infinity) return failing(`The running ${database} cluster has no intact periodic backup. ${remedy}`);
+  const age = formatDuration(ageMs);
+  return ageMs > ageMaxMs
+    ? failing(`The last backup of ${database} is ${age} old. ${remedy}`)
+    : working(`last taken ${age} ago`);
+}
+
+function continuousStatus(databases: readonly BackedUp[], nowMs: number): Status {
+  const { database, ageMs } = furthestBehind(
+    databases,
+    nowMs,
+    ({ kind, clusterId }, running) => kind === "continuous" && clusterId === running.clusterId,
+  );
+  if (ageMs === Infinity) return failing(`The running ${database} cluster is not being recorded. ${CHECK_STREAM}`);
+  const lag = formatDuration(ageMs);
+  return ageMs > BACKUP_LAG_S * 1_000
+    ? failing(`${database} was last recorded ${lag} ago. ${CHECK_STREAM}`)
+    : working(`${lag} behind`);
+}
+
+function offsiteStatus(databases: readonly BackedUp[], { uploads }: RemoteCatalogue, hasStream: boolean): Status {
+  const empty = databases.find(({ entries }) => entries.length === 0);
+  if (empty !== undefined) return failing(`There is no backup of ${empty.database} to upload.`);
+  const expected = uploads.filter(({ kind }) => kind === "periodic" || hasStream);
+  const late = expected.find(isUploadLate);
+  if (late !== undefined) {
+    const cause = late.error === undefined ? "Check the bucket and its keys" : `Last error: ${late.error}`;
+    return failing(`The upload of the ${late.kind} backup is ${formatDuration(late.lagMs)} behind. ${cause}.`);
+  }
+  if (!databases.every(({ database }) => expected.some((each) => each.database === database && each.hasUploaded)))
+    return unknown("The first upload has not finished yet.");
+  const lagMs = Math.max(...expected.map((upload) => upload.lagMs));
+  return working(lagMs === 0 ? "every backup was uploaded" : `${formatDuration(lagMs)} behind`);
+}
+
+function summarize(
+  { host, isOnMember }: Installation,
+  databases: readonly BackedUp[],
+  nowMs: number,
+  isStreamCurrent: boolean,
+): BackupEvidence["summary"] {
+  const reaches = databases.flatMap(({ entries }) => backupReachOf(entries) ?? []);
+  if (reaches.length < databases.length) return "none";
+  const ageOf = (atMs: number): number => Math.max(0, nowMs - atMs);
+  const gaplessMs = Math.min(...reaches.map(({ continuousFromMs = nowMs }) => ageOf(continuousFromMs)));
+  return {
+    host,
+    isOnMember,
+    lossMs: Math.max(...reaches.map(({ newestMs }) => ageOf(newestMs))),
+    historyMs: Math.min(...reaches.map(({ oldestMs }) => ageOf(oldestMs))),
+    pointInTimeMs: isStreamCurrent ? gaplessMs : undefined,
+  };
+}

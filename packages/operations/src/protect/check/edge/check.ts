@@ -1,0 +1,64 @@
+/** `ovnha protect --check` for programs. */
+import { observe } from "@ovnha/cluster";
+import { ClusterError, databaseName, databasesOf, type Observation, type Site } from "@ovnha/cluster/core";
+import { readLedger } from "../../../keeper/edge/ledger.ts";
+import { SiteMemory } from "../../../memory/edge/site-memory.ts";
+import { listUnprotected, surveySetup, type UnprotectedOptions } from "../../edge/unprotected.ts";
+import { evaluateProtection, runningClusters } from "../evaluate.ts";
+import type { CheckFacts } from "../facts.ts";
+import type { ProtectionCheck } from "../types.ts";
+import { findOnHosts } from "./on-hosts.ts";
+import { findOnKubernetes } from "./on-kubernetes.ts";
+
+export type CheckProtectionOptions = UnprotectedOptions & {
+  /** `[USER@]HOST[:PORT]` of the host that runs the services, if that is neither this machine nor a member. */
+  readonly ssh?: string | undefined;
+  /** A recent observation of the site. Default: a new one. */
+  readonly observation?: Observation | undefined;
+  /**
+   * Only looks for faults, as `ovnha doctor` does: it neither scrapes the exporter nor reads the keeper's permissions and past
+   * actions. The state is then never `protected`.
+   */
+  readonly quick?: boolean | undefined;
+};
+
+/**
+ * Checks that everything that was set up to protect a site is working, and returns what a wipe of all members would cost.
+ * It changes nothing. What it cannot read is reported in the result, and never counts as working.
+ * @throws ClusterError `INVALID_CONFIG`, or `ABORTED` by the signal.
+ */
+export async function checkProtection(site: Site, options: CheckProtectionOptions = {}): Promise<ProtectionCheck> {
+  const { memory = new SiteMemory(site), quick: isQuick = false, ssh, signal } = options;
+  const databases = databasesOf(site).map(databaseName);
+  const [setup, observation] = await Promise.all([
+    surveySetup(site, memory, signal),
+    observationOf(site, databases, options),
+  ]);
+  if (ssh !== undefined && setup.chart !== undefined)
+    throw new ClusterError("INVALID_CONFIG", "ssh names a systemd host, but this site runs in Kubernetes. Omit it");
+  const search = { site, observation, memory, hasDecided: setup.hasDecided, isQuick, signal };
+  const [found, actions, unprotected] = await Promise.all([
+    setup.chart === undefined ? findOnHosts(search, setup, ssh) : findOnKubernetes(search, setup.chart),
+    isQuick ? new Error("a quick check does not read its past actions") : readActions(site),
+    listUnprotected(site, setup, memory, signal),
+  ]);
+  if (signal?.aborted === true) throw new ClusterError("ABORTED", "the check was interrupted");
+  const answer = evaluateProtection({ ...found, actions, clusters: runningClusters(databases, observation) });
+  return { ...answer, state: isQuick && answer.state === "protected" ? "unknown" : answer.state, unprotected };
+}
+
+/** Returns an observation of exactly these databases. */
+async function observationOf(
+  site: Site,
+  databases: readonly string[],
+  { observation, signal }: CheckProtectionOptions,
+): Promise<Observation> {
+  const seen = observation?.databases.filter(({ database }) => databases.includes(database));
+  if (observation !== undefined && seen?.length === databases.length) return { ...observation, databases: seen };
+  return await observe(site, { databases, signal });
+}
+
+async function readActions(site: Site): Promise<CheckFacts["actions"]> {
+  const { entries, isWhole } = await readLedger(site);
+  return isWhole ? entries : new Error("its past actions could not be read from a majority of the members");
+}

@@ -1,0 +1,91 @@
+/** Reads what the services have written. It uses only a shell and stored formats, so their ovnha may be an older version. */
+import { basename } from "node:path";
+import { readRemoteCatalogue } from "@ovnha/backup/internal";
+import { DATABASE_OF, type Site } from "@ovnha/cluster/core";
+import { parseSite } from "@ovnha/cluster/internal";
+import type { Runner } from "@ovnha/runner";
+import { stateFolder } from "../../../memory/edge/state-files.ts";
+import { decisionSchema, knownSchema } from "../../../memory/formats.ts";
+import { parseText } from "../../../survey/small-files.ts";
+import { failing, type ServiceFiles, type Status, unknown, working } from "../facts.ts";
+
+export const DEFAULT_SITE_FILE = "/etc/ovnha/site.yaml";
+export const READ_MS = 15_000;
+const SCRAPE_MS = 30_000;
+
+/** Arguments: the site file, and the state directory, which may be relative to root's home. Prints fields that end with NUL. */
+export const SERVICE_FILES_SCRIPT: string = `set -e
+case $2 in /*) ;; *) cd ~root ;; esac
+cat "$1"; printf '\\0'
+for name in keeper ${DATABASE_OF.nb} ${DATABASE_OF.sb}; do
+  [ ! -e "$2/$name.json" ] || cat "$2/$name.json"
+  printf '\\0'
+done
+date +%s`;
+
+/** A Node.js program, because the image has no other HTTP client. Its argument is the URL. */
+const SCRAPE = `fetch(process.argv[1], { signal: AbortSignal.timeout(${SCRAPE_MS}) })
+  .then((reply) => reply.text())
+  .then((text) => /^ovn_cluster_members_observed\\S* [1-9]/m.test(text) ? "ok" : "it reports no member")
+  .catch((error) => error.cause?.code ?? error.name)
+  .then(console.log)`;
+
+export type ServiceHost = { readonly host: string; readonly runner: Runner; readonly signal: AbortSignal | undefined };
+
+/** Without `siteFile`, the services use the same site as the caller. */
+export type ServicePaths = { readonly siteFile?: string; readonly state: string };
+
+/** Returns the paths of services that run with this site file and this `XDG_STATE_HOME`. */
+export function servicePaths(site: Site, siteFile: string, stateHome = ".local/state"): ServicePaths {
+  return { siteFile, state: `${stateHome}/ovnha/${basename(stateFolder({ ...site, path: siteFile }))}` };
+}
+
+/** Returns a handler that turns a failure to read something into a value. */
+export function cannotRead(what: string): (cause: Error) => Error {
+  return (cause) => new Error(`Cannot read ${what}: ${cause.message.split("\n")[0]?.replace(/\.$/, "")}.`, { cause });
+}
+
+/** Reads the services' site file, the keeper's saved state and the backup catalogue. */
+export function readServiceFiles(at: ServiceHost, paths: ServicePaths, site: Site): Promise<ServiceFiles | Error> {
+  return read(at, paths, site).catch(cannotRead(`the services' files on ${at.host}`));
+}
+
+async function read(
+  { host, runner, signal }: ServiceHost,
+  { siteFile, state }: ServicePaths,
+  given: Site,
+): Promise<ServiceFiles> {
+  const args = ["-c", SERVICE_FILES_SCRIPT, "ovnha", siteFile ?? "/dev/null", state];
+  const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs: READ_MS, signal });
+  const [siteText = "", decision = "", nb = "", sb = "", seconds] = stdout.split("\0");
+  if (exitCode !== 0 || seconds === undefined) throw new Error(stderr.trim() || "the answer is incomplete");
+  const site = siteFile === undefined ? given : parseSite(siteText, siteFile);
+  const catalogue =
+    site.backups === undefined
+      ? undefined
+      : await readRemoteCatalogue(runner, site.backups, site.offsite, signal).catch(
+          cannotRead(`the backups on ${host}`),
+        );
+  return {
+    nowMs: (Number(seconds) + 1) * 1_000,
+    site,
+    decision: parseText(decision, decisionSchema),
+    known: { [DATABASE_OF.nb]: parseText(nb, knownSchema), [DATABASE_OF.sb]: parseText(sb, knownSchema) },
+    catalogue,
+  };
+}
+
+/** Scrapes the exporter from its own host. `commandLine` is that of the exporter. */
+export async function scrapeExporter({ host, runner, signal }: ServiceHost, commandLine: string): Promise<Status> {
+  const [, address = "", port = "9476"] = /--listen[ =](\S*):(\d+)/.exec(commandLine) ?? [];
+  const url = `http://${["", "0.0.0.0", "[::]"].includes(address) ? "127.0.0.1" : address}:${port}/metrics`;
+  const args = ["-c", 'PATH=/usr/local/bin:$PATH exec node -e "$@"', "ovnha", SCRAPE, url];
+  try {
+    const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs: SCRAPE_MS + READ_MS, signal });
+    if (exitCode !== 0) throw new Error(stderr.trim());
+    if (stdout.trim() === "ok") return working(`serves metrics on port ${port}`);
+    return failing(`A scrape of port ${port} on ${host} failed (${stdout.trim()}). Read the exporter's log.`);
+  } catch (error) {
+    return unknown(cannotRead(`the exporter on ${host}`)(error as Error).message);
+  }
+}

@@ -1,0 +1,85 @@
+/** Turns what the check has read into its answer. */
+import { type Observation, serverRowOf } from "@ovnha/cluster/core";
+import { evaluateBackups } from "./backups.ts";
+import { type CheckFacts, type Installation, type RunningCluster, type Statuses, worstOf } from "./facts.ts";
+import { keeperStatus, repairOutlook } from "./keeper.ts";
+import type { PartName, ProtectionCheck, ProtectionPart, RepairOutlook } from "./types.ts";
+
+const PARTS: readonly PartName[] = [
+  "keeper",
+  "backups",
+  "continuous-backup",
+  "offsite",
+  "disk-guards",
+  "exporter",
+  "gate",
+];
+
+type Answer = Omit<ProtectionCheck, "unprotected">;
+type Evaluated = {
+  readonly statuses: Statuses;
+  readonly backups: Answer["backups"];
+  readonly repair: RepairOutlook | undefined;
+};
+
+/** Returns the one cluster that serves each of these databases. Without it, no backup can be attributed to the site. */
+export function runningClusters(names: readonly string[], { databases }: Observation): CheckFacts["clusters"] {
+  if (names.length === 0) return new Error("No member serves Northbound or Southbound. Check the site file.");
+  const clusters: RunningCluster[] = [];
+  for (const database of names) {
+    const rows = databases
+      .filter((each) => each.database === database)
+      .flatMap(({ members }) => members.flatMap((seen) => serverRowOf(seen) ?? []))
+      .filter(({ connected, model }) => connected && model !== "relay");
+    const ids = [...new Set(rows.map(({ cid }) => cid))];
+    if (ids.length !== 1)
+      return new Error(`Found ${ids.length} working ${database} clusters instead of one. Run \`ovnha doctor\`.`);
+    clusters.push({ database, clusterId: ids[0] });
+  }
+  return clusters;
+}
+
+/** Every installation must work, but one good backup and one able keeper are enough for a recovery. */
+export function evaluateProtection(facts: CheckFacts): Answer {
+  const evaluated = facts.installations.map((installation) => evaluateInstallation(installation, facts));
+  const parts = PARTS.map((name): ProtectionPart => {
+    const status = worstOf([...evaluated.map(({ statuses }) => statuses[name]), facts.others[name]]);
+    return { name, ...(status ?? { state: "not-set-up", text: "" }) };
+  });
+  const isComplete = facts.others.keeper === undefined;
+  const found = { parts, backups: bestBackups(evaluated, isComplete), repair: bestRepair(evaluated, isComplete) };
+  return { state: stateOf(found), ...found };
+}
+
+function evaluateInstallation(installation: Installation, { clusters, actions }: CheckFacts): Evaluated {
+  const { statuses: ofBackups, summary } = evaluateBackups(installation, clusters);
+  const evidence: Statuses = { ...ofBackups, keeper: keeperStatus(installation, clusters) };
+  const statuses: Statuses = Object.fromEntries(
+    PARTS.map((name) => {
+      const service = installation.services[name];
+      // A stopped service explains the missing evidence.
+      return [name, service?.state === "failing" ? service : worstOf([evidence[name], service])];
+    }),
+  );
+  return { statuses, backups: summary, repair: statuses.keeper && repairOutlook(installation, statuses, actions) };
+}
+
+function bestBackups(evaluated: readonly Evaluated[], isComplete: boolean): Answer["backups"] {
+  const all = evaluated.map(({ backups }) => backups);
+  const [best] = all.filter((each) => typeof each === "object").sort((first, second) => first.lossMs - second.lossMs);
+  return best ?? (isComplete && !all.includes("unknown") ? "none" : "unknown");
+}
+
+function bestRepair(evaluated: readonly Evaluated[], isComplete: boolean): RepairOutlook {
+  const all = evaluated.flatMap(({ repair }) => repair ?? []);
+  const [best] = [true, undefined, false].flatMap((answer) =>
+    all.filter(({ wouldRestore }) => wouldRestore === answer),
+  );
+  return best ?? { wouldRestore: isComplete ? false : undefined, reasons: ["no keeper was found"], isBlocked: false };
+}
+
+function stateOf({ parts, backups, repair }: Omit<Answer, "state">): Answer["state"] {
+  const worst = worstOf(parts)?.state;
+  if (worst === "failing" || backups === "none" || repair.isBlocked) return "unprotected";
+  return worst === "working" && backups !== "unknown" && repair.wouldRestore !== undefined ? "protected" : "unknown";
+}

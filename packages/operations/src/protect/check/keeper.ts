@@ -1,0 +1,67 @@
+/** Evaluates the keeper of one installation: whether it works, and whether it would restore a wiped site. */
+import { formatDuration } from "@ovnha/cluster/core";
+import { isKeeperSilent } from "@ovnha/cluster/internal";
+import { ACTIONS } from "../../keeper/actions.ts";
+import { KEYS } from "../../keeper/attempts.ts";
+import { limitsOf, mayDo } from "../../keeper/limits.ts";
+import type { CheckFacts, Installation, ServiceFiles, Status, Statuses } from "./facts.ts";
+import { failing, unknown, working } from "./facts.ts";
+import type { RepairOutlook } from "./types.ts";
+
+/** Returns what the keeper's saved state shows, or undefined if no keeper is set up there. */
+export function keeperStatus(installation: Installation, clusters: CheckFacts["clusters"]): Status | undefined {
+  const { host, files, services } = installation;
+  if (files instanceof Error) return services.keeper && unknown(files.message);
+  const { decision, nowMs, known } = files;
+  const keeper = `The keeper on ${host}`;
+  if (decision === undefined) return services.keeper && failing(`${keeper} has not finished a check. Read its log.`);
+  const { state, text, atMs, hasExited } = decision;
+  const ageMs = Math.abs(nowMs - atMs);
+  const age = formatDuration(ageMs);
+  if (hasExited === true) return failing(`${keeper} exited ${age} ago. Start it again.`);
+  if (isKeeperSilent(state, ageMs)) return failing(`${keeper} has been silent for ${age}. Read its log.`);
+  if (state === "needs-person" || state === "stopped") return failing(`${keeper} needs manual action: ${text}.`);
+  if (state === "proposing") return failing(`${keeper} is not allowed to make this repair: ${text}.`);
+  if (state !== "idle") return unknown(`${keeper} is busy: ${text}.`);
+  if (clusters instanceof Error) return unknown(clusters.message);
+  const other = clusters.find(({ database, clusterId }) => known[database]?.clusterId !== clusterId);
+  if (other !== undefined)
+    return failing(`${keeper} does not know the running ${other.database} cluster. Read its log.`);
+  return working(`on ${host}, last check ${age} ago`);
+}
+
+/** Applies those rules of the `restore` action that can be evaluated before the outage. */
+export function repairOutlook(
+  { files, denial }: Installation,
+  { keeper, "continuous-backup": stream }: Statuses,
+  actions: CheckFacts["actions"],
+): RepairOutlook {
+  if (keeper?.state === "failing") return { wouldRestore: false, reasons: ["it is not working"], isBlocked: false };
+  if (files instanceof Error) return { reasons: ["its state could not be read"], isBlocked: false };
+  const { site } = files;
+  // Wiped members usually bootstrap an empty cluster, which must be contained first.
+  const missing = [ACTIONS.contain, ACTIONS.restore].flatMap(({ allowedBy }) =>
+    mayDo(site, ...allowedBy) ? [] : allowedBy[0],
+  );
+  const obstacles = [...reachedLimits(files, actions), ...(typeof denial === "string" ? [denial] : [])];
+  const lacksStream = stream === undefined || stream.state === "failing";
+  const reasons = [
+    ...(missing.length > 0 ? [`keeper.may lacks ${missing.join(" and ")}`] : []),
+    ...(lacksStream ? ["it needs a working continuous backup"] : []),
+    ...obstacles,
+  ];
+  const isBlocked =
+    (mayDo(site, "rebuild", "restore") && obstacles.length > 0) || (mayDo(site, "restore") && lacksStream);
+  if (reasons.length > 0) return { wouldRestore: false, reasons, isBlocked };
+
+  const doubts = [actions, denial].flatMap((read) => (read instanceof Error ? read.message : []));
+  if (keeper?.state !== "working" || stream?.state !== "working") doubts.push("its services could not be verified");
+  return { wouldRestore: doubts.length === 0 ? true : undefined, reasons: doubts, isBlocked };
+}
+
+function reachedLimits({ site, decision }: ServiceFiles, actions: CheckFacts["actions"]): string[] {
+  const { actionsPerDay } = limitsOf(site);
+  if ((decision?.actionsToday ?? 0) >= actionsPerDay) return [`it has reached keeper.actionsPerDay (${actionsPerDay})`];
+  const isExhausted = !(actions instanceof Error) && ACTIONS.restore.retry.isExhausted(KEYS.rebuild, actions);
+  return isExhausted ? ["it has used its one rebuild or restore in 24 hours"] : [];
+}

@@ -1,0 +1,100 @@
+/** What systemd says of the services and the disk guards. */
+import { baseName, HERE, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
+import { hasNode } from "../host-scripts.ts";
+import type { ProtectedHost } from "../plan.ts";
+import { BACKUP, CONTINUOUS_BACKUP, EXPORTER, GUARD_OF_BOTH, guardOf, KEEPER, REHEARSAL } from "../units.ts";
+import { UNIT_FOLDER, type UnitSet } from "../units.ts";
+import { failing, type Status, type Statuses, unknown, working, worstOf } from "./facts.ts";
+
+/** Returns the name of a host for messages. */
+export function placeOf({ name }: Pick<ProtectedHost, "name">): string {
+  return name === HERE ? "this machine" : name;
+}
+
+/** Returns whether all these units are active on a host. */
+export function runs({ active }: ProtectedHost, { units }: UnitSet): boolean {
+  return units.every((unit) => active.includes(unit));
+}
+
+/** Returns the status of each service that is installed on a host. */
+export function servicesOn(host: ProtectedHost): Statuses {
+  return {
+    keeper: unitStatus(host, KEEPER),
+    backups: worstOf([unitStatus(host, BACKUP), unitStatus(host, REHEARSAL)]),
+    "continuous-backup": unitStatus(host, CONTINUOUS_BACKUP),
+    exporter: unitStatus(host, EXPORTER),
+  };
+}
+
+/** Returns undefined for units that are not set up. A package may ship units that nobody has enabled. */
+export function unitStatus(host: ProtectedHost, set: UnitSet): Status | undefined {
+  const [place, units] = [placeOf(host), set.units.join(" ")];
+  const written = [
+    ...Object.keys(host.own),
+    ...host.foreign.filter((path) => path.startsWith(UNIT_FOLDER)).map(baseName),
+  ];
+  const isEnabled = set.units.every((unit) => host.enabled.includes(unit));
+  if (!isEnabled && !runs(host, set) && !set.files.every((name) => written.includes(name))) return undefined;
+  const enable = `as root on that host:\nsystemctl enable --now ${units}`;
+  if (!runs(host, set)) return failing(`${units} is not running on ${place}. To start it, run ${enable}`);
+  if (!isEnabled) return failing(`${units} would not start after a reboot of ${place}. Run ${enable}`);
+  const failed = set.files.find((name) => host.failed.includes(name));
+  if (failed === undefined) return working();
+  return failing(
+    `The last run of ${failed} on ${place} failed. Read its log, and then run:\nsystemctl start ${failed}`,
+  );
+}
+
+/** Returns whether a member is known to lack a working guard. Only root can read the identity, and sees systemd's Node.js. */
+export function isUnarmed(site: Site, host: ProtectedHost): boolean {
+  const { member, active, enabled, identity, isRoot, own, program } = host;
+  const guard = member && guardOf(site, member, active);
+  if (member === undefined || guard === undefined) return false;
+  const isEnabled = [guard, GUARD_OF_BOTH].some(({ units }) => units.every((unit) => enabled.includes(unit)));
+  const isRemembered = member.serves.every((key) => identity.includes(member.databases[key].file));
+  // A guard that cannot run neither compares identities nor learns new ones.
+  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasNode(host));
+  return !isEnabled || (isRoot && (!isRemembered || isSkipped));
+}
+
+export type HostSurvey = {
+  readonly hosts: readonly ProtectedHost[];
+  /** A sentence for each host that did not answer. */
+  readonly failures: readonly string[];
+  /** A sentence for each guard whose identity file a reboot would erase. */
+  readonly identitiesInRam: readonly string[];
+};
+
+/** Returns the status of all guards. `hasRunProtect`: they are expected even if every member was replaced since. */
+export function guardStatus(
+  site: Site,
+  { hosts, failures: [failure], identitiesInRam: [inRam] }: HostSurvey,
+  observation: Observation,
+  hasRunProtect: boolean,
+): Status | undefined {
+  const members = hosts.filter(({ member }) => member !== undefined);
+  const fits = ({ member, active }: ProtectedHost): boolean => (member && guardOf(site, member, active)) !== undefined;
+  if (!members.some((host) => host.usingIdentity.length > 0 || (hasRunProtect && fits(host))))
+    return failure === undefined ? undefined : { state: "not-found", text: failure };
+
+  const readable = members.filter((host) => host.isRoot && fits(host));
+  const unarmed = members.filter(
+    (host) => isUnarmed(site, host) || (readable.includes(host) && !knowsRunningServers(host, observation)),
+  );
+  if (unarmed.length > 0)
+    return failing(
+      `The disk guard is not active on ${unarmed.map(placeOf).join(", ")}. Run \`ovnha protect\` again on the keeper's host.`,
+    );
+  if (inRam !== undefined) return failing(`${inRam}.`);
+  if (failure !== undefined) return unknown(failure);
+  const unread = members.find((host) => !readable.includes(host));
+  if (unread === undefined) return working(`on ${members.map(placeOf).join(", ")}`);
+  const reason = unread.isRoot ? "a server is not running in its usual systemd unit" : "that needs root access";
+  return unknown(`Cannot check the disk guard on ${unread.name}, because ${reason}.`);
+}
+
+function knowsRunningServers({ name, identity }: ProtectedHost, { databases }: Observation): boolean {
+  return databases
+    .flatMap(({ members }) => members.filter(({ member }) => member === name))
+    .every((seen) => identity.includes(serverRowOf(seen)?.sid ?? ""));
+}

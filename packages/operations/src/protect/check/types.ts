@@ -1,0 +1,48 @@
+/** The result of `checkProtection`. */
+import type { Unprotected } from "../types.ts";
+
+export type PartName = "keeper" | "backups" | "continuous-backup" | "offsite" | "disk-guards" | "exporter" | "gate";
+
+/** One service that protects the site. If it runs on several hosts, this describes the worst instance. */
+export type ProtectionPart = {
+  readonly name: PartName;
+  /** `unknown`: it is set up, but could not be read. `not-found`: it may be set up in a place that could not be read. */
+  readonly state: "working" | "failing" | "unknown" | "not-found" | "not-set-up";
+  /** The evidence, or what is wrong and what to do. */
+  readonly text: string;
+};
+
+/** What the backups of the running clusters can restore. Each figure is that of the worse database, in ms before now. */
+export type BackupSummary = {
+  /** The host or node that stores the backups. */
+  readonly host: string;
+  /** That host is a member, so a wipe of all its disks would destroy the backups too. */
+  readonly isOnMember: boolean;
+  /** The writes of this period would be lost if every member lost its database files now. */
+  readonly lossMs: number;
+  /** The age of the oldest state that can be restored. */
+  readonly historyMs: number;
+  /** Every moment of this period can be restored. Undefined without a current continuous backup. */
+  readonly pointInTimeMs?: number | undefined;
+};
+
+/** What the keeper would do if every member lost its database files now. */
+export type RepairOutlook = {
+  /** Undefined if that is not known. */
+  readonly wouldRestore?: boolean | undefined;
+  /** Why it would not, or what could not be read. */
+  readonly reasons: readonly string[];
+  /** `keeper.may` allows a rebuild or a restore, but the keeper could not run it now. */
+  readonly isBlocked: boolean;
+};
+
+export type ProtectionCheck = {
+  /** `protected`: every database has a backup, and everything that was set up is known to work. */
+  readonly state: "protected" | "unprotected" | "unknown";
+  readonly parts: readonly ProtectionPart[];
+  /** `none`: a database has no backup of its running cluster. */
+  readonly backups: BackupSummary | "none" | "unknown";
+  readonly repair: RepairOutlook;
+  /** The result of `findUnprotected`, which also suggests protection that was never set up. */
+  readonly unprotected: readonly Unprotected[];
+};
