@@ -145,7 +145,7 @@ test("a snapshot of several segments counts only when it is complete, and its up
 test("an outage shows as lag with its error, and the upload then catches up, the newest file first", async () => {
   const lags = () => readUploadLags(site.backups, `${bucket.address}/`, site.nowMs);
   site.write();
-  expect(await lags()).toEqual([{ kind: "continuous", database: "Lab", lagMs: 2_000 }]);
+  expect(await lags()).toMatchObject([{ kind: "continuous", database: "Lab", lagMs: 2_000 }]);
   await site.run(1);
   bucket.before = fail;
   for (let file = 0; file < 4; file++) {
@@ -159,7 +159,7 @@ test("an outage shows as lag with its error, and the upload then catches up, the
   await expectCurrent(site);
   expect((await lags())[0]?.lagMs).toBeGreaterThan(0);
   await site.run(5, 0);
-  expect(await lags()).toEqual([{ kind: "continuous", database: "Lab", lagMs: 0 }]);
+  expect(await lags()).toEqual([{ kind: "continuous", database: "Lab", lagMs: 0, hasUploaded: true }]);
   expect(await storedNames()).toHaveLength(5);
 });
 

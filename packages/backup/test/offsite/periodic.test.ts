@@ -1,6 +1,7 @@
 /** Uploading, downloading and rotating periodic backups, with a bucket in memory. */
 import { writeFileSync } from "node:fs";
 import { basename } from "node:path";
+import { localRunner } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { beforeEach, expect, test } from "vitest";
 import {
@@ -14,7 +15,7 @@ import {
   rotateBucket,
   uploadBackups,
 } from "../../src/index.ts";
-import { readUploadLags } from "../../src/internal.ts";
+import { readRemoteCatalogue, readUploadLags } from "../../src/internal.ts";
 import { removeBackup } from "../../src/store/edge/remove.ts";
 import { MemoryBucket } from "./memory-bucket.ts";
 import { restore } from "./restored.ts";
@@ -39,6 +40,17 @@ async function keepLast(): ReturnType<typeof rotateBucket> {
   return rotateBucket(bucket, options);
 }
 
+test("a shell reads the same upload records from another host", async () => {
+  const read = async () => (await readRemoteCatalogue(localRunner(), site.backups, bucket.address, undefined)).uploads;
+  bucket.before = () => {
+    if (bucket.requests === 1) throw new BackupError("IO", "the store is down");
+  };
+  await expect(upload()).rejects.toMatchObject({ code: "IO" });
+  expect(await read()).toMatchObject([{ hasUploaded: false, error: "the store is down" }]);
+  await upload();
+  expect(await read()).toEqual([{ kind: "periodic", database: "Lab", lagMs: 0, hasUploaded: true }]);
+});
+
 test.each([1, 2, 3, 4, 5, 6])("an upload that fails at request %i is completed by the next", async (failing) => {
   const lags = () => readUploadLags(site.backups, bucket.address, site.nowMs);
   bucket.before = () => {
@@ -46,7 +58,9 @@ test.each([1, 2, 3, 4, 5, 6])("an upload that fails at request %i is completed b
   };
   await expect(upload()).rejects.toMatchObject({ code: "IO" });
   expect(await storedIndexes()).toEqual(failing === 6 ? [3] : []);
-  expect(await lags()).toEqual([{ kind: "periodic", database: "Lab", lagMs: 7_200_000, error: "down" }]);
+  expect(await lags()).toEqual([
+    { kind: "periodic", database: "Lab", lagMs: 7_200_000, hasUploaded: failing === 6, error: "down" },
+  ]);
   await upload();
   expect(await lags()).toMatchObject([{ lagMs: 0, error: undefined }]);
   expect(await upload()).toEqual({ uploaded: [] });

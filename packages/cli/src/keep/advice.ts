@@ -5,6 +5,7 @@ import type { KeeperEvent } from "@ovnha/operations/watch";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { ownCluster } from "./kubernetes-events.ts";
 
 export interface AdviceContext {
   readonly site: Site;
@@ -26,10 +27,9 @@ export function withAdvice({ event, text, decision }: KeeperEvent, context: Advi
 
 /** Alerts are read on other machines, so the advice names the machine that has the site file and the backups. */
 function whereAndWhat(command: string, { site, flags, environment }: AdviceContext, backups?: string): string {
-  const pod = site.members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
+  const pod = ownCluster(site, environment);
   // The service account of the keeper's pod may lack the permissions for a repair.
-  if (pod !== undefined && environment["KUBERNETES_SERVICE_HOST"] !== undefined)
-    return `on your own machine: ovnha ${command}${siteArguments({ namespace: pod.namespace })}`;
+  if (pod !== undefined) return `on your own machine: ovnha ${command}${siteArguments({ namespace: pod.namespace })}`;
   const siteFile = (flags.site ?? environment["OVNHA_SITE"]) && site.path ? { site: site.path } : {};
   const source = backups === undefined ? "" : ` ${quoted(backups)}`;
   return `on host ${hostname()}: ovnha ${command}${source}${siteArguments({ ...flags, ...siteFile })}`;

@@ -19,6 +19,8 @@ export class Alertmanager {
   readonly #onFailure: (text: string) => void;
   /** Those that fire, and those whose end Alertmanager has not heard yet. */
   readonly #alerts = new Map<string, Alert>();
+  /** The label `site`. It stays while any alert does, because Alertmanager would take a changed label for another alert. */
+  #site: string | undefined;
   #sending: Promise<void> | undefined;
   #isDue = false;
 
@@ -40,7 +42,8 @@ export class Alertmanager {
   flush(url: string | undefined, site: string): Promise<void> {
     if (url === undefined) return Promise.resolve();
     this.#isDue = true;
-    this.#sending ??= this.#send(url, site).finally(() => {
+    this.#site = this.#alerts.size === 0 ? site : (this.#site ?? site);
+    this.#sending ??= this.#send(url, this.#site).finally(() => {
       this.#sending = undefined;
     });
     return this.#sending;

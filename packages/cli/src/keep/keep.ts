@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Site } from "@ovnha/cluster";
 import { databasesOf } from "@ovnha/cluster/core";
-import { Keeper } from "@ovnha/operations/watch";
+import { checkProtection, Keeper } from "@ovnha/operations/watch";
 import type { Command } from "commander";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
@@ -14,6 +14,7 @@ import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { KeeperLog } from "./log.ts";
+import { ProtectionWatch } from "./protection.ts";
 
 type Flags = KubernetesFlags & { readonly site?: string; readonly interval: number; readonly json?: boolean };
 
@@ -54,6 +55,28 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
     if (problem.source === "kubernetes") log.event({ event: "warning", text: problem.text }, site);
   });
   let isIdle = true;
+  let saved = await memory.lastDecision();
+  const protection = new ProtectionWatch(saved?.lostProtection ?? [], performance.now());
+  const save = async (decision: NonNullable<typeof saved>): Promise<void> => {
+    const setAside = await keeper.setAsideWrites();
+    log.setAside(setAside);
+    saved = { ...decision, setAside, lostProtection: protection.lost };
+    await memory
+      .recordDecision(saved)
+      .catch((error: Error) =>
+        log.error(`cannot save the keeper's state: ${error.message}. Set XDG_STATE_HOME to a writable directory`),
+      );
+  };
+  const watchProtection = async (): Promise<void> => {
+    try {
+      const changes = await protection.poll(performance.now(), () =>
+        checkProtection(site, { memory, quick: true, signal }),
+      );
+      for (const change of changes) log.protection(change);
+    } catch (error) {
+      if (!signal.aborted) log.error(`cannot check the protection: ${(error as Error).message}`);
+    }
+  };
   const keeper: Keeper = new Keeper({
     workFolder: memory.folder,
     stateFolder: memory.folder,
@@ -61,21 +84,18 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
     onDecision: async (decision, budget) => {
       const { state, text } = decision;
       isIdle = state === "idle";
-      const setAside = await keeper.setAsideWrites();
       log.decision(decision, site);
-      log.setAside(setAside);
-      await memory
-        .recordDecision({ atMs: Date.now(), state, text, ...budget, setAside })
-        .catch((error: Error) =>
-          log.error(`cannot save the keeper's state: ${error.message}. Set XDG_STATE_HOME to a writable directory`),
-        );
+      await save({ atMs: Date.now(), state, text, ...budget });
     },
     onEvent: (event) => {
       log.event(event, site);
       void log.flush(site);
     },
     onQuorum: (database, hasQuorum) => log.quorum(database, hasQuorum),
-    onNotices: (notices) => log.notices(notices),
+    onNotices: (notices) => {
+      log.notices(notices);
+      protection.notices(notices);
+    },
     onProgress: (progress) => {
       if (progress.type === "step") log.line("step", progress.step.title);
     },
@@ -93,7 +113,10 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
       else if (rights !== rightsOf(site)) log.line("limits", rightsOf(site));
       rights = rightsOf(site);
       const result = await keeper.round(site);
-      if (result !== undefined) log.setAside(await keeper.setAsideWrites());
+      // An action moves the files that were set aside, and there may be no next round.
+      if (result !== undefined && saved !== undefined) await save(saved);
+      // The check must not delay a round. During an outage, it would only repeat the keeper's alerts.
+      if (isIdle) void watchProtection();
     } catch (error) {
       isIdle = false;
       if (!signal.aborted) log.error((error as Error).message);
@@ -102,9 +125,8 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
     await pause(keeper.pauseMs(flags.interval), undefined, { signal }).catch(() => {});
   }
   // A keeper that has ended no longer sees a repair, so its last request for one must not outlive it.
-  const last = await memory.lastDecision().catch(() => undefined);
-  if (last !== undefined && last.state !== "idle")
-    await memory.recordDecision({ ...last, state: "waiting", text: "the keeper has exited" }).catch(() => {});
+  const ending = saved?.state === "idle" ? {} : ({ state: "waiting", text: "the keeper has exited" } as const);
+  if (saved !== undefined) await save({ ...saved, ...ending, hasExited: true });
   await log.flush(site);
 }
 

@@ -1,4 +1,4 @@
-/** Delivers the keeper's events to the terminal and the webhook, and its alerts to Alertmanager. */
+/** Delivers the keeper's events to the terminal, the webhook and Kubernetes, and its alerts to Alertmanager. */
 import type { Site } from "@ovnha/cluster";
 import type { FoundNotice } from "@ovnha/cluster/core";
 import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
@@ -11,7 +11,10 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { withAdvice } from "./advice.ts";
 import { Alertmanager } from "./alertmanager.ts";
-import { Webhook } from "./webhook.ts";
+import { ownCluster, type PostedEvent, sendToKubernetes } from "./kubernetes-events.ts";
+import { Outbox } from "./outbox.ts";
+import { post } from "./post.ts";
+import type { ProtectionEvent } from "./protection.ts";
 
 type LogFlags = SiteFlags & { readonly json?: boolean };
 
@@ -22,7 +25,11 @@ export class KeeperLog {
   readonly #onDeliveryFailure = (text: string): void => {
     if (this.#isNewError(text)) this.line("error", text);
   };
-  readonly #webhook = new Webhook(this.#onDeliveryFailure);
+  readonly #webhook = new Outbox<PostedEvent>(this.#onDeliveryFailure);
+  readonly #kubernetes = new Outbox<PostedEvent>((text) => {
+    // The text of a failure can contain the Event's random name.
+    if (this.#isNewError("Kubernetes Events")) this.line("warning", text);
+  });
   readonly #alertmanager = new Alertmanager(this.#onDeliveryFailure);
   readonly #flags: LogFlags;
   readonly #terminal: Terminal;
@@ -92,6 +99,12 @@ export class KeeperLog {
     this.#lastNotices = notices;
   }
 
+  /** Reports a change of the protection, which is independent of the keeper's state. */
+  protection({ event, text }: ProtectionEvent): void {
+    this.line(event, text);
+    this.#enqueue(event, text);
+  }
+
   setAside(writes: readonly SetAsideWrites[]): void {
     const summary = writes.length === 0 ? undefined : writes.map(describeSetAside).join(". ");
     this.#alertmanager.set({ alertname: "OvnKeeperWritesSetAside" }, summary);
@@ -111,10 +124,14 @@ export class KeeperLog {
     else print(this.#terminal, `${at} ${event}: ${rule}${visibleLine(text)}\n`);
   }
 
-  async flush({ keeper, members }: Site): Promise<void> {
+  async flush(site: Site): Promise<void> {
+    const { keeper, members } = site;
+    const webhook = keeper?.webhook === undefined ? undefined : new URL(keeper.webhook);
+    const cluster = ownCluster(site, this.#terminal.environment);
     const names = members.map(({ name }) => name).sort();
     await Promise.all([
-      this.#webhook.flush(keeper?.webhook),
+      this.#webhook.flush(async (event) => webhook && post(webhook, event, "webhook")),
+      this.#kubernetes.flush(async (event) => cluster && sendToKubernetes(cluster, event)),
       this.#alertmanager.flush(keeper?.alertmanager, names.join(",")),
     ]);
   }
@@ -125,7 +142,13 @@ export class KeeperLog {
 
   #post(event: string, text: string): void {
     this.#hasPostedProblem = event !== "idle";
-    this.#webhook.add({ at: new Date().toISOString(), event, text: `ovnha keep, ${event}: ${text}` });
+    this.#enqueue(event, text);
+  }
+
+  #enqueue(event: string, text: string): void {
+    const at = new Date().toISOString();
+    this.#kubernetes.add({ at, event, text });
+    this.#webhook.add({ at, event, text: `ovnha keep, ${event}: ${text}` });
   }
 
   #isNewError(error: string): boolean {

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { waitFor } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { Alertmanager } from "../../src/keep/alertmanager.ts";
-import { Webhook } from "../../src/keep/webhook.ts";
+import { Outbox } from "../../src/keep/outbox.ts";
+import { post } from "../../src/keep/post.ts";
 
 const PROGRAM = "prometheus-alertmanager";
 
@@ -48,9 +49,10 @@ test.skipIf(spawnSync(PROGRAM, ["--version"]).status !== 0)("an alert fires unti
   expect(failures).toEqual([]);
 
   // Alertmanager never accepts an event of the webhook, so that is dropped after one try.
-  const webhook = new Webhook((text) => failures.push(text));
+  const send = (event: object) => post(new URL(`${url}/api/v2/alerts`), event, "webhook");
+  const webhook = new Outbox<object>((text) => failures.push(text));
   webhook.add({ event: "idle" });
-  await webhook.flush(`${url}/api/v2/alerts`);
-  await webhook.flush(`${url}/api/v2/alerts`);
+  await webhook.flush(send);
+  await webhook.flush(send);
   expect(failures).toEqual([expect.stringContaining("status 400")]);
 });

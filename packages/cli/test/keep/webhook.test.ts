@@ -4,7 +4,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { Webhook } from "../../src/keep/webhook.ts";
+import { Outbox } from "../../src/keep/outbox.ts";
+import { post } from "../../src/keep/post.ts";
 
 test("events wait for a receiver that is down, the newest 20 arrive in order, and no secret is printed", async () => {
   let status = 503;
@@ -17,14 +18,15 @@ test("events wait for a receiver that is down, the newest 20 arrive in order, an
   await once(server, "listening");
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const failures: string[] = [];
-  const webhook = new Webhook((failure) => failures.push(failure));
+  const send = (event: object) => post(new URL(`http://me:secret@${host}/secret`), event, "webhook");
+  const webhook = new Outbox<object>((failure) => failures.push(failure));
 
   for (let number = 0; number < 25; number++) webhook.add({ number });
-  await webhook.flush(`http://me:secret@${host}/secret`);
+  await webhook.flush(send);
   expect(failures).toEqual([expect.stringContaining(`${host} (HTTP status 503)`)]);
   expect(failures.join()).not.toContain("secret");
 
   status = 200;
-  await webhook.flush(`http://me:secret@${host}/secret`);
+  await webhook.flush(send);
   expect(received).toEqual(Array.from({ length: 20 }, (_, at) => [at + 5, `Basic ${btoa("me:secret")}`]));
 });

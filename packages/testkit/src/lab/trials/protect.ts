@@ -8,6 +8,7 @@ import { type Lab, pauseMs } from "../lab.ts";
 import { followSteps, LIMIT_S, SITE_FILE } from "../operator.ts";
 import { mustMeetOutageGoal } from "../outage-goal.ts";
 import { KEYS } from "../server.ts";
+import { loseProtection } from "./protect-check.ts";
 import { withOldNode } from "./protect-failures.ts";
 import type { Trial } from "./trial.ts";
 
@@ -213,7 +214,9 @@ async function onMember(lab: Lab): Promise<void> {
     return output;
   };
   await run("ovnha", "init", "/etc/ovnha/site.yaml", "--ssh", `root@${m1.address}`);
-  await run("ovnha", ...PROTECT);
+  await ends(lab, ["protect", "--check"], 1, /^NOT PROTECTED/);
+  await run("ovnha", ...PROTECT, "--continuous");
+  await loseProtection(lab);
   const keeper = (): Promise<string> => m1.run("systemctl", "show", "-P", "MainPID", "ovnha-keep");
   const first = await keeper();
   await m1.run("sh", "-c", "{ cat /usr/local/lib/ovnha/ovnha.mjs; echo // newer; } >newer.mjs");
@@ -254,7 +257,7 @@ export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
     act: lifeCycle,
   },
   "protect-on-member": {
-    about: "protect runs on m1, again with a newer program, and is undone",
+    about: "protect runs on m1, --check finds each broken service, protect runs with a newer program, and is undone",
     losesNoPacket: true,
     damage: async () => {},
     act: onMember,

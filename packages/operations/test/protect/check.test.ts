@@ -1,0 +1,103 @@
+/** The answer of the protection check, for one change at a time to a protected site. */
+import type { RemoteCatalogue, UploadLag } from "@ovnha/backup/internal";
+import { parseSite } from "@ovnha/cluster";
+import { expect, test } from "vitest";
+import type { LastDecision } from "../../src/memory/formats.ts";
+import { evaluateProtection } from "../../src/protect/check/evaluate.ts";
+import { type CheckFacts, type Installation, working } from "../../src/protect/check/facts.ts";
+
+type Entry = RemoteCatalogue["entries"][number];
+type Change = {
+  readonly may?: string;
+  readonly periodic?: Partial<Entry>;
+  readonly stream?: Partial<Entry>;
+  readonly upload?: Partial<UploadLag>;
+  readonly decision?: Partial<LastDecision>;
+  readonly installation?: Partial<Installation>;
+  readonly facts?: Partial<CheckFacts>;
+};
+
+const database = "OVN_Northbound";
+const nowMs = 1e12;
+const ago = (seconds: number): number => nowMs - seconds * 1_000;
+
+function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<typeof evaluateProtection> {
+  const text = `members: [{ name: m1, address: 192.0.2.1 }]\nbackups: /b\noffsite: s3://ovn/a\nkeeper: { may: [${may}] }`;
+  const common = {
+    database,
+    path: "",
+    clusterId: "a",
+    globalRow: "g",
+    index: 1,
+    electionTimerMs: 1,
+    trust: "verified",
+  } as const;
+  const covered = [
+    { fromMs: ago(600), toMs: ago(500) },
+    { fromMs: ago(400), toMs: ago(2) },
+  ];
+  const entries: Entry[] = [
+    { ...common, kind: "periodic", startMs: ago(900), endMs: ago(900), covered: [], ...change.periodic },
+    { ...common, kind: "continuous", startMs: ago(600), endMs: ago(2), covered, ...change.stream },
+  ];
+  const uploads: UploadLag[] = [{ kind: "continuous", database, lagMs: 5_000, hasUploaded: true, ...change.upload }];
+  const installation: Installation = {
+    host: "h",
+    isOnMember: false,
+    services: { keeper: working(), backups: working(), "continuous-backup": working() },
+    files: {
+      nowMs,
+      site: parseSite(text, "site.yaml"),
+      decision: { atMs: ago(5), state: "idle", text: "", actionsToday: 0, actionsPerDay: 6, ...change.decision },
+      known: { [database]: { clusterId: "a" } },
+      catalogue: { nowMs, entries, uploads },
+    },
+    ...change.installation,
+  };
+  const clusters = [{ database, clusterId: "a" }];
+  return evaluateProtection({ installations: [installation], others: {}, clusters, actions: [], ...change.facts });
+}
+
+const FOREIGN = { clusterId: "b", globalRow: "other" };
+const UNREAD = new Error("unread");
+const ALL = "keeper backups continuous-backup offsite";
+
+test("the figures come from the running cluster's backups, and a gap ends the point-in-time history", () => {
+  expect(evaluate({}).backups).toMatchObject({ lossMs: 2_000, historyMs: 900_000, pointInTimeMs: 400_000 });
+  expect(evaluate({ stream: FOREIGN }).backups).toMatchObject({ lossMs: 900_000, pointInTimeMs: undefined });
+});
+
+test.each<[string, Change, string, string, boolean | undefined]>([
+  ["no change", {}, "protected", "", true],
+  ["a keeper that only proposes", { may: "" }, "protected", "", false],
+  ["a backup from before a rebuild", { periodic: { clusterId: "b" } }, "protected", "", true],
+  ["another site's backup", { periodic: FOREIGN }, "unprotected", "backups", true],
+  ["a damaged backup", { periodic: { trust: "damaged" } }, "unprotected", "backups", true],
+  ["an old backup", { periodic: { endMs: ago(27 * 3_600) } }, "unprotected", "backups", true],
+  ["a lag", { stream: { endMs: ago(31) } }, "unprotected", "continuous-backup", false],
+  ["a date in the future", { stream: { endMs: ago(-600) } }, "unprotected", "continuous-backup", false],
+  ["a failed upload", { upload: { error: "denied" } }, "unprotected", "offsite", true],
+  ["no upload yet", { upload: { hasUploaded: false } }, "unknown", "offsite", true],
+  ["a hung keeper", { decision: { atMs: ago(301) } }, "unprotected", "keeper", false],
+  ["an alert", { decision: { state: "needs-person" } }, "unprotected", "keeper", false],
+  ["the daily limit", { decision: { actionsToday: 6 } }, "unprotected", "", false],
+  [
+    "a rebuild today",
+    { facts: { actions: [{ key: "rebuild", outcome: "done", ageMs: 1 }] } },
+    "unprotected",
+    "",
+    false,
+  ],
+  ["a missing Role", { installation: { denial: "no" } }, "unprotected", "", false],
+  ["a replaced cluster", { facts: { clusters: [{ database, clusterId: "c" }] } }, "unprotected", ALL, false],
+  ["unread actions", { facts: { actions: UNREAD } }, "unknown", "", undefined],
+  ["unread clusters", { facts: { clusters: UNREAD } }, "unknown", ALL, undefined],
+  ["unread files", { installation: { files: UNREAD } }, "unknown", ALL, undefined],
+  ["nothing set up", { facts: { installations: [] } }, "unprotected", "", false],
+])("%s", (_about, change, ...expected) => {
+  const { state, parts, repair } = evaluate(change);
+  const faulty = parts
+    .filter((part) => part.state !== "working" && part.state !== "not-set-up")
+    .map(({ name }) => name);
+  expect([state, faulty.join(" "), repair.wouldRestore]).toEqual(expected);
+});
