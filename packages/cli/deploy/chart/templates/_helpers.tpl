@@ -17,7 +17,7 @@
 {{- define "ovnha.workloads" -}}
 - apiGroups: [apps]
   resources: [deployments, statefulsets, daemonsets]
-  resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger]
+  resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn]
   verbs: [get]
 {{- end }}
 

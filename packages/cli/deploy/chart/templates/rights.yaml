@@ -33,6 +33,8 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [list]
+  # The labels of the nodes show whether a master was retired.
+  - { apiGroups: [""], resources: [nodes], verbs: [list] }
   - { apiGroups: [""], resources: [namespaces], resourceNames: [{{ quote .Release.Namespace }}], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
