@@ -42,12 +42,17 @@ export {
   centralPodRejection,
   kubeOvnClusterOf,
   readLeaderChecker,
+  readMasterObstacles,
   readObstacles,
 } from "./reach/kubernetes/edge/obstacles.ts";
 export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
 export { signHolds } from "./reach/kubernetes/holds.ts";
 export { KEEPER_RIGHTS } from "./site/keeper.ts";
 export type { KubeOvnMasters, MasterNode } from "./site/masters.ts";
+export { compareMasters, type MasterComparison } from "./masters/compare.ts";
+export { type ReplacementStep, replacementStep } from "./masters/next-step.ts";
+export { comparedMasters } from "./notices/masters.ts";
+export { readNodeAddresses } from "./reach/kubernetes/edge/read-masters.ts";
 export { parseSite } from "./site/parse.ts";
 export { withoutSecrets } from "./site/without-secrets.ts";
 export { connectionCause, isSameCause, urgentRemedy } from "./verdict/causes.ts";

@@ -75,6 +75,9 @@ const keeper = (state: string, agoMs = 0) => ({
   keeper: { atMs: AT_MS - agoMs, state, actionsToday: 0, actionsPerDay: 3 },
 });
 
+const masterNode = (number: number) => ({ name: `m${number}`, addresses: [`10.0.0.${number}`], isReady: true });
+const MASTERS = { nodeIps: ["10.0.0.1", "10.0.0.2", "10.0.0.3"], labelled: undefined, clients: [] };
+
 const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["critical northd-down", watched(() => [{ state: "stopped" }, { state: "paused" }])],
   [
@@ -167,6 +170,11 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
     { kubernetes: { leaderChecker: { version: "v1.16.0", fixedIn: "v1.16.2", serversMin: 3 } } },
   ],
   ["info webhook-fail-closed", { kubernetes: { webhooks: ["pods.policy.invalid"] } }],
+  ["info master-replacement", { kubernetes: { masters: { ...MASTERS, labelled: [1, 2, 3, 4].map(masterNode) } } }],
+  [
+    "warning client-addresses-stale",
+    { kubernetes: { masters: { ...MASTERS, clients: [{ name: "ovs-ovn", addresses: ["10.0.0.1"] }] } } },
+  ],
   ["warning drill-failed", { drill: { atMs: AT_MS, outcome: "slower", pausesMs: {} } }],
   ["warning drill-overdue", { drill: { atMs: AT_MS - 36 * DAY_MS, outcome: "passed", pausesMs: {} } }],
   ["critical keeper-needs-person", keeper("stopped")],

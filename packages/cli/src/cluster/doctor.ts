@@ -17,7 +17,7 @@ import { count, duration, print } from "../terminal/text.ts";
 import { completeRemedies, withSiteOptions } from "../report/advice.ts";
 import { conclude, type NextStep, printConclusion } from "../report/conclusion.ts";
 import { keepHistory, readHistory } from "./history.ts";
-import { printNotices, typedNotices } from "../report/notices.ts";
+import { type Notice, printNotices, typedNotices } from "../report/notices.ts";
 import { printHeadline } from "../report/headline.ts";
 import { printStatus } from "../report/render.ts";
 import { examineShown } from "../report/examine.ts";
@@ -86,7 +86,10 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const report = { health, verdict, notices, lostProtection, operations: completeRemedies(operations, flags) };
   const rejected = notices.find(({ code }) => code === "pods-rejected");
   const next = recoveryStep(verdict, recovery, flags);
-  const conclusion = conclude(report, next && rejected ? { ...next, text: AFTER_REJECTION } : next);
+  const conclusion = conclude(
+    report,
+    next && rejected ? { ...next, text: AFTER_REJECTION } : (replacementStep(notices) ?? next),
+  );
   if (flags.json === true) {
     const found = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
     const unprotected = protection && typedUnprotected(protection.unprotected, flags);
@@ -119,6 +122,12 @@ function probeText(probe: Examination["probes"][number]): string {
     case "failed":
       return `${probe.database}: test write FAILED after ${duration(probe.afterMs)}: ${probe.why}`;
   }
+}
+
+/** A recovery would try to bring back a master that is being replaced, so that notice has the last word. */
+function replacementStep(notices: readonly Notice[]): NextStep | undefined {
+  const notice = notices.find(({ code, severity }) => code === "master-replacement" && severity !== "info");
+  return notice && { text: notice.remedy, commands: notice.command === "" ? [] : [notice.command] };
 }
 
 /** A recovery starts the server, but does not remove what keeps it from starting. */

@@ -9,7 +9,8 @@ export type Judged = Pick<NoticeFacts, "observation" | "verdict">;
 /** A client tries one member after the other, with pauses of up to 8 s, until it finds a new leader. In ms. */
 const FIND_LEADER_MS = 30_000;
 
-function ofOvn({ verdict }: Judged): DatabaseVerdict[] {
+/** Returns the verdicts of Northbound and Southbound. */
+export function ofOvn({ verdict }: Pick<Judged, "verdict">): DatabaseVerdict[] {
   return verdict.databases.filter(({ database }) => database === DATABASE_OF.nb || database === DATABASE_OF.sb);
 }
 

@@ -5,6 +5,7 @@ import { GROWTH_NOTICES } from "./growth.ts";
 import { KUBERNETES_NOTICES } from "./kubernetes.ts";
 import { planUnfinished } from "./leftovers.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
+import { MASTER_NOTICES } from "./masters.ts";
 import { NORTHD_NOTICES } from "./northd.ts";
 import type { FoundNotice, NoticeDefinition, NoticeFacts } from "./types.ts";
 import { UPKEEP_NOTICES } from "./upkeep.ts";
@@ -13,6 +14,7 @@ import { UPKEEP_NOTICES } from "./upkeep.ts";
 export const NOTICES: readonly NoticeDefinition[] = [
   planUnfinished,
   ...KUBERNETES_NOTICES,
+  ...MASTER_NOTICES,
   ...NORTHD_NOTICES,
   ...CHASSIS_NOTICES,
   ...LIMIT_NOTICES,
@@ -51,6 +53,6 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;
   const hasNoListener = chassis[0]?.code === "no-listener";
   const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], facts);
-  const obstacles = found([...KUBERNETES_NOTICES, planUnfinished], facts);
+  const obstacles = found([...KUBERNETES_NOTICES, planUnfinished, ...MASTER_NOTICES], facts);
   return worstFirst([...obstacles, ...northd, ...(hasNoListener ? chassis.slice(0, 1) : chassis), ...others]);
 }

@@ -20,6 +20,8 @@ type NoticeCode =
   | "pods-rejected"
   | "leader-checker-unsafe"
   | "webhook-fail-closed"
+  | "master-replacement"
+  | "client-addresses-stale"
   | "northd-down"
   | "northd-elsewhere"
   | "northd-crashes"

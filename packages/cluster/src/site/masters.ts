@@ -20,6 +20,8 @@ export interface KubeOvnMasters {
   /** Undefined if the nodes cannot be listed, or if ovn-central does not select them by label. */
   readonly labelled: readonly MasterNode[] | undefined;
   readonly clients: readonly DatabaseClient[];
+  /** Some ovn-central pods still have an earlier `NODE_IPS`. */
+  readonly isRollingOut?: boolean | undefined;
   /** An image of ovn-central whose tag shows no version, so that its leader checker may be one that deletes files. */
   readonly unknownImage?: string | undefined;
 }

@@ -33,24 +33,26 @@ const pod = z.object({
  * Returns the containers of clustered databases among pods or pod templates of ovn-central. Every pod counts, because a rollout may
  * be incomplete. Terminating pods are ignored: on a node that is off, they would block every repair even after an upgrade.
  */
-function databaseContainers(pods: readonly unknown[]): { readonly image: string; readonly servers: number }[] {
+export function databaseContainers(
+  pods: readonly unknown[],
+): { readonly image: string; readonly addresses: string[] }[] {
   return pods
     .flatMap((each) => pod.safeParse(each).data ?? [])
     .filter(({ metadata }) => metadata?.deletionTimestamp === undefined)
     .flatMap(({ spec }) => spec.containers)
     .map(({ image = "", env = [] }) => ({
       image,
-      servers: addressesIn(env.findLast(({ name }) => name === "NODE_IPS")?.value ?? "").length,
+      addresses: addressesIn(env.findLast(({ name }) => name === "NODE_IPS")?.value ?? ""),
     }))
-    .filter(({ servers }) => servers > 1);
+    .filter(({ addresses }) => addresses.length > 1);
 }
 
 /** Returns the strictest unsafe leader checker among pods or pod templates of ovn-central. */
 export function unsafeLeaderChecker(pods: readonly unknown[]): UnsafeLeaderChecker | undefined {
-  const found = databaseContainers(pods).flatMap(({ image, servers }): UnsafeLeaderChecker[] => {
+  const found = databaseContainers(pods).flatMap(({ image, addresses }): UnsafeLeaderChecker[] => {
     const version = `v${TAG.exec(image)?.[1] ?? ""}`;
     const fixedIn = FIXED_IN[version];
-    return fixedIn === undefined ? [] : [{ version, fixedIn, serversMin: servers }];
+    return fixedIn === undefined ? [] : [{ version, fixedIn, serversMin: addresses.length }];
   });
   return found.sort((a, b) => b.serversMin - a.serversMin)[0];
 }

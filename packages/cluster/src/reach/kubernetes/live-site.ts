@@ -95,9 +95,10 @@ export function liveSite(
   const role = isSet ? undefined : requiredValue(central, OWN_LABEL);
   const hasPod = (member: SiteMember): boolean =>
     pods.some(({ app, node }) => app !== FREEZE && node === nodeOf(member));
+  const lacksLabel = (member: SiteMember): boolean =>
+    masters?.labelled?.some(({ name }) => name === nodeOf(member)) === false;
   // A pod outlives its node's label, but would not come back after a stop.
-  const mayLackLabel = (member: SiteMember): boolean =>
-    !hasPod(member) || masters?.labelled?.some(({ name }) => name === nodeOf(member)) === false;
+  const mayLackLabel = (member: SiteMember): boolean => !hasPod(member) || lacksLabel(member);
   const fitting: Fitting = {
     at,
     workloads,
@@ -119,7 +120,13 @@ export function liveSite(
   // A plan with the commands of the profile has scaled both down. A controller alone may be down on purpose.
   const profile = fitProfile(site, fitting, scaleUp, scaleUp.length > 0 ? scaleUpController : []);
   const cniFolder = profile.proof?.cni ? folderOf(profile.proof.cni.file) : undefined;
-  const members = site.members.map((member, index) => fitMember(member, index, fitting, cniFolder));
+  // A member is named by its address if no Node has that address. Every command would wait for a file pod that cannot start.
+  const hasNoNode = (member: SiteMember): boolean =>
+    nodeOf(member) === addressOf(member) && !hasPod(member) && lacksLabel(member);
+  const members = site.members.map((member, index) => ({
+    ...fitMember(member, index, fitting, cniFolder),
+    ...(hasNoNode(member) ? { host: member.host } : {}),
+  }));
   const rank = (member: SiteMember): number =>
     addresses.findIndex((one) => begins(one, isSet ? podNameOf(member) : addressOf(member)));
   const isHeld = (member: SiteMember): boolean => pods.some(({ app, node }) => app === HOLD && node === nodeOf(member));

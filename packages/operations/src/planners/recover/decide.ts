@@ -31,6 +31,7 @@ import {
 import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
 import { type MemberRepair, aboutMembers, manualRemedy, withoutRecover } from "./repair.ts";
+import { leaveRetired } from "./retired.ts";
 
 /** Returns a decision for each of OVN's databases that was observed, Northbound first. `only`: those that may be changed. */
 export function decide(
@@ -144,6 +145,7 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
   const lost = works ? lostContent(situation) : [];
   const repairs = servers
     .map((server) => chooseRepair(situation, server))
+    .map((repair) => leaveRetired(site, situation, repair))
     .map((repair) => guardOldRows(situation, lost, repair));
   const problems = [...(works ? [] : [outageOf(situation)]), ...problemsOf(repairs), ...crashesOf(situation, repairs)];
   const hasRival = repairs.some((repair) => mayRival(situation, repair));

@@ -6,32 +6,52 @@ import { DRY_RUN_NAME, failClosedWebhooks, repairObjects } from "../admission.ts
 import { unsafeLeaderChecker } from "../leader-checker.ts";
 import { clusterOf } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
+import type { Workloads } from "../workloads.ts";
 import { rejectionOf, TO_CREATE_PODS } from "./dry-run.ts";
 import { kubectlGet, skipUnreadable } from "./kubectl-get.ts";
 import { missingRights } from "./missing-rights.ts";
-import { readWorkloads } from "./read-workloads.ts";
+import { readMasters } from "./read-masters.ts";
+import { readWorkloads, readWorkloadsAndAgents } from "./read-workloads.ts";
 
 /** Returns how kubectl reaches a Kube-OVN site, or undefined for any other site. */
 export function kubeOvnClusterOf(site: Site): Cluster | undefined {
   return [KUBE_OVN.name, KUBE_OVN_HCP.name].includes(site.profile.name) ? clusterOf(site) : undefined;
 }
 
-/** Reads all obstacles, with about eight kubectl processes. It creates nothing. */
+/** Reads all obstacles, with about nine kubectl processes. It creates nothing. */
 export async function readObstacles(site: Site, signal?: AbortSignal): Promise<RepairObstacles> {
   const at = kubeOvnClusterOf(site);
   if (at === undefined) return {};
+  const reading = readWorkloadsAndAgents(at, signal).catch(skipUnreadable);
   const rejection = async (): Promise<string | undefined> => {
     // A read-only account would otherwise cause denied attempts to create privileged pods, which audits flag.
     if ((await missingRights(at, TO_CREATE_PODS)).length > 0) return undefined;
-    const workloads = await readWorkloads(at, signal);
+    const workloads = await reading;
     return workloads && rejectionOf(at, repairObjects(site, workloads.central), signal);
   };
-  const [leaderChecker, podRejection, webhooks] = await Promise.all([
-    readLeaderChecker(site, signal).catch(skipUnreadable),
+  const [ofMasters, podRejection, webhooks] = await Promise.all([
+    mastersAndChecker(at, reading, signal).catch(skipUnreadable),
     rejection().catch(skipUnreadable),
     readWebhooks(at, signal).catch(skipUnreadable),
   ]);
-  return { leaderChecker, podRejection, webhooks };
+  return { ...ofMasters, podRejection, webhooks };
+}
+
+/** Reads only the masters and the leader checker, with three kubectl processes. Without the pods, it returns neither. */
+export async function readMasterObstacles(at: Cluster, signal?: AbortSignal): Promise<RepairObstacles> {
+  return (await mastersAndChecker(at, readWorkloads(at, signal), signal).catch(skipUnreadable)) ?? {};
+}
+
+async function mastersAndChecker(
+  at: Cluster,
+  reading: Promise<Workloads | undefined>,
+  signal: AbortSignal | undefined,
+): Promise<RepairObstacles> {
+  const [workloads, pods] = await Promise.all([reading, centralPods(at, signal)]);
+  return {
+    leaderChecker: unsafeLeaderChecker([...pods, { spec: workloads?.central.podSpec }]),
+    masters: workloads && (await readMasters(at, workloads, pods, signal)),
+  };
 }
 
 /** Returns the site's leader checker if it deletes database files. @throws RunnerError if the pods cannot be listed. */

@@ -1,6 +1,6 @@
 /** Reads what Kubernetes says about the masters of Kube-OVN. */
 import type { KubeOvnMasters, MasterNode } from "../../../site/masters.ts";
-import { unknownImage } from "../leader-checker.ts";
+import { databaseContainers, unknownImage } from "../leader-checker.ts";
 import { needsLabel, nodeSelectorsOf, parseNodes } from "../master-nodes.ts";
 import type { Cluster } from "../own-pods.ts";
 import type { Workload, Workloads } from "../workloads.ts";
@@ -18,14 +18,27 @@ export async function readMasters(
     nodeIps: addresses.map((address) => address.toLowerCase()),
     labelled: await labelledNodes(at, central, signal).catch(skipUnreadable),
     clients,
+    isRollingOut: databaseContainers(pods).some((container) => container.addresses.join() !== addresses.join()),
     unknownImage: unknownImage([...pods, { spec: central.podSpec }]),
   };
 }
 
 async function labelledNodes(at: Cluster, central: Workload, signal?: AbortSignal): Promise<MasterNode[] | undefined> {
-  if (!needsLabel(central)) return undefined;
+  // With this variable, the Raft addresses need not be those that the Nodes report.
+  const hasOwnAddress = central.podSpec.containers.some(({ env }) =>
+    env?.some(({ name }) => name === "DB_CLUSTER_ADDR"),
+  );
+  if (hasOwnAddress || !needsLabel(central)) return undefined;
   const objects: unknown[] = [];
   for (const selector of nodeSelectorsOf(central))
     objects.push(...(await kubectlGet(at, ["nodes", `--selector=${selector}`], signal)));
   return parseNodes(objects);
+}
+
+/** Returns the internal addresses of a Node. The list is empty if the Node does not exist or cannot be read. */
+export async function readNodeAddresses(at: Cluster, name: string, signal?: AbortSignal): Promise<readonly string[]> {
+  const objects = await kubectlGet(at, ["nodes", `--field-selector=metadata.name=${name}`], signal).catch(
+    skipUnreadable,
+  );
+  return parseNodes(objects ?? [])?.find((node) => node.name === name)?.addresses ?? [];
 }
