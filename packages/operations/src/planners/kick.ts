@@ -1,5 +1,5 @@
 /** Removes a dead server from the cluster. */
-import type { Observation, Site, Voter } from "@ovnha/cluster/core";
+import { hostOf, type Observation, type Site, type Voter } from "@ovnha/cluster/core";
 import { whyNoCluster } from "../survey/unclustered.ts";
 import { expectedBy, isDead, judge, type Judged, quorumWithout, silenceMs } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
@@ -15,18 +15,28 @@ export type KickPlan = Plan & {
   readonly quorumAfter?: QuorumAfter;
 };
 
-/** Finds servers by the name of the member, the full id, the beginning of the id, or the full address. */
+/** Finds servers by the name of the member, the full id, the beginning of the id, the full address, or its host. */
 export function findVoters(voters: readonly Voter[], target: string): Voter[] {
   const exact = voters.filter(({ serverId, address, member, key }) =>
     [serverId, address, member, key].includes(target),
   );
   if (exact.length > 0) return exact;
+  const onHost = voters.filter(({ address }) => hostOf(address) === bareHost(target));
+  if (onHost.length > 0) return onHost;
   const isPrefix = /^[0-9a-f-]{4,}$/i.test(target);
   return isPrefix
     ? voters.filter(
         ({ serverId, short }) => (serverId ?? short).startsWith(target) || target.startsWith(serverId ?? short),
       )
     : [];
+}
+
+function bareHost(target: string): string {
+  return target.replace(/^\[(.*)\]$/, "$1").toLowerCase();
+}
+
+function isIpAddress(host: string): boolean {
+  return /^\d{1,3}(\.\d{1,3}){3}$|^([0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}$/.test(host);
 }
 
 /**
@@ -106,7 +116,8 @@ function whyNotListed({ view }: Judged, target: string): PlanFinding | undefined
   const removing = view.voices.find(
     ({ status }) =>
       status?.removing !== undefined &&
-      [status.removing.short, status.removing.address].some((word) => target.startsWith(word)),
+      ([status.removing.short, status.removing.address].some((word) => target.startsWith(word)) ||
+        hostOf(status.removing.address) === bareHost(target)),
   );
   if (removing !== undefined)
     return {
@@ -117,7 +128,9 @@ function whyNotListed({ view }: Judged, target: string): PlanFinding | undefined
     };
   // An id or an address that the leader does not list is gone; a name may be misspelled.
   const isIdentity = /^[0-9a-f]{4,8}(-|$)|^(tcp|ssl|unix):|@/.test(target);
-  if (view.leader !== undefined && isIdentity) return undefined;
+  // A server that is listed by its DNS name could have any IP address.
+  const hosts = [bareHost(target), ...view.configured.map(({ address }) => hostOf(address) ?? "")];
+  if (view.leader !== undefined && (isIdentity || hosts.every(isIpAddress))) return undefined;
   const known = view.configured.map(({ short, address }) => `${short} at ${address}`).join(", ");
   return { code: "NOT_FOUND", text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})` };
 }
