@@ -1,10 +1,11 @@
 #!/bin/sh
 # kubectl.sh FOLDER ARGUMENTS: stands in for kubectl and the Deployment ovn-central of Kube-OVN; see kube-ovn.ts.
 # FOLDER/NODE has the files `address`, `label` (the node may run the pod), `pod` (its name) and `running` (its container runs).
+# A test may put the lists `workloads.json`, `masters.json` (the labelled nodes) and `nodes.json` into FOLDER.
 set -u
 root=$1
 shift
-nodes="master1 master2 master3"
+nodes=$(cd "$root" && echo master?)
 words= selector= only= output= replicas=
 while [ $# -gt 0 ] && [ "$1" != -- ]; do
   case $1 in
@@ -73,6 +74,8 @@ case $words in
   done
   [ "$output" = name ] || echo ']}'
   ;;
+"get deployment/ovn-central "*) cat "$root/workloads.json" ;;
+"get nodes") if [ -n "$selector" ]; then cat "$root/masters.json"; else cat "$root/nodes.json"; fi ;;
 "exec daemonset/kube-ovn-pinger") [ -n "$(ls "$root/net.d")" ] || fail 'error: Internal error occurred: unable to upgrade connection: container not found ("pinger")' ;;
 exec*)
   node=${words##*-}

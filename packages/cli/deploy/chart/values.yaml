@@ -36,7 +36,7 @@ skipPreflight: false
 
 # Automatic recovery settings, with the same keys as "keeper" in a site file. "may" lists the allowed actions. If it is empty,
 # the keeper only proposes repairs. The chart grants only the RBAC permissions that the allowed actions need. For example:
-#   may: [start, remove-ids, rejoin, hand-over, contain, rebuild, restore]
+#   may: [start, remove-ids, rejoin, hand-over, contain, rebuild, restore, remove-retired]
 #   evidenceSeconds: 60
 #   webhook: https://alerts.example/ovn
 #   alertmanager: http://10.0.0.9:9093

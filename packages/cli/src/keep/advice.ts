@@ -21,7 +21,8 @@ export function withAdvice({ event, text, decision }: KeeperEvent, context: Advi
   if (decision?.nextCommand !== undefined)
     return `${sentence} Run ${whereAndWhat(decision.nextCommand, context, decision.backups)}`;
   if (decision?.state !== "proposing") return text;
-  const byOperator = decision.right === "hand-over" ? "" : `, or run ${whereAndWhat("recover", context)}`;
+  const command = decision.right === "remove-retired" ? "doctor" : "recover";
+  const byOperator = decision.right === "hand-over" ? "" : `, or run ${whereAndWhat(command, context)}`;
   return `${sentence} The keeper is not allowed to do this. Add ${decision.right} to keeper.may in the site file${byOperator}`;
 }
 

@@ -2,6 +2,7 @@
 export interface Setup {
   readonly namespace?: string;
   readonly addresses?: string;
+  readonly image?: string;
   readonly hostFolder?: string;
   readonly isTls?: boolean;
   readonly user?: number;
@@ -23,6 +24,7 @@ export function workloadsOf(setup: Setup = {}): object[] {
     containers: [
       {
         name: "ovn-central",
+        image: setup.image,
         securityContext: { runAsUser: setup.user ?? 65534 },
         env: [
           { name: "ENABLE_SSL", value: String(setup.isTls === true) },

@@ -58,7 +58,10 @@ export const OF_ABSENT_MASTER: readonly FindingCode[] = [
 const MASTERS_MIN = 3;
 
 /** Compares the masters with the voters of the databases. */
-export function compareMasters(masters: KubeOvnMasters, databases: readonly DatabaseVerdict[]): MasterComparison {
+export function compareMasters(
+  masters: KubeOvnMasters,
+  databases: readonly Pick<DatabaseVerdict, "quorum" | "findings">[],
+): MasterComparison {
   const quorums = databases.map(({ quorum }) => quorum);
   const { nodeIps, labelled, clients } = masters;
   const staleClients = clients.filter(({ addresses }) => nodeIps.some((address) => !addresses.includes(address)));

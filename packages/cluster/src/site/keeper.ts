@@ -8,8 +8,18 @@
  * - `contain`: pauses ovn-northd, and stops a cluster that wiped members have created. Its files are kept.
  * - `rebuild`: makes a new cluster from a member's whole file, if too few files are left for a majority.
  * - `restore`: makes a new cluster from the continuous backup, if no member has the data any more.
+ * - `remove-retired`: removes the voter of a Kube-OVN master whose Node was deleted or unlabelled, and that has a successor.
  */
-export const KEEPER_RIGHTS = ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild", "restore"] as const;
+export const KEEPER_RIGHTS = [
+  "start",
+  "remove-ids",
+  "rejoin",
+  "hand-over",
+  "contain",
+  "rebuild",
+  "restore",
+  "remove-retired",
+] as const;
 export type KeeperRight = (typeof KEEPER_RIGHTS)[number];
 
 export interface KeeperLimits {

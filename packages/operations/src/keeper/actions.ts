@@ -35,6 +35,7 @@ import {
   hasContinuousBackup,
   noMemberHasData,
 } from "./preconditions/restore.ts";
+import { leaderCheckerSafe, oneCluster } from "./preconditions/retired.ts";
 import { ONCE_A_DAY, type RetryPolicy, UNTIL_DONE } from "./retry.ts";
 import type { ActionName } from "./types.ts";
 
@@ -204,6 +205,18 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
     allowedBy: ["remove-ids"],
     preconditions: MEMBERSHIP_CHANGE,
     ledgerKey: "remove-ids",
+    needsHosts: false,
+  },
+  "remove-retired": {
+    ...REPAIR,
+    description:
+      "Removes the voter of [a retired Kube-OVN master](../operate/keeper.md#remove-retired-kube-ovn-masters): its Node was deleted or unlabelled, two sources report its server as down, and a labelled successor is Ready or has joined. Both databases must have a quorum before and after the removal.",
+    allowedBy: ["remove-retired"],
+    preconditions: [...ALWAYS, noInterruptedRebuild, oneCluster, leaderCheckerSafe, planIsAutomatic],
+    ledgerKey: "remove-retired",
+    evidenceSecondsMax: 10,
+    dailyLimit: "exempt",
+    retry: UNTIL_DONE,
     needsHosts: false,
   },
   rejoin: {

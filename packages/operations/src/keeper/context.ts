@@ -9,6 +9,7 @@ import { strangersOf } from "../survey/situation.ts";
 import { mayDo } from "./limits.ts";
 import { replacedCluster } from "./past-actions.ts";
 import { unreadServers } from "./preconditions/absent-hosts.ts";
+import { type Replacement, replacementOf } from "./replacement.ts";
 import type { KeeperFacts, PastAction } from "./types.ts";
 
 export interface KeeperContext {
@@ -22,6 +23,8 @@ export interface KeeperContext {
   readonly containment: readonly Decision[];
   /** The Raft addresses of the hosts in `keeper.retired`. */
   readonly retired: readonly string[];
+  /** Undefined unless a Kube-OVN master is being replaced. */
+  readonly replacement: Replacement | undefined;
   /** The plan IDs of rebuilds and restores that a keeper has begun and not finished. */
   readonly interruptedRebuilds: readonly string[];
   /** The ledger. A rebuild that failed halfway has left no server running, so it appears as interrupted. */
@@ -49,7 +52,8 @@ export function contextOf(site: Site, given: KeeperFacts): KeeperContext {
     (past): PastAction =>
       past.outcome === "failed" && interruptedRebuilds.includes(past.id ?? "") ? { ...past, outcome: "begun" } : past,
   );
-  return { site, facts, recovery, repairs, containment, retired, interruptedRebuilds, attempts };
+  const replacement = replacementOf(site, facts);
+  return { site, facts, recovery, repairs, containment, retired, replacement, interruptedRebuilds, attempts };
 }
 
 /** Returns the names of the members that cannot be read, and the listed Raft addresses that no member has. */

@@ -8,12 +8,18 @@ import { membersVisible } from "./preconditions/absent-hosts.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
-import { connectionCause } from "@ovnha/cluster/internal";
+import { connectionCause, replacementStep } from "@ovnha/cluster/internal";
 
 export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups">;
 
 /** Returns what is wrong, or undefined if the keeper may be idle. `refusal` is the failed precondition of a proposed repair. */
 export function findProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
+  const { replacement } = context;
+  const step = replacement?.isOnlyFault === true ? replacementStep(replacement, replacement.obstacles) : undefined;
+  if (step !== undefined) {
+    const reason = replacement?.stage === "remove" ? refusal : undefined;
+    return { code: "master-replacement", text: `${step.text} ${step.remedy}`, ...reason, nextCommand: "doctor" };
+  }
   const problem = describeProblem(context, refusal);
   const cause = connectionCause(context.facts.verdict?.databases.flatMap(({ findings }) => findings) ?? []);
   if (problem === undefined || cause === undefined) return problem;

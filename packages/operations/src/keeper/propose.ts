@@ -9,6 +9,7 @@ import type { KeeperContext } from "./context.ts";
 import { proposeClosingRecords, proposeResume } from "./leftovers.ts";
 import { mayDo } from "./limits.ts";
 import { lostEntries } from "./observed-clusters.ts";
+import { proposeRetiredRemovals } from "./remove-retired.ts";
 import { repairParts } from "./repair-parts.ts";
 import { proposeHandOvers, proposeRepair } from "./repair-plans.ts";
 import type { Candidate } from "./types.ts";
@@ -18,7 +19,8 @@ export function propose(context: KeeperContext): Candidate[] {
   const urgent = [...proposeContainment(context), ...proposeResume(context), ...proposeClosingRecords(context)];
   // Where these are not allowed, the operator hears of the complete repair instead.
   const allowed = urgent.filter(({ action }) => mayDo(context.site, ...ACTIONS[action].allowedBy));
-  return [...allowed, ...proposeRecovery(context)];
+  const repairs = context.replacement?.isOnlyFault === true ? [] : proposeRecovery(context);
+  return [...allowed, ...proposeRetiredRemovals(context), ...repairs];
 }
 
 /** Returns the repairs that the site needs, without the urgent actions. */

@@ -1,6 +1,6 @@
 /** The input and the output of the keeper's policy. */
 import type { KeeperRight, Verdict } from "@ovnha/cluster/core";
-import type { SetAsideWrites } from "@ovnha/cluster/internal";
+import type { RepairObstacles, SetAsideWrites } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";
 import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import type { Decision } from "../steps/decision.ts";
@@ -32,6 +32,8 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly volumes?: Volumes | undefined;
   /** What earlier rounds have shown about the clusters, in addition to `history`. */
   readonly observed?: ObservedClusters | undefined;
+  /** A reading of the Kube-OVN masters that is newer than the one in `site.platform`. */
+  readonly kubernetes?: RepairObstacles | undefined;
   /** From `examine`. The keeper is not idle while this verdict or one of the `notices` is critical. */
   readonly verdict?: Verdict | undefined;
 };
@@ -78,6 +80,7 @@ export type ActionName =
   | "restore"
   | "start"
   | "remove-ids"
+  | "remove-retired"
   | "rejoin"
   | "hand-over";
 

@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 import { parseSite } from "../../../src/index.ts";
 import { beforeJoin } from "../../../src/reach/kubernetes/before-join.ts";
 import { liveSite, type PlacedPod } from "../../../src/reach/kubernetes/live-site.ts";
+import { needsLabel, nodeSelectorsOf } from "../../../src/reach/kubernetes/master-nodes.ts";
 import type { Workload, Workloads } from "../../../src/reach/kubernetes/workloads.ts";
 
 const workload = (name: string, more: Partial<Workload> = {}): Workload => ({
@@ -163,4 +164,23 @@ test("a file that joins is renewed and gets its listeners; any other file is lef
   writeFileSync(listeners, "of the start script");
   expect(isRenewed("header\n{}\nheader\n{}\n")).toBe(false);
   expect(readFileSync(listeners, "utf8")).toBe("of the start script");
+});
+
+test.each([
+  [[{ key: "kube-ovn/role", operator: "In", values: ["master"] }], ["kube-ovn/role=master"]],
+  [
+    [
+      { key: "a", operator: "Exists" },
+      { key: "b", operator: "In", values: ["x", "y"] },
+    ],
+    ["a", "b in (x,y)"],
+  ],
+])("node affinity selects the masters too (%#)", (alternatives, selectors) => {
+  const nodeSelectorTerms = alternatives.map((requirement) => ({ matchExpressions: [requirement] }));
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+  const anywhere = { ...WORKLOADS.central, nodeSelector: { "kubernetes.io/os": "linux" } };
+  const central = { ...anywhere, podSpec: { ...anywhere.podSpec, affinity } };
+  expect(needsLabel(anywhere)).toBe(false);
+  expect(nodeSelectorsOf(central)).toEqual(selectors.map((selector) => `kubernetes.io/os=linux,${selector}`));
+  expect(fitted({ central }, RUNNING.slice(1)).platform?.unlabelled).toEqual(["m1"]);
 });

@@ -2,7 +2,7 @@
 import { writeClusterNotes } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, diskOf, type History, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
-import { pollClientPorts } from "@ovnha/cluster/internal";
+import { kubeOvnClusterOf, pollClientPorts, readMasterObstacles } from "@ovnha/cluster/internal";
 import { forwarded } from "../../arguments.ts";
 import type { Examination } from "../../examine/edge/examination.ts";
 import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
@@ -16,10 +16,12 @@ import { placesOf } from "../../survey/edge/places.ts";
 import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 import { SiteFiles } from "../../survey/edge/site-files.ts";
 import { surveySite } from "../../survey/edge/survey-site.ts";
+import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clusterNotes } from "../cluster-notes.ts";
 import { unsurveyed } from "../context.ts";
 import { learnClusters } from "../observed-clusters.ts";
+import { mayBeReplacing } from "../replacement.ts";
 import { followMove } from "../set-aside.ts";
 import type { KeeperFacts } from "../types.ts";
 import { learnVolumes } from "../volumes.ts";
@@ -78,7 +80,8 @@ export class KeeperExaminer {
     await publishIdentity(await withRescuedBackups(site, stateFolder), sample, history, signal);
     void this.#leaveNotes(site, sample, history);
     const observation = withoutClientLogs(sample);
-    return { observation, history: before, verdict, notices, hosts, volumes, observed, ...activity };
+    const kubernetes = site.platform ?? (await this.#readMasters(site, { observation, history: before }));
+    return { observation, history: before, verdict, notices, hosts, volumes, observed, kubernetes, ...activity };
   }
 
   /**
@@ -110,7 +113,18 @@ export class KeeperExaminer {
     const { volumes, observed } = await this.#state.update((state) =>
       history === undefined ? {} : { observed: learnClusters(state.observed, survey.observation, history) },
     );
-    return { ...survey, ...(await readActivity(site, this.#state)), volumes, observed };
+    // A deleted Node may have registered again during the survey.
+    const [activity, kubernetes] = await Promise.all([
+      readActivity(site, this.#state),
+      this.#readMasters(site, survey),
+    ]);
+    return { ...survey, ...activity, volumes, observed, kubernetes };
+  }
+
+  async #readMasters(site: Site, facts: Pick<Facts, "observation" | "history">): Promise<Facts["kubernetes"]> {
+    const at = kubeOvnClusterOf(site);
+    if (at === undefined || !mayBeReplacing(situationsOf(site, facts.observation, facts))) return undefined;
+    return readMasterObstacles(at, this.#options.signal);
   }
 
   /** A database fault already keeps the keeper from being idle, and its repair must not wait for slower sources such as ovn-northd. */

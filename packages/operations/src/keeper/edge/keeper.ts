@@ -18,6 +18,7 @@ import { limitsOf, mayDo } from "../limits.ts";
 import { countActionsToday, mayHaveLeftovers } from "../past-actions.ts";
 import { decideKeeper } from "../policy.ts";
 import { hasOtherCluster, hasQuorum } from "../quorum.ts";
+import { replacementOf } from "../replacement.ts";
 import { Reporter, type ReportOptions } from "../report.ts";
 import { rescueNeed } from "../rescue.ts";
 import { backoffOf, simulationKey } from "../retry.ts";
@@ -140,7 +141,8 @@ export class Keeper {
       this.#rescuer.endOutage();
       this.#reporter.endOutage(examined.decision);
     }
-    this.#needsSurvey = isOutage || (maySurvey(written) && (await this.#hasUncheckedActions(examined)));
+    const hasHostFault = isOutage && replacementOf(site, facts)?.isOnlyFault !== true;
+    this.#needsSurvey = hasHostFault || (maySurvey(written) && (await this.#hasUncheckedActions(examined)));
     if (this.#needsSurvey && !isThorough) {
       if (isOutage) this.#reporter.decision({ state: "waiting", text: "found a fault; inspecting the hosts" });
       // A split brain cannot wait for the next round.

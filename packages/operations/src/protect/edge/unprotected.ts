@@ -143,7 +143,7 @@ async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undef
   const path = resolve(site.path);
   if (keepers.length > 0 && !keepers.some((host) => keeperReads(host, path))) return found;
   // A keeper of an older version rejects a site file that lists restore. It has no continuous backup either.
-  const rights = KEEPER_RIGHTS.filter(
+  const rights = KEEPER_RIGHTS.filter((right) => right !== "remove-retired").filter(
     (right) => right !== "restore" || hasStreamUnit || site.keeper?.may?.includes(right),
   );
   const line = `keeper: { may: [${rights.join(", ")}] }`;
