@@ -11,6 +11,8 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [list]
+  # The labels of the nodes show whether a master was retired.
+  - { apiGroups: [""], resources: [nodes], verbs: [list] }
   - { apiGroups: [""], resources: [namespaces], resourceNames: ["kube-system"], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -36,7 +38,7 @@ rules:
   - { apiGroups: [policy], resources: [poddisruptionbudgets], resourceNames: [ovnha-gate], verbs: [get] }
   - apiGroups: [apps]
     resources: [deployments, statefulsets, daemonsets]
-    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger]
+    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
