@@ -64,6 +64,7 @@ const EXAMPLES = {
     prints: /lr-del edge.*'Logical_Router'.*\[\] \[\]$/ms,
     servers: true,
   },
+  "library-plans-5": { prints: /^protection: (unprotected|unknown)\nkeeper /m, servers: true },
   "backup-1": { prints: /is good/, servers: true },
   "library-backup-1": { prints: /from a follower is good\n\d+ kept, \d+ removed/, servers: true },
   "library-backup-2": { prints: /^started .*continuous\/OVN_\w+-.*\.db$/m, servers: true },

@@ -45,6 +45,23 @@ describe.skipIf(realOvs() === "skip")("ovnha keep", { timeout: 400_000 }, () => 
     await keeper.until("idle", 2);
   });
 
+  test("saves the new path of a set-aside file even if it is stopped right after the repair", async () => {
+    await using lab = await startLoopback({ databases: ["nb"], switches: 30 });
+    await install(lab, ["contain", "rejoin"]);
+    await fault(lab, "second-bootstrap", "m1");
+    await lab.server("m1").transact(writeOf("nb", "stray"));
+    {
+      await using keeper = startKeeper(lab.path, lab.environment);
+      await waitFor(() => keeper.events("done").some(({ text }) => text.includes("replace m1")), {
+        what: "the repair",
+        deadlineMs: 300_000,
+      });
+    }
+    const doctor = await runWith({ environment: lab.environment }, "doctor", "--site", lab.path);
+    const [, path = ""] = /keeper-set-aside: .* m1:(\S+)\. /.exec(doctor.out) ?? [];
+    expect(readFileSync(path, "utf8")).toContain("stray");
+  });
+
   test("says how many acknowledged rows it has set aside, and so does doctor", async () => {
     await using lab = await startLoopback({ databases: ["nb"], switches: 30 });
     await install(lab, ["contain", "rejoin"]);

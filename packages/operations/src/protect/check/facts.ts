@@ -67,8 +67,9 @@ export function unknown(text: string): Status {
   return { state: "unknown", text };
 }
 
-/** Returns the statuses of a site whose services may run in a place that could not be read. */
-export function servicesNotFound(text: string): Statuses {
-  const status: Status = { state: "not-found", text };
-  return { keeper: status, backups: status, "continuous-backup": status, offsite: status, exporter: status };
+/** Returns the statuses of services in a place that could not be read. `areInstalled`: the usual ones are known to exist. */
+export function servicesNotFound(text: string, areInstalled = false): Statuses {
+  const optional: Status = { state: "not-found", text };
+  const usual = areInstalled ? unknown(text) : optional;
+  return { keeper: usual, backups: usual, "continuous-backup": optional, offsite: optional, exporter: usual };
 }

@@ -18,7 +18,8 @@ export function keeperStatus(installation: Installation, clusters: CheckFacts["c
   const { state, text, atMs, hasExited } = decision;
   const ageMs = Math.abs(nowMs - atMs);
   const age = formatDuration(ageMs);
-  if (hasExited === true) return failing(`${keeper} exited ${age} ago. Start it again.`);
+  if (hasExited === true)
+    return failing(`${keeper} exited ${age} ago. Start it again, or delete its keeper.json if you no longer use it.`);
   if (isKeeperSilent(state, ageMs)) return failing(`${keeper} has been silent for ${age}. Read its log.`);
   if (state === "needs-person" || state === "stopped") return failing(`${keeper} needs manual action: ${text}.`);
   if (state === "proposing") return failing(`${keeper} is not allowed to make this repair: ${text}.`);
@@ -45,9 +46,11 @@ export function repairOutlook(
   );
   const obstacles = [...reachedLimits(files, actions), ...(typeof denial === "string" ? [denial] : [])];
   const lacksStream = stream === undefined || stream.state === "failing";
+  const wasRolledBack = Object.values(files.known).some((known) => known?.committed?.cutTo !== undefined);
   const reasons = [
     ...(missing.length > 0 ? [`keeper.may lacks ${missing.join(" and ")}`] : []),
     ...(lacksStream ? ["it needs a working continuous backup"] : []),
+    ...(wasRolledBack ? ["the cluster has lost committed log entries before"] : []),
     ...obstacles,
   ];
   const isBlocked =

@@ -44,7 +44,9 @@ export async function checkProtection(site: Site, options: CheckProtectionOption
   ]);
   if (signal?.aborted === true) throw new ClusterError("ABORTED", "the check was interrupted");
   const answer = evaluateProtection({ ...found, actions, clusters: runningClusters(databases, observation) });
-  return { ...answer, state: isQuick && answer.state === "protected" ? "unknown" : answer.state, unprotected };
+  // On hosts, the gate is a command and not a service.
+  const parts = answer.parts.filter(({ name }) => name !== "gate" || setup.chart !== undefined);
+  return { ...answer, parts, state: isQuick && answer.state === "protected" ? "unknown" : answer.state, unprotected };
 }
 
 /** Returns an observation of exactly these databases. */

@@ -47,8 +47,9 @@ export async function findOnHosts(search: Search, survey: HostSurvey, ssh: strin
   const hasOwnUnits = ({ own }: ProtectedHost): boolean => Object.keys(own).length > 0;
   // `protect` never installs guards without services.
   const hasOwnGuards = hosts.some((host) => host.member !== undefined && hasOwnUnits(host));
-  const doubt = used.length > 0 || hasDecided ? undefined : hasOwnGuards ? ELSEWHERE : survey.failures[0];
+  const doubt = used.length > 0 ? undefined : hasOwnGuards ? ELSEWHERE : survey.failures[0];
   const unread = named instanceof Error ? named.message : doubt;
+  const missing = unread === undefined ? {} : servicesNotFound(unread, hasOwnGuards);
   // A laptop's copy of the site file names a backup directory that exists only on the services' host.
   const isHere = hasDecided || (used.length === 0 && !hasOwnGuards && site.backups !== undefined);
   if (isHere && !used.some((host) => host.isHere)) {
@@ -58,7 +59,7 @@ export async function findOnHosts(search: Search, survey: HostSurvey, ssh: strin
   const guards = guardStatus(site, survey, observation, used.some(hasOwnUnits));
   return {
     installations,
-    others: { ...(unread === undefined ? {} : servicesNotFound(unread)), "disk-guards": guards },
+    others: { ...missing, "disk-guards": guards },
   };
 }
 
