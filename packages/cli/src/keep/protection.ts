@@ -1,7 +1,7 @@
 /** Reports each loss of protection once, and its return. */
 import type { FoundNotice } from "@ovnha/cluster/core";
 import type { ProtectionCheck, ProtectionPart } from "@ovnha/operations/watch";
-import { PART_LABELS } from "../protect/check-text.ts";
+import { PART_LABELS } from "../report/protection.ts";
 
 /** The time between checks. A loss must be found twice, because services need a moment after a boot or a restore. */
 const PAUSE_MS = { whileWorking: 600_000, whileLost: 120_000, toConfirm: 30_000 };

@@ -12,6 +12,7 @@ import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
 import { completeCommands } from "../report/advice.ts";
+import { checkText } from "../report/protection.ts";
 import { printUnprotected, typedUnprotected } from "../report/unprotected.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
@@ -23,7 +24,6 @@ import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { checkText } from "./check-text.ts";
 import { shipped } from "./shipped.ts";
 
 type Flags = SiteFlags &
@@ -36,14 +36,11 @@ type Flags = SiteFlags &
   };
 
 const HELP = `
-Run this as root on a host with systemd. That host gets automatic recovery
-(ovnha keep), nightly backups and the Prometheus exporter. Every member gets
-the disk guard, which prevents a server from starting on an empty disk.
-No server is restarted. Hosts without Node.js 20.19 or newer are skipped with
-a warning, and the exit code is then 3.
-The keys for an off-site copy are read from /etc/ovnha/offsite.env.
-Run the command again after you upgrade ovnha or add a member.
-
+Run this as root on a systemd host, and again after you upgrade ovnha or add a
+member. That host gets the keeper (automatic recovery), nightly backups and the
+exporter. Every member gets the disk guard, so that no server starts on an empty
+disk. No server is restarted. A host without Node.js 20.19 or newer is skipped
+(exit code 3). Off-site keys are read from /etc/ovnha/offsite.env.
 --check also works on Kubernetes and from other machines. It exits with 0 if
 everything that was set up works, 1 if not, and 3 if it could not tell.`;
 

@@ -1,6 +1,6 @@
 /** What is not protected yet, for the terminal. */
 import type { ProtectionCheck, ProtectionPart, Unprotected } from "@ovnha/operations/watch";
-import { problemsText } from "../protect/check-text.ts";
+import { problemsText } from "./protection.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";

@@ -34,7 +34,7 @@ export function evaluateBackups(installation: Installation, clusters: CheckFacts
   const isCurrent = stream.state === "working";
   const hasStream = isCurrent || services["continuous-backup"] !== undefined;
   const statuses = {
-    backups: periodicStatus(databases, nowMs, backupAgeMaxMs(site)),
+    backups: periodicStatus(databases, nowMs, backupAgeMaxMs(site), services.backups !== undefined),
     "continuous-backup": hasStream ? stream : undefined,
     offsite: site.offsite === undefined ? undefined : offsiteStatus(databases, catalogue, hasStream),
   };
@@ -70,14 +70,14 @@ function furthestBehind(
   return ages.reduce((worst, each) => (each.ageMs > worst.ageMs ? each : worst));
 }
 
-function periodicStatus(databases: readonly BackedUp[], nowMs: number, ageMaxMs: number): Status {
+function periodicStatus(databases: readonly BackedUp[], nowMs: number, ageMaxMs: number, isScheduled: boolean): Status {
   const { database, ageMs } = furthestBehind(databases, nowMs, ({ kind }) => kind !== "continuous");
-  const remedy = "Run the scheduled backup job now, and check its log.";
+  const remedy = isScheduled ? "Run the scheduled backup job now, and check its log." : "Run `ovnha backup take`.";
   if (ageMs === Infinity) return failing(`The running ${database} cluster has no intact periodic backup. ${remedy}`);
   const age = formatDuration(ageMs);
   return ageMs > ageMaxMs
     ? failing(`The last backup of ${database} is ${age} old. ${remedy}`)
-    : working(`last taken ${age} ago`);
+    : working(`last taken ${age} ago${isScheduled ? "" : "; not scheduled by ovnha"}`);
 }
 
 function continuousStatus(databases: readonly BackedUp[], nowMs: number): Status {

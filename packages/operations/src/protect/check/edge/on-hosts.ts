@@ -94,14 +94,15 @@ async function readUnits(search: Search, reached: Reached): Promise<Installation
   if (Object.values(services).every((status) => status === undefined)) return undefined;
   const host = placeOf(reached);
   const at = { host, runner, signal };
+  // A scrape can be slow, and the ages must be current when they are printed.
+  const isScraped = !isQuick && services.exporter?.state === "working";
+  const exporter = isScraped ? await scrapeExporter(at, settings) : services.exporter;
   const siteFile = (/--site[ =](\S+)/.exec(settings) ?? /OVNHA_SITE=(\S+)/.exec(settings))?.[1] ?? DEFAULT_SITE_FILE;
   const paths = servicePaths(site, siteFile, /XDG_STATE_HOME=(\S+)/.exec(settings)?.[1]);
   const files = isRoot
     ? await readServiceFiles(at, paths, site)
     : new Error(`Only root can read the services' files on ${host}. Use sudo, or log in as root.`);
   if (!(files instanceof Error) && !isSameSite(search, files)) return undefined;
-  const isScraped = !isQuick && services.exporter?.state === "working";
-  const exporter = isScraped ? await scrapeExporter(at, settings) : services.exporter;
   return { host, isOnMember: member !== undefined, services: { ...services, exporter }, files };
 }
 

@@ -33,7 +33,9 @@ export function checkText(check: ProtectionCheck): string {
     absent.length === 0 ? "" : `Not set up: ${labelsOf(absent)}.\n`,
     problemsText(parts),
     ...warnings.map(({ text }) => `warning: ${text}\n`),
-    isEmpty && install !== undefined ? `To set up protection, run \`${install}\`.\n` : "",
+    absent.some(({ name }) => name === "keeper") && install !== undefined
+      ? `To set up protection, run \`${install}\`.\n`
+      : "",
   ].join("");
 }
 
