@@ -33,7 +33,7 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [list]
-  # The labels of the nodes show whether a master was retired.
+  # The nodes show whether a master was retired, and the name of a member whose pod is missing.
   - { apiGroups: [""], resources: [nodes], verbs: [list] }
   - { apiGroups: [""], resources: [namespaces], resourceNames: [{{ quote .Release.Namespace }}], verbs: [get] }
 ---
