@@ -6,11 +6,12 @@ export interface ReplacementStep {
   /** What was found, in whole sentences. */
   readonly text: string;
   readonly remedy: string;
-  /** Empty if the step belongs to another tool. */
   readonly command: readonly string[];
 }
 
 const NOT_YET = "Do not upgrade Kube-OVN or change NODE_IPS yet.";
+const DOCTOR = ["ovnha", "doctor"];
+const LIST_NODES = ["kubectl", "get", "nodes", "--output=wide"];
 const RECOVER = ["ovnha", "recover"];
 
 /** Returns the one next step, or undefined if no master is being replaced. */
@@ -18,7 +19,7 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
   const { stage, retiredVoters, faulty } = comparison;
   const { leaderChecker, masters } = obstacles;
   const [old = ""] = retiredVoters;
-  const step = (state: string, remedy: string, command: readonly string[] = []): ReplacementStep => ({
+  const step = (state: string, remedy: string, command: readonly string[] = DOCTOR): ReplacementStep => ({
     text: [...differencesOf(comparison), state].join(" "),
     remedy,
     command,
@@ -64,9 +65,10 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
       return step(
         "Upgrading Kube-OVN now would enlarge the cluster.",
         "To replace a master, remove the master label from the old node first.",
+        LIST_NODES,
       );
     case "drain":
-      return step("The old master's servers are still running.", `Drain the node at ${old}. ${NOT_YET}`);
+      return step("The old master's servers are still running.", `Drain the node at ${old}. ${NOT_YET}`, LIST_NODES);
     case "remove":
       return step(
         `${old} is down but still counts toward the quorum, so restarting another member can stop all writes.`,

@@ -41,8 +41,10 @@ export function contextOf(site: Site, given: KeeperFacts): KeeperContext {
   const repairs = decide(site, observation, { ...evidence, stopped: retired });
   const hasSameInput = evidence === facts && retired.length === 0;
   const recovery = hasSameInput ? repairs : decide(site, observation, facts);
-  const stopped = recovery.some(({ isOpen }) => isOpen) ? recovery.flatMap(absentHosts) : [];
-  const containment = stopped.length === 0 ? recovery : decide(site, observation, { ...facts, stopped });
+  const replacement = replacementOf(site, facts);
+  const stopped = [...recovery.flatMap(absentHosts), ...(replacement?.retired ?? [])];
+  const isBlocked = stopped.length > 0 && recovery.some(({ isOpen }) => isOpen);
+  const containment = isBlocked ? decide(withoutMasters(site), observation, { ...facts, stopped }) : recovery;
 
   const unfinished = [...halfDone, ...unfinishedRecords(hosts.records ?? []).map(({ plan }) => plan)];
   const interruptedRebuilds = actions
@@ -52,8 +54,12 @@ export function contextOf(site: Site, given: KeeperFacts): KeeperContext {
     (past): PastAction =>
       past.outcome === "failed" && interruptedRebuilds.includes(past.id ?? "") ? { ...past, outcome: "begun" } : past,
   );
-  const replacement = replacementOf(site, facts);
   return { site, facts, recovery, repairs, containment, retired, replacement, interruptedRebuilds, attempts };
+}
+
+/** The planner leaves a retired master to the operator, and that open question must not prevent a containment. */
+function withoutMasters(site: Site): Site {
+  return { ...site, platform: site.platform && { ...site.platform, masters: undefined } };
 }
 
 /** Returns the names of the members that cannot be read, and the listed Raft addresses that no member has. */

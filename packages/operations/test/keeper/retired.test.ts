@@ -132,7 +132,7 @@ describe("a retired master with a successor", () => {
       findings.map(({ remedy }) => remedy.kind),
     );
     expect(new Set(remedies)).toEqual(new Set(["none"]));
-    expect(examined(voters(3, 3), { masters, leaderChecker: UNSAFE }).notice?.command).toEqual([]);
+    expect(examined(voters(3, 3), { masters, leaderChecker: UNSAFE }).notice?.command).not.toContain("kick");
   });
 
   test.each([
@@ -142,6 +142,14 @@ describe("a retired master with a successor", () => {
     const [site, facts] = surveyed(voters(3, 3).observation(), SITE);
     const [decision] = decide(onKubernetes(site, { masters: mastersOf(labelled) }), facts.observation, facts);
     expect(decision?.repair?.later).toHaveLength(count);
+  });
+
+  test("without a quorum, recover rebuilds without it only after a confirmation", () => {
+    const [site, facts] = surveyed(leaderless(wipe(voters(3, 3), 2), 1).observation(), SITE);
+    const decided = (stopped: string[]) =>
+      decide(onKubernetes(site, { masters }), facts.observation, { ...facts, stopped })[0];
+    expect(decided([])?.repair ?? decided([])?.rebuild).toBeUndefined();
+    expect(decided(["node3"])?.rebuild?.away).toEqual(["node3"]);
   });
 
   test("kick finds it by its IP address", () => {

@@ -19,7 +19,7 @@ import type { Site, SiteMember } from "../../site/site.ts";
 import { beforeJoin } from "./before-join.ts";
 import { filePodOf } from "./file-pod.ts";
 import { CentralHolds, FREEZE, freezeCommands, HOLD, thawCommands } from "./holds.ts";
-import { needsLabel, requiredValue } from "./master-nodes.ts";
+import { needsLabel } from "./master-nodes.ts";
 import { type Cluster, kubectl, selectorOf } from "./own-pods.ts";
 import { podNameOf } from "./volumes.ts";
 import type { Workload, Workloads } from "./workloads.ts";
@@ -92,13 +92,19 @@ export function liveSite(
     );
   const written = site.members.map(({ name, tools }) => ({ name, pod: tools.kind === "pod" ? tools : undefined }));
   const isSet = central.kind === "StatefulSet";
-  const role = isSet ? undefined : requiredValue(central, OWN_LABEL);
+  const role = isSet ? undefined : central.nodeSelector[OWN_LABEL];
   const hasPod = (member: SiteMember): boolean =>
     pods.some(({ app, node }) => app !== FREEZE && node === nodeOf(member));
   const lacksLabel = (member: SiteMember): boolean =>
     masters?.labelled?.some(({ name }) => name === nodeOf(member)) === false;
   // A pod outlives its node's label, but would not come back after a stop.
   const mayLackLabel = (member: SiteMember): boolean => !hasPod(member) || lacksLabel(member);
+  // A member is named by its address if no Node has that address.
+  const hasNoNode = (member: SiteMember): boolean =>
+    nodeOf(member) === addressOf(member) && !hasPod(member) && lacksLabel(member);
+  // While a new master waits, a missing label was removed on purpose.
+  const hasSuccessor =
+    masters?.labelled?.some((node) => !node.addresses.some((one) => addresses.includes(one))) === true;
   const fitting: Fitting = {
     at,
     workloads,
@@ -110,7 +116,7 @@ export function liveSite(
     profile: site.profile,
     usual: resolveSite({ profile: site.profile.name, values: site.profile.values, members: written }, site.source),
     label: (member) =>
-      role === undefined || hasPod(member)
+      role === undefined || hasPod(member) || hasSuccessor || hasNoNode(member)
         ? []
         : [kubectl(at, "label", "node", nodeOf(member), `${OWN_LABEL}=${role}`, "--overwrite")],
   };
@@ -120,9 +126,7 @@ export function liveSite(
   // A plan with the commands of the profile has scaled both down. A controller alone may be down on purpose.
   const profile = fitProfile(site, fitting, scaleUp, scaleUp.length > 0 ? scaleUpController : []);
   const cniFolder = profile.proof?.cni ? folderOf(profile.proof.cni.file) : undefined;
-  // A member is named by its address if no Node has that address. Every command would wait for a file pod that cannot start.
-  const hasNoNode = (member: SiteMember): boolean =>
-    nodeOf(member) === addressOf(member) && !hasPod(member) && lacksLabel(member);
+  // Every command would wait for a file pod that cannot start without a Node.
   const members = site.members.map((member, index) => ({
     ...fitMember(member, index, fitting, cniFolder),
     ...(hasNoNode(member) ? { host: member.host } : {}),

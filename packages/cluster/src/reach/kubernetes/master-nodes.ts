@@ -23,13 +23,6 @@ export function needsLabel(workload: Workload): boolean {
   return alternatives.length > 0 && alternatives.every((requirements) => requirements.some(isMasterLabel));
 }
 
-/** Returns a value that the workload requires for a node label, or undefined if it names none. */
-export function requiredValue(workload: Workload, label: string): string | undefined {
-  return alternativesOf(workload)
-    .flat()
-    .find(({ key, operator }) => key === label && operator === "In")?.values?.[0];
-}
-
 /**
  * Returns label selectors that together match the workload's nodes, because the list of all nodes can be very large. Numeric
  * comparisons and `matchFields` are left out: a selector that matches too many nodes cannot make a master look retired.
