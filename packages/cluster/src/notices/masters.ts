@@ -1,6 +1,6 @@
 /** Notices that lead through the replacement of a Kube-OVN master. */
-import { compareMasters, type MasterComparison, OF_ABSENT_MASTER } from "../masters/compare.ts";
-import { replacementStep } from "../masters/next-step.ts";
+import { compareMasters, type MasterComparison, OF_ABSENT_MASTER } from "./compare-masters.ts";
+import { replacementStep } from "./replacement-step.ts";
 import { ofOvn } from "./databases.ts";
 import type { NoticeDefinition, NoticeFacts } from "./types.ts";
 

@@ -1,6 +1,6 @@
 /** Describes each stage in the replacement of a Kube-OVN master, and says whether Kube-OVN's upgrade is safe in it. */
 import type { RepairObstacles } from "../site/site.ts";
-import type { MasterComparison } from "./compare.ts";
+import type { MasterComparison } from "./compare-masters.ts";
 
 export interface ReplacementStep {
   /** What was found, in whole sentences. */

@@ -8,7 +8,7 @@ import type { Quorum } from "../quorum/types.ts";
 import type { DatabaseClient, KubeOvnMasters, MasterNode } from "../site/masters.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 
-/** What is due next in the replacement of a master. next-step.ts describes each stage. */
+/** What is due next in the replacement of a master. replacement-step.ts describes each stage. */
 export type ReplacementStage =
   | "restore-quorum"
   | "repair"
