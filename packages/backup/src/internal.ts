@@ -29,6 +29,7 @@ export { readLiveRows } from "./take/edge/live-rows.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";
 export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
 export { type ClusterNote, writeClusterNotes } from "./store/edge/cluster-notes.ts";
+export { adoptBackups } from "./offsite/edge/adopt.ts";
 export { Ledger } from "./offsite/edge/ledger.ts";
 export { readUploadLags, recordUploadError, type UploadLag } from "./offsite/edge/status.ts";
 export { StreamUploader } from "./offsite/edge/stream-uploader.ts";

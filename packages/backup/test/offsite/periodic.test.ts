@@ -15,7 +15,7 @@ import {
   rotateBucket,
   uploadBackups,
 } from "../../src/index.ts";
-import { readRemoteCatalogue, readUploadLags } from "../../src/internal.ts";
+import { adoptBackups, readRemoteCatalogue, readUploadLags } from "../../src/internal.ts";
 import { removeBackup } from "../../src/store/edge/remove.ts";
 import { MemoryBucket } from "./memory-bucket.ts";
 import { restore } from "./restored.ts";
@@ -139,4 +139,23 @@ test.each(["an empty directory", "a second uploader", "a bootstrapped cluster"])
   if (what !== "an empty directory") site.addBackup();
   await upload();
   expect(await keepLast()).toEqual({ files: [], warnings: [] });
+});
+
+test.each([
+  ["expires those of its own cluster", uuid(1), 2],
+  ["leaves those of another cluster", uuid(2), 6],
+])("a new directory that adopts backups %s", async (_what, clusterId, remaining) => {
+  await upload();
+  site.startFile();
+  await site.run(1);
+  site = Object.assign(new SimulatedSite(bucket, { expired: (all) => all }), { nowMs: site.nowMs, clusterId });
+  // The new directory must get ahead of the former one's log index.
+  for (const _each of paths) await removeBackup(site.addBackup());
+  site.addBackup();
+  await upload();
+  await adoptBackups(bucket, { from: site.backups });
+  await keepLast();
+  site.startFile();
+  await site.run(1);
+  expect(await storedIndexes()).toHaveLength(remaining);
 });

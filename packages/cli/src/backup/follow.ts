@@ -43,7 +43,8 @@ export async function follow(flags: TakeFlags, terminal: Terminal): Promise<numb
   return EXIT.good;
 }
 
-function refuseConflicts({ into, file, gzip, accept = [] }: TakeFlags): void {
+function refuseConflicts({ into, file, gzip, adopt, accept = [] }: TakeFlags): void {
+  if (adopt === true) throw new UsageError("--adopt needs a verified backup. Run it once without --follow");
   const conflicts = { "--into -": into === "-", "--file": file, "--gzip": gzip, "--accept": accept.length > 0 };
   const [flag] = Object.entries(conflicts).find(([, isGiven]) => isGiven) ?? [];
   if (flag !== undefined)

@@ -18,6 +18,7 @@ export type TakeFlags = SiteFlags &
     readonly into?: string;
     readonly file?: readonly string[];
     readonly gzip?: boolean;
+    readonly adopt?: boolean;
     readonly follow?: boolean;
     /** In bytes. */
     readonly keepSize?: number;

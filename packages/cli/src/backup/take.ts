@@ -32,8 +32,7 @@ import { upload } from "./upload.ts";
 const HELP = `
 Each backup is verified. --into - writes a tar archive to stdout. Risks:
   rows-lost     rows missing since the previous backup were deleted on purpose
-  disconnected  allow stale or partial data: a disconnected member, a standby,
-                a relay, or a --file that is damaged, empty or a former member's
+  disconnected  allow stale or partial data from a server or a --file
   uncommitted   with --file, include log entries that may not be committed
   not-uploaded  exit with 0 even if the upload to the "offsite" bucket fails`;
 
@@ -45,6 +44,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--into <dir>", 'backup directory (default: "backups" in the site file)')
     .option("--file <files...>", "database files to read if no server is available")
     .option("--gzip", "compress the backups")
+    .option("--adopt", "let a former backup disk's off-site copies expire too")
     .option("--follow", "continuous backup: append changes until stopped")
     .option("--keep-size <size>", "disk space for --follow per database (stored; at first 1G)", bytes)
     .option("--json", "print JSON")
@@ -110,7 +110,7 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
     problems.filter(({ code }) => code === "MARK").map(({ message }) => `${basename(path)}: ${message}`),
   );
   const warnings = [...taken.warnings.map((text) => completeCommands(text, flags)), ...unmarked];
-  const offsite = await upload(options.site, options.into, terminal);
+  const offsite = await upload(options.site, options.into, terminal, flags.adopt);
   if (offsite?.error !== undefined) warnings.push(offsite.error);
   if (flags.json === true) {
     const backups = taken.backups.map((backup, index) => ({

@@ -1,7 +1,7 @@
 /** Copies the periodic backups to the site's bucket. */
 import { resolve } from "node:path";
 import { BackupError, openBucket, uploadBackups } from "@ovnha/backup";
-import { recordUploadError } from "@ovnha/backup/internal";
+import { adoptBackups, recordUploadError } from "@ovnha/backup/internal";
 import { findSite, readSite, type Site } from "@ovnha/cluster";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -24,13 +24,20 @@ export async function bucketOf(
 }
 
 /** Uploads the backups that the bucket lacks, if the directory has one. A failure is returned, because it loses no backup. */
-export async function upload(site: Site | undefined, from: string, terminal: Terminal): Promise<Upload | undefined> {
+export async function upload(
+  site: Site | undefined,
+  from: string,
+  terminal: Terminal,
+  adopts: boolean = false,
+): Promise<Upload | undefined> {
   const { environment: env, progress, signal } = terminal;
   const address = offsiteOf(site, from);
   if (address === undefined) return undefined;
   progress.setWork?.(`uploading to ${address}`);
   try {
-    const { uploaded } = await uploadBackups(openBucket(address, { env }), { from, signal });
+    const bucket = openBucket(address, { env });
+    const { uploaded } = await uploadBackups(bucket, { from, signal });
+    if (adopts) await adoptBackups(bucket, { from, signal });
     return { address, uploaded };
   } catch (error) {
     if (!(error instanceof BackupError) || signal.aborted) throw error;

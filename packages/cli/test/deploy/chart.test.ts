@@ -192,6 +192,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     expect(volumes).toContainEqual({ name: "state", emptyDir: { sizeLimit: "10Gi" } });
     const job = objects.find(({ kind }) => kind === "CronJob").spec.jobTemplate.spec.template.spec;
     expect(Object.keys(job.affinity)).toEqual(["podAffinity"]);
+    expect(job.initContainers.at(-1).args).toContain("--adopt");
   });
 
   test("only the keeper and the gate rewrite the site file, and only a generated one", () => {
