@@ -108,7 +108,7 @@ async function ask(source: SiteSource, member: string | undefined, flags: Flags,
     waitMs: flags.wait === true ? flags.limit : 0,
     signal: terminal.signal,
     track: (history, observation) => memoryOf(site, terminal).track(history, observation),
-    currentSite: () => source.read(true),
+    currentSite: () => source.read("unhealthy"),
     onWaiting: ([first]) => {
       if (first === undefined || first.code === shown) return;
       shown = first.code;

@@ -104,7 +104,7 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
   while (!signal.aborted) {
     try {
       const before = site;
-      site = await source.read(!isIdle);
+      site = await source.read(isIdle ? "healthy" : "unhealthy");
       if (membersOf(site) !== membersOf(before)) log.line("members", membersOf(site));
       const fileProblem = source.problem?.source === "file" ? source.problem.text : undefined;
       log.siteFile(fileProblem);

@@ -19,8 +19,8 @@ export type SiteSourceOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** How often Kubernetes is asked. Each discovery runs kubectl twice, and kubectl is the main cost of an idle service. */
-const DISCOVERY_MS = { usual: 60_000, urgent: 5_000 };
+/** How often Kubernetes is asked, by the cluster's health. Each discovery runs kubectl twice, and kubectl is the main cost of an idle service. */
+const DISCOVERY_MS = { healthy: 180_000, unknown: 60_000, unhealthy: 5_000 };
 const REPEAT_PROBLEM_MS = 600_000;
 
 /** Follows the file that a site was read from, or the Kube-OVN in which it was found. Any other site never changes. */
@@ -43,14 +43,14 @@ export class SiteSource {
 
   /**
    * Returns the site as it is now or, if that cannot be read, the last good one. It is the same object until something changes.
-   * Pass `isUrgent` while the cluster is unhealthy, as it is during every change of the members.
+   * A change of the members makes the cluster unhealthy for a while, so a caller that knows the health sees it sooner.
    */
-  async read(isUrgent: boolean = false): Promise<Site> {
+  async read(health: "healthy" | "unknown" | "unhealthy" = "unknown"): Promise<Site> {
     const { path, workloadUid } = this.#site;
     const { updatesFile = false, signal } = this.#options;
     if (path !== undefined) await this.#update("file", () => this.#readFile(path));
     const followsKubernetes = path === undefined ? workloadUid !== undefined : updatesFile;
-    const isDue = performance.now() - this.#discoveredMs >= DISCOVERY_MS[isUrgent ? "urgent" : "usual"];
+    const isDue = performance.now() - this.#discoveredMs >= DISCOVERY_MS[health];
     if (!followsKubernetes || !isDue || this.#problems.has("file")) return this.#site;
     await this.#update("kubernetes", async () => {
       if (path === undefined) return rediscoverSite(this.#site, signal);

@@ -67,7 +67,7 @@ export class KeeperExaminer {
       workFolder === undefined ? undefined : surveyHosts(site, { databases, workFolder, hostsOnly: true, signal }),
       readActivity(site, this.#state),
     ]);
-    // Row counts are out of date once files have been moved, as by another keeper.
+    // Row counts are out of date once files have been moved, as by another keeper, or the members have changed.
     if (this.#previous === undefined || fileClusters(sample) !== fileClusters(this.#previous)) this.#files = undefined;
     const { before, history, verdict, notices } = await this.#evaluate(site, sample);
     this.#history = history;

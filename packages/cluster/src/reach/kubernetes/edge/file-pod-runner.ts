@@ -1,6 +1,7 @@
 /** Runs commands in the file pod of a member. The pod is started when it is needed, and removed when it no longer is. */
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { isIP } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { localRunner, type Runner, RunnerError, type RunOptions, type RunResult } from "@ovnha/runner";
 import { z } from "zod";
@@ -169,7 +170,18 @@ export class FilePodRunner implements Runner {
     return rejection ?? `its Job has not created a pod; to see why, run: kubectl describe job ${job}`;
   }
 
+  /** A member whose Node was deleted is named by its address. Waiting for a kubelet there would only delay a repair. */
+  async #requireNode(): Promise<void> {
+    const { node = "" } = this.#spec;
+    if (isIP(node) === 0) return;
+    const words = ["nodes", `--field-selector=metadata.name=${node}`];
+    const nodes = await kubectlGet(this.#spec, words).catch(() => undefined);
+    this.#hasFailedToStart = nodes?.length === 0;
+    if (this.#hasFailedToStart) throw this.#failure("the cluster has no such node");
+  }
+
   async #create(): Promise<Job> {
+    await this.#requireNode();
     if (processToken === undefined) process.once("exit", removeAll);
     processToken ??= randomBytes(4).toString("hex");
     const name = `${FILES}-${processToken}-${++jobCount}`;
