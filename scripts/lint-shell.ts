@@ -9,6 +9,7 @@ const EXEMPT: readonly string[] = [
   "REPORT_SCRIPT",
   "SURVEY_SCRIPT",
   "packages/cli/deploy/chart/find-site.sh",
+  "packages/cli/deploy/chart/first-backup.sh",
   "packages/operations/test/profiles/stand-in.sh",
   "packages/server/test/support/upstream.sh",
   "packages/testkit/src/kubectl.sh",

@@ -21,14 +21,19 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     const path = join(cluster.dir, "site.yaml");
     const site = await writeSite(path, cluster.members.toSpliced(await cluster.waitForLeader(), 1));
     writeFileSync(path, "members: [");
-    await using backup = startFollowing("", { site, databases: undefined });
+    const bucket = new MemoryBucket();
+    await using backup = startFollowing("", { site, databases: undefined, bucket });
     await waitFor(() => backup.reasons().length > 0, { what: "the first file" });
     skipTime(10_000);
     await backup.problem("NO_SOURCE");
+    const hasWarned = () => backup.events.some((event) => event.type === "warning" && event.message.includes(path));
+    await waitFor(hasWarned, { what: "a warning about the site file" });
     const stalledMs = Date.now();
     await writeSite(path, cluster.members);
     const hasAdvanced = () => backup.events.some((event) => event.type === "synced" && event.currentMs > stalledMs);
     await waitFor(hasAdvanced, { what: "the coverage to advance" });
+    const hasNewCopy = () => [...bucket.objects.values()].some((bytes) => readFileSync(path).equals(bytes));
+    await waitFor(hasNewCopy, { what: "the new site file in the bucket" });
   });
 
   test("stores the site's policy, and keeps running without the bucket's keys", async () => {

@@ -1,4 +1,4 @@
-/** The chart's find-site.sh recognizes an incomplete site file by its comment list. */
+/** The find-site.sh of earlier charts recognizes an incomplete site file by its comment list. */
 import { expect, test } from "vitest";
 import { formatSite } from "../../src/site/format.ts";
 
