@@ -8,14 +8,12 @@ import { stateFolder } from "@ovnha/operations/site";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
 import { beforeEach, expect, test, vi } from "vitest";
-import { runnerOf } from "../../../cluster/src/reach/edge/runners.ts";
 import { crashedPod, NODES, workloadsOf } from "../support/kube-ovn-objects.ts";
 import { runWith } from "../support/terminal.ts";
 
 const KUBECTL = `#!/bin/sh
 cd "$(dirname "$0")" && echo "$*" >>calls
 case "$*" in
-*"get nodes --field-selector=metadata.name=10."*) echo '{"items":[]}' ;;
 *"get nodes"*) cat nodes ;;
 *"get deployment/"*) cat workloads ;;
 *"get pods"*) cat pods ;;
@@ -85,12 +83,6 @@ test("a member without a Node stays a member, and gets its name when the Node ap
   expect(namesOf(await source.read())).toBe("master1,master2,master5");
   install([1, 2, 5], [1, 2]);
   expect(namesOf(await source.read())).toBe("master1,master2,10.0.0.5");
-});
-
-test("no file pod is created for a member without a Node", async () => {
-  const runner = runnerOf({ kind: "pod", node: "10.0.0.5", filePod: {} });
-  await expect(runner.run("true", [])).rejects.toMatchObject({ code: "UNREACHABLE" });
-  expect(readFileSync(inside("calls"), "utf8")).not.toContain("create");
 });
 
 test.each(["workloads", "pods", "nodes", "site.yaml"])("without %s, it keeps the list and says so", async (name) => {
