@@ -1,10 +1,15 @@
 /** Reads the commands of a procedure from the manual, so that a trial runs what an operator would type. */
 import { readFileSync } from "node:fs";
 
-/** Returns the lines of each `sh` block in a section. `page` is relative to docs/. */
+/** Returns the commands of each `sh` block in a section. `page` is relative to docs/. */
 export function commandBlocks(page: string, heading: string): string[][] {
   const text = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), "utf8");
   const section = text.split(/^## /m).find((each) => each.startsWith(`${heading}\n`));
   if (section === undefined) throw new Error(`docs/${page} has no section "${heading}"`);
-  return [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, block = ""]) => block.trim().split(/\n\s*/));
+  return [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, block = ""]) =>
+    block
+      .replace(/^ *#.*\n/gm, "")
+      .trim()
+      .split(/\n\s*/),
+  );
 }
