@@ -3,7 +3,7 @@ import type { DatabaseSchema, Json } from "@ovnha/ovsdb/core";
 import { DbFileError } from "../error.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
 import type { RowMap } from "../rows/row-map.ts";
-import { scanRows } from "../rows/row-scanner.ts";
+import { findRows, type RowPlaces, readRows } from "../rows/row-scanner.ts";
 import { readUuidText } from "../rows/uuid-bytes.ts";
 import { SLICE_BYTES } from "../scan/slices.ts";
 import type { Span, Window } from "../scan/window.ts";
@@ -12,22 +12,41 @@ import type { Span, Window } from "../scan/window.ts";
 export type RowVisitor = (uuid: Uint32Array, row: Uint8Array) => Generator<undefined, void> | undefined;
 
 /** The transaction that a file begins with. */
-export type Snapshot = { readonly window: Window; readonly tables: ReadonlyMap<string, Span> };
+export type Snapshot = {
+  readonly window: Window;
+  readonly tables: ReadonlyMap<string, Span>;
+  /** The places of the rows in the tables that were scanned. A replay reads a changed table up to three times. */
+  readonly places: Map<string, readonly RowPlaces[]>;
+};
 
 const OPEN_BRACE = 0x7b;
 /** What a row costs besides its bytes. */
 const ROW_COST = 64;
+/** The places of a row take 32 bytes, so they are kept only for this many rows of a snapshot. */
+const PLACED_ROWS_MAX = 500_000;
 
 /** Visits the rows of one table in a snapshot. @throws DbFileError `BAD_TRANSACTION` */
 export function* eachInSnapshot(snapshot: Snapshot, table: string, visit: RowVisitor): Generator<undefined, void> {
   const span = snapshot.tables.get(table);
   if (span === undefined) return;
-  yield* scanRows(snapshot.window, table, span, {
+  const places = snapshot.places.get(table) ?? findAndKeep(snapshot, table, span);
+  yield* readRows(snapshot.window, table, span, places, {
     take: (uuid, row) => {
       if (row[0] !== OPEN_BRACE) throw new DbFileError("BAD_TRANSACTION", `a row of table ${table} is not an object`);
       return visit(uuid, row) ?? row.length;
     },
   });
+}
+
+function* findAndKeep({ window, places }: Snapshot, table: string, span: Span): Generator<RowPlaces, void> {
+  let rows = [...places.values()].flat().reduce((sum, piece) => sum + piece.length / 4, 0);
+  const pieces: RowPlaces[] = [];
+  for (const piece of findRows(window, table, span)) {
+    rows += piece.length / 4;
+    if (rows <= PLACED_ROWS_MAX) pieces.push(piece);
+    yield piece;
+  }
+  if (rows <= PLACED_ROWS_MAX) places.set(table, pieces);
 }
 
 export class FileRows {

@@ -6,7 +6,7 @@ import { SLICE_BYTES } from "../scan/slices.ts";
 import { decodeText } from "../scan/text.ts";
 import { Tally } from "./tally.ts";
 
-/** One column of an index that holds exactly one string, and its values in the other rows. */
+/** One column of an index that holds exactly one string or UUID, and its values in the other rows. */
 type Sieve = { readonly column: string; readonly label: string; readonly values: Tally };
 
 export class KeySieve {
@@ -16,21 +16,24 @@ export class KeySieve {
 
   constructor(rows: TableRows, budget: Budget) {
     this.#rows = rows;
-    const isText = (name: string): boolean => {
+    const holdsOne = (name: string, atom: "string" | "uuid"): boolean => {
       const type = rows.schema.columns.get(name)?.type;
-      return type?.key.type === "string" && type.value === undefined && type.min === 1 && type.max === 1;
+      return type?.key.type === atom && type.value === undefined && type.min === 1 && type.max === 1;
     };
-    this.#sieves = rows.schema.indexes
-      .map((columns) => columns.find(isText))
-      .map((column) =>
-        column === undefined ? undefined : { column, label: `"${column}":"`, values: new Tally(budget) },
-      );
+    this.#sieves = rows.schema.indexes.map((columns) => {
+      const text = columns.find((name) => holdsOne(name, "string"));
+      const column = text ?? columns.find((name) => holdsOne(name, "uuid"));
+      if (column === undefined) return undefined;
+      return { column, label: column === text ? `"${column}":"` : `"${column}":["uuid","`, values: new Tally(budget) };
+    });
   }
 
   /** Adds one of the other rows. Its indexed values must be valid. */
   add(row: JsonObject): void {
-    for (const { column, values } of this.#sieves.flatMap((sieve) => sieve ?? []))
-      values.add(String(this.#rows.codec.codec(column)?.decode(row[column] ?? "")), 1);
+    for (const { column, values } of this.#sieves.flatMap((sieve) => sieve ?? [])) {
+      const [codec, json] = [this.#rows.codec.codec(column), row[column]];
+      values.add(String(json === undefined ? codec?.defaultValue : codec?.decode(json)), 1);
+    }
   }
 
   /** Returns false only if the row differs from all others in every index. */

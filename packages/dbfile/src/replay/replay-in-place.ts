@@ -48,7 +48,8 @@ export function* replayInPlace(
   const base = survey.refusal === undefined ? yield* baseOf(survey, reread) : undefined;
   if (base?.transaction === undefined || survey.endOffset > 2 * base.place.endOffset) return undefined;
   const { window } = reread(survey);
-  const snapshot = { window, tables: new Map(base.transaction.tables.map(({ name, span }) => [name, span])) };
+  const tables = new Map(base.transaction.tables.map(({ name, span }) => [name, span]));
+  const snapshot: Snapshot = { window, tables, places: new Map() };
   const schema = parseBytes(window.view(firstStep(survey).schema as Span));
   const naive = new DatabaseContent(schema, budget);
   const names = [...snapshot.tables.keys()];

@@ -51,22 +51,43 @@ const ROW_COST = 64;
  *
  * @throws DbFileError `BAD_TRANSACTION` if the span is not an object of rows.
  */
-export function* scanRows(window: Window, name: string, table: Span, sink: RowSink): Generator<undefined, void> {
+export function scanRows(window: Window, name: string, table: Span, sink: RowSink): Generator<undefined, void> {
+  return readRows(window, name, table, findRows(window, name, table), sink);
+}
+
+/** Four offsets for each row: the start and end of its key, and those of its value. */
+export type RowPlaces = readonly number[];
+
+/** Checks the syntax of a table, and yields the places of the rows that end in each window. */
+export function* findRows(window: Window, name: string, table: Span): Generator<RowPlaces, void> {
   const spans = new RowSpans();
   const scanner = new JsonScanner(spans);
-  const uuid = new Uint32Array(4);
-  const bad = (what: string): DbFileError =>
-    new DbFileError("BAD_TRANSACTION", `table ${name}: ${what}`, { offset: table.start });
-  let cost = 0;
   for (let at = table.start; at < table.end; ) {
     window.need(at, 1);
     const to = Math.min(table.end, window.end);
     if (to <= at) throw new DbFileError("IO", "the file became shorter while it was being read", { offset: at });
-    if (!scanner.push(window.bytes, at - window.start, to - window.start, at)) throw bad(scanner.fault as string);
+    if (!scanner.push(window.bytes, at - window.start, to - window.start, at))
+      throw badTable(name, table, scanner.fault as string);
     const { found } = spans;
-    const whole = found.length - (found.length % 4);
-    if (whole > 0 && sink.expect !== undefined) yield* sink.expect(whole / 4);
-    for (let row = 0; row < whole; row += 4) {
+    yield found.splice(0, found.length - (found.length % 4));
+    at = to;
+  }
+  if (!spans.isObject) throw badTable(name, table, "the rows are not a JSON object");
+}
+
+/** Gives the rows that {@link findRows} has found to a sink. */
+export function* readRows(
+  window: Window,
+  name: string,
+  table: Span,
+  places: Iterable<RowPlaces>,
+  sink: RowSink,
+): Generator<undefined, void> {
+  const uuid = new Uint32Array(4);
+  let cost = 0;
+  for (const found of places) {
+    if (found.length > 0 && sink.expect !== undefined) yield* sink.expect(found.length / 4);
+    for (let row = 0; row < found.length; row += 4) {
       const keyStart = found[row] as number;
       const keyBytes = (found[row + 1] as number) - keyStart;
       const [start, end] = [found[row + 2] as number, found[row + 3] as number];
@@ -74,7 +95,7 @@ export function* scanRows(window: Window, name: string, table: Span, sink: RowSi
       const view = window.view({ start: keyStart, end: isOwned ? keyStart + keyBytes : end });
       const isUuid =
         keyBytes === UUID_CHARS + 2 ? readUuid(view, 1, uuid) : readEscaped(view.subarray(0, keyBytes), uuid);
-      if (!isUuid) throw bad("a row's key is not a UUID");
+      if (!isUuid) throw badTable(name, table, "a row's key is not a UUID");
       const bytes = isOwned ? yield* window.read({ start, end }) : view.subarray(start - keyStart);
       const work = sink.take(uuid, bytes, isOwned, start);
       if (typeof work === "number") cost += work + ROW_COST;
@@ -83,11 +104,12 @@ export function* scanRows(window: Window, name: string, table: Span, sink: RowSi
       cost = 0;
       yield undefined;
     }
-    found.splice(0, whole);
-    at = to;
     yield undefined;
   }
-  if (!spans.isObject) throw bad("the rows are not a JSON object");
+}
+
+function badTable(name: string, { start }: Span, what: string): DbFileError {
+  return new DbFileError("BAD_TRANSACTION", `table ${name}: ${what}`, { offset: start });
 }
 
 /** A name in which characters are escaped; of a UUID, at most six bytes for each. */

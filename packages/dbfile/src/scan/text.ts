@@ -4,8 +4,8 @@ import { DbFileError } from "../error.ts";
 
 const UTF8 = new TextDecoder("utf-8", { ignoreBOM: true });
 const STRICT = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-/** Integers that a double may round have at least 16 digits. */
-const LONG_NUMBER = /[0-9]{16}/;
+/** Integers that a double may round have at least 16 digits. V8 searches several times slower for `\d{16}`. */
+const LONG_NUMBER = /\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d/;
 
 /** Decodes UTF-8. Invalid bytes, which comments can contain, become U+FFFD. */
 export function decodeText(bytes: Uint8Array): string {

@@ -28,6 +28,11 @@ const SCHEMA = {
     Switch: { isRoot: true, columns: { name, ports: refs("Port", "strong") } },
     Group: { isRoot: true, columns: { ports: refs("Port", "weak") } },
     Port: { indexes: [["name"]], columns: { name, note: name } },
+    Binding: {
+      isRoot: true,
+      indexes: [["key", "datapath"]],
+      columns: { key: { type: "integer" }, datapath: { type: "uuid" } },
+    },
   },
 };
 const id = (kind: number, number: number): string =>
@@ -117,6 +122,16 @@ test("an entry that the server skips is not written, although a later one would 
   expect((await flatten(file, path)).skipped).toHaveLength(1);
   expect(await rowsOf(path)).toEqual(await rowsOf(file));
   expect(readFileSync(path, "utf8")).not.toContain("never applied");
+});
+
+test.each<[string, JsonObject, JsonObject, number]>([
+  ["the same UUID", { datapath: ["uuid", id(6, 0)] }, { datapath: ["uuid", id(6, 0)] }, 1],
+  ["another UUID", { datapath: ["uuid", id(6, 0)] }, { datapath: ["uuid", id(6, 1)] }, 0],
+  ["the default UUID", { datapath: ["uuid", "00000000-0000-0000-0000-000000000000"] }, {}, 1],
+])("an index without a string is checked against an unchanged row with %s", async (_what, old, added, skipped) => {
+  const file = member([{ Binding: { [id(5, 1)]: added } }], { ...ROWS, Binding: table(5, [old]) });
+  expect((await replay(file)).skipped).toHaveLength(skipped);
+  expect((await countRows(file)).skipped).toHaveLength(skipped);
 });
 
 const members = (prefix: string) =>
