@@ -20,7 +20,7 @@ import {
 import { makePki } from "@ovnha/testkit/pki";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Context } from "../../src/execute/edge/context.ts";
-import { firstElections } from "../../src/execute/edge/first-election.ts";
+import { electWhile, firstElections } from "../../src/execute/edge/first-election.ts";
 import { sendToRaftPort } from "../../src/execute/edge/raft-port.ts";
 import { type Action, step } from "../../src/plan/step.ts";
 
@@ -145,6 +145,16 @@ describe.skipIf(realOvs() === "skip")("the first election", () => {
       expect(await statusFields(servers, "Term")).toEqual(["2", "2", "2"]);
       expect(servers.map(timeoutsOf)).toEqual([0, 0, 0]);
     });
+  });
+
+  test("start commands that wait for a leader, as ovn-ctl does, need no timeout", async () => {
+    const { servers, elect } = await createCluster("tcp", LONG_TIMER_MS);
+    const starts = servers.map(async (server) => {
+      await server.start();
+      await untilConnected([server], async () => {});
+    });
+    await electWhile(Promise.all(starts), elect);
+    expect(servers.map(timeoutsOf)).toEqual([0, 0, 0]);
   });
 
   test("if a member cannot start, a split vote is left to the timer", async () => {

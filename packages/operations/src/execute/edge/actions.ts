@@ -250,7 +250,7 @@ async function fetchFile({ at, from, to, mayGrow }: Of<"fetch">, context: Contex
     await host.files(folderOf(from), [["send", from]], {
       timeoutMs: 3_600_000,
       onStdout: (chunk) => {
-        hash.update(chunk);
+        if (wanted !== undefined) hash.update(chunk);
         if (refused === undefined) write(chunk);
       },
     });

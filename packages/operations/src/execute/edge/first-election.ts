@@ -3,6 +3,7 @@
  * do not arrive, the timer elects a leader. See docs/design/rebuild.md.
  */
 import { randomUUID } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Plan } from "../../plan/plan.ts";
 import { hasQuorum } from "../../plan/server.ts";
 import type { Check, Step } from "../../plan/step.ts";
@@ -28,6 +29,19 @@ export function firstElections(
     .flatMap((check) => (check.kind === "majority" ? [newMembers(plan, check)] : []))
     .map((members) => electionAmong(members, context));
   return () => Promise.all(calls.map((call) => call()));
+}
+
+/**
+ * Calls `elect` once a second until the start commands end. Northbound is loaded long before Southbound, and `ovn-ctl` does not
+ * return until its server has a leader.
+ */
+export async function electWhile<T>(starting: Promise<T>, elect: () => Promise<unknown>): Promise<T> {
+  const ended = new AbortController();
+  const repeat = async (): Promise<void> => {
+    while (await pause(ELECTION_MS, true, { signal: ended.signal }).catch(() => false)) await elect();
+  };
+  await Promise.allSettled([starting.finally(() => ended.abort()), repeat()]);
+  return await starting;
 }
 
 /** Returns all members of the cluster if the plan creates it, and otherwise none. */

@@ -6,7 +6,7 @@ import { moveLines, type Outcome, performAll, sideBySide } from "./actions.ts";
 import { firstFailure, requireAll } from "./checks.ts";
 import type { Context } from "./context.ts";
 import { JoinWatch } from "./failed-join.ts";
-import { firstElections } from "./first-election.ts";
+import { electWhile, firstElections } from "./first-election.ts";
 import type { Run } from "./run.ts";
 import { firstMissing, isHostCheck, waitUntil } from "./wait.ts";
 import { OutdatedPlanError, withTitle } from "../step-errors.ts";
@@ -158,7 +158,8 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   };
   const actions = attempt > 1 ? await withoutMade(step.do, context) : step.do;
   const before = await run.startsOf?.(step);
-  const outcome = await sideBySide(actions, perform);
+  const elect = firstElections(run.plan, step, context);
+  const outcome = await electWhile(sideBySide(actions, perform), elect);
   const { facts, warnings = [] } = outcome;
   const notes = [...moveLines(outcome), ...outcome.notes];
   // Without a proof or a condition after it, nothing else shows that a command which may fail was lost on its way.
@@ -171,9 +172,8 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   const failed = isInVain ? run.failedStarts : [];
   const waitMs = failed.length > 0 ? Math.min(step.waitMs, ALREADY_MS) : step.waitMs;
   const { repeatMs = waitMs } = step;
-  const elect = firstElections(run.plan, step, context);
   const wait = (): Promise<string | undefined> =>
-    waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting, () => Promise.all([elect?.(), watch?.()]));
+    waitUntil(step.after, { ...step, waitMs: repeatMs }, run, onWaiting, () => Promise.all([elect(), watch?.()]));
   let still = await wait();
   for (let waitedMs = repeatMs; still !== undefined && waitedMs < waitMs; waitedMs += repeatMs) {
     if ((await firstMissing(step.before, run)) === undefined) await sideBySide(actions, perform);
