@@ -21,6 +21,7 @@ export type SiteStepId =
   | "release"
   | "thaw"
   | "start-northd"
+  | "start-standby"
   | "refill"
   | "reset"
   | "clients"

@@ -109,3 +109,9 @@ export function startNorthdStep(members: readonly SiteMember[]): Step {
     effects: effectsFor(members, "start northd"),
   });
 }
+
+/** Starts further instances, once the proof has shown that one translates. */
+export function startStandbyStep(members: readonly SiteMember[]): Step {
+  const title = `Start the standby ovn-northd on ${namesOf(members)}`;
+  return { ...startNorthdStep(members), id: "start-standby", phase: "prove", title };
+}

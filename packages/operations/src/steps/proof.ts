@@ -16,6 +16,7 @@ import { isInDatabasePod } from "../plan/site.ts";
 import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
 import type { StepId } from "../plan/step-id.ts";
 import type { Target } from "./context.ts";
+import { startStandbyStep } from "./northd.ts";
 import { hasRoom } from "./servers.ts";
 import { commandText } from "../plan/text.ts";
 
@@ -28,6 +29,8 @@ export interface ProofOptions {
   readonly counted?: Readonly<Partial<Record<DatabaseKey, FactRef>>>;
   /** How long a member of a new cluster may take to read its file and hear the leader, in ms. */
   readonly connectMs?: number;
+  /** The members whose ovn-northd starts once another instance has translated a change. */
+  readonly standbys?: readonly SiteMember[] | undefined;
 }
 
 /** For members that catch up, and for ovn-northd, which reconnects after up to 8 s and then computes everything again. */
@@ -69,6 +72,7 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
       ? []
       : [
           proving("northd", "ovn-northd updates Southbound", { type: "northd", nb, sb }, waitMs, northdRemedy(site)),
+          ...(options.standbys?.length ? [startStandbyStep(options.standbys)] : []),
           ...networkSteps(site, present),
         ]),
     ...room,

@@ -8,6 +8,7 @@ import { addressOf, CLUSTER, hostsOf, NB, OTHER, observed, SB, State } from "../
 import {
   site,
   DAY_MS,
+  NEXT,
   RUNNING,
   type More,
   surveyOf,
@@ -170,6 +171,28 @@ describe("ovn-northd", () => {
       surveyOf((state) => state.with("dead", 3), { hosts: { northd: { ...RUNNING, m3: "stopped" } } }),
     );
     expect(planned.actions).toEqual(["[nb, sb] start m3", "start ovn-northd on m3"]);
+  });
+
+  it.each<[number, NorthdState, string[]]>([
+    [1e6, "stopped", ["start-northd m1,m2,m3", "prove.northd "]],
+    [80e6, "stopped", ["start-northd m1,m2", "prove.northd ", "start-standby m3"]],
+    [80e6, "cut off", ["start-northd m2", "prove.northd ", "start-standby m3"]],
+  ])("is started after a rebuild of %i bytes, while it is %s on m1", async (contentBytes, m1, expected) => {
+    const hosts = { northd: { ...all("stopped").northd, m1 } };
+    const more = { hosts, backups: spares({ contentBytes }), history: remembers(CLUSTER) };
+    const survey = surveyOf((state) => state.with("wiped", 1, 2, 3), more);
+    const planned = plan(survey);
+    const steps = planned.steps.filter(({ id }) => /northd|standby/.test(id));
+    expect(steps.map(({ id, effects = [] }) => `${id} ${effects.map(({ member }) => member)}`)).toEqual(expected);
+    expect(await harmOf(planned, survey)).toBe("none in 12");
+  });
+
+  it.each([
+    ["placed", ["start-northd"]],
+    ["done", []],
+  ] as const)("is started beside an active instance only if a rebuild was interrupted: %s", (stage, expected) => {
+    const hosts = { northd: { ...RUNNING, m3: "stopped" as const }, records: [record(stage)] };
+    expect(acts(plan(surveyOf((state) => state.cluster(NEXT, [1, 2, 3]), { hosts })))).toEqual(expected);
   });
 
   it("is reset without the other clients unless the examination has seen a refusal", () => {

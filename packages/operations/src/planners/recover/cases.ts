@@ -113,7 +113,9 @@ export const CASES: readonly RecoveryCase[] = [
   {
     name: "ovn-northd is stopped",
     applies: ({ northd }) => northd.stopped.length > 0,
-    steps: ({ northd }) => [startNorthdStep(northd.stopped)],
+    steps: ({ northd: { stopped, deferred = [] } }) => [
+      startNorthdStep(stopped.filter((one) => !deferred.includes(one))),
+    ],
     says: ({ northd }) => `start ovn-northd on ${namesOf(northd.stopped)}`,
   },
   {

@@ -11,6 +11,8 @@ export interface NorthdNeeds {
   /** The instances to start, and those to resume. */
   readonly stopped: readonly SiteMember[];
   readonly paused: readonly SiteMember[];
+  /** Those of `stopped` that start only after another instance has translated a change. */
+  readonly deferred?: readonly SiteMember[];
   /** No instance translates, because each refuses a database as stale: it was rebuilt with a lower log index. */
   readonly isStale: boolean;
   /** The examination has seen no such refusal, and the instances may only be looking for a new leader. */
@@ -19,6 +21,14 @@ export interface NorthdNeeds {
   /** What keeps it from translating that no step can repair. */
   readonly questions: readonly PlanFinding[];
 }
+
+/**
+ * The Southbound leader does nothing else while it builds a new client's copy, which takes about a second at this size. Several
+ * copies at once delay the active instance, and can outlast the election timer.
+ */
+const LARGE_SOUTHBOUND_BYTES = 10e6;
+/** The instances that read a large new Southbound at once. The second takes over if the first fails to start or connect. */
+const FIRST_INSTANCES = 2;
 
 export const NO_NORTHD_NEEDS: NorthdNeeds = { stopped: [], paused: [], isStale: false, problems: [], questions: [] };
 
@@ -32,16 +42,22 @@ export function northdNeeds(
   const inState = (...states: readonly NorthdState[]): SiteMember[] =>
     site.members.filter(({ name }) => states.includes(hosts.northd?.[name] ?? "unknown"));
   const excluded = (notices ?? []).flatMap(({ excludes = [] }) => excludes);
-  const runs = inState("active", "standby", "silent", "cut off").length > 0;
+  const running = inState("active", "standby", "silent", "cut off");
+  const runs = running.length > 0;
+  const unfinished = unfinishedRecords(hosts.records ?? []);
   // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
   const seenPaused = hosts.records?.length || !runs ? inState("paused") : [];
-  const paused = [...seenPaused, ...stoppedBy(unfinishedRecords(hosts.records ?? []), site, hosts)];
+  const paused = [...seenPaused, ...stoppedBy(unfinished, site, hosts)];
+  // An interrupted rebuild may have started a member's servers, but not yet its ovn-northd.
+  const startsAll = !runs || unfinished.some(({ kind, stage }) => kind === "recovery" && stage === "placed");
   // While Northbound does not answer, the site's commands for ovn-northd are what says that it belongs on the members.
   const missing = (excluded.includes("northd-down") ? [] : inState("stopped")).filter(
     ({ name, northd }) =>
-      (hadNorthd ?? northd !== undefined) && north.proved?.includes(name) && (!runs || isStarted(north, name)),
+      (hadNorthd ?? northd !== undefined) && north.proved?.includes(name) && (startsAll || isStarted(north, name)),
   );
   const stopped = missing.filter(({ northd }) => northd !== undefined);
+  // A running instance may need 24 s to find the leader, and a new one finds it at once. So one always starts early.
+  const deferred = isLargeRebuild(south) ? stopped.slice(Math.max(1, FIRST_INSTANCES - running.length)) : [];
   const isCutOff =
     !excluded.includes("northd-stale") &&
     north.works &&
@@ -66,7 +82,13 @@ export function northdNeeds(
     ...(isCutOff && !isStale ? [hadNorthd === false ? NEVER_SERVED : NOT_RESET] : []),
   ];
   const isDoubtful = !isUndone && notices?.every(({ code }) => code !== "northd-stale") === true;
-  return { stopped, paused, isStale, isDoubtful, problems, questions };
+  return { stopped, paused, deferred, isStale, isDoubtful, problems, questions };
+}
+
+function isLargeRebuild({ rebuild }: Decision): boolean {
+  if (rebuild === undefined) return false;
+  const { source } = rebuild;
+  return ("takenMs" in source ? source.contentBytes : (source.file?.sizeBytes ?? 0)) >= LARGE_SOUTHBOUND_BYTES;
 }
 
 /** The host of such a member may have come up without its services. */

@@ -138,13 +138,14 @@ export function stepsOf(picture: Picture): Step[] {
   return oncePerPod(CASES.filter((one) => one.applies(picture)).flatMap((one) => one.steps(picture)));
 }
 
-function proofsOf({ context, decisions }: Picture): Step[] {
+function proofsOf({ context, decisions, northd }: Picture): Step[] {
   return proofSteps(context.site, {
     members: Object.fromEntries(decisions.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
     counted: Object.fromEntries(
       decisions.filter(isRebuilt).map(({ key }) => [key, rowsIn(standaloneFile(context, key))]),
     ),
     connectMs: context.connectMs,
+    standbys: northd.deferred,
   });
 }
 
