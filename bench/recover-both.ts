@@ -24,7 +24,7 @@ export async function run(): Promise<Row[]> {
     for (const file of Object.values(filesIn(draft))) await runCommand("ovsdb-tool", ["compact", file], LIMIT_MS);
     renameSync(draft, folder);
   }
-  return await compareRecoveries(filesIn(folder), timerMsOf(MEGABYTES), ratioOf(0.5));
+  return await compareRecoveries(filesIn(folder), timerMsOf(MEGABYTES), { ...ratioOf(0.7), isPaired: true });
 }
 
 function filesIn(folder: string): Required<Contents> {

@@ -30,8 +30,11 @@ export function numbersOf(variable: string, usual: readonly number[]): readonly 
   throw new Error(`${variable} is ${process.env[variable]}; give numbers above 0, such as ${usual.join(",")}`);
 }
 
-/** Starts the members from finished files, because two joins would take as long as a round. */
-export async function startLargeSite(contents: Contents, electionTimerMs: number): Promise<Lab & AsyncDisposable> {
+/** `startMs`: the time from starting the servers until all were connected. */
+export type LargeSite = Lab & AsyncDisposable & { readonly startMs: number };
+
+/** Starts the database servers from finished files, because two joins would take as long as a round. */
+export async function startLargeSite(contents: Contents, electionTimerMs: number): Promise<LargeSite> {
   const clusters: Partial<Record<DatabaseKey, ServiceCluster>> = {};
   for (const key of DATABASE_KEYS)
     if (key in contents)
@@ -49,12 +52,14 @@ export async function startLargeSite(contents: Contents, electionTimerMs: number
   writeFileSync(path, text, { mode: 0o600 });
   const lab = { site: parseSite(text, path), path, folder };
   for (const member of lab.site.members) await wipe(member);
-  await Promise.all(databasesOf(lab.site).map((key) => fill(lab, key, contents[key] ?? "", electionTimerMs)));
-  await startNorthd(lab.site.members);
+  await Promise.all(databasesOf(lab.site).map((key) => createFiles(lab, key, contents[key] ?? "")));
+  const beforeMs = performance.now();
+  await Promise.all(databasesOf(lab.site).map((key) => startServers(lab, key, electionTimerMs)));
+  const startMs = performance.now() - beforeMs;
   const dispose = async (): Promise<void> => {
     for (const cluster of all) await cluster[Symbol.asyncDispose]();
   };
-  return { ...lab, [Symbol.asyncDispose]: dispose };
+  return { ...lab, startMs, [Symbol.asyncDispose]: dispose };
 }
 
 function northdCommands(home: string, clusters: readonly ServiceCluster[]): object {
@@ -63,18 +68,21 @@ function northdCommands(home: string, clusters: readonly ServiceCluster[]): obje
   return { start: [["sh", NORTHD, "start", home, ...remotes]], stop: [["sh", NORTHD, "pause", home]] };
 }
 
-async function startNorthd(members: readonly SiteMember[]): Promise<void> {
+export async function startNorthd(members: readonly SiteMember[]): Promise<void> {
   for (const { northd } of members) for (const [, ...words] of northd?.start ?? []) await runCommand("sh", words);
 }
 
-async function fill(lab: Lab, key: DatabaseKey, source: string, electionTimerMs: number): Promise<void> {
-  const database = DATABASE_NAMES[key];
+async function createFiles(lab: Lab, key: DatabaseKey, source: string): Promise<void> {
   const members = lab.site.members.map(({ databases, addresses }) => ({
     path: databases[key].file,
     localAddress: addresses[key] ?? "",
     serverId: randomUUID(),
   }));
   await createClusterFiles({ source, members });
+}
+
+async function startServers(lab: Lab, key: DatabaseKey, electionTimerMs: number): Promise<void> {
+  const database = DATABASE_NAMES[key];
   const starts = lab.site.members.map(({ databases }) => databases[key].start[0]?.slice(1) ?? []);
   await Promise.all(starts.map((words) => runCommand("sh", words, LIMIT_MS)));
   // With the long timer in the files, the first election would wait for it. A server at most doubles its timer.

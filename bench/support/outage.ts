@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import type { SiteMember } from "@ovnha/cluster";
 import { DATABASE_NAMES, type DatabaseKey, databasesOf } from "@ovnha/cluster/core";
 import { rawCall, runCommand, serverRow, waitFor } from "@ovnha/testkit";
-import { connected, type Lab, LIMIT_MS, leaderOf, tidy, wipe } from "./large-site.ts";
+import { connected, type Lab, LIMIT_MS, leaderOf, startNorthd, tidy, wipe } from "./large-site.ts";
 
 /** The transactions that clients commit before each outage, so that the survivor has a log. */
 const WRITES = 200;
@@ -81,6 +81,21 @@ async function translate(member: SiteMember, last: number, isSouthBack?: Promise
   await waitFor(() => transact(member, "nb", raise), { what: "a change of Northbound", deadlineMs: LIMIT_MS });
   await isSouthBack;
   await waitFor(async () => (await nbCfgIn(member, "sb")) > last, { what: "its translation", deadlineMs: LIMIT_MS });
+}
+
+/**
+ * Starts each ovn-northd in turn, because their initial syncs together can depose the leader. Returns the time that the first
+ * took to translate a change, in ms.
+ */
+export async function startEachNorthd({ site }: Lab): Promise<number> {
+  const beforeMs = performance.now();
+  let firstMs: number | undefined;
+  for (const member of site.members) {
+    await startNorthd([member]);
+    await translate(member, await nbCfgIn(member, "nb"));
+    firstMs ??= performance.now() - beforeMs;
+  }
+  return firstMs ?? 0;
 }
 
 /** Waits until every ovn-northd is connected, and all changes are translated. Returns `nb_cfg`. */

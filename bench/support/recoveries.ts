@@ -11,7 +11,8 @@ import {
   seconds,
   startLargeSite,
 } from "./large-site.ts";
-import { checkNoRowLost, loseTwoDisks, type Times, untilBack } from "./outage.ts";
+import { checkNoRowLost, loseTwoDisks, startEachNorthd, type Times, untilBack } from "./outage.ts";
+import { roundsRow } from "./rounds.ts";
 import { median, type Row, verdict } from "./table.ts";
 
 const RIVAL = "script by hand: stop, cluster-to-standalone, create-cluster, start, join twice";
@@ -23,6 +24,8 @@ export type Goal = {
   readonly holds: (ours: number, theirs: number) => boolean;
   /** Each round gets a row and must meet the goal, because a median hides an occasional split vote. */
   readonly inEveryRound?: boolean;
+  /** The ratio is the median of the rounds' ratios, and not the ratio of the two medians. */
+  readonly isPaired?: boolean;
 };
 
 export function ratioOf(most: number): Goal {
@@ -42,6 +45,10 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
   const size = serves
     .map((key) => `${key} ${(statSync(databases?.[key].file ?? "").size / 1e6).toFixed(0)} MB`)
     .join(" and ");
+  const floorMs = lab.startMs + (northd === undefined ? 0 : await startEachNorthd(lab));
+  console.error(
+    `recover, ${size}: the floor is ${seconds(floorMs)}, of which the servers take ${seconds(lab.startMs)}`,
+  );
   const text = ({ allMs, translatedMs }: Times): string =>
     `${seconds(allMs)}${northd === undefined ? "" : `, translated after ${seconds(translatedMs)}`}`;
   for (let round = 1; round <= ROUNDS; round++) {
@@ -61,15 +68,18 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
     const figure = (times: readonly number[]): number =>
       round === undefined ? median(times) : (times[round] ?? Number.NaN);
     const mine = figure(ours.map((one) => one[of]));
-    const rival = figure(theirs.map((one) => one[of === "wallMs" ? "allMs" : of]));
+    const rivals = theirs.map((one) => one[of === "wallMs" ? "allMs" : of]);
+    const rival = figure(rivals);
+    const ratio =
+      goal.isPaired === true ? figure(ours.map((one, at) => one[of] / (rivals[at] ?? Number.NaN))) : mine / rival;
     return {
       promise: `recover, two of three disks wiped, ${size}, no row lost: until ${until}`,
       rival: RIVAL,
       ours: seconds(mine),
       theirs: seconds(rival),
-      ratio: (mine / rival).toFixed(2),
+      ratio: ratio.toFixed(2),
       bar: of === "wallMs" ? "" : goal.bar,
-      verdict: of === "wallMs" ? "measured" : verdict(goal.holds(mine, rival)),
+      verdict: of === "wallMs" ? "measured" : verdict(goal.holds(ratio * rival, rival)),
     };
   };
   const back =
@@ -80,5 +90,12 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
     goal.inEveryRound === true
       ? ours.map((_times, round) => row(`all members are connected, round ${round + 1}`, "allMs", round))
       : [];
-  return [...back, ...rounds, row("the command ends", "wallMs"), memoryRow("recover", size, ours)];
+  const floor = roundsRow({
+    promise: `the floor, ${size}: OVN starts from finished files, without ovnha`,
+    rival: RIVAL,
+    ours: [floorMs],
+    theirs: [median(theirs.map((one) => one[northd === undefined ? "allMs" : "translatedMs"]))],
+    show: seconds,
+  });
+  return [...back, ...rounds, row("the command ends", "wallMs"), floor, memoryRow("recover", size, ours)];
 }
