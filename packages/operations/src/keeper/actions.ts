@@ -49,6 +49,8 @@ export interface ActionRule {
   readonly ledgerKey: string;
   /** The need must last for `evidenceSeconds` or for this time, whichever is shorter. With 0, one observation is enough. */
   readonly evidenceSecondsMax: number;
+  /** The same for the silence of each member that cannot be read. A host that has only just gone silent may be busy or booting. */
+  readonly silenceSecondsMax?: number;
   /**
    * How `actionsPerDay` applies. `limited`: each attempt that changes something counts, and the limit refuses the action.
    * `counted`: each success counts, but the action is never refused. `exempt`: neither.
@@ -76,6 +78,7 @@ export const ALWAYS: readonly Precondition<unknown>[] = [podsAdmitted, knownClus
 
 const IMMEDIATE = {
   evidenceSecondsMax: 0,
+  silenceSecondsMax: 30,
   dailyLimit: "exempt",
   retry: UNTIL_DONE,
   isQueued: false,

@@ -6,6 +6,7 @@ import type { KeeperContext } from "./context.ts";
 import { isConfirmed, type KeeperEvidence } from "./evidence.ts";
 import { limitsOf, mayDo } from "./limits.ts";
 import { countActionsToday } from "./past-actions.ts";
+import { unreadServers } from "./preconditions/absent-hosts.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { BACKOFF, backoffOf } from "./retry.ts";
 import type { Candidate, KeeperDecision, Refusal } from "./types.ts";
@@ -20,11 +21,16 @@ export function needOf({ key, plan }: Candidate): string {
   return `${key}: ${plan.title}`;
 }
 
+/** Returns the names under which the silence of the unreadable members is timed. */
+export function silencesOf({ repairs }: KeeperContext): string[] {
+  return [...new Set(repairs.flatMap(unreadServers).map(({ name }) => `${name} is down`))];
+}
+
 /** Applies the evidence time, the retry policy and the site file to a candidate that has passed its preconditions. */
 export function authorize(context: KeeperContext, candidate: Candidate, evidence: KeeperEvidence): KeeperDecision {
   const { site, attempts } = context;
   const { action, key, plan, losses = [] } = candidate;
-  const { allowedBy, evidenceSecondsMax, dailyLimit, retry } = ACTIONS[action];
+  const { allowedBy, evidenceSecondsMax, silenceSecondsMax = 0, dailyLimit, retry } = ACTIONS[action];
   const { evidenceSeconds, actionsPerDay } = limitsOf(site);
   const { title } = plan;
   const { failures, isDue } = backoffOf(key, attempts);
@@ -39,6 +45,10 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
     const dueMs = sinceMs + 1_000 * seconds;
     return { ...wait(`${text}. The repair is due at ${timeText(dueMs)}`), dueMs };
   }
+
+  const silenceSeconds = Math.min(evidenceSeconds, silenceSecondsMax);
+  const recent = silencesOf(context).find((silence) => !isConfirmed(evidence, silence, silenceSeconds));
+  if (silenceSeconds > 0 && recent !== undefined) return wait(`confirming that ${recent} before this repair: ${title}`);
 
   if (retry.isExhausted(key, attempts)) {
     const text = `the keeper already tried this repair in the last 24 hours, and will not repeat it although it is needed again: ${title}`;

@@ -4,8 +4,9 @@ import { continuousBackupOf } from "../planners/recover/continuous.ts";
 import type { Decision } from "../steps/decision.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import { checkPreconditions } from "./authorize.ts";
-import { contextOf, type KeeperContext } from "./context.ts";
+import type { KeeperContext } from "./context.ts";
 import { mayDo } from "./limits.ts";
+import { contextOf } from "./make-context.ts";
 import { proposeRecovery } from "./propose.ts";
 import type { ActionName, KeeperFacts } from "./types.ts";
 

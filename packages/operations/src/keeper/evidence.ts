@@ -14,18 +14,22 @@ export interface KeeperEvidence {
   readonly seen: ReadonlyMap<string, { readonly forMs: number; readonly sightings: number; readonly sinceMs?: number }>;
 }
 
-/** Adds an observation to the evidence. While `isSuspended`, needs are not counted, because another operation may cause them. */
+/**
+ * Adds an observation to the evidence. While `isSuspended`, needs are not counted, because another operation may cause them.
+ * `silences` are timed like needs, but do not mean that something is wrong.
+ */
 export function collectEvidence(
   before: KeeperEvidence | undefined,
   observation: Observation,
   needs: readonly string[],
   isSuspended: boolean,
+  silences: readonly string[] = [],
 ): KeeperEvidence {
   const gapMs = before === undefined ? 0 : elapsedBetween(before.last, observation);
   const { startedMs, endedMs } = observation.monotonic ?? observation;
   // An observation takes several seconds if it has to wait for a dead host.
   const elapsedMs = before === undefined ? 0 : Math.min(gapMs + Math.max(0, endedMs - startedMs), GAP_MS_MAX);
-  const seen = (isSuspended ? [] : needs).map((need) => {
+  const seen = (isSuspended ? [] : [...needs, ...silences]).map((need) => {
     const past = gapMs > GAP_MS_MAX ? undefined : before?.seen.get(need);
     const now = past
       ? { ...past, forMs: past.forMs + elapsedMs, sightings: past.sightings + 1 }

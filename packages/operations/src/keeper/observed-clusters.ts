@@ -1,16 +1,12 @@
 /** What a keeper learns about the site's cluster in each round, to decide later whether a surviving file has the newest data. */
 import {
   type History,
-  type KnownCluster,
   type MemberObservation,
   type Observation,
   type ServerRow,
   serverRowOf,
 } from "@ovnha/cluster/core";
-import { asBackup } from "../planners/recover/continuous.ts";
-import type { Decision } from "../steps/decision.ts";
 import { memberServerIds, statusesOfCluster, unknownServerIds } from "../survey/unknown-servers.ts";
-import type { KeeperContext } from "./context.ts";
 
 export interface ObservedCluster {
   /** The highest log index that a server has applied, and when the keeper first saw it, in ms since 1970. */
@@ -58,21 +54,6 @@ export function learnClusters(before: ObservedClusters, observation: Observation
 /** Returns the record of a cluster that a rebuild has just created and verified. Its files begin at this log index. */
 export function rebuiltCluster(index: number, atMs: number, addresses?: readonly string[]): ObservedCluster {
   return { ...NOTHING_OBSERVED, commit: { index, atMs }, addresses };
-}
-
-/** Returns the saved cluster and its last commit. The client ports show later commits than the history has, but not their term. */
-export function knownOf({ database }: Decision, { facts }: KeeperContext): KnownCluster {
-  const known: KnownCluster = facts.history?.databases[database] ?? {};
-  const polled = facts.observed?.[known.clusterId ?? ""]?.commit;
-  if (polled === undefined || polled.index <= (known.committed?.index ?? 0)) return known;
-  return { ...known, committed: { term: 0, ...known.committed, ...polled } };
-}
-
-/** Returns how many of the entries that the keeper saw committed are missing from the backup that a recovery would restore. */
-export function lostEntries(decision: Decision, context: KeeperContext): number {
-  const backup = asBackup(decision.rebuild?.source);
-  const { committed } = knownOf(decision, context);
-  return backup === undefined || committed === undefined ? 0 : Math.max(0, committed.index - (backup.index ?? 0));
 }
 
 function lastCommit(

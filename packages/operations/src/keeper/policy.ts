@@ -1,7 +1,7 @@
 /** What a keeper does next: one pure function. `ovnha keep` and the simulation in `npm run proof:keeper` both call it. */
 import type { Site } from "@ovnha/cluster/core";
 import { ACTIONS } from "./actions.ts";
-import { authorize, checkPreconditions, needOf } from "./authorize.ts";
+import { authorize, checkPreconditions, needOf, silencesOf } from "./authorize.ts";
 import { chooseContext } from "./choose-context.ts";
 import type { KeeperContext } from "./context.ts";
 import { collectEvidence, isConfirmed, type KeeperEvidence } from "./evidence.ts";
@@ -34,7 +34,8 @@ export function decideKeeper(
     ...(needs.problem ? [MANUAL_ACTION] : []),
     ...(needs.danger ? [DANGER] : []),
   ];
-  const evidence = collectEvidence(before, facts.observation, names, facts.otherOperation !== undefined);
+  const isSuspended = facts.otherOperation !== undefined;
+  const evidence = collectEvidence(before, facts.observation, names, isSuspended, silencesOf(context));
   const decision = choose(context, needs, evidence);
 
   const isOverdue = evidence.wrongMs > 1_000 * limitsOf(site).evidenceSeconds + OVERDUE_MS;

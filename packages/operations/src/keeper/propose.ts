@@ -8,7 +8,7 @@ import { proposeContainment } from "./containment.ts";
 import type { KeeperContext } from "./context.ts";
 import { proposeClosingRecords, proposeResume } from "./leftovers.ts";
 import { mayDo } from "./limits.ts";
-import { lostEntries } from "./observed-clusters.ts";
+import { lostEntries } from "./last-commit.ts";
 import { proposeRetiredRemovals } from "./remove-retired.ts";
 import { repairParts } from "./repair-parts.ts";
 import { proposeHandOvers, proposeRepair } from "./repair-plans.ts";

@@ -42,7 +42,8 @@ describe("contain", () => {
 
   test("acts while a host is dead, although the recovery must wait for it", async () => {
     const fault = (state: State) => state.cluster(OTHER, [1]).with("unreachable", 3);
-    const decision = first(fault, rivals());
+    expect(first(fault, rivals()).state).toBe("waiting");
+    const decision = decisions(fault, rivals())[2]!;
     if (!("plan" in decision)) expect.fail(decision.text);
     expect(stepsOf(decision)).toEqual(["pause", "stop-accidental"]);
     const survey = surveyOf(fault, { history: seen(), ...rivals() });

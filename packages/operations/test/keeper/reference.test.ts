@@ -63,6 +63,7 @@ ${rows(limits)}
 
 To avoid reacting to a brief fault, most actions wait for \`evidenceSeconds\`. Every check during that time must call for the same repair.
 There must be at least ${SIGHTINGS_MIN} checks, no more than ${GAP_MS_MAX / 1_000} s apart.
+If a member cannot be read, \`contain\` and \`resume\` wait until it has been silent for \`evidenceSeconds\`, but at most ${ACTIONS.contain.silenceSecondsMax} s.
 After an unsuccessful attempt, the keeper waits ${BACKOFF.firstMs / 1_000} s before any retry, and doubles the delay each time, up to ${BACKOFF.mostMs / 60_000} minutes.
 
 For the actions marked "yes" above, \`actionsPerDay\` counts every attempt that started to

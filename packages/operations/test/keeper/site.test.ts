@@ -1,7 +1,7 @@
 /** While a Northbound is given up, the keeper touches Southbound only with ovn-northd paused. */
 import { EMPTY_DATABASE, type Site } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
-import { contextOf } from "../../src/keeper/context.ts";
+import { contextOf } from "../../src/keeper/make-context.ts";
 import { propose } from "../../src/keeper/propose.ts";
 import { rehearseInSurvey } from "../../src/site.ts";
 import type { Survey } from "../../src/survey/survey.ts";

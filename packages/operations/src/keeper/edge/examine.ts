@@ -19,7 +19,7 @@ import { surveySite } from "../../survey/edge/survey-site.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clusterNotes } from "../cluster-notes.ts";
-import { unsurveyed } from "../context.ts";
+import { unsurveyed } from "../make-context.ts";
 import { learnClusters } from "../observed-clusters.ts";
 import { mayBeReplacing } from "../replacement.ts";
 import { followMove } from "../set-aside.ts";

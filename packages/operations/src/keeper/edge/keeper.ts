@@ -12,7 +12,7 @@ import type { Survey } from "../../survey/survey.ts";
 import { ACTIONS } from "../actions.ts";
 import { DAY_MS } from "../attempts.ts";
 import { failureAlert } from "../authorize.ts";
-import { retiredAddresses } from "../context.ts";
+import { retiredAddresses } from "../make-context.ts";
 import { GAP_MS_MAX, type KeeperEvidence } from "../evidence.ts";
 import { limitsOf, mayDo } from "../limits.ts";
 import { countActionsToday, mayHaveLeftovers } from "../past-actions.ts";

@@ -1,7 +1,7 @@
 /** Preconditions about hosts that the keeper cannot read. They forbid most actions, but not those that keep every file and vote. */
 import type { Decision, Question } from "../../steps/decision.ts";
 import { isSameAddress, type Server } from "../../survey/server.ts";
-import { knownOf } from "../observed-clusters.ts";
+import { knownOf } from "../last-commit.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 
 /** A server counts as alive if another has heard from it within this many election timers. */

@@ -4,7 +4,7 @@ import { isRebuilt, type Rebuilt } from "../../planners/recover/rebuild-steps.ts
 import { hostFacts } from "../../survey/facts.ts";
 import type { KeeperContext } from "../context.ts";
 import { mayDo } from "../limits.ts";
-import { knownOf } from "../observed-clusters.ts";
+import { knownOf } from "../last-commit.ts";
 import { repairParts } from "../repair-parts.ts";
 import { changedVolume, unmountedId } from "../volumes.ts";
 import { aboutMembers, firstViolation, type Precondition } from "./precondition.ts";

@@ -8,7 +8,7 @@ import type { SourceFacts } from "../../survey/facts.ts";
 import { isSameAddress } from "../../survey/server.ts";
 import type { KeeperContext } from "../context.ts";
 import { limitsOf, mayDo } from "../limits.ts";
-import { knownOf, lostEntries } from "../observed-clusters.ts";
+import { knownOf, lostEntries } from "../last-commit.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 import { eachRebuilt, notMemberFile } from "./rebuild.ts";
 
