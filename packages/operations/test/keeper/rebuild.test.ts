@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { rebuiltCluster } from "../../src/keeper/observed-clusters.ts";
 import { learnVolumes } from "../../src/keeper/volumes.ts";
 import type { MemberFacts } from "../../src/survey/facts.ts";
-import { aside, both, plan, record, rivals, spares, surveyOf } from "../recovery/surveys.ts";
-import { CLUSTER, idOf, NB, type State } from "../rehearse/states.ts";
+import { aside, both, plan, record, remembers, rivals, spares, surveyOf } from "../recovery/surveys.ts";
+import { CLUSTER, idOf, NB, OTHER, type State } from "../rehearse/states.ts";
 import {
   type Case,
   DISK,
@@ -55,6 +55,12 @@ describe("while a host is dead", () => {
 
   test("no server is started if only that host can have the last commit", () => {
     expect(last(oneStopped, { history: seen(LAST + 1) }).code).toBe("voters-have-last-commit");
+  });
+
+  test("the cluster that the keeper has recorded is not stopped for a larger file of another one", () => {
+    const fault = (state: State) => state.cluster(OTHER, [1, 3]).with("dead", 2).with("unreachable", 3);
+    const decision = last(fault, { ...rivals(), history: remembers(OTHER) });
+    expect(decision).toMatchObject({ state: "needs-person", code: "known-cluster-kept" });
   });
 
   test("the keeper ends its own pause of ovn-northd", () => {

@@ -14,8 +14,9 @@ export const podsAdmitted: Precondition<unknown> = {
 export const knownClusterKept: Precondition<unknown> = {
   code: "known-cluster-kept",
   rule: "The recovery does not discard the cluster that the keeper's saved state records as the original one. Only an operator may override the saved state.",
-  violations: ({ recovery, facts }) =>
-    recovery.flatMap(({ database, accidental = [] }) =>
+  violations: ({ recovery, containment, facts }) =>
+    // A recovery that waits for a dead host discards nothing, but the containment does not wait.
+    [...recovery, ...containment].flatMap(({ database, accidental = [] }) =>
       accidental
         .filter((id) => id === facts.history?.databases[database]?.clusterId)
         .map(
