@@ -19,6 +19,7 @@ const TAG = /:v?(\d+\.\d+\.\d+)(?:[-_@][^/]*)?$/;
 
 const pod = z.object({
   metadata: z.object({ deletionTimestamp: z.string().optional() }).optional(),
+  status: z.object({ phase: z.string().optional() }).optional(),
   spec: z.object({
     containers: z.array(
       z.object({
@@ -32,6 +33,7 @@ const pod = z.object({
 /**
  * Returns the containers of clustered databases among pods or pod templates of ovn-central. Every pod counts, because a rollout may
  * be incomplete. Terminating pods are ignored: on a node that is off, they would block every repair even after an upgrade.
+ * So are pods that have ended, which stay listed indefinitely after a node shutdown.
  */
 export function databaseContainers(
   pods: readonly unknown[],
@@ -39,6 +41,7 @@ export function databaseContainers(
   return pods
     .flatMap((each) => pod.safeParse(each).data ?? [])
     .filter(({ metadata }) => metadata?.deletionTimestamp === undefined)
+    .filter(({ status }) => status?.phase !== "Failed" && status?.phase !== "Succeeded")
     .flatMap(({ spec }) => spec.containers)
     .map(({ image = "", env = [] }) => ({
       image,

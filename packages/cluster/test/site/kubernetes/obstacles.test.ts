@@ -31,6 +31,8 @@ test("one old pod counts until it is deleted, and a single server is safe", () =
   const [old, upgraded] = [podOf("kube-ovn:v1.16.1"), podOf("kube-ovn:v1.16.2")];
   expect(unsafeLeaderChecker([upgraded, old])).toEqual({ version: "v1.16.1", fixedIn: "v1.16.2", serversMin: 3 });
   expect(unsafeLeaderChecker([upgraded, { ...old, metadata: { deletionTimestamp: "2026-01-01" } }])).toBeUndefined();
+  for (const phase of ["Failed", "Succeeded"])
+    expect(unsafeLeaderChecker([upgraded, { ...old, status: { phase } }])).toBeUndefined();
   expect(unsafeLeaderChecker([podOf("kube-ovn:v1.16.1", "10.0.0.1")])).toBeUndefined();
 });
 
