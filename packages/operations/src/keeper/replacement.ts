@@ -19,10 +19,12 @@ export function replacementOf(site: Site, facts: KeeperFacts): Replacement | und
   const situations = situationsOf(site, facts.observation, facts);
   const verdicts = situations.map(({ judged }) => judged.verdict);
   const comparison = compareMasters(obstacles.masters, verdicts);
-  const { stage, needsRepair } = comparison;
+  const { stage, needsRepair, retiredVoters } = comparison;
   if (stage === undefined) return undefined;
   const isRetiredDown = stage === "remove" || stage === "upgrade" || stage === "label";
-  const isOnlyFault = isRetiredDown && !needsRepair && !situations.some(hasOtherCluster);
+  // An ordinary repair removes the voter of a host that the site file lists as retired.
+  const isInSiteFile = site.keeper?.retired?.some((host) => retiredVoters.includes(host.toLowerCase())) === true;
+  const isOnlyFault = isRetiredDown && !needsRepair && !isInSiteFile && !situations.some(hasOtherCluster);
   return { ...comparison, obstacles, situations, isOnlyFault };
 }
 
