@@ -13,6 +13,7 @@ export type ReplacementStage =
   | "restore-quorum"
   | "repair"
   | "relabel"
+  | "grow"
   | "label"
   | "unlabel"
   | "drain"
@@ -31,7 +32,7 @@ export interface MasterComparison {
   readonly waiting: readonly MasterNode[];
   /** The addresses in `NODE_IPS` that are not retired, but are down or missing in some database. */
   readonly faulty: readonly string[];
-  /** An address is faulty, or a database has a critical finding that an absent master does not explain. */
+  /** An address is faulty, or a database has a dead voter or a critical finding that an absent master does not explain. */
   readonly needsRepair: boolean;
   /** The clients that lack an address of `NODE_IPS`. */
   readonly staleClients: readonly DatabaseClient[];
@@ -87,12 +88,19 @@ export function compareMasters(
     .some(
       ({ code, severity, isConfirmed }) => isConfirmed && severity === "critical" && !OF_ABSENT_MASTER.includes(code),
     );
+  // Such a voter is only a warning, but it uses up the fault tolerance that a drain or a rollout needs.
+  const hasOtherDeadVoter = quorums
+    .flatMap(({ voters }) => voters)
+    .some(
+      ({ address, liveness, isGhost }) =>
+        isGhost || (liveness === "silent" && !retired.includes(hostOf(address) ?? "")),
+    );
   const differences = {
     retired,
     retiredVoters: retired.filter((host) => voting.includes(host)),
     waiting: labelled.filter(({ addresses }) => !addresses.some((address) => nodeIps.includes(address))),
     faulty,
-    needsRepair: faulty.length > 0 || isCritical,
+    needsRepair: faulty.length > 0 || hasOtherDeadVoter || isCritical,
     staleClients,
   };
   return { ...differences, stage: stageOf(masters, quorums, differences) };
@@ -114,6 +122,7 @@ function stageOf(
   if (isRunning && retired.length > 1) return "relabel";
   if (needsRepair) return "repair";
   if (retired.length === 0) return "unlabel";
+  if (isRunning && quorums.some(({ configured }) => configured < MASTERS_MIN)) return "grow";
   // The chart lists a node that is not Ready too, and the rollout would then stall.
   if (!hasSuccessors || waiting.some(({ isReady }) => !isReady)) return "label";
   return isRunning ? "drain" : "upgrade";

@@ -45,7 +45,7 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
       );
     case "repair":
       if (faulty.length === 0)
-        return step("A database has a critical finding.", `Repair it first. ${NOT_YET}`, RECOVER);
+        return step("A database has a stale server ID or a critical finding.", `Repair it first. ${NOT_YET}`, RECOVER);
       return step(
         `No working voter runs at ${faulty.join(", ")}.`,
         `If that master is permanently gone, delete its Node or remove its master label. Otherwise, repair it first. ${NOT_YET}`,
@@ -56,6 +56,12 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
         "Replacing several masters at once can lose the quorum.",
         `Give the master label back to running masters until only one master is being replaced. ${NOT_YET}`,
       );
+    case "grow":
+      return step(
+        "With fewer than three voters, stopping this master would lose the quorum.",
+        `Do not drain the node at ${old}. Give it the master label back, and grow the cluster to three masters first.`,
+        LIST_NODES,
+      );
     case "label":
       return step(
         "A successor is missing or not Ready.",
@@ -64,7 +70,7 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
     case "unlabel":
       return step(
         "Upgrading Kube-OVN now would enlarge the cluster.",
-        "To replace a master, remove the master label from the old node first.",
+        "To replace a master, remove the master label from the old node first. Do not restart an ovn-central pod meanwhile: it could move to the new node, where it cannot start.",
         LIST_NODES,
       );
     case "drain":

@@ -1,13 +1,13 @@
 /** The replacement of a Kube-OVN master: what `doctor`, `recover`, `kick` and the keeper make of each stage. */
 import { assess, type KeeperLimits, noticesOf, type Site } from "@ovnha/cluster/core";
 import { comparedMasters, diagnose, type KubeOvnMasters, type RepairObstacles } from "@ovnha/cluster/internal";
-import { AT_MS, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { addressOf, AT_MS, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
 import { countActionsToday } from "../../src/keeper/past-actions.ts";
 import { planKick } from "../../src/planners/kick.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
-import { leaderless, surveyed, wipe } from "../recovery/sample.ts";
+import { leaderless, surveyed, wipe, withFile } from "../recovery/sample.ts";
 import { siteWith } from "../support/planned.ts";
 
 const SITE = siteWith((member, database) => (database === "nb" ? { control: `/run/${member}-nb.ctl` } : {}));
@@ -31,6 +31,14 @@ function mastersOf(labelled: string, nodeIps = "123", more: Partial<KubeOvnMaste
 function voters(size: number, ...down: number[]): SampleCluster {
   const cluster = new SampleCluster(size);
   for (const index of down) cluster.kill(index);
+  return cluster;
+}
+
+/** Returns a cluster that also lists a dead server at this address, which is not a member of the site. */
+function withDeadVoter(size: number, address: string): SampleCluster {
+  const cluster = voters(size + 1, size + 1);
+  cluster.members.pop();
+  for (let index = 1; index <= size; index++) cluster.line(size + 1, () => ({ address }), index);
   return cluster;
 }
 
@@ -78,6 +86,10 @@ test.each([
   ["a NotReady master with a successor", "repair", voters(3, 3), mastersOf("123?4")],
   ["an unlabelled master that runs", "drain", voters(3), mastersOf("124")],
   ["the same while another is down", "repair", voters(3, 2), mastersOf("124")],
+  ["the same with a stale server ID", "repair", withDeadVoter(3, addressOf(2)), mastersOf("124")],
+  ["the same with a dead voter outside NODE_IPS", "repair", withDeadVoter(3, addressOf(4)), mastersOf("124")],
+  ["the same in a cluster of two", "grow", voters(2), mastersOf("145", "12")],
+  ["the same for the only master", "grow", voters(1), mastersOf("456", "1")],
   ["two unlabelled masters, one running", "relabel", voters(3, 3), mastersOf("145")],
   ["no successor", "label", voters(3, 3), mastersOf("12")],
   ["no successor, and a shorter NODE_IPS", "label", voters(3, 3), mastersOf("12", "12")],
@@ -90,6 +102,7 @@ test.each([
   ["the cluster grew first", "remove", voters(4, 3), mastersOf("124", "1234")],
   ["two retired of three", "restore-quorum", leaderless(voters(3, 2, 3), 1), mastersOf("145")],
   ["a removed voter", "upgrade", voters(2), mastersOf("124")],
+  ["the same with a stale server ID left", "repair", withDeadVoter(2, addressOf(2)), mastersOf("124")],
   ["a removed master that registers again", "repair", voters(2), mastersOf("1234")],
   ["the rollout", "await-rollout", voters(2), mastersOf("124", "124", { isRollingOut: true })],
 ])("%s: the stage is %s", (_name, stage, cluster, masters) => {
@@ -97,6 +110,15 @@ test.each([
   expect(comparedMasters({ verdict, kubernetes: { masters } })?.stage).toBe(stage);
   expect(notice?.command[1] === "kick").toBe(stage === "remove");
   expect(keeperDecision(cluster, { masters }).state === "acting").toBe(stage === "remove");
+});
+
+test("a host in keeper.retired is removed without the right remove-retired", () => {
+  const cluster = withDeadVoter(3, addressOf(4));
+  const servers = Object.fromEntries([1, 2, 3, 4].map((index) => [idOf(index), addressOf(index)]));
+  for (const index of [1, 2, 3]) withFile(cluster, index, { servers });
+  const keeper: KeeperLimits = { may: ["remove-ids"], retired: ["10.0.0.4"], evidenceSeconds: 5 };
+  for (const kubernetes of [{}, { masters: mastersOf("123") }])
+    expect(keeperDecision(cluster, kubernetes, keeper)).toMatchObject({ state: "acting", action: "remove-ids" });
 });
 
 describe("a retired master with a successor", () => {
