@@ -14,7 +14,8 @@ export function keeperStatus(installation: Installation, clusters: CheckFacts["c
   if (files instanceof Error) return services.keeper && unknown(files.message);
   const { decision, nowMs, known } = files;
   const keeper = `The keeper on ${host}`;
-  if (decision === undefined) return services.keeper && failing(`${keeper} has not finished a check. Read its log.`);
+  if (decision === undefined || (decision.hasExited === true && services.keeper !== undefined))
+    return services.keeper && failing(`${keeper} has not finished its first check. If that lasts, read its log.`);
   const { state, text, atMs, hasExited } = decision;
   const ageMs = Math.abs(nowMs - atMs);
   const age = formatDuration(ageMs);
