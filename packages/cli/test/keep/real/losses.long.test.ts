@@ -58,7 +58,7 @@ describe.skipIf(realOvs() === "skip")("ovnha keep", { timeout: 400_000 }, () => 
       });
     }
     const doctor = await runWith({ environment: lab.environment }, "doctor", "--site", lab.path);
-    const [, path = ""] = /keeper-set-aside: .* m1:(\S+)\. /.exec(doctor.out) ?? [];
+    const [, path = ""] = /keeper-set-aside: .* m1:(\S+)/.exec(doctor.out) ?? [];
     expect(readFileSync(path, "utf8")).toContain("stray");
   });
 
