@@ -89,6 +89,11 @@ export class KeeperPod {
     await this.#node.run("sh", "-c", `kill -${name} ${this.#pid()}`);
   }
 
+  /** Sends SIGSTOP to the pod's continuous backup. Its container stays Ready. */
+  async freezeBackup(): Promise<void> {
+    await this.#node.run("sh", "-c", `kill -STOP ${pidOf(this.#node, /ovnha\.mjs\0backup\0take\0--follow/)}`);
+  }
+
   #pid(): number {
     const pid = pidOf(this.#node, KEEPER);
     if (pid === undefined) throw new Error(`no keeper runs on ${this.#node.name}`);

@@ -1,8 +1,8 @@
-/** A trial in which all masters are wiped at once, and the chart's keeper restores from the continuous backup. */
+/** Trials in which all masters are wiped, and the chart's keeper restores from the continuous backup. */
 import assert from "node:assert/strict";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { DATABASES, KEYS } from "../lab/server.ts";
-import { cutPowerDuringWrites, mustHaveWrites, timedWrite } from "../lab/timed-writes.ts";
+import { cutPowerDuringWrites, mustHaveWrites, type PowerCut, timedWrite } from "../lab/timed-writes.ts";
 import { AGENTS, agentsOn } from "./agents.ts";
 import { NAMESPACE } from "./api.ts";
 import { mustLackNothing } from "./audit.ts";
@@ -11,6 +11,7 @@ import { KeeperPod } from "./keeper-pod.ts";
 import { fetchPackage, IMAGE } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Oracle } from "./oracle.ts";
+import type { PodServer } from "./server.ts";
 import type { Trial } from "./trial.ts";
 
 const STREAMS = "/var/backups/ovnha/ovn-backups/continuous";
@@ -21,18 +22,14 @@ const VALUES = [
   "backups.continuous=true",
   "keeper.may={start,remove-ids,rejoin,hand-over,contain,rebuild,restore}",
   "keeper.evidenceSeconds=60",
+  "keeper.restoreMaxLostEntries=1000",
 ];
 /** Only the writes of this last period before the power cut may be lost. */
 const LOSS_MS = 1_000;
 
 export const KEEPER_RESTORES: Trial = {
   about: "clients write, all three masters are wiped, and the chart's keeper restores from the continuous backup",
-  async install(lab) {
-    await fetchPackage(lab);
-    await helm(lab, "install", "ovnha", "deploy/chart", ...VALUES.flatMap((value) => ["--set", value]));
-    await new KeeperPod(lab, NODE).says(/^idle/);
-    await firstBackupRemoved(lab);
-  },
+  install,
   async act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);
     await lab.withoutApi(() => mustFollow(lab));
@@ -45,12 +42,52 @@ export const KEEPER_RESTORES: Trial = {
   },
 };
 
-async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: KeeperPod): Promise<void> {
-  // The backup's node loses power too. If the keeper saw a commit in the last unsynced moment, it must refuse to restore.
-  // The cut therefore falls between two of its rounds.
-  await keeper.nextRound();
+export const KEEPER_REBOOTS_FIRST: Trial = {
+  about: "the keeper's master is wiped first, and the others commit more; the keeper restores and reports the loss",
+  install,
+  async act(lab, oracle) {
+    const keeper = new KeeperPod(lab, NODE);
+    const ports = lab.acknowledged();
+    await mustFollow(lab);
+    // In a real outage, a race decides whether the keeper sees commits that its backup lacks. Here it always does.
+    await keeper.freezeBackup();
+    await lab.moreWrites();
+    await keeper.nextRound();
+    await keeper.nextRound();
+    await lab.wipe(NODE);
+    await lab.moreWrites();
+    await Promise.all(lab.nodes.map((each) => each.powerOff()));
+    const cut = { writes: [], atMs: Date.now(), lossMs: 0 };
+    await mustRestore(lab, oracle, keeper, cut, ports).finally(() => lab.note(keeper.log));
+    assert.match((await keeper.says(/^done: .*restore/)).text, /\d+ log entr/, "the keeper does not report the loss");
+  },
+};
+
+async function install(lab: KubernetesLab): Promise<void> {
+  await fetchPackage(lab);
+  await helm(lab, "install", "ovnha", "deploy/chart", ...VALUES.flatMap((value) => ["--set", value]));
+  await new KeeperPod(lab, NODE).says(/^idle/);
+  await firstBackupRemoved(lab);
+}
+
+/** Wipes all masters during writes, and throws unless the keeper heals the site. */
+export async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: KeeperPod): Promise<void> {
   const ports = lab.acknowledged();
-  const cut = await cutPowerDuringWrites(lab.server("master1", "nb"), lab.nodes, LOSS_MS);
+  await mustRestore(lab, oracle, keeper, await cutPowerDuringWrites(northbound(lab), lab.nodes, LOSS_MS), ports);
+}
+
+function northbound(lab: KubernetesLab): PodServer {
+  return lab.servers("nb")[0] ?? assert.fail("all nodes are off");
+}
+
+/** Wipes and boots the masters after a power cut. The keeper must bring back `ports` and the writes before the cut. */
+async function mustRestore(
+  lab: KubernetesLab,
+  oracle: Oracle,
+  keeper: KeeperPod,
+  cut: PowerCut,
+  ports: readonly string[],
+): Promise<void> {
   for (const { name } of lab.nodes) await lab.wipe(name);
   await Promise.all(lab.nodes.map((node) => node.powerOn()));
   lab.note("the power was cut, all masters are wiped, and all have booted");
@@ -59,7 +96,7 @@ async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: Keeper
 
   const result = await keeper.says(/^(done: .*restore|failed|stopped|needs-person)/, cut.atMs);
   assert.equal(result.name, "done", `the keeper has not restored: ${result.text}`);
-  lab.note(await mustHaveWrites(lab.server("master1", "nb"), cut, ports));
+  lab.note(await mustHaveWrites(northbound(lab), cut, ports));
 
   const complaints = await oracle.judge(TIDY_MS);
   assert.deepEqual(complaints, [], complaints.join("; "));
@@ -69,7 +106,7 @@ async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: Keeper
 
 /** Waits until a new write is in the continuous backup of both databases, and returns its name. */
 async function mustFollow(lab: KubernetesLab): Promise<string> {
-  const { name } = await timedWrite(lab.server("master1", "nb"));
+  const { name } = await timedWrite(northbound(lab));
   await lab.until("a write to reach the continuous backup", () => hasWrite(lab.node(NODE).path(STREAMS), name));
   lab.note("the continuous backup follows both databases");
   return name;

@@ -21,8 +21,7 @@ export const OFFSITE: Trial = {
     const s3 = await lab.startBucket();
     const install = [...INSTALL, `--set=offsite=s3://${s3.bucket}/site,backups.continuous=true,retention.days=7`];
     await assert.rejects(helm(lab, ...install), /no Secret ovnha-offsite/);
-    const literals = assignments(s3.env).map((assignment) => `--from-literal=${assignment}`);
-    await lab.kubectl("create", "secret", "generic", "ovnha-offsite", ...literals);
+    await createOffsiteSecret(lab);
     await helm(lab, ...install);
     assert.match(await s3.curl(s3.bucket), /<Key>site\/OVN_Northbound-/, "the first backup was not uploaded");
     await new KeeperPod(lab, NODE).says(/^idle/);
@@ -47,6 +46,12 @@ export const OFFSITE: Trial = {
     lab.note(await mustHaveWrites(lab.server("master1", "nb"), cut, earlier));
   },
 };
+
+/** Gives the chart the keys of the lab's bucket. */
+export async function createOffsiteSecret(lab: KubernetesLab): Promise<void> {
+  const literals = assignments((await lab.startBucket()).env).map((assignment) => `--from-literal=${assignment}`);
+  await lab.kubectl("create", "secret", "generic", "ovnha-offsite", ...literals);
+}
 
 /** Most of a node's /var is in RAM, as on Harvester. */
 async function mustRefuseRam(lab: KubernetesLab): Promise<void> {

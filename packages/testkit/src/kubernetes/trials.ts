@@ -17,8 +17,9 @@ import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
-import { KEEPER_RESTORES } from "./keeper-restores.ts";
+import { KEEPER_REBOOTS_FIRST, KEEPER_RESTORES } from "./keeper-restores.ts";
 import { OFFSITE } from "./offsite.ts";
+import { NEW_FIRST_MASTER, REPLACE_MASTERS } from "./replace-masters.ts";
 import { RESCUE } from "./rescue.ts";
 import { RIGHTS } from "./rights.ts";
 import { RUNBOOK } from "./runbook.ts";
@@ -160,6 +161,9 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...CHART,
   "keeper-rescues": RESCUE,
   "keeper-restores": KEEPER_RESTORES,
+  "keeper-reboots-first": KEEPER_REBOOTS_FIRST,
+  "replace-masters": REPLACE_MASTERS,
+  "new-first-master": NEW_FIRST_MASTER,
   offsite: OFFSITE,
   runbook: RUNBOOK,
   ...LEADER_CHECKER,
