@@ -20,7 +20,7 @@ make_disk() {
 make_disks() {
   mount --mkdir -t tmpfs -o mode=755 tmpfs var
   make_disk disk 512M etc/origin var/lib/ovn
-  make_disk backup-disk 8G var/backups var/lib/ovnha{,-state}
+  make_disk backup-disk 8G var/backups var/lib/ovnha{,-state} var/lib/kubelet/pods
 }
 
 # Nodes have the numbers 0 to 9, and operators those from 100.
