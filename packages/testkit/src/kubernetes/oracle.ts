@@ -59,9 +59,9 @@ export class Oracle {
     this.#agents = this.#runningAgents();
   }
 
-  /** Call it after masters were replaced. It accepts the present nodes, workloads and agents, but no lost data or leftover pod. */
+  /** Call it after masters were replaced. It accepts the present nodes, workloads and agents, but no lost data, stray pod or Job. */
   async acceptUpgrade(): Promise<void> {
-    this.#shape = (await shapeOf(this.#lab)).filter((fact) => !fact.startsWith("pod "));
+    this.#shape = (await shapeOf(this.#lab)).filter((fact) => !/^(pod|jobs) /.test(fact));
     this.#agents = this.#runningAgents();
   }
 
