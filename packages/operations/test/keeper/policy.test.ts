@@ -154,6 +154,17 @@ describe("it leaves to a person", () => {
   test.each<[string, Fault, Case, RegExp]>([
     ["a rebuild", (one) => leaderless(wipe(one, 1, 2), 3), {}, /only by rebuilding/],
     ["a rejoin while a member is hidden", (one) => hide(wipe(one, 5), 2), { size: 5 }, /cannot read .* node2/],
+    [
+      "a start while an unreadable host refuses connections",
+      (one) => {
+        hide(one.kill(5).kill(2), 2);
+        Object.assign(one.at(2), {
+          server: { ...noAnswer, error: { code: "UNREACHABLE", connectError: "ECONNREFUSED", message: "" } },
+        });
+      },
+      { size: 5 },
+      /node2, although the host is running/,
+    ],
     ["a silent host that is not retired", down, { wanted: 2 }, new RegExp(addressOf(3))],
     [
       "a retired host that still runs",

@@ -34,6 +34,10 @@ export const liveMembersVisible: Precondition<unknown> = {
 
 function isAlive({ servers, timerMs }: Decision, server: Server): boolean {
   if (server.view.hasAnswered || server.disk !== undefined) return true;
+  // A host that refuses connections is up, and ovn-northd may run there. In a pod, it would have ended with the servers.
+  const { server: answer } = server.view.seen;
+  if (server.member.tools.kind !== "pod" && answer?.ok === false && answer.error.connectError === "ECONNREFUSED")
+    return true;
   return servers
     .flatMap(({ view }) => view.status?.servers ?? [])
     .filter(({ address }) => isSameAddress(address, server.address))

@@ -128,6 +128,23 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       await keeper.says(/^idle/);
     },
   ),
+  "keeper-dead-host-split": keeperTrial(
+    "m3 is dead, and m1 bootstraps an empty cluster; the keeper stops it, and lets m1 join only when m3 is back",
+    SHORT_EVIDENCE_S,
+    async (lab) => {
+      await lab.member("m3").powerOff();
+      await lab.member("m1").wipe();
+      await lab.member("m1").boot();
+    },
+    async (lab, keeper) => {
+      await keeper.says(/done: .*stop the newly bootstrapped/);
+      await keeper.says(/needs-person: .*m3/);
+      await lab.member("m3").boot();
+      await keeper.says(/done: .*replace m1/);
+      await keeper.says(/^idle/);
+      neverRebuilt(keeper);
+    },
+  ),
   "keeper-killed": keeperTrial(
     "the keeper's machine dies when it has moved the old files, and a second keeper finishes its rebuild; no database copies remain",
     SHORT_EVIDENCE_S,
