@@ -131,7 +131,7 @@ class SimulatedKeeper {
     let calm: { readonly shape: string; readonly untilMs: number } | undefined;
     for (let observation = first; ; observation = yield* nextRound()) {
       const site = siteAt(observation.endedMs);
-      const shape = JSON.stringify([site.members.length, site.keeper, shapeOf(observation)]);
+      const shape = JSON.stringify([site.members.length, site.keeper, site.platform, shapeOf(observation)]);
       if (shape === calm?.shape && observation.endedMs < calm.untilMs) continue;
       const before = followed(history, observation, hosts);
       history = track(before, observation).history;
@@ -147,7 +147,8 @@ class SimulatedKeeper {
         evidence,
       );
       evidence = next.evidence;
-      const isCalm = !evidence.seen.has(DANGER) && ["idle", "needs-person", "stopped"].includes(next.decision.state);
+      const isSplit = [...evidence.seen.keys()].some((need) => need === DANGER || need.startsWith("contain "));
+      const isCalm = !isSplit && ["idle", "needs-person", "stopped"].includes(next.decision.state);
       calm = isCalm ? { shape, untilMs: observation.endedMs + CALM_MS } : undefined;
       if (next.decision.state !== "acting") continue;
       if (ACTIONS[next.decision.action].changesOwnCluster) evidence = undefined;
@@ -178,7 +179,8 @@ class SimulatedKeeper {
       return entry;
     };
     const onStep = ({ id }: Step): number => {
-      if (id === "move") witness.judgeRebuild(plan);
+      if (id === "move")
+        witness.judgeRebuild(plan, action === "restore" ? (site.keeper?.restoreMaxLostEntries ?? 0) : 0);
       return this.#membersBeforeKill();
     };
     this.#plans++;
@@ -196,6 +198,7 @@ class SimulatedKeeper {
     if (outcome === "done" && action === "rebuild") witness.deeds.add("rebuilt");
     if (outcome === "done" && action === "restore") witness.deeds.add("restored");
     if (outcome === "done" && action === "contain") witness.deeds.add("contained");
+    if (outcome === "done" && action === "remove-retired") witness.deeds.add("removed retired");
   }
 
   #membersBeforeKill(): number {

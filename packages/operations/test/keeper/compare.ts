@@ -46,6 +46,7 @@ const MEASURES = {
   containedWrites: ({ deeds, writes }) => deeds.has("contained") && writes.some(({ cluster }) => cluster === "second"),
   rebuilt: ({ deeds }) => deeds.has("rebuilt"),
   restored: ({ deeds }) => deeds.has("restored"),
+  removedRetired: ({ deeds }) => deeds.has("removed retired"),
   interrupted: ({ deeds }) => deeds.has("interrupted"),
   interruptedRebuild: ({ deeds }) => deeds.has("interrupted rebuild"),
   finishedRebuild: ({ deeds, isWhole }) => deeds.has("interrupted rebuild") && isWhole,
@@ -78,9 +79,10 @@ export function compare<Name extends string>(
  * - 513, 5539, 5846, 6632, 8149: further faults interrupt a rebuild.
  * - 2693, 3992, 7572, 8116, 9766, 100558: the client moves to a second new cluster, which is wiped later.
  * - 5426, 5915: a wiped member rejoins under its old server ID.
+ * - 200254, 200270: after a voter was removed, every member with the data is wiped, and the keeper may not restore.
  */
 export const EXPLAINED: readonly number[] = [
-  513, 2693, 3992, 5426, 5539, 5846, 5915, 6632, 7572, 8116, 8149, 9766, 100_558,
+  513, 2693, 3992, 5426, 5539, 5846, 5915, 6632, 7572, 8116, 8149, 9766, 100_558, 200_254, 200_270,
 ];
 
 export function harmedIn({ destroyed, destroyedByOperator, lostWrites, lostMember, wrongRebuild }: Tally): number[] {

@@ -43,7 +43,8 @@ export class Execution {
     this.#around = around;
     this.#state = initialState(plan);
     this.#seen = seen;
-    this.#reached = reachableIn(seen);
+    // The member list may have changed since the plan was made.
+    this.#reached = reachableIn(seen).filter((name) => around.site.members.some((member) => member.name === name));
   }
 
   get seen(): Observation {

@@ -22,7 +22,7 @@ export interface Fate {
   readonly writes: readonly Write[];
   /** See `Witness`. */
   readonly sharedWrites: number;
-  /** Members that lost their file or their place in the list, although the schedule neither wipes nor removes them. */
+  /** Members that lost their file or their place in the list, although the schedule does not wipe, remove or retire them. */
   readonly lostMembers: readonly string[];
   /** The members that the schedule has removed. An operator's command does that only while there is a quorum. */
   readonly dismissed: readonly string[];
@@ -79,7 +79,7 @@ export function play(schedule: Schedule, contender: Contender): Fate {
     isDestroyed: !hasMajority,
     writes: writesOf(hosts, cid, seconds),
     sharedWrites: witness.sharedWrites ?? 0,
-    lostMembers: gone.filter((name) => !meant.includes(name)),
+    lostMembers: gone.filter((name) => !meant.includes(name) && !schedule.retired.includes(name)),
     dismissed: gone.filter((name) => meant.includes(name)),
     secondsWithoutLeader,
     isWhole: isWhole(),

@@ -1,6 +1,6 @@
 /** `npm run proof:keeper [-- SCHEDULES]`: prints the tables of docs/verification.md. Fails if the keeper does new harm, or its rivals do none. */
 import { CONTENDERS, compare, EXPLAINED, harmedIn, seedsFrom, type Tally } from "./compare.ts";
-import { FIRST_WITH_BACKUP } from "./schedules.ts";
+import { FIRST_WITH_BACKUP, FIRST_WITH_REPLACEMENT } from "./schedules.ts";
 
 const wanted = Number(process.argv[2] ?? 10_000);
 if (!Number.isInteger(wanted) || wanted < 1) throw new Error("give the number of schedules, such as 1000");
@@ -26,6 +26,7 @@ const DEEDS: Readonly<Record<Exclude<keyof Tally, keyof typeof DIFFERENCES>, str
   containedWrites: "… to which clients have written",
   rebuilt: "rebuilds the cluster",
   restored: "restores the continuous backup",
+  removedRetired: "removes the voter of a retired master",
   interrupted: "ends in the middle of a plan",
   interruptedRebuild: "… of a rebuild or a restore",
   finishedRebuild: "… and the cluster is whole at the end",
@@ -44,6 +45,8 @@ for (let count = 1; count <= wanted; count++) {
 const countWithBackup = Math.ceil(wanted / 10);
 console.error(`${countWithBackup} schedules with a continuous backup follow`);
 const withBackup = compare(seedsFrom(FIRST_WITH_BACKUP, countWithBackup), { keeper: CONTENDERS.keeper }).keeper;
+console.error(`${countWithBackup} schedules with replaced masters follow`);
+const replaced = compare(seedsFrom(FIRST_WITH_REPLACEMENT, countWithBackup), { keeper: CONTENDERS.keeper }).keeper;
 
 const number = (value: number): string => value.toLocaleString("en");
 
@@ -55,20 +58,22 @@ function printRows(titles: Partial<Record<keyof Tally, string>>, columns: readon
 
 const { keeper } = tally;
 const [all, first] = [number(wanted), number(Math.min(wanted, RIVALS_MAX))];
-const backupColumn = `with a continuous backup, of ${number(countWithBackup)}`;
+const moreColumns = `with a continuous backup, of ${number(countWithBackup)} | with replaced masters, of ${number(countWithBackup)}`;
 console.log(
-  `| schedules in which | \`ovnha keep\`, of ${all} | ${backupColumn} | checker that deletes, of ${first} | checker that stops, of ${first} |`,
+  `| schedules in which | \`ovnha keep\`, of ${all} | ${moreColumns} | checker that deletes, of ${first} | checker that stops, of ${first} |`,
 );
-printRows(DIFFERENCES, [keeper, withBackup, tally.count, tally.leader]);
-console.log(`\n| schedules in which the keeper | of ${all} | ${backupColumn} |`);
-const both = [keeper, withBackup];
-printRows(DEEDS, both);
-const harmed = both.flatMap(harmedIn).filter((seed) => !EXPLAINED.includes(seed));
+printRows(DIFFERENCES, [keeper, withBackup, replaced, tally.count, tally.leader]);
+console.log(`\n| schedules in which the keeper | of ${all} | ${moreColumns} |`);
+const families = [keeper, withBackup, replaced];
+printRows(DEEDS, families);
+const harmed = families.flatMap(harmedIn).filter((seed) => !EXPLAINED.includes(seed));
 console.log(
   `\nThe keeper did harm that docs/verification.md does not explain in the schedules: ${harmed.join(", ") || "none"}`,
 );
-console.log(`It prolonged an outage in: ${both.flatMap((one) => one.longerOutage).join(", ") || "none"}`);
+console.log(`It prolonged an outage in: ${families.flatMap((one) => one.longerOutage).join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;
-const hasUsedRights = keeper.contained.length > 0 && keeper.rebuilt.length > 0 && withBackup.restored.length > 0;
-const wrong = both.flatMap((one) => one.wrongRebuild);
+const hasUsedRights = [keeper.contained, keeper.rebuilt, withBackup.restored, replaced.removedRetired].every(
+  (seeds) => seeds.length > 0,
+);
+const wrong = families.flatMap((one) => one.wrongRebuild);
 process.exitCode = harmed.length + wrong.length === 0 && isSensitive && hasUsedRights ? 0 : 1;

@@ -31,6 +31,7 @@ test.each([
   ["the survivors return with old disks that do not list such a member", 5694],
   ["the continuous backup has died before all members are wiped", 100_011],
   ["the continuous backup lags", 100_104],
+  ["a member is still booting when another bootstraps a cluster", 100_079],
 ])("the keeper does no harm if %s", (_about, seed) => {
   expect(harmedIn(compare([seed], { keeper }).keeper)).toEqual([]);
 });
@@ -54,6 +55,22 @@ test.each([
     return { ...facts, observed, history: known && { version: 1, databases: { [NB]: { ...known, committed } } } };
   });
   expect(compare([seed], { planted }).planted.wrongRebuild).toEqual([seed]);
+});
+
+test("the keeper removes three retired masters and then restores their successors, but waits for one that is only NotReady", () => {
+  const tally = compare([200_418, 200_020], { keeper }).keeper;
+  expect(harmedIn(tally)).toEqual([]);
+  expect(tally).toMatchObject({ removedRetired: [200_418], restored: [200_418] });
+});
+
+test("a keeper that trusts a shorter member list restores over a master that returns with newer data", () => {
+  const planted = misled((facts) => {
+    const clusters = Object.entries(facts.observed ?? {}).map(([id, seen]) => [id, { ...seen, addresses: [] }]);
+    return { ...facts, observed: Object.fromEntries(clusters) };
+  });
+  const tally = compare([200_049], { keeper, planted });
+  expect(tally.planted.wrongRebuild).toEqual([200_049]);
+  expect(harmedIn(tally.keeper)).toEqual([]);
 });
 
 test("a keeper that takes every folder for mounted rebuilds a cluster that would have come back", () => {

@@ -1,16 +1,21 @@
 /** Random schedules: faults that overlap, an operator who acts without looking, and a site file that may be out of date. */
 import { parseSite } from "@ovnha/cluster";
 import { majorityOf, type Site } from "@ovnha/cluster/core";
-import { drawsOf, readScenario, type Scenario } from "@ovnha/simulator/core";
+import { KEEPER_RIGHTS } from "@ovnha/cluster/internal";
+import { readScenario, type Scenario } from "@ovnha/simulator/core";
 import { DAY_MS } from "../../src/keeper/attempts.ts";
 import type { AgentOptions, Kill } from "./agent.ts";
 import type { BackupFaults } from "./continuous.ts";
+import { REPLACEMENTS } from "./replacements.ts";
+import { type Mount, type NodeChange, Story } from "./story.ts";
 
 export interface Schedule extends AgentOptions {
   readonly seed: number;
   readonly scenario: Scenario;
   /** The members at the beginning. */
   readonly members: readonly string[];
+  /** The masters whose Node is deleted or unlabelled at some time. The keeper may remove their voters. */
+  readonly retired: readonly string[];
   readonly mounts: readonly Mount[];
   /** The names of its episodes. */
   readonly episodes: readonly string[];
@@ -20,59 +25,14 @@ export interface Schedule extends AgentOptions {
 
 /** From this seed on, the site has a continuous backup, the keeper may restore it, and every schedule has an outage. */
 export const FIRST_WITH_BACKUP = 100_001;
-
-type Mount = { readonly atMs: number; readonly member: string; readonly isMounted: boolean };
+/** From this seed on, the site also runs Kube-OVN, whose masters are replaced or return. Half of the schedules end with an outage. */
+export const FIRST_WITH_REPLACEMENT = 200_001;
 
 /** Faults begin until then, and have ended at `CALM`. Then an operator starts every server that has a file. In seconds. */
-const [LAST_FAULT, CALM, END] = [110, 280, 310];
+const [LAST_FAULT, CALM] = [110, 280];
+/** How long a run continues after that, in seconds. */
+const AFTER_CALM = 30;
 const RELEASES = ["2.17.12", "3.1.0", "3.3.9", "3.7.1"];
-
-class Story {
-  readonly draw: (range: number) => number;
-  readonly steps: Record<string, unknown>[] = [];
-  /** The hosts that faults can hit. */
-  readonly hosts: string[];
-  readonly edits: { readonly at: number; readonly add?: string; readonly retire?: string }[] = [];
-  readonly mounts: Mount[] = [];
-  readonly silences: { readonly member: string; readonly from: number; readonly to: number }[] = [];
-  #count: number;
-  #addedAt = 0;
-
-  constructor(seed: number) {
-    this.draw = drawsOf(seed);
-    this.#count = this.draw(5) === 0 ? 5 : 3;
-    this.hosts = Array.from({ length: this.#count }, (_, index) => `m${index + 1}`);
-  }
-
-  at(seconds: number, step: Record<string, unknown>): void {
-    this.steps.push({ at: `${Math.round(seconds * 1_000)}ms`, ...step });
-  }
-
-  /** From 3 s to 2 minutes, so that some faults end before the keeper acts, some while it does, and some after it. */
-  span(): number {
-    return 3 + this.draw(117_000) / 1_000;
-  }
-
-  pick<T>(choices: readonly T[]): T {
-    return choices[this.draw(choices.length)]!;
-  }
-
-  /** The host boots without its disk, and its start script finds an empty folder. */
-  bootUnmounted(member: string, seconds: number, start: object): void {
-    this.mounts.push({ atMs: seconds * 1_000 - 1, member, isMounted: false });
-    this.at(seconds, { start: member, ...start });
-    this.mounts.push({ atMs: (seconds + this.span()) * 1_000, member, isMounted: true });
-  }
-
-  /** Adds a host, which joins through its start script or has no file. Hosts are numbered in the order of their arrival. */
-  addHost(seconds: number, isBare: boolean): [name: string, seconds: number] {
-    const name = `m${++this.#count}`;
-    this.#addedAt = Math.max(seconds, this.#addedAt + 1);
-    this.at(this.#addedAt, { join: name });
-    if (isBare) this.at(this.#addedAt, { wipe: name });
-    return [name, this.#addedAt];
-  }
-}
 
 type Episode = (story: Story, at: number, member: string) => void;
 
@@ -200,12 +160,12 @@ function killOf({ draw }: Story): Kill | undefined {
   return kind === 1 ? { ...after, step: 1 + draw(5), members: draw(4) } : undefined;
 }
 
-export function scheduleOf(seed: number): Schedule {
-  const story = new Story(seed);
-  const { draw, hosts, edits, mounts, silences } = story;
-  const members = [...hosts];
+/** The names of the episodes, when the outage begins, and when all faults have ended, in seconds. */
+type Plot = { readonly episodes: string[]; readonly outageAt: number | undefined; readonly calmAt: number };
+
+function addFaults(story: Story, hasBackup: boolean): Plot {
+  const { draw, hosts } = story;
   const times = Array.from({ length: 2 + draw(3) }, () => 12 + draw(LAST_FAULT * 1_000) / 1_000).sort((a, b) => a - b);
-  const hasBackup = seed >= FIRST_WITH_BACKUP;
   // Half of the schedules without a backup have an outage.
   const outageAt = times[draw(hasBackup ? times.length : 2 * times.length)];
   const outages = hasBackup && draw(4) > 0 ? TOTAL_OUTAGES : OUTAGES;
@@ -214,35 +174,86 @@ export function scheduleOf(seed: number): Schedule {
     if (hosts.length > 0) episode(story, at, story.pick(hosts));
     return name;
   });
-  story.at(CALM, { heal: "all" });
-  for (const member of hosts) story.at(CALM, { start: member, boot: "same-disk" });
+  return { episodes, outageAt, calmAt: CALM };
+}
+
+/** One of these coincides with a third of the replacements. */
+const DISTURBANCES = ["partition", "freeze", "unreachable host", "slow disk"];
+
+function addReplacement(story: Story): Plot {
+  const [name, replacement] = story.pick(Object.entries(REPLACEMENTS));
+  const episodes = [name];
+  if (story.draw(3) === 0) {
+    const disturbance = story.pick(DISTURBANCES);
+    EPISODES[disturbance]?.(story, 12 + story.draw(50), story.pick(story.hosts));
+    episodes.push(disturbance);
+  }
+  const outageAt = replacement(story, 12 + story.draw(20)) + story.span() / 2;
+  if (story.draw(2) === 0) {
+    const [kind, episode] = story.pick(Object.entries(story.pick([TOTAL_OUTAGES, OUTAGES])));
+    episode(story, outageAt, "");
+    episodes.push(kind);
+  }
+  return { episodes, outageAt, calmAt: Math.ceil(outageAt) + CALM - LAST_FAULT };
+}
+
+export function scheduleOf(seed: number): Schedule {
+  const story = new Story(seed);
+  const { draw, hosts, edits, mounts, silences, nodes } = story;
+  const members = [...hosts];
+  const [hasBackup, isKubeOvn] = [seed >= FIRST_WITH_BACKUP, seed >= FIRST_WITH_REPLACEMENT];
+  const { episodes, outageAt, calmAt } = isKubeOvn ? addReplacement(story) : addFaults(story, hasBackup);
+  story.at(calmAt, { heal: "all" });
+  for (const member of hosts) story.at(calmAt, { start: member, boot: "same-disk" });
   const scenario = readScenario({
     version: 1,
     name: `schedule-${seed}`,
     cluster: { members: members.length, profile: RELEASES[draw(RELEASES.length)] },
     clients: [{ kind: "writer", rate: "1/s" }],
     schedule: story.steps.sort((a, b) => Number.parseInt(String(a["at"]), 10) - Number.parseInt(String(b["at"]), 10)),
-    run: { for: `${END}s` },
+    run: { for: `${calmAt + AFTER_CALM}s` },
   });
   const siteAt = (nowMs: number): Site => {
     const made = edits.filter(({ at }) => at * 1_000 <= nowMs);
     const retired = made.flatMap(({ retire }) => retire ?? []);
-    const wanted = [...members, ...made.flatMap(({ add }) => add ?? [])].filter((name) => !retired.includes(name));
-    return siteOf(wanted, retired, hasBackup);
+    const gone = [...retired, ...made.flatMap(({ drop }) => drop ?? [])];
+    const wanted = [...members, ...made.flatMap(({ add }) => add ?? [])].filter((name) => !gone.includes(name));
+    const site = siteOf(wanted, retired, hasBackup);
+    const changes = nodes.filter(({ at }) => at * 1_000 <= nowMs);
+    return isKubeOvn ? onKubeOvn(site, members, changes) : site;
   };
   return {
     seed,
     scenario,
     members,
+    retired: nodes.filter(({ is }) => is === "retired").map(({ name }) => name),
     mounts,
     episodes,
     siteAt,
     unreachableAt: (nowMs) =>
       silences.filter(({ from, to }) => from * 1_000 <= nowMs && nowMs < to * 1_000).map(({ member }) => member),
     past: { rows: story.pick([0, 900, 900, 900]), ageMs: story.pick([DAY_MS, 100 * DAY_MS]) },
-    on: draw(3) === 0 ? members[draw(members.length)] : undefined,
+    // Kubernetes moves the keeper away from a retired master. A kill after which it forgets its state stands for that.
+    on: !isKubeOvn && draw(3) === 0 ? members[draw(members.length)] : undefined,
     kill: killOf(story),
     backup: hasBackup ? backupOf(story, outageAt ?? 0) : undefined,
+  };
+}
+
+/** Adds what Kubernetes shows of the nodes, and the keeper's settings from the installation guide. */
+function onKubeOvn(site: Site, first: readonly string[], changes: readonly NodeChange[]): Site {
+  const states = new Map<string, NodeChange["is"]>(first.map((name) => [name, "ready"]));
+  for (const { name, is } of changes) states.set(name, is);
+  const labelled = [...states]
+    .filter(([, is]) => is !== "retired")
+    .map(([name, is]) => ({ name, addresses: [addressOf(name)], isReady: is === "ready" }));
+  const names = site.members.map(({ name }) => name);
+  const unlabelled = names.filter((name) => states.get(name) === "retired");
+  const masters = { nodeIps: names.map(addressOf), labelled, clients: [] };
+  return {
+    ...site,
+    keeper: { ...site.keeper, may: KEEPER_RIGHTS, restoreMaxLostEntries: 1_000 },
+    platform: { held: [], isFrozen: false, unlabelled, scaleUp: [], scaleUpController: [], masters },
   };
 }
 

@@ -4,7 +4,14 @@ import type { Plan } from "../../src/plan/plan.ts";
 import { clusterOf, endOf, type Hosts, type Image, type World } from "./hosts.ts";
 
 /** `wrong rebuild`: see `judgeRebuild`. `interrupted`: the keeper has ended while it carried out a plan. */
-export type Deed = "contained" | "rebuilt" | "restored" | "wrong rebuild" | "interrupted" | "interrupted rebuild";
+export type Deed =
+  | "contained"
+  | "rebuilt"
+  | "restored"
+  | "removed retired"
+  | "wrong rebuild"
+  | "interrupted"
+  | "interrupted rebuild";
 type Write = World["clients"]["acknowledged"][number];
 
 export const numberOf = ({ eid }: Write): number => Number.parseInt(eid.slice(-8), 16);
@@ -55,22 +62,24 @@ export class Witness {
 
   /**
    * Called before the old files are moved. A rebuild is wrong if a cluster of the site still has a majority of its files, or if
-   * it drops an acknowledged write that any disk has, or that a leader has shown the keeper.
+   * it drops an acknowledged write that any disk has, or more than `lostMax` writes that a leader has shown the keeper.
    */
-  judgeRebuild({ steps }: Plan): void {
+  judgeRebuild({ steps }: Plan, lostMax: number): void {
     const { hosts } = this;
     const [cid = ""] = steps
       .flatMap((step) => step.do)
       .flatMap((one) => (one.kind === "create-cluster" ? one.cid : []));
     const carried = new Set(hosts.generations.get(cid));
     const stored = new Set(hosts.allFiles().flatMap((image) => hosts.writesIn(image)));
-    const isDropped = (write: Write): boolean =>
-      hosts.generations.has(write.cid) &&
-      !carried.has(numberOf(write)) &&
-      (stored.has(numberOf(write)) || this.#shown.has(numberOf(write)));
+    const dropped = hosts.world.clients.acknowledged
+      .filter((write) => hosts.generations.has(write.cid))
+      .map(numberOf)
+      .filter((write) => !carried.has(write));
+    const dropsTooMuch =
+      dropped.some((write) => stored.has(write)) || dropped.filter((write) => this.#shown.has(write)).length > lostMax;
     const files = hosts.ownFiles();
     const couldReturn = [...hosts.generations.keys()].some((id) => membersOf(files, id).hasMajority);
-    if (couldReturn || hosts.world.clients.acknowledged.some(isDropped)) this.deeds.add("wrong rebuild");
+    if (couldReturn || dropsTooMuch) this.deeds.add("wrong rebuild");
   }
 }
 
