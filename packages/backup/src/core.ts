@@ -10,5 +10,5 @@ export { parseMark } from "./store/mark.ts";
 export { backupOfCompanion, manifestName, siteName, verifiedName } from "./store/names.ts";
 export type { RotationPolicy } from "./catalogue/rotation.ts";
 export { previousOf } from "./catalogue/baseline.ts";
-export { lossesSince } from "./verify/loss.ts";
+export { lossesSince } from "./catalogue/loss.ts";
 export { VERSION } from "./version.ts";

@@ -142,16 +142,17 @@ test.each(["an empty directory", "a second uploader", "a bootstrapped cluster"])
 });
 
 test.each([
-  ["expires those of its own cluster", uuid(1), 2],
-  ["leaves those of another cluster", uuid(2), 6],
-])("a new directory that adopts backups %s", async (_what, clusterId, remaining) => {
+  ["expires those of its own cluster", uuid(1), 1, 2],
+  ["leaves those from before a loss of rows", uuid(1), 0, 5],
+  ["leaves those of another cluster", uuid(2), 1, 6],
+])("a new directory that adopts backups %s", async (_what, clusterId, rows, remaining) => {
   await upload();
   site.startFile();
   await site.run(1);
   site = Object.assign(new SimulatedSite(bucket, { expired: (all) => all }), { nowMs: site.nowMs, clusterId });
   // The new directory must get ahead of the former one's log index.
   for (const _each of paths) await removeBackup(site.addBackup());
-  site.addBackup();
+  site.addBackup(10, rows);
   await upload();
   await adoptBackups(bucket, { from: site.backups });
   await keepLast();

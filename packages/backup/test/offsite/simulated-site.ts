@@ -90,7 +90,7 @@ export class SimulatedSite {
   }
 
   /** Adds a verified periodic backup an hour later, and returns its path. */
-  addBackup(bytes: number = 10): string {
+  addBackup(bytes: number = 10, rows: number = 1): string {
     this.nowMs += 3_600_000;
     const createdAt = new Date(this.nowMs).toISOString();
     const path = join(this.backups, backupName(DATABASE, new Date(this.nowMs), false));
@@ -104,7 +104,7 @@ export class SimulatedSite {
       database: DATABASE,
       schema: { version: SCHEMA.version },
       cluster: { cid: this.clusterId, index: this.#index },
-      rows: { Row: 1 },
+      rows: { Row: rows },
       file: { name: basename(path), compression: "none", bytes: text.length, sha256, contentBytes: text.length },
       source: { kind: "server", place: "simulation", model: "clustered", warnings: [] },
       tool: { name: "ovnha", version: "0", engine: "native" },

@@ -3,6 +3,8 @@ import { posix } from "node:path";
 import { listBackups } from "../../catalogue/edge/list.ts";
 import { isContinuous } from "../../catalogue/entry.ts";
 import { withPredecessors } from "../../catalogue/identity.ts";
+import type { Manifest } from "../../store/manifest.ts";
+import { lossesSince } from "../../catalogue/loss.ts";
 import type { Bucket } from "../bucket.ts";
 import { Ledger } from "./ledger.ts";
 import { listBucket } from "./list.ts";
@@ -16,11 +18,18 @@ import type { BucketUploadOptions } from "./upload.ts";
 export async function adoptBackups(bucket: Bucket, { from, signal }: BucketUploadOptions): Promise<void> {
   const verified = (await listBackups(from)).backups.filter((backup) => backup.verified !== undefined);
   const localIds = new Set(verified.flatMap(({ manifest }) => manifest.cluster?.cid ?? []));
-  const { entries } = await listBucket(bucket, { signal });
+  const { entries, backups } = await listBucket(bucket, { signal });
+  // The former directory would not have verified a backup after a large loss of rows, and so would have kept the earlier ones.
+  const hasLostRows = (earlier: Manifest): boolean => {
+    const latest = verified.find(({ manifest }) => manifest.database === earlier.database);
+    return latest !== undefined && lossesSince(earlier, latest.manifest).length > 0;
+  };
+  const sparedSets = new Set(backups.flatMap(({ manifest }) => (hasLostRows(manifest) ? manifest.set.id : [])));
   for (const database of new Set(entries.map((entry) => entry.database))) {
     const stored = entries.filter((entry) => entry.database === database);
     const ownIds = withPredecessors(localIds, stored);
     for (const entry of stored.filter(({ clusterId }) => ownIds.has(clusterId))) {
+      if (entry.manifest !== undefined && sparedSets.has(entry.manifest.set.id)) continue;
       const ledger = new Ledger(from, bucket.address, isContinuous(entry) ? database : undefined);
       await ledger.addReceipt(posix.basename(entry.path));
     }

@@ -19,7 +19,7 @@ import { readContinuousEntry, readStreamState } from "../../catalogue/edge/strea
 import type { Manifest } from "../../store/manifest.ts";
 import { MANIFEST_SUFFIX, manifestName, streamStateName, uncompressedName, verifiedName } from "../../store/names.ts";
 import { type DamagedMark, formatMark, type VerifiedMark } from "../../store/mark.ts";
-import { findLosses } from "../loss.ts";
+import { findLosses } from "../../catalogue/loss.ts";
 import { type Problem, Problems } from "../problem.ts";
 import { runPaced } from "./pace.ts";
 import { verifiedManifests } from "../../catalogue/edge/verified.ts";

@@ -3,7 +3,7 @@
  * database after all disks were wiped, or from a file that lost most of its records.
  */
 import { isLearnedTable } from "@ovnha/cluster/core";
-import { type Described, hasCluster, previousOf } from "../catalogue/baseline.ts";
+import { type Described, hasCluster, previousOf } from "./baseline.ts";
 import { rowCount } from "../counts.ts";
 import type { Manifest } from "../store/manifest.ts";
 
