@@ -12,7 +12,10 @@ export type BackupReach = {
   readonly continuousFromMs: number | undefined;
 };
 
-/** Returns the intact backups of these clusters and their predecessors, among those of one database. A date in the future proves nothing. */
+/**
+ * Returns the verified backups of these clusters and their predecessors, among those of one database. Their dates must be those of
+ * their data, which excludes a date in the future, a stale server, and a member's file.
+ */
 export function usableFor(
   clusterIds: readonly (string | undefined)[],
   entries: readonly CatalogueEntry[],
@@ -21,7 +24,7 @@ export function usableFor(
   const own = withPredecessors(new Set(clusterIds), entries);
   return withoutRolledBack(entries)
     .filter(({ clusterId, endMs }) => own.has(clusterId) && endMs <= nowMs + WRITERS_SLACK_MS)
-    .filter(({ trust }) => trust !== "damaged" && trust !== "doubtful");
+    .filter(({ kind, trust }) => trust === "verified" && kind !== "emergency");
 }
 
 /** Returns the times that the backups of one database reach, or undefined if there are none. */

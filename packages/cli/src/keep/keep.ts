@@ -18,6 +18,8 @@ import { ProtectionWatch } from "./protection.ts";
 
 type Flags = KubernetesFlags & { readonly site?: string; readonly interval: number; readonly json?: boolean };
 
+const INVALID_FILE = "its site file cannot be used, so it makes no repairs";
+
 const HELP = `
 By default the keeper only proposes repairs. Allow them in the site file:
   keeper: { may: [start, remove-ids, rejoin, hand-over, contain, rebuild] }
@@ -55,12 +57,14 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
     if (problem.source === "kubernetes") log.event({ event: "warning", text: problem.text }, site);
   });
   let isIdle = true;
+  let fileProblem: string | undefined;
+  let podRejection: string | undefined;
   let saved = await memory.lastDecision();
   const protection = new ProtectionWatch(saved?.lostProtection ?? [], performance.now());
   const save = async (decision: NonNullable<typeof saved>): Promise<void> => {
     const setAside = await keeper.setAsideWrites();
     log.setAside(setAside);
-    saved = { ...decision, setAside, lostProtection: protection.lost };
+    saved = { ...decision, setAside, podRejection, lostProtection: protection.lost };
     await memory
       .recordDecision(saved)
       .catch((error: Error) =>
@@ -85,7 +89,10 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
       const { state, text } = decision;
       isIdle = state === "idle";
       log.decision(decision, site);
-      await save({ atMs: Date.now(), state, text, ...budget });
+      // The exporter and `protect --check` must not take a keeper that makes no repairs for a working one.
+      const shown =
+        fileProblem === undefined ? { state, text } : ({ state: "needs-person", text: INVALID_FILE } as const);
+      await save({ atMs: Date.now(), ...shown, ...budget });
     },
     onEvent: (event) => {
       log.event(event, site);
@@ -95,6 +102,7 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
     onNotices: (notices) => {
       log.notices(notices);
       protection.notices(notices);
+      podRejection = notices.find(({ code }) => code === "pods-rejected")?.text;
     },
     onProgress: (progress) => {
       if (progress.type === "step") log.line("step", progress.step.title);
@@ -106,7 +114,7 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
       const before = site;
       site = await source.read(isIdle ? "healthy" : "unhealthy");
       if (membersOf(site) !== membersOf(before)) log.line("members", membersOf(site));
-      const fileProblem = source.problem?.source === "file" ? source.problem.text : undefined;
+      fileProblem = source.problem?.source === "file" ? source.problem.text : undefined;
       log.siteFile(fileProblem);
       // The failed edit may have been meant to withdraw an action. Alerts and emergency backups need no permission.
       if (fileProblem !== undefined) site = { ...site, keeper: { ...site.keeper, may: [] } };

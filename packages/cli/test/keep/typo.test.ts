@@ -4,9 +4,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { readSite } from "@ovnha/cluster";
 import { waitFor } from "@ovnha/testkit";
 import { startLoopback } from "@ovnha/testkit/loopback";
 import { expect, test } from "vitest";
+import { memoryOf } from "../../src/site/memory.ts";
 import { startKeeper } from "./support.ts";
 
 type Alert = { labels: { alertname: string }; annotations: { summary: string }; endsAt: string };
@@ -26,6 +28,7 @@ test("a misspelt right fires an alert until it is corrected", { timeout: 120_000
   allow("rebuild");
   await using keeper = startKeeper(lab.path, { ...lab.environment });
   await keeper.until("idle");
+  const memory = memoryOf(await readSite(lab.path), lab);
 
   allow("rebiuld");
   const fired = await waitFor(() => alerts.find(({ annotations }) => annotations.summary.includes("rebiuld")), {
@@ -33,6 +36,7 @@ test("a misspelt right fires an alert until it is corrected", { timeout: 120_000
   });
   expect(fired.labels.alertname).toBe("OvnKeeperNeedsPerson");
   expect(fired.annotations.summary).toMatch(/makes no repairs.*did you mean rebuild/);
+  await waitFor(async () => (await memory.lastDecision())?.state === "needs-person", { what: "the saved alert" });
 
   allow("rebuild");
   await keeper.until("idle", 2);

@@ -105,6 +105,8 @@ export interface LastDecision {
   readonly setAside?: readonly SetAsideWrites[] | undefined;
   /** The names of the protections whose loss this keeper has reported. */
   readonly lostProtection?: readonly string[] | undefined;
+  /** The text of the notice `pods-rejected`. The keeper stays idle with it for as long as the databases are healthy. */
+  readonly podRejection?: string | undefined;
   readonly hasExited?: boolean | undefined;
 }
 
@@ -124,5 +126,6 @@ export const decisionSchema: z.ZodType<LastDecision> = z.object({
   actionsPerDay: z.number(),
   setAside: z.array(setAsideSchema).optional(),
   lostProtection: z.array(z.string()).optional(),
+  podRejection: z.string().optional(),
   hasExited: z.boolean().optional(),
 });

@@ -73,6 +73,9 @@ test.each<[string, Change, string, string, boolean | undefined]>([
   ["a backup from before a rebuild", { periodic: { clusterId: "b" } }, "protected", "", true],
   ["another site's backup", { periodic: FOREIGN }, "unprotected", "backups", true],
   ["a damaged backup", { periodic: { trust: "damaged" } }, "unprotected", "backups", true],
+  ["a backup that has lost rows", { periodic: { trust: "unverified" } }, "unprotected", "backups", true],
+  ["a disconnected member's backup", { periodic: { trust: "stale" } }, "unprotected", "backups", true],
+  ["only an emergency backup", { periodic: { kind: "emergency" } }, "unprotected", "backups", true],
   ["an old backup", { periodic: { endMs: ago(27 * 3_600) } }, "unprotected", "backups", true],
   ["a lag", { stream: { endMs: ago(31) } }, "unprotected", "continuous-backup", false],
   ["a date in the future", { stream: { endMs: ago(-600) } }, "unprotected", "continuous-backup", false],
@@ -80,6 +83,7 @@ test.each<[string, Change, string, string, boolean | undefined]>([
   ["no upload yet", { upload: { hasUploaded: false } }, "unknown", "offsite", true],
   ["a hung keeper", { decision: { atMs: ago(301) } }, "unprotected", "keeper", false],
   ["an alert", { decision: { state: "needs-person" } }, "unprotected", "keeper", false],
+  ["rejected helper pods", { decision: { podRejection: "Denied." } }, "unprotected", "keeper", false],
   ["the daily limit", { decision: { actionsToday: 6 } }, "unprotected", "", false],
   [
     "a rebuild today",

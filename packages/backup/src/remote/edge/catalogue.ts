@@ -6,9 +6,11 @@ import { LEDGER_DIRECTORY } from "../../offsite/edge/ledger.ts";
 import { type UploadLag, uploadLagsOf } from "../../offsite/edge/status.ts";
 import { LIST_LIMITS, LIST_SCRIPT, parseListing } from "../listing.ts";
 
-/** Argument: the directory. Prints the time, a line with the name and text of each upload record, a NUL, and the backups. */
+/**
+ * Argument: the directory. Prints a line with the name and text of each upload record, a NUL, the backups, and the time. The time
+ * is read last, because a slow listing would otherwise hide a lag.
+ */
 export const CATALOGUE_SCRIPT: string = `ls "$1" >/dev/null && cd "$1" || exit
-date +%s
 for file in ${LEDGER_DIRECTORY}/*; do
   text=
   [ ! -s "$file" ] || text=$(cat "$file") || exit
@@ -16,7 +18,8 @@ for file in ${LEDGER_DIRECTORY}/*; do
 done
 printf '\\0'
 set -- .
-${LIST_SCRIPT}`;
+${LIST_SCRIPT}
+date +%s`;
 
 export type RemoteCatalogue = {
   /** By the clock of that host, which also dated the backups. It is rounded up to a second, so that no age is understated. */
@@ -37,7 +40,8 @@ export async function readRemoteCatalogue(
   const { exitCode, stdout, stderr } = await runner.run("sh", args, { ...LIST_LIMITS, signal });
   if (exitCode !== 0) throw new BackupError("IO", stderr.trim().slice(-500));
   const headEnd = stdout.indexOf("\0");
-  const [seconds, ...lines] = stdout.slice(0, headEnd).split("\n");
+  const seconds = stdout.slice(stdout.lastIndexOf("\0") + 1);
+  const lines = stdout.slice(0, headEnd).split("\n");
   const nowMs = (Number(seconds) + 1) * 1_000;
   const records = new Map(lines.map((line) => [line.slice(0, line.indexOf(" ")), line.slice(line.indexOf(" ") + 1)]));
   const entries = parseListing(stdout.slice(headEnd + 1)).entries.filter(

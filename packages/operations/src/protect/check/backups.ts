@@ -73,10 +73,10 @@ function furthestBehind(
 function periodicStatus(databases: readonly BackedUp[], nowMs: number, ageMaxMs: number, isScheduled: boolean): Status {
   const { database, ageMs } = furthestBehind(databases, nowMs, ({ kind }) => kind !== "continuous");
   const remedy = isScheduled ? "Run the scheduled backup job now, and check its log." : "Run `ovnha backup take`.";
-  if (ageMs === Infinity) return failing(`The running ${database} cluster has no intact periodic backup. ${remedy}`);
+  if (ageMs === Infinity) return failing(`The running ${database} cluster has no verified periodic backup. ${remedy}`);
   const age = formatDuration(ageMs);
   return ageMs > ageMaxMs
-    ? failing(`The last backup of ${database} is ${age} old. ${remedy}`)
+    ? failing(`The last verified backup of ${database} is ${age} old. ${remedy}`)
     : working(`last taken ${age} ago${isScheduled ? "" : "; not scheduled by ovnha"}`);
 }
 

@@ -3,6 +3,7 @@ import { type Observation, serverRowOf } from "@ovnha/cluster/core";
 import { evaluateBackups } from "./backups.ts";
 import { type CheckFacts, type Installation, type RunningCluster, type Statuses, worstOf } from "./facts.ts";
 import { keeperStatus, repairOutlook } from "./keeper.ts";
+import { admissionFault } from "./kubernetes.ts";
 import type { PartName, ProtectionCheck, ProtectionPart, RepairOutlook } from "./types.ts";
 
 const PARTS: readonly PartName[] = [
@@ -53,7 +54,8 @@ export function evaluateProtection(facts: CheckFacts): Answer {
 
 function evaluateInstallation(installation: Installation, { clusters, actions }: CheckFacts): Evaluated {
   const { statuses: ofBackups, summary } = evaluateBackups(installation, clusters);
-  const evidence: Statuses = { ...ofBackups, keeper: keeperStatus(installation, clusters) };
+  const keeper = worstOf([keeperStatus(installation, clusters), admissionFault(installation)]);
+  const evidence: Statuses = { ...ofBackups, keeper };
   const statuses: Statuses = Object.fromEntries(
     PARTS.map((name) => {
       const service = installation.services[name];

@@ -1,6 +1,6 @@
 /** What the API server says of the chart's pods, backup schedule and gate. */
 import { z } from "zod";
-import { failing, type Status, unknown, working } from "./facts.ts";
+import { failing, type Installation, type Status, unknown, working } from "./facts.ts";
 
 const containers = z.array(z.object({ name: z.string(), args: z.array(z.string()).default([]) })).default([]);
 const containerState = z.object({
@@ -106,6 +106,12 @@ export function containerStatus(deployment: string, pod: Pod | undefined, contai
   if (state?.running !== undefined) return working();
   const reason = state?.waiting?.reason ?? "stopped";
   return failing(`Not running in the pod ${pod.name} (${reason}). Check its events and logs.`);
+}
+
+/** Returns a failure if the keeper has found that the API server would reject the pods of a repair. */
+export function admissionFault({ files }: Installation): Status | undefined {
+  const rejection = files instanceof Error ? undefined : files.decision?.podRejection;
+  return rejection === undefined ? undefined : failing(`${rejection} Run \`ovnha doctor\`.`);
 }
 
 /** Returns whether periodic backups are scheduled. */
