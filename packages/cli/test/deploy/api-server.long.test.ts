@@ -117,6 +117,9 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     must(`${AS_OVNHA} get pods --selector=app=ovn-central --field-selector=spec.nodeName=master-1`);
     must(`${AS_OVNHA} get validatingwebhookconfigurations,mutatingwebhookconfigurations`);
     must(`${AS_OVNHA} get namespace kube-system`);
+    must(`${AS_OVNHA} get nodes`);
+    must(`${AS_OVNHA} get --ignore-not-found deployment/ovnha cronjob/ovnha-backup pdb/ovnha-gate daemonset/ovs-ovn`);
+    must(`${AS_OVNHA} auth can-i --quiet create events`);
     must(`${AS_OVNHA} auth can-i --quiet get pods --subresource=log`);
     for (const right of ["delete pods", "create pods", "get secrets", "patch nodes", "list pods --all-namespaces"])
       expect(kubectl(`${AS_OVNHA} auth can-i --quiet ${right}`), right).toMatch(/^1 /);
@@ -129,7 +132,7 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
     await soon(() => kubectl(`${AS_OVNHA} run other --image=none --dry-run=server`), /may create only/);
     expect(kubectl(`${AS_OVNHA} create job other --image=none`)).toMatch(/may create only/);
     expect(kubectl(`${AS_OVNHA} delete pod etcd-master-1`)).toMatch(/may use only .* ovn-central pods/);
-    for (const line of ["label node master-1 a-", "scale deployment ovnha --replicas=0", "get deployment ovnha"])
+    for (const line of ["label node master-1 a-", "scale deployment ovnha --replicas=0", "get deployment coredns"])
       expect(kubectl(`${AS_OVNHA} ${line}`)).toMatch(/is forbidden/);
     must(`${AS_OVNHA} run ovnha-hold-dry-run --image=none --dry-run=server`);
     must(`${AS_OVNHA} create job ovnha-files-1 --image=none`);
@@ -286,7 +289,7 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
       expect(notes.match(/\w+(?=\.policy\.example)/g), notes).toEqual(["pods", "jobs"]);
     });
 
-    test("a change of the backup location causes a warning", () => {
+    test("a change of the backup location, or the image of an older chart, causes a warning", () => {
       const adopt = ["--namespace=preflight", "--take-ownership", "--no-hooks", `--kubeconfig=${inside("config")}`];
       const args = [
         "install",
@@ -299,6 +302,12 @@ describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 
       execFileSync("helm", args, { env: { ...process.env, HOME: folder }, timeout: 60_000 });
       expect(install(ON_NODE)).toMatch(WITHOUT_WARNING);
       expect(install("hostPath.node=master-2")).toMatch(/WARNING: The backup location has changed/);
+
+      const keeper = { name: "keeper", volumeMounts: [{ mountPath: "/var/lib/ovnha", subPath: "keeper" }] };
+      const older = { spec: { template: { spec: { containers: [keeper] } } } };
+      must(`patch deployment ovnha --namespace=preflight --patch=${JSON.stringify(older)}`);
+      expect(install(ON_NODE)).toMatch(WITHOUT_WARNING);
+      expect(install(ON_NODE, "image=none")).toMatch(/WARNING: The previous chart also used the image none/);
     });
   });
 

@@ -26,11 +26,11 @@ test("existing state keeps its path, and the keeper is ready only while it can w
 
 test("a pod retries its first backup until one exists, and takes none after a reboot", () => {
   const cwd = temporaryFolder();
-  const failOnce = "[ ! -e calls ] || touch a.manifest.json; echo take >>calls; exit 1";
+  const failOnce = "! grep -q take calls || touch a.manifest.json; echo take >>calls; exit 1";
   writeFileSync(join(cwd, "ovnha"), `#!/bin/sh\n${failOnce}\n`, { mode: 0o755 });
-  writeFileSync(join(cwd, "sleep"), "#!/bin/sh\n", { mode: 0o755 });
+  writeFileSync(join(cwd, "sleep"), '#!/bin/sh\n[ "$1" = infinity ] || echo "$1" >>calls\n', { mode: 0o755 });
   const env = { PATH: `${cwd}:${process.env["PATH"]}` };
   for (const directory of [cwd, temporaryFolder()])
     spawnSync("sh", [join(DEPLOY, "chart/first-backup.sh"), directory, "marker"], { cwd, env, timeout: 20_000 });
-  expect(readFileSync(join(cwd, "calls"), "utf8")).toBe("take\ntake\n");
+  expect(readFileSync(join(cwd, "calls"), "utf8").replaceAll("\n", " ")).toBe("30 take 60 30 take 120 30 ");
 });

@@ -104,3 +104,13 @@
     {{- end }}
   {{- end }}
 {{- end }}
+
+{{- /* Warns if an upgrade keeps the image of a chart that used a subPath. Its keeper refuses a volume whose top others can write to. */}}
+{{- define "ovnha.outdatedImage" }}
+  {{- $pod := lookup "apps/v1" "Deployment" .Release.Namespace "ovnha" | dig "spec" "template" "spec" dict }}
+  {{- range $pod.containers }}
+    {{- if and (eq .name "keeper") (eq .image (include "ovnha.image" $)) (contains "subPath" (toJson .volumeMounts)) }}
+      {{- printf "The previous chart also used the image %s. With this chart, an older keeper may be unable to make repairs. Unless you have rebuilt that image, upgrade again with --set image=IMAGE.\n" .image }}
+    {{- end }}
+  {{- end }}
+{{- end }}
