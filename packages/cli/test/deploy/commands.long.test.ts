@@ -26,6 +26,9 @@ const FOR_WEBHOOKS = [
   "get namespaces everywhere",
 ];
 const FOR_WORKLOADS = ["get deployments", "get statefulsets", "get daemonsets"];
+/** The mock has no workload that selects nodes. Only a keeper in a pod creates Events, and checks the chart's objects. */
+const FOR_A_REAL_CLUSTER = ["list nodes everywhere", "create events", "get cronjobs", "get poddisruptionbudgets"];
+const NOT_ALWAYS_USED = [FOR_A_CRASH, ...FOR_WEBHOOKS, ...FOR_WORKLOADS, ...FOR_A_REAL_CLUSTER];
 
 /** What kubectl needs for a call. `api-server.long.test.ts` compares the roles with a real API server. */
 function needsOf(call: string): string[] {
@@ -142,16 +145,12 @@ describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/",
 
   test("exporter and keeper need exactly the rights of rights.yaml", async () => {
     await runFile("watch.yaml");
-    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS, ...FOR_WORKLOADS])).toEqual(
-      new Set(rightsIn("rights.yaml")),
-    );
+    expect(new Set([...needed(), ...NOT_ALWAYS_USED])).toEqual(new Set(rightsIn("rights.yaml")));
   });
 
   test("the gate needs exactly those of drain-gate.yaml too", async () => {
     await runFile("drain-gate.yaml");
-    expect(new Set([...needed(), FOR_A_CRASH, ...FOR_WEBHOOKS, ...FOR_WORKLOADS])).toEqual(
-      new Set(rightsIn("rights.yaml", "drain-gate.yaml")),
-    );
+    expect(new Set([...needed(), ...NOT_ALWAYS_USED])).toEqual(new Set(rightsIn("rights.yaml", "drain-gate.yaml")));
   });
 
   test.for([

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { RECOVER } from "../lab/interruptions.ts";
 import { AGENTS, agentsOn } from "./agents.ts";
-import { install, keeperLog, NODE, TIDY_MS } from "./chart.ts";
+import { install, keeperLog, keeperState, NODE, TIDY_MS } from "./chart.ts";
 import { addVolume, BACKUPS, fetchPackage } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Trial } from "./trial.ts";
@@ -73,11 +73,6 @@ async function untilContained(lab: KubernetesLab): Promise<void> {
     "the keeper to stop the empty cluster and raise an alert",
     async () => keeperState(lab) === "needs-person" && !(await isServing(lab)),
   );
-}
-
-/** Other events, such as a change of quorum, can follow the last change of state. */
-function keeperState(lab: KubernetesLab): string | undefined {
-  return [...keeperLog(lab).matchAll(/^\S+ (idle|waiting|acting|stopped|needs-person): /gm)].at(-1)?.[1];
 }
 
 async function isServing(lab: KubernetesLab): Promise<boolean> {

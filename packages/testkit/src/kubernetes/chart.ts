@@ -134,7 +134,7 @@ async function heal(lab: KubernetesLab, outage: Outage, oracle: Oracle, other: O
 
   const complaints = await oracle.judge(TIDY_MS);
   if (complaints.length > 0) throw new Error(complaints.join("; "));
-  await lab.until("the keeper to be idle again", () => lastEvent(lab) === "idle");
+  await lab.until("the keeper to be idle again", () => keeperState(lab) === "idle");
   if (pidOf(lab.node(NODE), KEEPER) !== keeper) throw new Error("the keeper was restarted");
   if (!/ done: .*rebuild/.test(keeperLog(lab))) throw new Error("the keeper reports no rebuild");
   return seconds;
@@ -171,6 +171,7 @@ export function keeperLog(lab: KubernetesLab, node: string = NODE): string {
   return texts.join("").replace(/^\S+ \S+ \S /gm, "");
 }
 
-export function lastEvent(lab: KubernetesLab): string | undefined {
-  return [...keeperLog(lab).matchAll(/^\S+ ([a-z-]+): /gm)].at(-1)?.[1];
+/** Other events, such as a change of quorum or of the protection, can follow the last change of state. */
+export function keeperState(lab: KubernetesLab): string | undefined {
+  return [...keeperLog(lab).matchAll(/^\S+ (idle|waiting|acting|stopped|needs-person): /gm)].at(-1)?.[1];
 }
