@@ -57,6 +57,7 @@ export type InstallFacts = ProtectionFacts & {
   readonly observation: Observation;
   readonly verdict: Verdict;
   readonly continuous?: boolean | undefined;
+  readonly lacksBackupDirectory?: boolean | undefined;
   readonly offsite?: Offsite | undefined;
 };
 
@@ -142,6 +143,8 @@ type Installation = UnitSet & {
   readonly title: string;
   readonly changes: Readonly<Record<string, string>>;
   readonly isWorking: boolean;
+  /** The units are started and tested again even if they are current and running. */
+  readonly needsRestart?: boolean | undefined;
   readonly isGuard?: true;
   readonly before?: readonly Command[];
   /** They show that the units work, before those are enabled. */
@@ -162,7 +165,8 @@ function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Install
     return { warnings: [text], steps: wanted.isWorking || !wanted.isGuard ? [] : [{ at, title, commands: proof }] };
   }
   const textOf = (name: string): string => unitText(shipped.units[name] ?? "", shipped.sha256, wanted.changes);
-  if (isEnabled && wanted.isWorking && files.every((name) => host.own[name] === textOf(name))) return {};
+  const isCurrent = files.every((name) => host.own[name] === textOf(name));
+  if (isEnabled && wanted.isWorking && isCurrent && wanted.needsRestart !== true) return {};
   const commands = [
     ...(wanted.before ?? []),
     ...files.map((name) => script(PUT_UNIT, `${UNIT_FOLDER}/${name}`, textOf(name))),
@@ -216,7 +220,7 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Plan
 }
 
 function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
-  const { site, decisionFile, offsite } = facts;
+  const { site, decisionFile, offsite, lacksBackupDirectory = false } = facts;
   const folder = site.backups ?? BACKUPS;
   const keyLines = offsite === undefined ? "" : offsiteLines(offsite);
   const changesFor = (set: UnitSet): Installation["changes"] => ({
@@ -231,6 +235,7 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
       title,
       changes: changesFor(set),
       isWorking,
+      needsRestart: set === BACKUP && lacksBackupDirectory,
       // Otherwise an interrupted update would leave the earlier program running behind a current unit.
       before: isWorking ? [stop, ...leftovers] : leftovers,
       proof: [["systemctl", "restart", ...set.units], ...proof],
@@ -244,14 +249,17 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   const hasTimer =
     BACKUP.units.every((unit) => host.enabled.includes(unit)) &&
     [`=${folder}\n`, keyLines].every((line) => host.own["ovnha-backup.service"]?.includes(line));
+  const backsUpNow = !hasTimer || lacksBackupDirectory;
+  const missing = `The backup directory ${folder} is missing, and will be created. If it is on a volume, mount that instead.`;
   const targets = offsite === undefined ? folder : `${folder} and ${offsite.address}`;
-  const backupTitle = `Back up to ${targets} ${hasTimer ? "" : "now and "}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
+  const backupTitle = `Back up to ${targets} ${backsUpNow ? "now and " : ""}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;
   return joinPlans([
+    { warnings: hasTimer && lacksBackupDirectory ? [missing] : [] },
     site.backups === undefined ? nameBackups(site, host) : {},
     start(KEEPER, `Start the keeper (automatic recovery) with ${site.path}`, keeperDecides, [
       ["rm", "-f", decisionFile],
     ]),
-    start(BACKUP, backupTitle, hasTimer ? [] : firstBackup),
+    start(BACKUP, backupTitle, backsUpNow ? firstBackup : []),
     startContinuousBackup(facts, host, changesFor(CONTINUOUS_BACKUP)),
     start(REHEARSAL, "Schedule a weekly restore test on a temporary server", []),
     start(EXPORTER, "Serve metrics on port 9476 (all addresses, no authentication)", [
@@ -287,6 +295,8 @@ function startContinuousBackup(facts: InstallFacts, host: ProtectedHost, changes
     title: `Back up every change to ${directory}`,
     changes: { ...changes, "[Unit]\n": `${retention}[Unit]\n` },
     isWorking,
+    // systemd lets the process write only to the directory that existed at its start.
+    needsRestart: facts.lacksBackupDirectory,
     before: isWorking ? [stop] : [],
     proof: [
       ["systemctl", "restart", ...units],

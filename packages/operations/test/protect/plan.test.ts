@@ -100,6 +100,17 @@ describe("the units", () => {
     }
   });
 
+  test("get a new backup directory and a backup if the directory was deleted", () => {
+    const plan = planInstall({ ...installed({ ...factsOf(), continuous: true }), lacksBackupDirectory: true });
+    const commands = commandsAt(plan, "here");
+    expect(plan.warnings).toEqual([expect.stringContaining("/srv/ovn is missing")]);
+    expect(commands).toContainEqual(["mkdir", "-p", "-m", "750", "/srv/ovn"]);
+    expect(commands.filter(([, verb]) => verb === "restart").map(([, , unit]) => unit)).toEqual([
+      "ovnha-backup.timer",
+      "ovnha-continuous-backup.service",
+    ]);
+  });
+
   test("follow a new retention policy", () => {
     const facts = installed({ ...factsOf(), continuous: true });
     const plan = planInstall({ ...facts, site: { ...facts.site, retention: { days: 7 } } });

@@ -1,5 +1,5 @@
 /** `ovnha protect` for programs: plans the units of a site on hosts, or their removal, and carries that plan out. */
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
@@ -72,10 +72,11 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
     memory,
     signal,
   });
+  const lacksBackupDirectory = site.backups !== undefined && !existsSync(site.backups);
   const plan = joinPlans([
     disks,
     bucket,
-    planInstall({ ...facts, shipped, observation, verdict, continuous, offsite }),
+    planInstall({ ...facts, shipped, observation, verdict, continuous, offsite, lacksBackupDirectory }),
   ]);
   if (plan.blockers.length > 0) return plan;
   const changed = hosts.filter(({ name }) => plan.steps.some(({ at }) => at === name));

@@ -13,6 +13,7 @@ import { guardStatus, type HostSurvey, placeOf, servicesOn } from "../systemd.ts
 import {
   cannotRead,
   DEFAULT_SITE_FILE,
+  findBrokenServices,
   READ_MS,
   readServiceFiles,
   scrapeExporter,
@@ -103,7 +104,8 @@ async function readUnits(search: Search, reached: Reached): Promise<Installation
     ? await readServiceFiles(at, paths, site)
     : new Error(`Only root can read the services' files on ${host}. Use sudo, or log in as root.`);
   if (!(files instanceof Error) && !isSameSite(search, files)) return undefined;
-  return { host, isOnMember: member !== undefined, services: { ...services, exporter }, files };
+  const broken = await findBrokenServices(at, files, services);
+  return { host, isOnMember: member !== undefined, services: { ...services, ...broken, exporter }, files };
 }
 
 /** Two site files can spell the addresses differently, so a common cluster ID counts too. */

@@ -1,13 +1,13 @@
 /** Reads what the services have written. It uses only a shell and stored formats, so their ovnha may be an older version. */
 import { basename } from "node:path";
 import { readRemoteCatalogue } from "@ovnha/backup/internal";
-import { DATABASE_OF, type Site } from "@ovnha/cluster/core";
+import { ClusterError, DATABASE_OF, type Site } from "@ovnha/cluster/core";
 import { parseSite } from "@ovnha/cluster/internal";
 import type { Runner } from "@ovnha/runner";
 import { stateFolder } from "../../../memory/edge/state-files.ts";
 import { decisionSchema, knownSchema } from "../../../memory/formats.ts";
 import { parseText } from "../../../survey/small-files.ts";
-import { failing, type ServiceFiles, type Status, unknown, working } from "../facts.ts";
+import { failing, type ServiceFiles, type Status, type Statuses, unknown, working } from "../facts.ts";
 
 export const DEFAULT_SITE_FILE = "/etc/ovnha/site.yaml";
 export const READ_MS = 15_000;
@@ -73,6 +73,29 @@ async function read(
     known: { [DATABASE_OF.nb]: parseText(nb, knownSchema), [DATABASE_OF.sb]: parseText(sb, knownSchema) },
     catalogue,
   };
+}
+
+/** Returns the installed services that cannot work, because their site file is invalid or their backup directory is missing. */
+export async function findBrokenServices(
+  { host, runner, signal }: ServiceHost,
+  files: ServiceFiles | Error,
+  services: Statuses,
+): Promise<Statuses> {
+  if (files instanceof Error) {
+    const { cause } = files;
+    if (!(cause instanceof ClusterError) || cause.code !== "INVALID_CONFIG") return {};
+    const invalid = failing(`The site file on ${host} is invalid for this version of ovnha:\n${cause.message}`);
+    return { keeper: services.keeper && invalid, backups: services.backups && invalid };
+  }
+  const { backups } = files.site;
+  if (backups === undefined || !(files.catalogue instanceof Error)) return {};
+  const args = ["-c", '[ ! -e "$1" ]', "ovnha", backups];
+  const result = await runner.run("sh", args, { timeoutMs: READ_MS, signal }).catch(() => undefined);
+  if (result?.exitCode !== 0) return {};
+  const missing = failing(
+    `${backups} does not exist on ${host}. Check "backups" in the site file, and that its volume is mounted. To start new backups, run \`ovnha protect\` there.`,
+  );
+  return { backups: services.backups && missing, "continuous-backup": services["continuous-backup"] && missing };
 }
 
 /** Scrapes the exporter from its own host. `commandLine` is that of the exporter. */

@@ -1,0 +1,26 @@
+/** Mistakes on the services' host that the protection check must report as faults, and not as unreadable. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseSite } from "@ovnha/cluster";
+import { localRunner } from "@ovnha/runner";
+import { expect, onTestFinished, test } from "vitest";
+import { findBrokenServices, readServiceFiles } from "../../src/protect/check/edge/service-files.ts";
+import { working } from "../../src/protect/check/facts.ts";
+
+const MEMBERS = "members: [{ name: m1, address: 192.0.2.1 }]\n";
+const fault = (text: string): object => ({ state: "failing", text: expect.stringContaining(text) });
+
+test.each([
+  ["no mistake", "backups: FOLDER", {}],
+  ["a missing backup directory", "backups: FOLDER/gone", { backups: fault("gone does not exist on h") }],
+  ["a typo", "keper: {}", { keeper: fault("site.yaml:2"), backups: fault("site.yaml:2") }],
+])("%s", async (_about, line, expected) => {
+  const folder = mkdtempSync(join(tmpdir(), "ovnha-services-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const siteFile = join(folder, "site.yaml");
+  writeFileSync(siteFile, MEMBERS + line.replace("FOLDER", folder));
+  const at = { host: "h", runner: localRunner(), signal: undefined };
+  const files = await readServiceFiles(at, { siteFile, state: folder }, parseSite(MEMBERS, "own.yaml"));
+  expect(await findBrokenServices(at, files, { keeper: working(), backups: working() })).toEqual(expected);
+});
