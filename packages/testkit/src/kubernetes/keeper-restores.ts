@@ -59,7 +59,11 @@ export const KEEPER_REBOOTS_FIRST: Trial = {
     await Promise.all(lab.nodes.map((each) => each.powerOff()));
     const cut = { writes: [], atMs: Date.now(), lossMs: 0 };
     await mustRestore(lab, oracle, keeper, cut, ports).finally(() => lab.note(keeper.log));
-    assert.match((await keeper.says(/^done: .*restore/)).text, /\d+ log entr/, "the keeper does not report the loss");
+    assert.match(
+      (await keeper.says(/^done: .*restore/)).text,
+      /\d+ committed Raft/,
+      "the keeper does not report the loss",
+    );
   },
 };
 

@@ -30,7 +30,7 @@ async function stableRowsOn(server: PodServer): Promise<string[]> {
 
 export class Oracle {
   readonly #lab: KubernetesLab;
-  readonly #rows: Readonly<Record<Key, readonly string[]>>;
+  #rows: Readonly<Record<Key, readonly string[]>>;
   #shape: readonly string[];
   /** Every node has the same kinds of flows. */
   readonly #flows: readonly string[];
@@ -63,6 +63,13 @@ export class Oracle {
   async acceptUpgrade(): Promise<void> {
     this.#shape = (await shapeOf(this.#lab)).filter((fact) => !/^(pod|jobs) /.test(fact));
     this.#agents = this.#runningAgents();
+  }
+
+  /** This chassis may be missing from Southbound, with its encapsulation and the binding of its port. */
+  forgetChassis(name: string): void {
+    const chassis = this.#rows.sb.find((row) => row.startsWith("Chassis ") && row.includes(`"${name}"`));
+    const uuids: readonly string[] = chassis?.match(/[\da-f-]{36}/g) ?? [];
+    this.#rows = { ...this.#rows, sb: this.#rows.sb.filter((row) => !uuids.some((uuid) => row.includes(uuid))) };
   }
 
   /** These acknowledged writes may be lost, because the operator has asked for an older state. */

@@ -70,7 +70,7 @@ export const NEW_FIRST_MASTER: Trial = {
     const stopped = [...new Set(output.match(/--stopped [\d.]+\d/g))].flatMap((flag) => flag.split(" "));
     await lab.operator.must("recover", "--namespace", NAMESPACE, "--yes", ...stopped);
     await lab.kubectl("rollout", "status", "daemonset/ovs-ovn");
-    await oracle.acceptUpgrade();
+    await mustBeHealthy(lab, oracle);
   },
 };
 
@@ -160,10 +160,22 @@ async function untilVoters(lab: KubernetesLab, count: number): Promise<void> {
 
 async function mustEndProtected(lab: KubernetesLab, oracle: Oracle, steps: Replacement): Promise<void> {
   await untilVoters(lab, 3);
+  await deleteChassis(lab, oracle, steps.oldNode);
   await nodeOf(lab, "ovnha-gate");
   lab.note("the gate is open");
   await lab.until("the manual's checks to pass", async () => (await steps.run("verify")).code === 0);
   lab.note(keeperLog(lab, await nodeOf(lab, "ovnha")));
+  await mustBeHealthy(lab, oracle);
+}
+
+/** The real kube-ovn-controller does this for a deleted Node, and leaves the Chassis_Private row. The mock watches no nodes. */
+async function deleteChassis(lab: KubernetesLab, oracle: Oracle, name: string): Promise<void> {
+  const deletion = { op: "delete", table: "Chassis", where: [["hostname", "==", name]] };
+  await lab.until(`the chassis ${name} to be deleted`, () => lab.servers("sb")[0]?.transact([deletion]));
+  oracle.forgetChassis(name);
+}
+
+async function mustBeHealthy(lab: KubernetesLab, oracle: Oracle): Promise<void> {
   await lab.moreWrites();
   await oracle.acceptUpgrade();
   const complaints = await oracle.judge(TIDY_MS);

@@ -11,10 +11,12 @@ const LIMIT_S = 600;
 type Step = (typeof STEPS)[number];
 
 export class Replacement {
+  readonly oldNode: string;
   readonly #lab: KubernetesLab;
   readonly #variables: readonly string[];
 
   constructor(lab: KubernetesLab, oldNode: string, newNode: string) {
+    this.oldNode = oldNode;
     this.#lab = lab;
     this.#variables = [`OLD=${oldNode}`, `NEW=${newNode}`, "VERSION=0.0.0"];
     lab.note(`${newNode} replaces ${oldNode}`);
