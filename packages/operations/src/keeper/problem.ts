@@ -18,7 +18,10 @@ export function findProblem(context: KeeperContext, refusal: Refusal | undefined
   const step = replacement?.isOnlyFault === true ? replacementStep(replacement, replacement.obstacles) : undefined;
   if (step !== undefined) {
     const reason = replacement?.stage === "remove" ? refusal : undefined;
-    return { code: "master-replacement", text: `${step.text} ${step.remedy}`, ...reason, nextCommand: "doctor" };
+    const other = criticalFault({ notices: context.facts.notices });
+    return (
+      other ?? { code: "master-replacement", text: `${step.text} ${step.remedy}`, ...reason, nextCommand: "doctor" }
+    );
   }
   const problem = describeProblem(context, refusal);
   const cause = connectionCause(context.facts.verdict?.databases.flatMap(({ findings }) => findings) ?? []);
@@ -64,7 +67,7 @@ function needsBackup({ rebuild, questions }: Decision): boolean {
 }
 
 /** Returns the first critical result of the examination, so that the keeper is never idle while `ovnha doctor` exits with 2. */
-function criticalFault({ notices = [], verdict }: KeeperFacts): Problem | undefined {
+function criticalFault({ notices = [], verdict }: Pick<KeeperFacts, "notices" | "verdict">): Problem | undefined {
   const notice = notices.find(({ severity }) => severity === "critical");
   if (notice !== undefined)
     return { code: notice.code, text: notice.text, nextCommand: notice.isRecoverable === true ? "recover" : "doctor" };

@@ -1,5 +1,5 @@
 /** Removes a dead server from the cluster. */
-import { hostOf, type Observation, type Site, type Voter } from "@ovnha/cluster/core";
+import { hostOf, type Observation, type Site, statusOf, type Voter } from "@ovnha/cluster/core";
 import { whyNoCluster } from "../survey/unclustered.ts";
 import { expectedBy, isDead, judge, type Judged, quorumWithout, silenceMs } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
@@ -35,10 +35,6 @@ function bareHost(target: string): string {
   return target.replace(/^\[(.*)\]$/, "$1").toLowerCase();
 }
 
-function isIpAddress(host: string): boolean {
-  return /^\d{1,3}(\.\d{1,3}){3}$|^([0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}$/.test(host);
-}
-
 /**
  * Plans the removal of a silent server from one database. It is refused if any member hears the server, if only one source
  * reports it as silent, if only a part of its id is known, or if the remaining servers would have no majority.
@@ -59,7 +55,7 @@ export function planKick(site: Site, seen: Observation, target: string, options:
     found.length > 1 && found.some(({ isGhost }) => isGhost) ? found.filter(({ isGhost }) => isGhost) : found;
   const [voter] = candidates;
   if (voter === undefined) {
-    const why = whyNotListed(judged, target);
+    const why = whyNotListed(judged, target, knownHosts(site, seen));
     return why === undefined ? makePlan(seen, { ...base, isDone: true }) : refuse(why.code, why.text);
   }
   if (candidates.length > 1) {
@@ -111,8 +107,18 @@ function idInLogs(
   return found.size === 1 && only !== undefined ? { serverId: only[0], member: only[1] } : undefined;
 }
 
+/** Returns the hosts of the members, and of the voters in any database. */
+function knownHosts({ members }: Site, { databases }: Observation): string[] {
+  const voters = databases.flatMap((seen) => seen.members.flatMap((member) => statusOf(member)?.servers ?? []));
+  const addresses = [
+    ...members.flatMap(({ addresses: { nb, sb } }) => nb ?? sb ?? []),
+    ...voters.map(({ address }) => address),
+  ];
+  return addresses.flatMap((address) => hostOf(address) ?? []);
+}
+
 /** Undefined: the server has been removed already. */
-function whyNotListed({ view }: Judged, target: string): PlanFinding | undefined {
+function whyNotListed({ view }: Judged, target: string, hosts: readonly string[]): PlanFinding | undefined {
   const removing = view.voices.find(
     ({ status }) =>
       status?.removing !== undefined &&
@@ -126,11 +132,13 @@ function whyNotListed({ view }: Judged, target: string): PlanFinding | undefined
         `${removing.member} is already removing this server. ` +
         "Wait for the removal to finish, and do not repeat the command",
     };
-  // An id or an address that the leader does not list is gone; a name may be misspelled.
+  // An id or an address that the leader does not list is gone; a name or an unknown host may be misspelled.
   const isIdentity = /^[0-9a-f]{4,8}(-|$)|^(tcp|ssl|unix):|@/.test(target);
-  // A server that is listed by its DNS name could have any IP address.
-  const hosts = [bareHost(target), ...view.configured.map(({ address }) => hostOf(address) ?? "")];
-  if (view.leader !== undefined && (isIdentity || hosts.every(isIpAddress))) return undefined;
+  // The cluster may list a member by another form of its address.
+  const hasMember = view.configured.some(
+    ({ view: member }) => hostOf(member?.seen.asked?.remote ?? "") === bareHost(target),
+  );
+  if (view.leader !== undefined && (isIdentity || (hosts.includes(bareHost(target)) && !hasMember))) return undefined;
   const known = view.configured.map(({ short, address }) => `${short} at ${address}`).join(", ");
   return { code: "NOT_FOUND", text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})` };
 }

@@ -16,7 +16,8 @@ const TITLE = "The OVN databases of Kube-OVN. ovnha rewrites the members wheneve
 export async function rediscoverSite(site: Site, signal: AbortSignal | undefined): Promise<Site> {
   const { context, namespace, kubeconfig } = clusterOf(site) ?? {};
   const found = await findKubeOvn({ context, namespace, kubeconfig }, { signal });
-  if (found === undefined || isDeepStrictEqual(found.site.members, site.members)) return site;
+  if (found === undefined) throw new ClusterError("INVALID_CONFIG", "the kubeconfig no longer names a context");
+  if (isDeepStrictEqual(found.site.members, site.members)) return site;
   const { members, profile, expected, text } = found.site;
   return { ...site, members, profile, expected, text };
 }
