@@ -60,3 +60,4 @@ export { BACKUP_LAG_S, isKeeperSilent, isUploadLate } from "./notices/upkeep.ts"
 export { runnerOf } from "./reach/edge/runners.ts";
 export { type KubernetesEvent, publishEvent } from "./reach/kubernetes/edge/events.ts";
 export { type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
+export { waitingMasters } from "./site/masters.ts";

@@ -5,7 +5,7 @@
 import { hostOf } from "../address.ts";
 import type { FindingCode } from "../findings/index.ts";
 import type { Quorum } from "../quorum/types.ts";
-import type { DatabaseClient, KubeOvnMasters, MasterNode } from "../site/masters.ts";
+import { type DatabaseClient, type KubeOvnMasters, type MasterNode, waitingMasters } from "../site/masters.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 
 /** What is due next in the replacement of a master. replacement-step.ts describes each stage. */
@@ -98,7 +98,7 @@ export function compareMasters(
   const differences = {
     retired,
     retiredVoters: retired.filter((host) => voting.includes(host)),
-    waiting: labelled.filter(({ addresses }) => !addresses.some((address) => nodeIps.includes(address))),
+    waiting: waitingMasters(masters),
     faulty,
     needsRepair: faulty.length > 0 || hasOtherDeadVoter || isCritical,
     staleClients,

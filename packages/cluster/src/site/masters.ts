@@ -25,3 +25,8 @@ export interface KubeOvnMasters {
   /** An image of ovn-central whose tag shows no version, so that its leader checker may be one that deletes files. */
   readonly unknownImage?: string | undefined;
 }
+
+/** Returns the labelled nodes that `NODE_IPS` does not list. The scheduler may put a database pod there, but it cannot start. */
+export function waitingMasters({ labelled = [], nodeIps }: KubeOvnMasters): MasterNode[] {
+  return labelled.filter(({ addresses }) => !addresses.some((address) => nodeIps.includes(address)));
+}

@@ -1,6 +1,11 @@
 /** The refusals that Kubernetes and Kube-OVN's own automation make necessary. */
 import type { Site } from "@ovnha/cluster/core";
-import { REJECTION_REMEDY, type UnsafeLeaderChecker } from "@ovnha/cluster/internal";
+import {
+  type KubeOvnMasters,
+  REJECTION_REMEDY,
+  type UnsafeLeaderChecker,
+  waitingMasters,
+} from "@ovnha/cluster/internal";
 import type { PlanFinding } from "./plan.ts";
 
 /** Returns the refusal for a site whose API server rejects the pods of a repair, or undefined if it admits them. */
@@ -24,5 +29,21 @@ export function tooFewServers(checker: UnsafeLeaderChecker, change: string, coun
       `${change} would leave the cluster with only ${count} of the ${serversMin} servers in NODE_IPS. ` +
       `Kube-OVN ${version} then deletes the leader's database file`,
     remedy: `first upgrade Kube-OVN to ${fixedIn}, and wait until every ovn-central pod has the new image`,
+  };
+}
+
+/** Returns the refusal for a restart while the labelled nodes differ from `NODE_IPS`. A restart only deletes the pod. */
+export function podMayNotReturn(masters: KubeOvnMasters | undefined): PlanFinding | undefined {
+  if (masters?.labelled === undefined) return undefined;
+  const labelled = masters.labelled.flatMap(({ addresses }) => addresses);
+  const reasons = [
+    ...waitingMasters(masters).map(({ name }) => `${name} has the master label but is not in NODE_IPS`),
+    ...masters.nodeIps.filter((ip) => !labelled.includes(ip)).map((ip) => `the node at ${ip} lacks the master label`),
+  ];
+  if (reasons.length === 0) return undefined;
+  return {
+    code: "CANNOT_COME_BACK",
+    text: `a deleted ovn-central pod might not return to its node, because ${reasons.join(", and ")}`,
+    remedy: "correct the labels, or finish the replacement of the master first. `ovnha doctor` names the next step",
   };
 }

@@ -4,6 +4,7 @@ import { comparedMasters, diagnose, type KubeOvnMasters, type RepairObstacles } 
 import { addressOf, AT_MS, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
+import { podMayNotReturn } from "../../src/plan/obstacles.ts";
 import { countActionsToday } from "../../src/keeper/past-actions.ts";
 import { planKick } from "../../src/planners/kick.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
@@ -174,11 +175,23 @@ describe("a retired master with a successor", () => {
     expect(decided(["node3"])?.rebuild?.away).toEqual(["node3"]);
   });
 
+  test("a restart is refused while the labels differ from NODE_IPS", () => {
+    expect(podMayNotReturn(mastersOf("123"))).toBeUndefined();
+    expect(podMayNotReturn(mastersOf("1234"))?.text).toContain("node4 has the master label");
+    expect(podMayNotReturn(mastersOf("12"))?.text).toContain("10.0.0.3 lacks the master label");
+  });
+
+  test("kick has nothing to do for a member's address that is no longer a voter", () => {
+    const [site] = surveyed(voters(3).observation(), SITE);
+    const [, { observation }] = surveyed(voters(2).observation(), SITE);
+    expect(planKick(site, observation, "10.0.0.3", { database: "OVN_Southbound" }).isDone).toBe(true);
+  });
+
   test("kick finds it by its IP address", () => {
     const [site, { observation }] = surveyed(voters(3, 3).observation(), SITE);
     const plan = (target: string) => planKick(site, observation, target, { database: "OVN_Southbound" });
     expect(plan("10.0.0.3").target?.short).toBe("3333");
-    expect(plan("10.0.0.30").isDone).toBe(true);
+    expect(plan("10.0.0.30").blockers).toMatchObject([{ code: "NOT_FOUND" }]);
     expect(plan("10.0.0.2").blockers.map(({ code }) => code)).toContain("NOT_SILENT");
     expect(plan("node9").blockers).toMatchObject([{ code: "NOT_FOUND" }]);
   });

@@ -89,6 +89,23 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       if ((await server.row())?.sid === old) throw new Error("master1 still has its old server id");
     },
   },
+  "waiting-master": {
+    about:
+      "a new node has the master label but is not in NODE_IPS; restart refuses, and replace keeps the replica off it",
+    // No other trial may use a lab whose nodes have changed.
+    install: async () => {},
+    async act(lab, oracle) {
+      await lab.addNode("master4");
+      await lab.kubectl("wait", "node/master4", "--for=condition=Ready", "--timeout=200s");
+      await lab.kubectl("label", "node", "master4", "kube-ovn/role=master");
+      const { code, output } = await lab.operator.ovnha(["restart", "--yes"]);
+      if (code === 0 || !output.includes("CANNOT_COME_BACK")) throw new Error("ovnha restart was not refused");
+      await lab.operator.must("replace", "master2", "--yes", "--accept", "still-alive");
+      await lab.removeNode("master4");
+      await lab.kubectl("delete", "node", "master4");
+      await oracle.acceptUpgrade();
+    },
+  },
   "node-off": {
     about: "after a power cut master1 is wiped and master2 stays off; later it returns with its old files",
     async damage(lab) {

@@ -73,6 +73,10 @@ function renewPending(at: Cluster, workload: Workload): Command {
   return deletePods(at, selectorOf(workload), "", "--wait=false");
 }
 
+/** Waits up to 30 s for a pod on each node. A later check reports a member that did not start. */
+const AWAIT_SCHEDULED =
+  'nodes=$1; shift; tries=30; for node in $nodes; do until "$@" --field-selector="spec.nodeName=$node" | grep -q . || [ $((tries -= 1)) -le 0 ]; do sleep 1; done; done';
+
 /** The commands that stop and start the database pods. */
 export class CentralHolds {
   readonly #at: Cluster;
@@ -103,6 +107,22 @@ export class CentralHolds {
   /** Default: on all nodes. */
   start(node?: string): Command[] {
     return [deletePods(this.#at, `app=${HOLD}`, node), renewPending(this.#at, this.#central)];
+  }
+
+  /**
+   * Starts the pods on `nodes` while `others` have the master label too. A replica that is scheduled there cannot start, and its
+   * member would stay down. So those nodes are held until the members have their pods.
+   */
+  startAvoiding(nodes: readonly string[], others: readonly string[]): Command[] {
+    const release = (node: string): Command => deletePods(this.#at, `app=${HOLD}`, node);
+    const listPods = kubectl(this.#at, "get", "pods", `--selector=${selectorOf(this.#central)}`, "--output=name");
+    return [
+      ...others.flatMap((node) => this.keepAway(node)),
+      ...nodes.map(release),
+      renewPending(this.#at, this.#central),
+      ["sh", "-c", AWAIT_SCHEDULED, "ovnha", nodes.join(" "), ...listPods],
+      ...others.map(release),
+    ];
   }
 
   #hold(nodes: readonly string[]): Command[] {

@@ -2,7 +2,7 @@
 import { hostOf } from "../../address.ts";
 import { ClusterError } from "../../error.ts";
 import { KUBE_OVN } from "../../site/layouts/kubernetes.ts";
-import type { KubeOvnMasters } from "../../site/masters.ts";
+import { type KubeOvnMasters, waitingMasters } from "../../site/masters.ts";
 import {
   baseName,
   type ClientReset,
@@ -67,6 +67,8 @@ interface Fitting {
   readonly at: Cluster;
   readonly workloads: Workloads;
   readonly holds: CentralHolds;
+  /** Starts the database pod on a node. Default: on all members. */
+  readonly start: (node?: string) => Command[];
   readonly profile: LayoutProfile;
   /** The site if its file had no commands and paths of its own. */
   readonly usual: Site;
@@ -102,9 +104,12 @@ export function liveSite(
   // A member is named by its address if no Node has that address.
   const hasNoNode = (member: SiteMember): boolean =>
     nodeOf(member) === addressOf(member) && !hasPod(member) && lacksLabel(member);
+  const waiting = masters === undefined ? [] : waitingMasters(masters).map(({ name }) => name);
   // While a new master waits, a missing label was removed on purpose.
-  const hasSuccessor =
-    masters?.labelled?.some((node) => !node.addresses.some((one) => addresses.includes(one))) === true;
+  const hasSuccessor = waiting.length > 0;
+  const nodes = site.members.map(nodeOf);
+  // During a rollout, a pod on such a node may still have the previous NODE_IPS, and be a voter.
+  const avoided = masters?.isRollingOut === true ? [] : waiting.filter((node) => !nodes.includes(node));
   const fitting: Fitting = {
     at,
     workloads,
@@ -113,6 +118,10 @@ export function liveSite(
       central,
       new Map(isSet ? site.members.map((one) => [nodeOf(one), podNameOf(one)]) : []),
     ),
+    start: (node) =>
+      avoided.length === 0
+        ? fitting.holds.start(node)
+        : fitting.holds.startAvoiding(node === undefined ? nodes : [node], avoided),
     profile: site.profile,
     usual: resolveSite({ profile: site.profile.name, values: site.profile.values, members: written }, site.source),
     label: (member) =>
@@ -174,7 +183,7 @@ function fitProfile(
     owner: unlessOwn(profile.owner, usual.owner, user),
     ...(hasOwnStop
       ? {}
-      : { stopAll: holds.stopAll(nodes), startAll: [...members.flatMap(label), ...scaleUp, ...holds.start()] }),
+      : { stopAll: holds.stopAll(nodes), startAll: [...members.flatMap(label), ...scaleUp, ...fitting.start()] }),
     ...(hasOwnFreeze
       ? {}
       : { freeze: freezeCommands(at, central, writers, nodes), thaw: [...wake, ...thawCommands(at, writers)] }),
@@ -227,7 +236,7 @@ function fitMember(member: SiteMember, index: number, fitting: Fitting, cniFolde
     const onHost = (path: string): string => `${workloads.hostFolder}/${baseName(path)}`;
     const live = host.kind === "pod" ? has.file : unlessOwn(has.file, file, onHost(file));
     const isUsual = isSame([has.stop, has.start], [usual.stop, usual.start]);
-    const start = [...label(member), ...holds.start(node)];
+    const start = [...label(member), ...fitting.start(node)];
     return {
       ...has,
       file: live,
@@ -240,7 +249,7 @@ function fitMember(member: SiteMember, index: number, fitting: Fitting, cniFolde
       // The command that stops all members may have made a hold, also if the site file stops a single one in its own way.
       ...(isUsual
         ? { stop: holds.stop(node), start, keepAway: holds.keepAway(node) }
-        : { start: has.start.length === 0 ? [] : [...has.start, ...holds.start(node)] }),
+        : { start: has.start.length === 0 ? [] : [...has.start, ...fitting.start(node)] }),
     };
   };
   return {

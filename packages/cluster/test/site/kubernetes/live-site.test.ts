@@ -184,3 +184,16 @@ test.each([
   expect(nodeSelectorsOf(central)).toEqual(selectors.map((selector) => `kubernetes.io/os=linux,${selector}`));
   expect(fitted({ central }, RUNNING.slice(1)).platform?.unlabelled).toEqual(["m1"]);
 });
+
+test.each([false, true])("a start keeps the replica off a waiting master, except in a rollout (%s)", (isRollingOut) => {
+  const labelled = [1, 2, 3, 4].map((n) => ({ name: `m${n}`, addresses: [`10.0.0.${n}`], isReady: true }));
+  const members = labelled.slice(0, 3).map(({ name, addresses: [address] }) => ({ name, address }));
+  const site = parseSite(JSON.stringify({ profile: "kube-ovn", members }), "site.yaml");
+  const masters = { nodeIps: WORKLOADS.addresses, labelled, clients: [], isRollingOut };
+  const live = liveSite(site, { namespace: "kube-system" }, WORKLOADS, RUNNING, masters);
+  for (const commands of [live.profile.startAll, live.members[0]!.databases.nb.start]) {
+    const text = commands.map((command) => command.join(" ")).join("\n");
+    if (isRollingOut) expect(text).not.toContain("m4");
+    else expect(text).toMatch(/ovnha-hold-m4.*ovnha-hold \S+=m3.*get pods.*ovnha-hold \S+=m4$/s);
+  }
+});

@@ -1,15 +1,16 @@
 /** Checks a plan against the live Kubernetes cluster. This also covers plans that are resumed, or were never simulated. */
 import { observe } from "@ovnha/cluster";
 import type { Site } from "@ovnha/cluster/core";
-import { readLeaderChecker } from "@ovnha/cluster/internal";
+import { kubeOvnClusterOf, readLeaderChecker, readMasterObstacles } from "@ovnha/cluster/internal";
+import { podMayNotReturn } from "../../plan/obstacles.ts";
 import type { Plan, PlanFinding } from "../../plan/plan.ts";
 import { remainingEffects } from "../../rehearse/begun.ts";
 import type { RehearsePlanOptions } from "../../rehearse/edge/rehearse-plan.ts";
 import { admissionBlocker, leaderCheckerBlocker, mayShrink } from "../../rehearse/obstacles.ts";
 
 /**
- * Returns why a plan must not run on this Kube-OVN site: its pods are rejected, or the leader checker would delete a database
- * file. `execute` makes the same check. For other sites it returns undefined and reads nothing.
+ * Returns why a plan must not run on this Kube-OVN site: its pods are rejected or might not return, or the leader checker would
+ * delete a database file. `execute` makes the same check. For other sites it returns undefined and reads nothing.
  *
  * @throws RunnerError if the plan removes a server, and the ovn-central pods cannot be listed.
  */
@@ -21,7 +22,11 @@ export async function kubeOvnBlocker(
   const { signal } = options;
   const effects = remainingEffects(plan, options);
   const rejected = admissionBlocker(site, effects);
-  if (rejected !== undefined || !effects.some(mayShrink)) return rejected;
+  if (rejected !== undefined) return rejected;
+  const at = kubeOvnClusterOf(site);
+  if (plan.kind === "restart" && at !== undefined)
+    return podMayNotReturn((await readMasterObstacles(at, signal)).masters);
+  if (!effects.some(mayShrink)) return undefined;
   const checker = site.platform?.leaderChecker ?? (await readLeaderChecker(site, signal));
   if (checker === undefined) return undefined;
   const observation = await observe(site, { databases: plan.databases, extras: ["disk"], signal });
