@@ -29,6 +29,7 @@ import type { MemoryOptions } from "./memory.ts";
 import { Rescuer } from "./rescue.ts";
 import { SavedState } from "./saved-state.ts";
 import { ownWorkFolder, removeStaleCopies } from "./stale-copies.ts";
+import { PendingUploads } from "./uploads.ts";
 import { checkArguments, checkMethods } from "../../arguments.ts";
 import * as signatures from "../../signatures.ts";
 
@@ -60,6 +61,7 @@ export class Keeper {
   readonly #state: SavedState;
   readonly #examiner: KeeperExaminer;
   readonly #rescuer: Rescuer;
+  readonly #uploads: PendingUploads;
   readonly #reporter: Reporter;
   #evidence: KeeperEvidence | undefined;
   /** The last examination, if it found a healthy site. */
@@ -82,18 +84,20 @@ export class Keeper {
     this.#state = new SavedState(options.stateFolder);
     this.#examiner = new KeeperExaminer(options, this.#state);
     this.#rescuer = new Rescuer(options, this.#state);
+    this.#uploads = new PendingUploads(options.signal);
     this.#reporter = new Reporter(options);
   }
 
   /**
    * Runs one round with the site as it is now. Returns a result if it began an action. Call it every few seconds.
-   * An emergency backup may continue after the round, until it is complete or the signal is raised.
+   * An emergency backup or an upload may continue after the round, until it is complete or the signal is raised.
    */
   async round(written: Site): Promise<KeeperResult | undefined> {
     this.#nextRoundMs = Infinity;
     const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
     if (examined.decision.state === "acting") return this.#act(examined.site, examined.decision);
     await this.#announce(examined);
+    void this.#uploads.upload(written);
     if (!hasOutage(examined)) await this.#warnAboutStorage(written);
     return undefined;
   }

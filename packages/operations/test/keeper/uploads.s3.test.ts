@@ -1,0 +1,27 @@
+/** The keeper uploads backups that would otherwise wait for the nightly job. */
+import { takeBackup } from "@ovnha/backup";
+import { readUploadLags } from "@ovnha/backup/internal";
+import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { writeMember } from "@ovnha/testkit/member-files";
+import { realS3, startS3Server } from "@ovnha/testkit/s3";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { PendingUploads } from "../../src/keeper/edge/uploads.ts";
+
+test.skipIf(realS3() === "skip")("an emergency backup reaches the bucket, but not while it is new", async () => {
+  await using s3 = await startS3Server();
+  const [member, backups] = [temporaryFolder(), temporaryFolder()];
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    for (const folder of [member, backups]) removeFolder(folder);
+  });
+  for (const [name, value] of Object.entries(s3.env)) vi.stubEnv(name, value);
+  const site = { backups, offsite: `s3://${s3.bucket}/site` };
+  const beforeMs = Date.now();
+  await takeBackup({ databases: [{ database: "Lab", file: writeMember(member, 0, 10).path }], into: backups });
+
+  await new PendingUploads(undefined).upload(site, beforeMs + 10_000);
+  expect(await s3.curl(s3.bucket)).not.toContain("<Key>");
+  await new PendingUploads(undefined).upload(site, Date.now() + 60_000);
+  expect(await s3.curl(s3.bucket)).toMatch(/<Key>site\/Lab-[^<]*manifest/);
+  expect(await readUploadLags(backups, site.offsite)).toMatchObject([{ lagMs: 0, hasUploaded: true }]);
+});
