@@ -1,5 +1,5 @@
 /** Uploading, downloading and rotating periodic backups, with a bucket in memory. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { localRunner } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
@@ -16,7 +16,6 @@ import {
   uploadBackups,
 } from "../../src/index.ts";
 import { adoptBackups, readRemoteCatalogue, readUploadLags } from "../../src/internal.ts";
-import { Ledger } from "../../src/offsite/edge/ledger.ts";
 import { removeBackup } from "../../src/store/edge/remove.ts";
 import { MemoryBucket } from "./memory-bucket.ts";
 import { restore } from "./restored.ts";
@@ -50,20 +49,6 @@ test("a shell reads the same upload records from another host", async () => {
   expect(await read()).toMatchObject([{ hasUploaded: false, error: "the store is down" }]);
   await upload();
   expect(await read()).toEqual([{ kind: "periodic", database: "Lab", lagMs: 0, hasUploaded: true }]);
-});
-
-test.each([
-  ["file", 1, 0],
-  ["file", -1, 600_000],
-  ["server", 1, 600_000],
-])("a backup from a %s, with the continuous copy %i ms ahead, is %i ms late", async (kind, aheadMs, lagMs) => {
-  await upload();
-  const path = `${site.addBackup()}.manifest.json`;
-  const manifest = JSON.parse(readFileSync(path, "utf8"));
-  writeFileSync(path, JSON.stringify({ ...manifest, source: { ...manifest.source, kind } }));
-  const takenMs = Date.parse(manifest.createdAt);
-  await new Ledger(site.backups, bucket.address, "Lab").writeStatus({ uploadedMs: takenMs + aheadMs });
-  expect(await readUploadLags(site.backups, bucket.address, takenMs + 600_000)).toMatchObject([{ lagMs }]);
 });
 
 test.each([1, 2, 3, 4, 5, 6])("an upload that fails at request %i is completed by the next", async (failing) => {

@@ -65,17 +65,12 @@ async function periodicLags(entries: readonly CatalogueEntry[], source: UploadSo
     .map(({ manifest }) => manifest);
   const receipts = await ledger.receipts();
   const { error } = await ledger.readStatus();
-  const lags: UploadLag[] = [];
-  for (const database of new Set(manifests.map((manifest) => manifest.database))) {
+  return [...new Set(manifests.map(({ database }) => database))].map((database) => {
     const all = manifests.filter((manifest) => manifest.database === database);
     const waiting = all.filter((manifest) => !receipts.has(manifest.file.name));
-    // An emergency backup is uploaded only with the next periodic one. It is not late if the continuous copy has passed it.
-    const { uploadedMs = 0 } = await ledgerOf(source, database).readStatus();
-    const late = waiting.filter((each) => each.source.kind !== "file" || Date.parse(each.createdAt) > uploadedMs);
-    const lagMs = Math.max(0, ...late.map(({ createdAt }) => nowMs - Date.parse(createdAt)));
-    lags.push({ kind: "periodic", database, lagMs, hasUploaded: waiting.length < all.length, error });
-  }
-  return lags;
+    const lagMs = Math.max(0, ...waiting.map(({ createdAt }) => nowMs - Date.parse(createdAt)));
+    return { kind: "periodic", database, lagMs, hasUploaded: waiting.length < all.length, error };
+  });
 }
 
 async function continuousLags(entries: readonly CatalogueEntry[], source: UploadSource): Promise<UploadLag[]> {
