@@ -138,6 +138,11 @@ export const methodsOfKeeper: readonly CallSignature[] = [
       { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     ],
   },
+  {
+    name: "pauseMs", usage: "pauseMs(intervalMs)", error, parameters: [
+      { name: "intervalMs", kinds: ["number"] },
+    ],
+  },
 ];
 
 export const methodsOfSiteMemory: readonly CallSignature[] = [
