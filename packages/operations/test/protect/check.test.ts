@@ -12,7 +12,7 @@ type Change = {
   readonly periodic?: Partial<Entry>;
   readonly stream?: Partial<Entry>;
   readonly upload?: Partial<UploadLag>;
-  readonly decision?: Partial<LastDecision>;
+  readonly decision?: Partial<LastDecision> | null;
   readonly installation?: Partial<Installation>;
   readonly facts?: Partial<CheckFacts>;
 };
@@ -48,7 +48,10 @@ function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<t
     files: {
       nowMs,
       site: parseSite(text, "site.yaml"),
-      decision: { atMs: ago(5), state: "idle", text: "", actionsToday: 0, actionsPerDay: 6, ...change.decision },
+      decision:
+        change.decision === null
+          ? undefined
+          : { atMs: ago(5), state: "idle", text: "", actionsToday: 0, actionsPerDay: 6, ...change.decision },
       known: { [database]: { clusterId: "a" } },
       catalogue: { nowMs, entries, uploads },
     },
@@ -65,6 +68,11 @@ const ALL = "keeper backups continuous-backup offsite";
 test("the figures come from the running cluster's backups, and a gap ends the point-in-time history", () => {
   expect(evaluate({}).backups).toMatchObject({ lossMs: 2_000, historyMs: 900_000, pointInTimeMs: 400_000 });
   expect(evaluate({ stream: FOREIGN }).backups).toMatchObject({ lossMs: 900_000, pointInTimeMs: undefined });
+});
+
+test("a manual backup alone is no protection", () => {
+  const { state, parts } = evaluate({ stream: FOREIGN, decision: null, installation: { services: {} } });
+  expect([state, parts.find(({ name }) => name === "backups")?.state]).toEqual(["unknown", "not-found"]);
 });
 
 test.each<[string, Change, string, string, boolean | undefined]>([

@@ -13,6 +13,10 @@ type BackedUp = RunningCluster & { readonly entries: Entries };
 export type BackupEvidence = { readonly statuses: Statuses; readonly summary: ProtectionCheck["backups"] };
 
 const CHECK_STREAM = "Check the log of the continuous backup.";
+const NO_SCHEDULE: Status = {
+  state: "not-found",
+  text: "There is a recent backup, but nothing was found that takes the next one. Run `ovnha protect --continuous`.",
+};
 
 /** Returns the status of each kind of backup that is set up, and what the backups can restore. */
 export function evaluateBackups(installation: Installation, clusters: CheckFacts["clusters"]): BackupEvidence {
@@ -33,8 +37,10 @@ export function evaluateBackups(installation: Installation, clusters: CheckFacts
   const stream = continuousStatus(databases, nowMs);
   const isCurrent = stream.state === "working";
   const hasStream = isCurrent || services["continuous-backup"] !== undefined;
+  const periodic = periodicStatus(databases, nowMs, backupAgeMaxMs(site), services.backups !== undefined);
+  const hasService = hasStream || services.backups !== undefined || files.decision !== undefined;
   const statuses = {
-    backups: periodicStatus(databases, nowMs, backupAgeMaxMs(site), services.backups !== undefined),
+    backups: periodic.state === "working" && !hasService ? NO_SCHEDULE : periodic,
     "continuous-backup": hasStream ? stream : undefined,
     offsite: site.offsite === undefined ? undefined : offsiteStatus(databases, catalogue, hasStream),
   };

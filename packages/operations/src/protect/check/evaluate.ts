@@ -77,7 +77,8 @@ function bestRepair(evaluated: readonly Evaluated[], isComplete: boolean): Repai
   const [best] = [true, undefined, false].flatMap((answer) =>
     all.filter(({ wouldRestore }) => wouldRestore === answer),
   );
-  return best ?? { wouldRestore: isComplete ? false : undefined, reasons: ["no keeper was found"], isBlocked: false };
+  const reason = isComplete ? "no keeper was found" : "no keeper could be checked";
+  return best ?? { wouldRestore: isComplete ? false : undefined, reasons: [reason], isBlocked: false };
 }
 
 function stateOf({ parts, backups, repair }: Omit<Answer, "state">): Answer["state"] {
