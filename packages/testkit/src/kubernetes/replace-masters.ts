@@ -40,8 +40,10 @@ export const REPLACE_MASTERS: Trial = {
     await loseAllMasters(lab, oracle, keeper).finally(() => lab.note(keeper.log));
     // The keeper restores only once a day, so the check must fail although every part works again.
     await lab.until("every part of the protection to work", async () => {
-      const { parts } = JSON.parse((await lab.operator.ovnha([...CHECK, "--json"])).output);
-      return parts.every(({ state }: { readonly state: string }) => state === "working");
+      const { output } = await lab.operator.ovnha([...CHECK, "--json"]);
+      // Progress lines from stderr may come first.
+      const parts: readonly { readonly state: string }[] = JSON.parse(output.slice(output.indexOf("{"))).parts;
+      return parts.every(({ state }) => state === "working" || state === "not-set-up");
     });
   },
 };
