@@ -124,8 +124,7 @@ describe("examples of deployment", () => {
     expect(lines.flatMap(commandLines).map(([name]) => name)).toEqual([
       "init",
       "protect",
-      "status",
-      "backup",
+      "protect",
       "recover",
       "protect",
       "backup",

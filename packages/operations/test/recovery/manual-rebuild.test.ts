@@ -11,6 +11,7 @@ test("after two members are wiped, the rebuilt Southbound outranks the file that
     clusterId,
     address: ADDRESSES[member],
     listed: ADDRESSES.slice(0, size).map((address) => ({ address })),
+    member: { tools: { kind: "local" } },
     view: {},
     log: { index },
   });

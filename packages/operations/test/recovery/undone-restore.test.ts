@@ -14,6 +14,7 @@ function identified(ownRows: number) {
     clusterId,
     address,
     listed: listed.map((each) => ({ address: each })),
+    member: { tools: { kind: "local" } },
     view: {},
     log: { index: 50 },
   });
