@@ -11,14 +11,25 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [list]
-  # The nodes show whether a master was retired, and the name of a member whose pod is missing.
-  - { apiGroups: [""], resources: [nodes], verbs: [list] }
   - { apiGroups: [""], resources: [namespaces], resourceNames: ["kube-system"], verbs: [get] }
+---
+# The nodes show whether a master was retired, and the name of a member whose pod is missing.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: ovnha-find-site }
+rules:
+  - { apiGroups: [""], resources: [nodes], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: { name: ovnha-webhooks }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-webhooks }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: "kube-system" }]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: ovnha-find-site }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-find-site }
 subjects: [{ kind: ServiceAccount, name: ovnha, namespace: "kube-system" }]
 ---
 # What the exporter, the gate and a keeper that only proposes need: to find the database pods, and to run commands in them.

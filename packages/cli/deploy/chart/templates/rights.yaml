@@ -33,8 +33,6 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [list]
-  # The nodes show whether a master was retired, and the name of a member whose pod is missing.
-  - { apiGroups: [""], resources: [nodes], verbs: [list] }
   - { apiGroups: [""], resources: [namespaces], resourceNames: [{{ quote .Release.Namespace }}], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -70,3 +68,16 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: { name: ovnha-pods }
 spec: { policyName: ovnha-pods, validationActions: [Deny] }
+---
+# The nodes show whether a master was retired, and the name of a member whose pod is missing.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: ovnha-find-site }
+rules:
+  - { apiGroups: [""], resources: [nodes], verbs: [list] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: ovnha-find-site }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-find-site }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
