@@ -193,5 +193,6 @@ function nodeOf(lab: KubernetesLab, app: string): Promise<string> {
 }
 
 function containerIds(lab: KubernetesLab): Promise<string> {
-  return lab.kubectl("get", "pods", "--selector=app in (ovnha,ovnha-gate)", "--output=jsonpath={..containerID}");
+  const output = "--output=jsonpath={.items[*].status.containerStatuses[*].containerID}";
+  return lab.kubectl("get", "pods", "--selector=app in (ovnha,ovnha-gate)", output);
 }
