@@ -49,7 +49,9 @@ export async function startKubeOvn(): Promise<KubeOvn | undefined> {
   const kubectl = async (...args: readonly string[]): Promise<void> => {
     await runCommand("sh", [KUBECTL, folder, ...args], 120_000);
   };
-  const crashAll = (): unknown => spawnSync("sh", [KUBECTL, folder, "crash", ...NODES]);
+  // A test may have added masters.
+  const allNodes = (): string[] => readdirSync(folder).filter((name) => /^master\d$/.test(name));
+  const crashAll = (): unknown => spawnSync("sh", [KUBECTL, folder, "crash", ...allNodes()]);
   // Before the folder is removed.
   process.prependListener("exit", crashAll);
   // The servers have their usual ports, on loopback addresses that no other test gets.
