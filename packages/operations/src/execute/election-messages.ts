@@ -1,4 +1,22 @@
-/** Chooses the Raft messages that make a new cluster elect its first leader. docs/design/rebuild.md explains why they are safe. */
+/**
+ * Chooses the Raft messages that make a new cluster elect its first leader.
+ *
+ * 1. A follower in a term that no server can win gets `become_leader` for that term, and starts an election immediately.
+ * 2. Candidates ignore that transfer. After a split vote, every member therefore gets a `vote_reply` with the next term, which makes
+ *    it a follower in that term. The caller then reads the status again, and continues with step 1.
+ *
+ * Neither message can depose a leader. A server rejects messages for another cluster ID, or with a lower term than its own. A transfer
+ * for term T, or a vote reply for term T + 1, can therefore only affect a leader of term T or lower. It is sent only when the observed
+ * terms and votes rule out such a leader. A silent member counts as a possible candidate, and as a possible vote for anyone.
+ *
+ * These alternatives do not work:
+ * - A higher term in one member's new file does not help on Open vSwitch 3.5, which holds a pre-vote. If that member starts last, it
+ *   deposes the leader.
+ * - With a short election timer until the first commit, a late member on 3.1 raises its term quickly while the leader is busy with
+ *   clients, and then deposes the leader.
+ * - If a bare majority starts first, its servers can still time out while loading, and the last member loads later.
+ * - A transfer with a higher term deposes a leader that was elected while the message was in transit.
+ */
 import { majorityOf } from "@ovnha/cluster/core";
 
 /** The term of a new database file. An election increments the term first, so this term never has a leader. */
