@@ -19,6 +19,24 @@ For Kubernetes, every command also takes \`--context\`, \`--namespace\` (\`-n\`)
 
 \`--json\` prints one object with \`version\`, or one object on each line for \`watch\`. An error is an object with \`error\`, which has \`code\` and
 \`message\`. A new key does not change the version.
+
+## Progress
+
+When a command has printed nothing for a few seconds, it reports its progress on standard error. In a pipe or a file, these lines start with
+\`progress: \`. The time left covers only the current pass over the named file. \`watch\`, \`keep\` and \`metrics\` report no progress, and the
+[old command names](../upgrading.md#update-your-scripts) report it only on a terminal.
+
+Set \`OVNHA_PROGRESS=off\` to turn progress off, for example in a cron job that should send mail only on errors.
+
+A program can subscribe to the \`ovnha:progress\` channel of \`node:diagnostics_channel\`. Events can be frequent, and \`doneBytes\` decreases when a
+file is read again.
+
+| Key | Value |
+|---|---|
+| \`work\` | \`read\`, \`hash\`, \`fetch\` (from a host) or \`send\` (to a host) |
+| \`path\` | The file being read |
+| \`host\` | The remote host, if any |
+| \`doneBytes\`, \`totalBytes\` | The current position and the file size |
 `;
 
 export function referencePage(tree: CommandNode): string {

@@ -196,7 +196,7 @@ function parseFound(line: string): Found {
   };
 }
 
-/** Reports how far the work on a file has come; see docs/reference/progress.md. */
+/** Reports how far the work on a file has come; see docs/reference/commands.md#progress. */
 const progress = channel("ovnha:progress");
 
 async function* chunksOf(path: string, host: string): AsyncGenerator<Uint8Array> {

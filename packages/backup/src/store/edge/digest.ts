@@ -6,7 +6,7 @@ import { aboutFile, storedPieces } from "./stored.ts";
 
 export type Digest = { readonly bytes: number; readonly sha256: string };
 
-/** Reports how far the work on a file has come; see docs/reference/progress.md. */
+/** Reports how far the work on a file has come; see docs/reference/commands.md#progress. */
 const progress = channel("ovnha:progress");
 
 /** Returns the size and the SHA-256 of a regular file. @throws BackupError `NOT_FOUND`, `IO`, `ABORTED` */

@@ -7,7 +7,7 @@ import { DbFileError } from "../../error.ts";
 /** Bytes that one read asks for. */
 export const WINDOW_BYTES: number = 1 << 20;
 
-/** Reports how far the work on a file has come; see docs/reference/progress.md. */
+/** Reports how far the work on a file has come; see docs/reference/commands.md#progress. */
 const progress = channel("ovnha:progress");
 
 /** A file that is open for reading. It stays the same file if another one gets its name. */

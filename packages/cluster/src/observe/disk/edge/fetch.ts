@@ -27,7 +27,7 @@ export type Source = {
 export const MEMORY_BYTES_MAX: number = 32 << 20;
 /** The time limit of a transfer allows for 1 MB/s. */
 const BYTES_PER_MS = 1_000;
-/** Reports how far the work on a file has come; see docs/reference/progress.md. */
+/** Reports how far the work on a file has come; see docs/reference/commands.md#progress. */
 const progress = channel("ovnha:progress");
 
 /** @throws ClusterError `PRECONDITION` if the file was replaced or cut in the meantime, `RUNNER` */
