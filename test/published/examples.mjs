@@ -69,7 +69,7 @@ const EXAMPLES = {
   "library-backup-1": { prints: /from a follower is good\n\d+ kept, \d+ removed/, servers: true },
   "library-backup-2": { prints: /^started .*continuous\/OVN_\w+-.*\.db$/m, servers: true },
   "library-backup-3": { prints: /^continuous verified .*^Switches at \d+/ms, servers: true },
-  "library-offsite-1": { prints: /^site\.yaml has no offsite key$/m, servers: true },
+  "library-backup-4": { prints: /^site\.yaml has no offsite key$/m, servers: true },
   "library-ovsdb-tool-1": { prints: /nightly-OVN_Southbound-.* has schema \d/, servers: true },
   "library-status-1": {
     prints: /listening/,
