@@ -1,4 +1,7 @@
-/** Explains pasted text without any access to the cluster. */
+/**
+ * Explains pasted text without any access to the cluster. Saved state is ignored, because the text may describe any cluster.
+ * A truncated server list is ignored too, because it would give the wrong quorum size.
+ */
 import { DATABASE_OF, databaseName } from "../site/targets.ts";
 import { judgeLogs } from "./compare.ts";
 import { gapsOf } from "./gaps.ts";
