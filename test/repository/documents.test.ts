@@ -47,9 +47,16 @@ test.each(DOCUMENTS)("%s names files and headings that exist", (document) => {
   expect([...broken, ...quoted.filter((path) => !existsSync(join(top, path)))]).toEqual([]);
 });
 
-test("the README links to every page of the manual", () => {
-  const linked = linksOf("README.md").map((link) => targetOf("README.md", link).path);
-  expect(DOCUMENTS.filter((path) => path.startsWith("docs/") && !linked.includes(path))).toEqual([]);
+/** Pages that only point to their new place. They remain because the source of a released version names them. */
+const MOVED = ["docs/design/rebuild.md", "docs/reference/progress.md", "docs/reference/rehearsal.md"];
+const INDEX = "docs/README.md";
+
+const pagesLinkedFrom = (document: string): string[] => linksOf(document).map((link) => targetOf(document, link).path);
+
+test("the README links to the index, and the index to every page of the manual", () => {
+  expect(pagesLinkedFrom("README.md")).toContain(INDEX);
+  const known = [INDEX, ...MOVED, ...pagesLinkedFrom(INDEX)];
+  expect(DOCUMENTS.filter((path) => path.startsWith("docs/") && !known.includes(path))).toEqual([]);
 });
 
 test("the READMEs that npm shows have whole URLs as links", () => {
