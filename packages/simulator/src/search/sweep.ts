@@ -28,18 +28,27 @@ export type SeedResult = {
 
 export type Sweep = {
   readonly scenario: string;
+  /** The Open vSwitch version. */
   readonly profile: string;
+  /** The number of runs. */
   readonly seeds: number;
+  /** The number of runs with each verdict. */
   readonly words: Readonly<Record<VerdictWord, number>>;
+  /** Statistics of the longest write outage in each run. */
   readonly outageMs: { readonly p50: number; readonly p90: number; readonly p99: number; readonly max: number };
+  /** Statistics of the total time without writes in each run. */
   readonly unavailableMs: { readonly mean: number; readonly max: number };
+  /** The total number of acknowledged writes that were lost. */
   readonly ackedLost: number;
+  /** The total number of writes that were applied twice. */
   readonly duplicates: number;
   /** Number of seeds in which a condition of the schedule was not met in time. */
   readonly gaveUp: number;
-  /** The seed with the longest outage, and those that were not as expected (at most 20). */
+  /** The seed with the longest outage. */
   readonly worstSeed: number;
+  /** The first 20 failed runs. */
   readonly failed: readonly { readonly seed: number; readonly failures: readonly string[] }[];
+  /** The number of runs that had a `.when` timeout, or failed an `.ends` or `.expect` check. */
   readonly failedCount: number;
   /** Expectations that the outages of all seeds did not meet. */
   readonly failures: readonly string[];
