@@ -1,4 +1,11 @@
-/** Tells relays from Raft members. A relay has no file and no vote, so no plan needs it or waits for it. */
+/**
+ * Tells relays from Raft members. A relay has no file and no vote, so no plan needs it or waits for it.
+ *
+ * Joining a stopped relay to the cluster would add an unwanted voter. A server without `relay: true` therefore also counts as a relay if:
+ * - unlike the members, it has no Raft address or no Northbound server;
+ * - it does not respond, has no database file, and has no server ID in the saved state; and
+ * - the Raft configuration has `expected.members` servers (default: 3), all of which belong to other entries.
+ */
 import {
   assess,
   DATABASE_KEYS,

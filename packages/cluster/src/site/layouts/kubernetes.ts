@@ -243,6 +243,9 @@ export const OPENSTACK_K8S_OPERATORS: LayoutProfile = {
 /**
  * Source: openstack/openstack-helm 0ee5adef: ovn/templates/, ovn/values.yaml. Its image (openstack/openstack-helm-images: ovn/) has
  * Ubuntu's packages, and runs dist/images/ovndb-raft-functions.sh of ovn-kubernetes 5359e7d7.
+ *
+ * That script looks for the database in /etc/ovn, but Ubuntu's packages store it in /var/lib/ovn. Every pod except pod 0 therefore
+ * waits for a leader before it starts its server.
  */
 export const OPENSTACK_HELM: LayoutProfile = {
   ...ON_VOLUMES,
