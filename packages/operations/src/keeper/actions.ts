@@ -59,7 +59,7 @@ export interface ActionRule {
   readonly retry: RetryPolicy;
   /** Queued actions take turns, and one that did not help or is unsafe stops them all. The others come first, each on its own. */
   readonly isQueued: boolean;
-  /** Such an action waits for the emergency backup and for a survey of several samples. Afterwards, all evidence starts anew. */
+  /** Such an action waits for the emergency backup and for a survey of several samples. Afterwards, the evidence time restarts. */
   readonly changesOwnCluster: boolean;
   /** It needs a survey of the hosts, and not only the running servers. */
   readonly needsHosts: boolean;

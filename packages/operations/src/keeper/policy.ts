@@ -13,9 +13,7 @@ import type { Candidate, KeeperDecision, KeeperFacts, Refusal } from "./types.ts
 /** The keeper alerts if it is still waiting this long after the evidence time, in ms. A hold of the gate expires sooner. */
 export const OVERDUE_MS: number = 20 * 60_000;
 
-/** The name under which evidence is collected for a problem that the keeper cannot repair. */
-const MANUAL_ACTION = "person";
-/** The same for a danger that the keeper may not stop. A few sightings are needed, because a booting host is briefly unreadable. */
+/** The evidence name of a danger that the keeper may not stop. It needs a few sightings, because a booting host is briefly unreadable. */
 export const DANGER = "danger";
 
 /**
@@ -31,7 +29,7 @@ export function decideKeeper(
   const needs = findNeeds(context);
   const names = [
     ...[...needs.urgent, ...needs.repairs].map(needOf),
-    ...(needs.problem ? [MANUAL_ACTION] : []),
+    ...(needs.problem ? [manualActionOf(context)] : []),
     ...(needs.danger ? [DANGER] : []),
   ];
   const isSuspended = facts.otherOperation !== undefined;
@@ -42,6 +40,14 @@ export function decideKeeper(
   if (decision.state !== "waiting" || !isOverdue) return { decision, evidence };
   const text = `a problem persists, and the keeper is still waiting: ${decision.text}`;
   return { decision: { state: "needs-person", code: "overdue", text, nextCommand: "doctor" }, evidence };
+}
+
+/**
+ * Returns the name under which evidence is collected for a problem that the keeper cannot repair. Waiting for the next step of a
+ * master's replacement is timed separately, so that the restarts of the rollout that follows get the full evidence time.
+ */
+function manualActionOf({ replacement }: KeeperContext): string {
+  return replacement?.isOnlyFault === true ? `replacement ${replacement.stage}` : "person";
 }
 
 interface Needs {
@@ -88,7 +94,7 @@ function choose(context: KeeperContext, needs: Needs, evidence: KeeperEvidence):
   );
   if (danger !== undefined && isConfirmed(evidence, DANGER, 0)) decisions.push({ state: "needs-person", ...danger });
   if (problem !== undefined) {
-    const hasLasted = isConfirmed(evidence, MANUAL_ACTION, limitsOf(context.site).evidenceSeconds);
+    const hasLasted = isConfirmed(evidence, manualActionOf(context), limitsOf(context.site).evidenceSeconds);
     decisions.push(
       hasLasted ? { state: "needs-person", ...problem } : { state: "waiting", code: problem.code, text: problem.text },
     );

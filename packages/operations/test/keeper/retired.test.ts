@@ -122,6 +122,21 @@ test("a host in keeper.retired is removed without the right remove-retired", () 
     expect(keeperDecision(cluster, kubernetes, keeper)).toMatchObject({ state: "acting", action: "remove-ids" });
 });
 
+test("a long wait for the upgrade does not shorten the evidence time of a fault during the rollout", () => {
+  let evidence: KeeperEvidence | undefined;
+  const stateAt = (seconds: number, cluster: SampleCluster, masters: KubeOvnMasters): string => {
+    const [site, { observation }] = surveyed(cluster.observation(AT_MS + 1_000 * seconds), SITE);
+    const facts = { observation, actions: [], kubernetes: { masters } };
+    const next = decideKeeper({ ...site, keeper: { ...MAY, evidenceSeconds: 60 } }, facts, evidence);
+    evidence = next.evidence;
+    return next.decision.state;
+  };
+  const rollout = mastersOf("124", "124", { isRollingOut: true });
+  const before = [0, 30, 60].map((seconds) => stateAt(seconds, voters(2), mastersOf("124")));
+  const during = [90, 120, 150].map((seconds) => stateAt(seconds, leaderless(wipe(voters(2), 2), 1), rollout));
+  for (const states of [before, during]) expect(states).toEqual(["waiting", "waiting", "needs-person"]);
+});
+
 describe("a retired master with a successor", () => {
   const masters = mastersOf("124");
 
