@@ -22,9 +22,6 @@ export function checkText(check: ProtectionCheck): string {
   const absent = inState("not-set-up");
   const isEmpty = absent.length === parts.length;
   const install = unprotected.findLast(({ command }) => /^(helm|ovnha protect)/.test(command))?.command;
-  const warnings = unprotected.filter(
-    ({ code, text }) => code === "in-ram" && !parts.some((part) => part.text === text),
-  );
   return [
     `${isEmpty ? "NOT PROTECTED: nothing is set up" : headline(check)}.\n\n`,
     `If all members were wiped now:\n  ${lossText(check)}\n  ${repairText(check)}\n`,
@@ -32,7 +29,6 @@ export function checkText(check: ProtectionCheck): string {
     section("Working", working),
     absent.length === 0 ? "" : `Not set up: ${labelsOf(absent)}.\n`,
     problemsText(parts),
-    ...warnings.map(({ text }) => `warning: ${text}\n`),
     absent.some(({ name }) => name === "keeper") && install !== undefined
       ? `To set up protection, run \`${install}\`.\n`
       : "",
@@ -63,13 +59,18 @@ function labelsOf(parts: readonly ProtectionPart[]): string {
 function headline({ state, parts, backups }: ProtectionCheck): string {
   if (state === "protected") return "Protected: everything that was set up is working";
   if (state === "unknown") return "Unknown: some of the protection could not be checked";
+  if (backups === "none") return "NOT PROTECTED: found no backup of the running databases";
   if (parts.some((part) => part.state === "failing")) return "NOT PROTECTED: something that was set up is not working";
-  return `NOT PROTECTED: ${backups === "none" ? "there is no backup" : "the keeper could not use its allowed actions now"}`;
+  return "NOT PROTECTED: the keeper could not use its allowed actions now";
+}
+
+function usesOffsite(parts: readonly ProtectionPart[]): boolean {
+  return parts.some(({ name, state }) => name === "offsite" && state !== "not-set-up");
 }
 
 function lossText({ backups, parts }: ProtectionCheck): string {
   if (backups === "unknown") return "It is not known how much would be lost.";
-  const hasOffsite = parts.some(({ name, state }) => name === "offsite" && state !== "not-set-up");
+  const hasOffsite = usesOffsite(parts);
   if (backups === "none")
     return hasOffsite ? "Everything that the off-site copy lacks would be lost." : "Everything would be lost.";
   const loss = `The writes of the last ${duration(backups.lossMs)} would be lost.`;
@@ -83,9 +84,13 @@ function repairText({ repair: { wouldRestore, reasons } }: ProtectionCheck): str
   return `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
 }
 
-function historyText({ backups }: ProtectionCheck): string {
+function historyText({ backups, parts }: ProtectionCheck): string {
   if (typeof backups === "string") return backups;
   const { historyMs, pointInTimeMs } = backups;
   const moments = pointInTimeMs === undefined ? "" : `, and cover every moment of the last ${duration(pointInTimeMs)}`;
-  return `the backups go back ${duration(historyMs)}${moments}`;
+  const reach = `go back ${duration(historyMs)}${moments}`;
+  // The check needs no keys for the bucket, so it does not know what earlier hosts have uploaded.
+  return usesOffsite(parts)
+    ? `the local backups ${reach}. The off-site copy may have older ones`
+    : `the backups ${reach}`;
 }

@@ -4,7 +4,7 @@ import { parseSite } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import type { LastDecision } from "../../src/memory/formats.ts";
 import { evaluateProtection } from "../../src/protect/check/evaluate.ts";
-import { type CheckFacts, type Installation, working } from "../../src/protect/check/facts.ts";
+import { type CheckFacts, failing, type Installation, working } from "../../src/protect/check/facts.ts";
 
 type Entry = RemoteCatalogue["entries"][number];
 type Change = {
@@ -48,6 +48,7 @@ function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<t
     files: {
       nowMs,
       site: parseSite(text, "site.yaml"),
+      stateFolder: "/state",
       decision:
         change.decision === null
           ? undefined
@@ -100,6 +101,7 @@ test.each<[string, Change, string, string, boolean | undefined]>([
     "",
     false,
   ],
+  ["saved state in RAM", { installation: { inRam: { keeper: failing("RAM") } } }, "unprotected", "keeper", false],
   ["a missing Role", { installation: { denial: "no" } }, "unprotected", "", false],
   ["a replaced cluster", { facts: { clusters: [{ database, clusterId: "c" }] } }, "unprotected", ALL, false],
   ["unread actions", { facts: { actions: UNREAD } }, "unknown", "", undefined],

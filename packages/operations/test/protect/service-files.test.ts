@@ -1,11 +1,11 @@
 /** Mistakes on the services' host that the protection check must report as faults, and not as unreadable. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster";
 import { localRunner } from "@ovnha/runner";
 import { expect, onTestFinished, test } from "vitest";
-import { findBrokenServices, readServiceFiles } from "../../src/protect/check/edge/service-files.ts";
+import { findBrokenServices, findStorageInRam, readServiceFiles } from "../../src/protect/check/edge/service-files.ts";
 import { working } from "../../src/protect/check/facts.ts";
 
 const MEMBERS = "members: [{ name: m1, address: 192.0.2.1 }]\n";
@@ -24,3 +24,19 @@ test.each([
   const files = await readServiceFiles(at, { siteFile, state: folder }, parseSite(MEMBERS, "own.yaml"));
   expect(await findBrokenServices(at, files, { keeper: working(), backups: working() })).toEqual(expected);
 });
+
+test.skipIf(!existsSync("/dev/shm"))(
+  "backups in RAM are a fault, and so is the state once a keeper has saved it",
+  async () => {
+    const state = mkdtempSync("/dev/shm/ovnha-services-");
+    onTestFinished(() => rmSync(state, { recursive: true }));
+    const at = { host: "h", runner: localRunner(), signal: undefined };
+    const site = parseSite(`${MEMBERS}backups: ${state}`, "own.yaml");
+    const find = async () => findStorageInRam(at, await readServiceFiles(at, { state }, site));
+    const inRam = fault(`${state} on h is in RAM`);
+    expect(await find()).toEqual({ backups: inRam });
+    const decision = { atMs: 1, state: "idle", text: "", actionsToday: 0, actionsPerDay: 6 };
+    writeFileSync(join(state, "keeper.json"), JSON.stringify(decision));
+    expect(await find()).toEqual({ backups: inRam, keeper: inRam });
+  },
+);

@@ -60,7 +60,10 @@ function evaluateInstallation(installation: Installation, { clusters, actions }:
     PARTS.map((name) => {
       const service = installation.services[name];
       // A stopped service explains the missing evidence.
-      return [name, service?.state === "failing" ? service : worstOf([evidence[name], service])];
+      return [
+        name,
+        service?.state === "failing" ? service : worstOf([evidence[name], installation.inRam?.[name], service]),
+      ];
     }),
   );
   return { statuses, backups: summary, repair: statuses.keeper && repairOutlook(installation, statuses, actions) };

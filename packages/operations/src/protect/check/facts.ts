@@ -16,6 +16,8 @@ export type Installation = {
   /** What systemd or Kubernetes says of each service that is set up. A running service must still show that it works. */
   readonly services: Statuses;
   readonly files: ServiceFiles | Error;
+  /** A failure for each part whose files a reboot would erase. */
+  readonly inRam?: Statuses | undefined;
   /** Why Kubernetes may not let the keeper make a repair. */
   readonly denial?: string | Error | undefined;
 };
@@ -25,6 +27,8 @@ export type ServiceFiles = {
   readonly nowMs: number;
   /** The services' own site file, which can differ from the operator's. */
   readonly site: Site;
+  /** The absolute path of the keeper's saved state on that host. */
+  readonly stateFolder: string;
   readonly decision: LastDecision | undefined;
   /** The clusters in the saved state, by database. */
   readonly known: Readonly<Record<string, KnownCluster | undefined>>;

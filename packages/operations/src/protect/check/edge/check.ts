@@ -16,8 +16,8 @@ export type CheckProtectionOptions = UnprotectedOptions & {
   /** A recent observation of the site. Default: a new one. */
   readonly observation?: Observation | undefined;
   /**
-   * Only looks for faults, as `ovnha doctor` does: it neither scrapes the exporter nor reads the keeper's permissions and past
-   * actions. The state is then never `protected`.
+   * Only looks for faults, as `ovnha doctor` does: it skips the exporter's scrape, the check for storage in RAM, and the keeper's
+   * permissions and past actions. The state is then never `protected`.
    */
   readonly quick?: boolean | undefined;
 };

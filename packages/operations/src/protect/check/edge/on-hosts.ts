@@ -14,6 +14,7 @@ import {
   cannotRead,
   DEFAULT_SITE_FILE,
   findBrokenServices,
+  findStorageInRam,
   READ_MS,
   readServiceFiles,
   scrapeExporter,
@@ -65,15 +66,13 @@ export async function findOnHosts(search: Search, survey: HostSurvey, ssh: strin
 }
 
 /** Reads the files of services that run with the caller's site and state directory, such as under cron or in a container. */
-export async function readThisMachine({ site, memory, signal }: Search): Promise<Installation> {
+export async function readThisMachine({ site, memory, isQuick, signal }: Search): Promise<Installation> {
   const host = placeOf({ name: HERE });
-  const files = await readServiceFiles(
-    { host, runner: localRunner(), signal },
-    { state: resolve(memory.folder) },
-    site,
-  );
+  const at = { host, runner: localRunner(), signal };
+  const files = await readServiceFiles(at, { state: resolve(memory.folder) }, site);
+  const inRam = isQuick ? undefined : await findStorageInRam(at, files);
   const services = (await expectsContinuousBackup(site, signal)) ? { "continuous-backup": working() } : {};
-  return { host, isOnMember: false, services, files };
+  return { host, isOnMember: false, services, files, inRam };
 }
 
 /** Logs in as to a member: with the same user, ssh options and sudo. */
@@ -105,7 +104,8 @@ async function readUnits(search: Search, reached: Reached): Promise<Installation
     : new Error(`Only root can read the services' files on ${host}. Use sudo, or log in as root.`);
   if (!(files instanceof Error) && !isSameSite(search, files)) return undefined;
   const broken = await findBrokenServices(at, files, services);
-  return { host, isOnMember: member !== undefined, services: { ...services, ...broken, exporter }, files };
+  const inRam = isQuick ? undefined : await findStorageInRam(at, files);
+  return { host, isOnMember: member !== undefined, services: { ...services, ...broken, exporter }, files, inRam };
 }
 
 /** Two site files can spell the addresses differently, so a common cluster ID counts too. */

@@ -7,7 +7,7 @@ import { containerStatus, gateStatus, nodeFault, type Pod, parsePods, pinnedNode
 import { podGuardStatus, scheduleStatus } from "../kubernetes.ts";
 import { readThisMachine, type Search } from "./on-hosts.ts";
 import { cannotRead, DEFAULT_SITE_FILE, READ_MS, readServiceFiles } from "./service-files.ts";
-import { type ServiceHost, scrapeExporter, servicePaths } from "./service-files.ts";
+import { findStorageInRam, type ServiceHost, scrapeExporter, servicePaths } from "./service-files.ts";
 
 const OBJECTS = ["cronjob/ovnha-backup", "deployment/ovnha-gate", "poddisruptionbudget/ovnha-gate"];
 
@@ -96,6 +96,7 @@ async function readChart(
     isOnMember: site.members.some(({ tools }) => tools.kind === "pod" && tools.node === host),
     services,
     files: fault === undefined ? files : new Error(fault.text),
+    inRam: isProbed ? await findStorageInRam(inside, files) : undefined,
     denial: isProbed && mayDo(files.site, "rebuild", "restore") ? await findDenial(inside) : undefined,
   };
 }

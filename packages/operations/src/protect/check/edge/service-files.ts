@@ -1,6 +1,6 @@
 /** Reads what the services have written. It uses only a shell and stored formats, so their ovnha may be an older version. */
-import { basename } from "node:path";
-import { readRemoteCatalogue } from "@ovnha/backup/internal";
+import { basename, posix } from "node:path";
+import { findRamFileSystem, readRemoteCatalogue } from "@ovnha/backup/internal";
 import { ClusterError, DATABASE_OF, type Site } from "@ovnha/cluster/core";
 import { parseSite } from "@ovnha/cluster/internal";
 import type { Runner } from "@ovnha/runner";
@@ -21,6 +21,7 @@ for name in keeper ${DATABASE_OF.nb} ${DATABASE_OF.sb}; do
   [ ! -e "$2/$name.json" ] || cat "$2/$name.json"
   printf '\\0'
 done
+printf '%s\\0' "$PWD"
 date +%s`;
 
 /** A Node.js program, because the image has no other HTTP client. Its argument is the URL. */
@@ -57,7 +58,7 @@ async function read(
 ): Promise<ServiceFiles> {
   const args = ["-c", SERVICE_FILES_SCRIPT, "ovnha", siteFile ?? "/dev/null", state];
   const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs: READ_MS, signal });
-  const [siteText = "", decision = "", nb = "", sb = "", seconds] = stdout.split("\0");
+  const [siteText = "", decision = "", nb = "", sb = "", directory = "", seconds] = stdout.split("\0");
   if (exitCode !== 0 || seconds === undefined) throw new Error(stderr.trim() || "the answer is incomplete");
   const site = siteFile === undefined ? given : parseSite(siteText, siteFile);
   const catalogue =
@@ -69,6 +70,7 @@ async function read(
   return {
     nowMs: (Number(seconds) + 1) * 1_000,
     site,
+    stateFolder: posix.resolve(directory, state),
     decision: parseText(decision, decisionSchema),
     known: { [DATABASE_OF.nb]: parseText(nb, knownSchema), [DATABASE_OF.sb]: parseText(sb, knownSchema) },
     catalogue,
@@ -96,6 +98,23 @@ export async function findBrokenServices(
     `${backups} does not exist on ${host}. Check "backups" in the site file, and that its volume is mounted. To start new backups, run \`ovnha protect\` there.`,
   );
   return { backups: services.backups && missing, "continuous-backup": services["continuous-backup"] && missing };
+}
+
+/** Returns a failure for the keeper and for the backups if their directory is in RAM, because a power cut would then defeat them. */
+export async function findStorageInRam({ host, runner }: ServiceHost, files: ServiceFiles | Error): Promise<Statuses> {
+  if (files instanceof Error) return {};
+  const check = async (path: string | undefined, contents: string): Promise<Status | undefined> => {
+    const found = path === undefined ? undefined : await findRamFileSystem(path, runner);
+    if (found === undefined) return undefined;
+    return failing(
+      `${path} on ${host} is in RAM (${found}), so a reboot erases ${contents}. Use a directory on a disk.`,
+    );
+  };
+  const [keeper, backups] = await Promise.all([
+    check(files.decision && files.stateFolder, "the saved state that a rebuild needs"),
+    check(files.site.backups, "the backups"),
+  ]);
+  return { keeper, backups };
 }
 
 /** Scrapes the exporter from its own host. `commandLine` is that of the exporter. */
