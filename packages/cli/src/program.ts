@@ -84,8 +84,9 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
   // As env and timeout do: what never started has a code of its own.
   const isGuarded = path[0] === "gate" && rest !== undefined;
   let flags: SiteFlags = {};
+  let program: Command | undefined;
   try {
-    const program = await createProgram({ terminal, end, rest }, path);
+    program = await createProgram({ terminal, end, rest }, path);
     program.hook("preAction", (_program, command) => {
       flags = command.opts<SiteFlags>();
       if (path[0] === "file") refuseBucket(command.args);
@@ -96,6 +97,7 @@ export async function runOvnha(args: readonly string[], terminal: Terminal): Pro
     if (error instanceof CommanderError) {
       if (error.exitCode === 0) return EXIT.good;
       if (error.code === "commander.unknownCommand") suggest(path, terminal);
+      if (error.code === "commander.excessArguments" && program !== undefined) suggestOption(program, terminal);
       return isGuarded ? EXIT.notStarted : EXIT.usage;
     }
     const status = await report(error, own.includes("--json"), flags, terminal);
@@ -142,4 +144,12 @@ function suggest([first = "", second = ""]: readonly string[], terminal: Termina
   const meant = found.map(({ name }) => `ovnha ${name} ${word}`);
   if (COMMANDS.some(({ name }) => name === word)) meant.unshift(`ovnha ${word}`);
   if (meant.length > 0) terminal.err(`(Did you mean ${meant.join(" or ")}?)\n`);
+}
+
+/** Names an option that was typed without its dashes, as in `protect check`. */
+function suggestOption({ args, commands, options }: Command, terminal: Terminal): void {
+  const subcommand = commands.find((command) => command.name() === args[0]);
+  const meant = options.find(({ long }) => args.some((arg) => long === `--${arg}`));
+  if (subcommand !== undefined) suggestOption(subcommand, terminal);
+  else if (meant !== undefined) terminal.err(`(Did you mean ${meant.long}?)\n`);
 }

@@ -176,3 +176,8 @@ test("nothing but commander and colours is loaded before a command is known", ()
   visit(join(import.meta.dirname, "../src/ovnha.ts"));
   expect([...packages].sort()).toEqual(["commander"]);
 });
+
+test("an option that was typed without its dashes is suggested", async () => {
+  expect(await run("protect", "check")).toMatchObject({ code: 64, err: expect.stringContaining("mean --check?") });
+  expect((await run("protect", "everything")).err).not.toContain("Did you mean");
+});
