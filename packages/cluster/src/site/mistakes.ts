@@ -76,6 +76,9 @@ function wordsFor(issue: z.core.$ZodIssue, path: KeyPath): string {
       return `has ${input.length} ${input.length === 1 ? "entry" : "entries"}, but must have ${bound} ${limit}`;
     return `is ${shown(input)}, but must be ${bound} ${limit}`;
   }
+  const words = typeof input === "string" && typeof path.at(-1) === "number" ? input.split(/\s+/) : [];
+  if (words.length > 1 && words.every((word) => forms.includes(word)))
+    return `is ${shown(input)}; separate the entries with commas, as in [${words.join(", ")}]`;
   const near = issue.code === "invalid_value" && typeof input === "string" ? nearestWord(input, forms) : undefined;
   const other = issue.code === "invalid_value" ? "choose one" : typeAdvice(input, path, meaning);
   const advice = near === undefined ? other : `did you mean ${near}?`;

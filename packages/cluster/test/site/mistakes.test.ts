@@ -48,6 +48,7 @@ test.each([
   [`${A}tls: { certificate: /c }`, /add tls\.key/],
   [`${A}profile: Debian`, /did you mean debian\?/],
   [`${A}keeper: { retired: ["10.0.0.3:6643"] }`, /write 10.0.0.3$/],
+  [`${A}keeper: { may: [start rejoin] }`, /with commas, as in \[start, rejoin\]$/],
   [`${A}${A}`, /^s:2:1: .*duplicate key/],
   [member("adress: x"), /^s:1:22: members\[0\] has the unknown key "adress"; did you mean address\?/],
   [member('nb: { remote: "127.0.0.1:32001" }'), /^s:1:36: .*write tcp:127.0.0.1:32001/],
