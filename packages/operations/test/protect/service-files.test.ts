@@ -5,7 +5,12 @@ import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster";
 import { localRunner } from "@ovnha/runner";
 import { expect, onTestFinished, test } from "vitest";
-import { findBrokenServices, findStorageInRam, readServiceFiles } from "../../src/protect/check/edge/service-files.ts";
+import {
+  cannotRead,
+  findBrokenServices,
+  findStorageInRam,
+  readServiceFiles,
+} from "../../src/protect/check/edge/service-files.ts";
 import { working } from "../../src/protect/check/facts.ts";
 
 const MEMBERS = "members: [{ name: m1, address: 192.0.2.1 }]\n";
@@ -40,3 +45,11 @@ test.skipIf(!existsSync("/dev/shm"))(
     expect(await find()).toEqual({ backups: inRam, keeper: inRam });
   },
 );
+
+test.each([
+  ["denied", "denied."],
+  ["denied.\nDetails", "denied."],
+  ["did you mean keeper?", "did you mean keeper?"],
+])("the cause %j ends with one punctuation mark", (cause, expected) => {
+  expect(cannotRead("it")(new Error(cause)).message).toBe(`Cannot read it: ${expected}`);
+});

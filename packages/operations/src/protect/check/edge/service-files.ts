@@ -43,7 +43,8 @@ export function servicePaths(site: Site, siteFile: string, stateHome = ".local/s
 
 /** Returns a handler that turns a failure to read something into a value. */
 export function cannotRead(what: string): (cause: Error) => Error {
-  return (cause) => new Error(`Cannot read ${what}: ${cause.message.split("\n")[0]?.replace(/\.$/, "")}.`, { cause });
+  return (cause) =>
+    new Error(`Cannot read ${what}: ${cause.message.split("\n")[0]?.replace(/[^.?]$/, "$&.")}`, { cause });
 }
 
 /** Reads the services' site file, the keeper's saved state and the backup catalogue. */
