@@ -102,6 +102,13 @@ test.each<[string, Change, string, string, boolean | undefined]>([
     false,
   ],
   ["saved state in RAM", { installation: { inRam: { keeper: failing("RAM") } } }, "unprotected", "keeper", false],
+  [
+    "backups in RAM",
+    { installation: { inRam: { backups: failing("RAM") } } },
+    "unprotected",
+    "backups continuous-backup",
+    false,
+  ],
   ["a missing Role", { installation: { denial: "no" } }, "unprotected", "", false],
   ["a replaced cluster", { facts: { clusters: [{ database, clusterId: "c" }] } }, "unprotected", ALL, false],
   ["unread actions", { facts: { actions: UNREAD } }, "unknown", "", undefined],

@@ -59,11 +59,9 @@ function evaluateInstallation(installation: Installation, { clusters, actions }:
   const statuses: Statuses = Object.fromEntries(
     PARTS.map((name) => {
       const service = installation.services[name];
+      const inRam = evidence[name] && installation.inRam?.[name === "continuous-backup" ? "backups" : name];
       // A stopped service explains the missing evidence.
-      return [
-        name,
-        service?.state === "failing" ? service : worstOf([evidence[name], installation.inRam?.[name], service]),
-      ];
+      return [name, service?.state === "failing" ? service : worstOf([evidence[name], inRam, service])];
     }),
   );
   return { statuses, backups: summary, repair: statuses.keeper && repairOutlook(installation, statuses, actions) };

@@ -38,7 +38,7 @@ export function repairOutlook(
   { keeper, "continuous-backup": stream }: Statuses,
   actions: CheckFacts["actions"],
 ): RepairOutlook {
-  if (keeper?.state === "failing") return { wouldRestore: false, reasons: ["it is not working"], isBlocked: false };
+  if (keeper?.state === "failing") return { wouldRestore: false, reasons: ["it has a fault"], isBlocked: false };
   if (files instanceof Error) return { reasons: ["its state could not be read"], isBlocked: false };
   const { site } = files;
   // Wiped members usually bootstrap an empty cluster, which must be contained first.

@@ -107,9 +107,7 @@ export async function findStorageInRam({ host, runner }: ServiceHost, files: Ser
   const check = async (path: string | undefined, contents: string): Promise<Status | undefined> => {
     const found = path === undefined ? undefined : await findRamFileSystem(path, runner);
     if (found === undefined) return undefined;
-    return failing(
-      `${path} on ${host} is in RAM (${found}), so a reboot erases ${contents}. Use a directory on a disk.`,
-    );
+    return failing(`${path} on ${host} is in RAM (${found}), so a reboot erases ${contents}. Mount a disk there.`);
   };
   const [keeper, backups] = await Promise.all([
     check(files.decision && files.stateFolder, "the saved state that a rebuild needs"),
