@@ -74,6 +74,8 @@ export function keeperAgent(options: AgentOptions, witness: () => Witness): Agen
 class SimulatedKeeper {
   readonly #options: AgentOptions;
   readonly #witness: Witness;
+  /** The IDs of the plans to which `restoreMaxLostEntries` applies. */
+  readonly #restores = new Set<string>();
   #memory: Memory = { volumes: {}, observed: {} };
   #process: Work<never> | undefined;
   #kill: Kill | undefined;
@@ -178,9 +180,11 @@ class SimulatedKeeper {
       for (const name of reachableIn(seen)) hosts.folder(name).ledger.set(plan.id, entry);
       return entry;
     };
+    // The keeper finishes an interrupted restore as a rebuild from the files that the restore has prepared.
+    const isRestore = action === "restore" || plan.supersedes?.some((id) => this.#restores.has(id)) === true;
+    if (isRestore) this.#restores.add(plan.id);
     const onStep = ({ id }: Step): number => {
-      if (id === "move")
-        witness.judgeRebuild(plan, action === "restore" ? (site.keeper?.restoreMaxLostEntries ?? 0) : 0);
+      if (id === "move") witness.judgeRebuild(plan, isRestore ? (site.keeper?.restoreMaxLostEntries ?? 0) : 0);
       return this.#membersBeforeKill();
     };
     this.#plans++;

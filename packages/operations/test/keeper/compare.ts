@@ -79,10 +79,12 @@ export function compare<Name extends string>(
  * - 513, 5539, 5846, 6632, 8149: further faults interrupt a rebuild.
  * - 2693, 3992, 7572, 8116, 9766, 100558: the client moves to a second new cluster, which is wiped later.
  * - 5426, 5915: a wiped member rejoins under its old server ID.
- * - 200254, 200270: after a voter was removed, every member with the data is wiped, and the keeper may not restore.
+ * - 200254: another leader is elected, so a new master gets no copy of the data before the other members are wiped.
+ * - 200270, 200328, 200386, 200692: a deleted Node returns after its voter was removed, and other members are wiped soon after.
  */
 export const EXPLAINED: readonly number[] = [
-  513, 2693, 3992, 5426, 5539, 5846, 5915, 6632, 7572, 8116, 8149, 9766, 100_558, 200_254, 200_270,
+  513, 2693, 3992, 5426, 5539, 5846, 5915, 6632, 7572, 8116, 8149, 9766, 100_558, 200_254, 200_270, 200_328, 200_386,
+  200_692,
 ];
 
 export function harmedIn({ destroyed, destroyedByOperator, lostWrites, lostMember, wrongRebuild }: Tally): number[] {
