@@ -5,6 +5,7 @@ import type { KeeperEvent } from "@ovnha/operations/watch";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { withRemedy } from "@ovnha/ovsdb/internal";
 import { ownCluster } from "./kubernetes-events.ts";
 
 export interface AdviceContext {
@@ -18,8 +19,13 @@ export function withAdvice({ event, text, decision }: KeeperEvent, context: Advi
   const sentence = text.endsWith(".") ? text : `${text}.`;
   if (event === "failed")
     return `${sentence} A database server may still be stopped. Run ${whereAndWhat("recover", context)}`;
-  if (decision?.nextCommand !== undefined)
-    return `${sentence} Run ${whereAndWhat(decision.nextCommand, context, decision.backups)}`;
+  if (decision?.nextCommand !== undefined) {
+    const command = whereAndWhat(decision.nextCommand, context, decision.backups);
+    // An alert has room for one task. The command lists the others.
+    const [task] = decision.tasks ?? [];
+    if (task === undefined) return `${sentence} Run ${command}`;
+    return `${sentence} A recovery needs manual action first: ${withRemedy(task).replace(/\.$/, "")}. Then run ${command}`;
+  }
   if (decision?.state !== "proposing") return text;
   const command = decision.right === "remove-retired" ? "doctor" : "recover";
   const byOperator = decision.right === "hand-over" ? "" : `, or run ${whereAndWhat(command, context)}`;

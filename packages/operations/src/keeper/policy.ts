@@ -6,7 +6,7 @@ import { chooseContext } from "./choose-context.ts";
 import type { KeeperContext } from "./context.ts";
 import { collectEvidence, isConfirmed, type KeeperEvidence } from "./evidence.ts";
 import { limitsOf, mayDo } from "./limits.ts";
-import { findProblem, type Problem } from "./problem.ts";
+import { adviceFor, findProblem, type Problem } from "./problem.ts";
 import { propose } from "./propose.ts";
 import type { Candidate, KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
 
@@ -67,7 +67,7 @@ function findNeeds(context: KeeperContext): Needs {
   const repairs = passed.filter(isRepair);
   const refused = checked.filter(({ candidate }) => !passed.some(({ action }) => action === candidate.action));
   const { refusal } = refused.find(({ candidate }) => isRepair(candidate)) ?? refused[0] ?? {};
-  const [danger] = refused.flatMap((one) => dangerOf(one.candidate, one.refusal));
+  const [danger] = refused.flatMap((one) => dangerOf(context, one.candidate, one.refusal));
   return {
     urgent: passed.filter((candidate) => !isRepair(candidate)),
     repairs,
@@ -77,10 +77,10 @@ function findNeeds(context: KeeperContext): Needs {
 }
 
 /** Returns the alert for a refused action, if the table names a danger for it. */
-function dangerOf({ action }: Candidate, refusal: Refusal | undefined): Problem[] {
+function dangerOf(context: KeeperContext, { action }: Candidate, refusal: Refusal | undefined): Problem[] {
   const { danger } = ACTIONS[action];
   if (danger === undefined || refusal === undefined) return [];
-  return [{ code: refusal.code, text: `${danger}, but ${refusal.text}`, nextCommand: "recover" }];
+  return [{ code: refusal.code, text: `${danger}, but ${refusal.text}`, ...adviceFor(context) }];
 }
 
 /** A round has one decision. Acting comes before alerting, and alerting before waiting. */

@@ -10,7 +10,7 @@ import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
 import { connectionCause, replacementStep } from "@ovnha/cluster/internal";
 
-export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups">;
+export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups" | "tasks">;
 
 /** Returns what is wrong, or undefined if the keeper may be idle. `refusal` is the failed precondition of a proposed repair. */
 export function findProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
@@ -54,11 +54,18 @@ function repeatsSymptom({ recovery }: KeeperContext, { text }: Refusal, symptoms
   return subject !== undefined && symptoms.includes(`: ${subject.cause}`);
 }
 
-function adviceFor({ recovery, facts }: KeeperContext): Pick<Problem, "nextCommand" | "backups"> {
+/** Returns the command for the operator, and what the recovery planner needs before it would accept that command. */
+export function adviceFor({ recovery, facts }: KeeperContext): Pick<Problem, "nextCommand" | "backups" | "tasks"> {
+  const { actions, questions } = summarize(recovery);
+  // A keeper that may not survey the hosts has questions that the operator's own survey would answer.
+  const isRefused = facts.hosts.members.length > 0 && actions.length === 0 && questions.length > 0;
+  const tasks = isRefused ? { tasks: questions } : {};
   // Southbound is left open for as long as Northbound has no source.
   const isLost = recovery.some(needsBackup) && recovery.every((one) => needsBackup(one) || one.isOpen);
   const backup = facts.backups?.find(({ kind }) => kind === "backup");
-  return isLost ? { nextCommand: "restore", backups: backup && folderOf(backup.path) } : { nextCommand: "recover" };
+  return isLost
+    ? { nextCommand: "restore", backups: backup && folderOf(backup.path), ...tasks }
+    : { nextCommand: "recover", ...tasks };
 }
 
 function needsBackup({ rebuild, questions }: Decision): boolean {

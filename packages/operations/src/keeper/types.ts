@@ -44,6 +44,8 @@ export type KeeperDecision = {
   readonly code?: string | undefined;
   /** For `needs-person` and `stopped`: the ovnha command that the operator should run next. */
   readonly nextCommand?: "doctor" | "recover" | "restore" | undefined;
+  /** Why a recovery would be refused now, and what the operator must do before `nextCommand`. */
+  readonly tasks?: Plan["blockers"] | undefined;
   /** For `restore`: the directory in which the keeper has found the backup. */
   readonly backups?: string | undefined;
   /** While the keeper collects evidence for an allowed action: when it will have enough, in ms since 1970. */

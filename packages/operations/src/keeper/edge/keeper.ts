@@ -238,7 +238,7 @@ export class Keeper {
     const [blocker] = (await rehearseInSurvey(decision.plan, site, survey, options)).blockers;
     if (blocker === undefined) return decision;
     const text = `the keeper will not run the repair "${decision.text}", because it is unsafe: ${withRemedy(blocker)}`;
-    const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "recover" } as const;
+    const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "doctor" } as const;
     // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
     if (ACTIONS[decision.action].isQueued) this.#unsafe = { key: simulationKey(decision), alert };
     else this.#noteRefusal(decision);
