@@ -12,6 +12,7 @@ export {
   isSiteCluster,
   parseHistory,
   examine,
+  advise,
   readSourceAt,
   planUndelete,
   undelete,
@@ -28,6 +29,8 @@ export { SiteMemory } from "./memory/edge/site-memory.ts";
 export { findUnacceptedClusters } from "./memory/edge/unaccepted-clusters.ts";
 export { Examiner } from "./examine/edge/examine.ts";
 export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
+export type { AdvisedExamination, AdviseOptions } from "./examine/edge/advise.ts";
+export type { NextStep } from "./examine/next-step.ts";
 export { withAlternative } from "./planners/restore/edge/alternative.ts";
 export type { SourceAt, SourceAtOptions } from "./planners/restore/edge/source-at.ts";
 export type { UndeletePlan, UndeleteRequest } from "./undelete/edge/undelete.ts";

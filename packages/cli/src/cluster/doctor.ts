@@ -1,9 +1,10 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
-import { type Verdict, weightOf } from "@ovnha/cluster/core";
-import { outlineRecovery, type RecoverySummary } from "@ovnha/operations/core";
-import type { Examination } from "@ovnha/operations/site";
+import type { Site } from "@ovnha/cluster/core";
+import { outlineRecovery } from "@ovnha/operations/core";
+import { type AdvisedExamination, advise, type Examination } from "@ovnha/operations/site";
 import { checkProtection } from "@ovnha/operations/watch";
 import type { Command } from "commander";
+import { printQuestions } from "../change/recover-text.ts";
 import type { CommandContext } from "../command.ts";
 import { memoryOf } from "../site/memory.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
@@ -73,8 +74,9 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       print({ ...terminal, out: terminal.err }, `ovnha: --accept content-lost failed for ${failure}\n`);
   const earlier = await readHistory(flags.history);
   const { samples, probe, content } = flags;
-  const examined = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier });
-  const { health, observation, verdict, causes, probes, contents, operations } = examined;
+  const found = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier });
+  const examined = await adviseShown(site, found, terminal);
+  const { health, observation, verdict, causes, probes, contents, operations, nextStep } = examined;
   const recovery = outlineRecovery(site, observation, { history: examined.before });
   const notices = typedNotices(examined.notices, flags);
   // During a fault or an operation, the last lines must be about that.
@@ -85,15 +87,15 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const lostProtection = protection && lostParts(protection);
   const report = { health, verdict, notices, lostProtection, operations: completeRemedies(operations, flags) };
   const rejected = notices.find(({ code }) => code === "pods-rejected");
-  const next = recoveryStep(verdict, recovery, flags);
+  const next = recoveryStep(examined, flags);
   const conclusion = conclude(
     report,
     next && rejected ? { ...next, text: AFTER_REJECTION } : (replacementStep(notices) ?? next),
   );
   if (flags.json === true) {
-    const found = { health, observation, verdict, causes, recovery, probes, contents, operations, notices };
+    const result = { health, observation, verdict, causes, recovery, nextStep, probes, contents, operations, notices };
     const unprotected = protection && typedUnprotected(protection.unprotected, flags);
-    printJson(terminal, { ...found, logErrors: examined.logErrors, unprotected, lostProtection });
+    printJson(terminal, { ...result, logErrors: examined.logErrors, unprotected, lostProtection });
   } else {
     printHeadline(terminal, report, rejected === undefined ? "\n" : "");
     if (rejected !== undefined) {
@@ -108,9 +110,16 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       print(terminal, `${database}: data comparison between members: ${COMPARISONS[type]}\n`);
     const others = notices.filter((notice) => notice !== rejected);
     printConclusion(terminal, { ...report, notices: others }, conclusion, `(checked ${count(samples, "time")}).`);
+    if (nextStep?.state === "refused") printQuestions(terminal, nextStep.tasks, { ...flags, accept: [] });
     if (protection !== undefined) printProtection(terminal, protection, notices, flags);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
+}
+
+function adviseShown(site: Site, examination: Examination, terminal: Terminal): Promise<AdvisedExamination> {
+  const { environment: env, variationsMax, signal, progress } = terminal;
+  const options = { stateFolder: memoryOf(site, terminal).folder, env, variationsMax, signal };
+  return advise(site, examination, { ...options, onProgress: progress.show }).finally(progress.clear);
 }
 
 function probeText(probe: Examination["probes"][number]): string {
@@ -130,26 +139,17 @@ function replacementStep(notices: readonly Notice[]): NextStep | undefined {
   return notice && { text: notice.remedy, commands: notice.command === "" ? [] : [notice.command] };
 }
 
-/** A recovery starts the server, but does not remove what keeps it from starting. */
-const START_OBSTACLES = ["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const;
-
-function recoveryStep({ databases }: Verdict, recovery: RecoverySummary, flags: Flags): NextStep | undefined {
-  const wrong = databases.flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));
-  if (wrong.length === 0) return undefined;
-  if (recovery.problems.length === 0 && !wrong.some(({ code }) => code === "address-changed")) return undefined;
-  // No recovery can free a disk.
-  const first = recovery.questions
-    .filter(({ code }) => code === "SPACE")
-    .map(({ text, remedy }) => `${text}: ${remedy}`);
-  const obstacles = START_OBSTACLES.filter((obstacle) => wrong.some(({ code }) => code === obstacle));
-  const planned =
-    recovery.actions.length === 0 ? [] : [`run the command below for this repair: ${recovery.actions.join("; ")}`];
-  const known = [...obstacles.map((code) => `first follow the advice under ${code}`), ...first, ...planned];
-  const old = [...new Set(wrong.flatMap(({ remedy, members }) => (remedy.kind === "upgrade" ? members : [])))];
-  const steps = old.length === 0 ? known : [`upgrade ${old.join(" and ")}, and only then run this command`, ...first];
-  const text =
-    steps.length > 0
-      ? steps.join("; ")
-      : "run this command to plan a repair. It will tell you if it needs more information.";
-  return { text, commands: [`ovnha recover${siteArguments(flags)}`] };
+function recoveryStep({ nextStep }: AdvisedExamination, flags: Flags): NextStep | undefined {
+  if (nextStep === undefined || nextStep.state === "nothing") return undefined;
+  const { state, prerequisites, actions } = nextStep;
+  if (state === "refused")
+    return {
+      text: [...prerequisites, "resolve the problems below, which prevent a recovery."].join("; "),
+      commands: [],
+    };
+  const repair =
+    actions.length === 0
+      ? "run this command to plan a repair. It will tell you if it needs more information."
+      : `run the command below for this repair: ${actions.join("; ")}`;
+  return { text: [...prerequisites, repair].join("; "), commands: [`ovnha recover${siteArguments(flags)}`] };
 }

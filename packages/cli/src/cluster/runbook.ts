@@ -1,6 +1,6 @@
 /** `ovnha runbook`: every step of a repair, with the real ids and paths, to be followed by hand; or one page to print. */
-import { renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
-import { withOffsiteBackups } from "@ovnha/operations/site";
+import { planRecovery, renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
+import { rehearseInSurvey, withOffsiteBackups } from "@ovnha/operations/site";
 import { type Command, Option } from "commander";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "../change/recover-facts.ts";
 import { reachBackups } from "../change/chart-backups.ts";
@@ -57,7 +57,11 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       });
       terminal.progress.show("querying the members and reading their files …");
       const survey = await surveyRecovery(withBackups, known).finally(terminal.progress.clear);
-      const book = completeAdvice(runbook(site, survey, { stopped: flags.stopped }), flags);
+      const { stopped } = flags;
+      const { signal, variationsMax } = terminal;
+      const plan = planRecovery(site, survey, { stopped });
+      const { blockers } = await rehearseInSurvey(plan, site, survey, { stopped, signal, variationsMax });
+      const book = completeAdvice(runbook(site, survey, { stopped, refusals: blockers }), flags);
       if (flags.json === true) printJson(terminal, { runbook: book });
       else if (flags.markdown === true) terminal.out(renderRunbook(book, "markdown"));
       else terminal.out(wrapRunbook(terminal, book));

@@ -65,8 +65,10 @@ async function follow(lab: Loopback, scene: Scene, codes: readonly string[]): Pr
   };
   const what = `${codes.join(", ")} under one cause`;
   const report = await doctorUntil(what, isOneFinding, scene.isSeenOnce ? firstSample : undefined);
-  const [, cause = "", command = ""] =
-    /^ {2}\w+( \S+: )[^→]*→ .*?`ovnha ([^`]+)`/.exec(report.match(FINDING)?.[0] ?? "") ?? [];
+  const finding = report.match(FINDING)?.[0] ?? "";
+  const [, cause = ""] = /^ {2}\w+( \S+: )/.exec(finding) ?? [];
+  const afterTask = scene.byHand && /When that is done, run:\n {2}ovnha (.+)/.exec(report);
+  const [, command = ""] = afterTask ?? /→ .*?`ovnha ([^`]+)`/.exec(finding) ?? [];
   expect(command, report).toContain(`--site ${lab.path}`);
   expect(report).toContain(scene.byHand?.says ?? "→");
   await expectAgreement(lab, cause.trim().slice(0, -1), history);

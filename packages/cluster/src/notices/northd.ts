@@ -151,7 +151,7 @@ const down: NoticeDefinition = {
     return facts.isInPods === true && isAllUp && members.every(({ state }) => state === "stopped")
       ? {
           text,
-          remedy: `Restart one member with the following command, so that its pod starts ovn-northd. ${ELSEWHERE}`,
+          remedy: `Restart one member, so that its pod starts ovn-northd. ${ELSEWHERE}`,
           command: ["ovnha", "restart", first.member],
         }
       : { text };

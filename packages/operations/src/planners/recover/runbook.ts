@@ -9,6 +9,7 @@ import {
   type Verdict,
   weightOf,
 } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../../plan/plan.ts";
 import { type RenderFormat, stepLines, styleOf } from "../../plan/render.ts";
 import { keyOfDatabase, memberOf, pathsOf, runAt } from "../../plan/site.ts";
 import { type Step, step } from "../../plan/step.ts";
@@ -32,6 +33,11 @@ export type Runbook = {
   readonly sections: readonly RunbookSection[];
 };
 
+type RunbookOptions = RecoveryOptions & {
+  /** The blockers that `rehearseInSurvey` has found in the plan. The runbook then lists them instead of the plan's steps. */
+  readonly refusals?: readonly PlanFinding[] | undefined;
+};
+
 const IN_SHELLS = ["If a command is prefixed with a member's name, run it in that member's shell."];
 const ON_THIS_MACHINE = [
   "Run all commands on this machine, in bash, one at a time.",
@@ -40,12 +46,16 @@ const ON_THIS_MACHINE = [
 ];
 
 /** Makes a runbook: commands that show the state, and then every step of the plan that `planRecovery` makes. */
-export function runbook(site: Site, facts: RecoveryFacts, options: RecoveryOptions = {}): Runbook {
+export function runbook(site: Site, facts: RecoveryFacts, options: RunbookOptions = {}): Runbook {
   const { observation, history } = facts;
   const verdict = assess(observation, { expected: site.expected, history });
   const plan = planRecovery(site, facts, options);
-  // A new pod is no safer when a person asks for it.
-  const refusals = site.profile.pods?.onlyRestarts === true ? plan.blockers : [];
+  // An operator can run the commands that ovnha lacks, but a new pod is no safer when an operator asks for it.
+  const refusals = (options.refusals ?? plan.blockers).filter(
+    ({ code, text }) =>
+      (code !== "NO_COMMANDS" || site.profile.pods?.onlyRestarts === true) &&
+      !plan.questions.some((question) => question.text === text),
+  );
   const { problems, actions, losses, questions, steps } =
     refusals.length === 0
       ? plan

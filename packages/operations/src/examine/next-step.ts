@@ -1,0 +1,67 @@
+/** What `ovnha recover` would do about the problems that an examination has found. */
+import { DATABASE_NAMES, type Finding, type FoundNotice, type Verdict, weightOf } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../plan/plan.ts";
+import type { RecoveryPlan } from "../planners/recover/plan.ts";
+import type { RecoverySummary } from "../planners/recover/summary.ts";
+
+/** The recovery planner's answer for the present state. */
+export interface NextStep {
+  /**
+   * `ready`: a recovery would run. `refused`: it needs `tasks` first. `nothing`: it would change nothing.
+   * `unplanned`: planning needs helper pods or took too long, so the other fields are an estimate from the running servers.
+   */
+  readonly state: "ready" | "refused" | "nothing" | "unplanned";
+  /** What must be fixed for a server to start. A recovery starts servers, but does not remove such obstacles. */
+  readonly prerequisites: readonly string[];
+  readonly actions: readonly string[];
+  readonly losses: readonly string[];
+  /** What only an operator can repair or decide. If the state is `ready`, these remain after the recovery. */
+  readonly tasks: readonly PlanFinding[];
+}
+
+const START_OBSTACLES = ["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const;
+const RECOVERABLE: readonly string[] = [DATABASE_NAMES.nb, DATABASE_NAMES.sb];
+
+/** Returns whether a recovery is worth planning. On a healthy site it is not, so that the advice costs nothing there. */
+export function mayNeedRecovery(verdict: Verdict, notices: readonly FoundNotice[], outline: RecoverySummary): boolean {
+  return (
+    faultsOf(verdict).some(({ remedy }) => outline.problems.length > 0 || remedy.text.includes("`ovnha recover`")) ||
+    notices.some(({ severity, command }) => severity !== "info" && command.join(" ") === "ovnha recover")
+  );
+}
+
+/** Returns the next step for a simulated plan. */
+export function plannedStep(
+  verdict: Verdict,
+  { blockers, questions, isDone, actions, losses }: RecoveryPlan,
+): NextStep {
+  if (blockers.length > 0) return refusedStep(verdict, [...new Set([...blockers, ...questions])]);
+  const prerequisites = prerequisitesOf(verdict);
+  return { state: isDone ? "nothing" : "ready", prerequisites, actions, losses, tasks: questions };
+}
+
+/** Returns the next step if a recovery cannot begin. */
+export function refusedStep(verdict: Verdict, tasks: readonly PlanFinding[]): NextStep {
+  return { state: "refused", prerequisites: prerequisitesOf(verdict), actions: [], losses: [], tasks };
+}
+
+/** Returns the next step without a plan. Of the outline's questions, only a full disk is certain before the files are read. */
+export function unplannedStep(verdict: Verdict, { actions, losses, questions }: RecoverySummary): NextStep {
+  const fullDisks = questions.filter(({ code }) => code === "SPACE").map(({ text, remedy }) => `${text}: ${remedy}`);
+  return { state: "unplanned", prerequisites: [...prerequisitesOf(verdict), ...fullDisks], actions, losses, tasks: [] };
+}
+
+function faultsOf({ databases }: Verdict): Finding[] {
+  return databases
+    .filter(({ database }) => RECOVERABLE.includes(database))
+    .flatMap(({ findings }) => findings.filter((finding) => weightOf(finding) !== "info"));
+}
+
+function prerequisitesOf(verdict: Verdict): string[] {
+  const faults = faultsOf(verdict);
+  const outdated = new Set(faults.flatMap(({ remedy, members }) => (remedy.kind === "upgrade" ? members : [])));
+  // The outdated servers crash too, and the upgrade is the remedy for that.
+  if (outdated.size > 0) return [`upgrade ${[...outdated].join(" and ")} first`];
+  const obstacles = START_OBSTACLES.filter((obstacle) => faults.some(({ code }) => code === obstacle));
+  return obstacles.map((code) => `first follow the advice under ${code}`);
+}

@@ -1,0 +1,71 @@
+/** The remedies of a live site name a command only if its planner accepts the state. */
+import { assess, type FoundNotice, type Verdict } from "@ovnha/cluster/core";
+import { expect, test } from "vitest";
+import { mayNeedRecovery, plannedStep } from "../../src/examine/next-step.ts";
+import { checkRemedies } from "../../src/examine/remedies.ts";
+import { outlineRecovery, planRecovery } from "../../src/planners/recover/plan.ts";
+import { runbook } from "../../src/planners/recover/runbook.ts";
+import { last } from "../keeper/rounds.ts";
+import type { State } from "../rehearse/states.ts";
+import { site, surveyOf } from "./surveys.ts";
+
+const wiped = (...members: number[]) => surveyOf((state) => state.with("wiped", ...members));
+const remediesOf = ({ databases }: Verdict): string =>
+  databases.flatMap(({ findings }) => findings.map(({ remedy }) => remedy.text)).join("\n");
+const NOTICE: FoundNotice = {
+  code: "northd-down",
+  severity: "critical",
+  text: "",
+  remedy: "Read the log. Then run `ovnha recover`.",
+  command: ["ovnha", "recover"],
+};
+
+test.each([
+  [[], "nothing"],
+  [[3], "ready"],
+  [[2, 3], "ready"],
+  [[1, 2, 3], "refused"],
+])("with the members %j wiped, the next step is: %s", (members, state) => {
+  const survey = wiped(...members);
+  const { observation, history } = survey;
+  const verdict = assess(observation);
+  expect(mayNeedRecovery(verdict, [], outlineRecovery(site, observation))).toBe(members.length > 0);
+
+  const nextStep = plannedStep(verdict, planRecovery(site, survey));
+  expect([nextStep.state, nextStep.tasks.length > 0]).toEqual([state, state === "refused"]);
+  const checked = checkRemedies({ verdict, notices: [NOTICE] }, { site, observation, history, nextStep });
+  const { remedy, command } = checked.notices[0]!;
+  for (const text of [remediesOf(checked.verdict), remedy, command.join(" ")])
+    expect(text.includes("ovnha recover"), text).toBe(state === "ready");
+  expect(remedy).toContain("Read the log.");
+});
+
+test.each([
+  ["ovnha timer nb 4s", [], true],
+  ["ovnha timer nb 4s", [2, 3], false],
+  ["ovnha restart m1", [3], false],
+])("`%s` with the members %j wiped stays in a remedy: %s", (command, members, isKept) => {
+  const judged = assess(wiped(3).observation);
+  const north = judged.databases[0]!;
+  const finding = north.findings[0]!;
+  const findings = [{ ...finding, remedy: { ...finding.remedy, text: `Run \`${command}\`.` } }];
+  const verdict = { ...judged, databases: [{ ...north, findings }] };
+  const { observation, history } = wiped(...members);
+  const checked = checkRemedies({ verdict, notices: [] }, { site, observation, history, nextStep: undefined });
+  expect(remediesOf(checked.verdict).includes(command)).toBe(isKept);
+});
+
+test("a runbook leaves out the steps of a plan that the simulation has refused", () => {
+  const refusals = [{ code: "NOT_HEALTHY", text: "unsafe" }] as const;
+  const sectionOf = (title: string, options = {}) =>
+    runbook(site, wiped(3), options).sections.find((section) => section.title === title);
+  expect(sectionOf("Recover")?.steps.length).toBeGreaterThan(0);
+  expect(sectionOf("Recover", { refusals })?.steps).toEqual([]);
+  expect(sectionOf("Needs manual action", { refusals })?.notes).toEqual(["unsafe"]);
+});
+
+test("the keeper names the planner's tasks only if a recovery would be refused", () => {
+  const tasksOf = (...members: number[]) => last((state: State) => state.with("wiped", ...members), { may: [] }).tasks;
+  expect(tasksOf(1, 2)).toBeUndefined();
+  expect(tasksOf(1, 2, 3)?.[0]?.code).toBe("NO_FILE");
+});
