@@ -2,6 +2,7 @@
 export { PodError } from "./control/tool-failure.ts";
 export { northdSample } from "./metrics/northd-sample.ts";
 export { canCommit } from "./notices/databases.ts";
+export { findingWithoutSiteFile, withoutSiteFile } from "./verdict/site-file-advice.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";
 export { identityRecordPath } from "./observe/disk/identity-records.ts";

@@ -91,6 +91,20 @@ test.each<[string, string, (index: number) => object, boolean[]]>([
   }
 });
 
+test("two hosts with one system-id are named", () => {
+  const tail = fileTail("Chassis", (index) => ({ hostname: `worker${index % 2}` }));
+  const rewritten = findRewrittenRows("database", tail, AT_MS).map((row) => ({ ...row, name: "image-7" }));
+  const observation = new SampleCluster(3).observation();
+  const [notice] = noticesOf({ observation, verdict: assess(observation), duration: String, rewritten });
+  expect(notice?.text).toMatch(/"image-7".*"worker0" and "worker1"/);
+  expect(notice?.remedy).toContain("system-id");
+});
+
+test("a rewritten secret is not quoted", () => {
+  const tail = fileTail("NB_Global", (index) => ({ options: ["map", [["psk", `word${index % 2}`]]] }));
+  expect(findRewrittenRows("database", tail, AT_MS)[0]?.values).toEqual(["{psk=(hidden)}"]);
+});
+
 test("a loop that has ended is not reported", () => {
   const tail = fileTail("Logical_Router", (index) => externalIds(index % 2));
   expect(findRewrittenRows("database", tail, AT_MS + 15_000)).toEqual([]);

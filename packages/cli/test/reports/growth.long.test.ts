@@ -99,6 +99,6 @@ describe.skipIf(realOvs() === "skip")("database growth", { timeout: 240_000 }, (
     expect(await doctorDuring("NB_Global", (count) => ({ nb_cfg: count }))).not.toContain("row-rewritten");
     const uuid = (await ctl(lab, "nb", "get", "Logical_Switch_Port", "port0", "_uuid")).trim();
     const said = await doctorDuring("Logical_Switch_Port", (count) => ({ type: count % 2 ? "virtual" : "" }));
-    expect(said).toMatch(new RegExp(`warning.*row-rewritten.*Logical_Switch_Port.*${uuid}`));
+    expect(said).toMatch(new RegExp(`warning.*row-rewritten.*Logical_Switch_Port "port0".*${uuid}.*"virtual"`));
   });
 });

@@ -1,39 +1,86 @@
 /** Compares the address that clients use with the listeners of a running server. */
 import { endpointOf, networkEndpoint } from "../address.ts";
-import type { MemberView } from "../quorum/view.ts";
+import type { DatabaseView, MemberView } from "../quorum/view.ts";
 import { advice, type Subject } from "./definition.ts";
-import { explainConnectError, PROTOCOL_MISMATCH } from "./socket-errors.ts";
+import { explainConnectError, explainTlsError, PROTOCOL_MISMATCH } from "./socket-errors.ts";
 
 export const USE_CLIENT_PORT = "Use the client port, usually 6641 for Northbound and 6642 for Southbound.";
 
-/** Returns a specific remedy for a client address that does not answer, if the listeners or the error show the cause. */
-export function clientAddressRemedy({ seen: { server, listeners }, address }: MemberView): Pick<Subject, "remedy"> {
+const CHANGE_LISTENER = "Change the --remote option or the Connection row that defines the listener.";
+const FIXES = {
+  raftPort: `That is the Raft port, which does not serve clients. ${USE_CLIENT_PORT}`,
+  none: "There is no network listener. Add a --remote option or a Connection row that starts with ptcp: or pssl:.",
+  port: "Correct the port of the listener or of the client address.",
+  family: `A listener on 0.0.0.0, which is the default, accepts only IPv4. For IPv6, bind it to [::], as in ptcp:PORT:[::]. ${CHANGE_LISTENER}`,
+  host: `Bind the listener to the IP address that clients use. ${CHANGE_LISTENER}`,
+  protocol: PROTOCOL_MISMATCH,
+};
+
+type Listener = {
+  readonly target: string;
+  readonly kind: string;
+  readonly port: number;
+  readonly host?: string | undefined;
+};
+
+/**
+ * Returns a specific remedy for a client address that does not answer, if the listeners or the error show the cause. Members with
+ * the same cause get the same text, so that the cause is reported once.
+ */
+export function clientAddressRemedy(own: MemberView, { members }: DatabaseView): Pick<Subject, "remedy"> {
+  const { server } = own.seen;
   if (server?.ok !== false) return {};
-  const text =
-    findMismatch(server.via, address, listeners) ?? explainConnectError(server.error.connectError ?? server.error.code);
-  return text === undefined ? {} : { remedy: advice("repair", text) };
+  const mismatch = findMismatch(own);
+  if (mismatch === undefined) {
+    const { message, connectError, code } = server.error;
+    const text = explainTlsError(message) ?? explainConnectError(connectError ?? code);
+    return text === undefined ? {} : { remedy: advice("repair", text) };
+  }
+  const alike = members.filter((member) => findMismatch(member) === mismatch);
+  const used = alike.map(({ seen }) => seen.server?.via).join(", ");
+  const targets = new Set(alike.flatMap((member) => networkListeners(member) ?? []).map(({ target }) => target));
+  const who = alike.length === 1 ? "the server is" : "the servers are";
+  const contrast =
+    targets.size === 0 || mismatch === "raftPort" ? "" : `, but ${who} set to listen on ${[...targets].join(", ")}`;
+  return { remedy: advice("repair", `Clients use ${used}${contrast}. ${FIXES[mismatch]}`) };
 }
 
-function findMismatch(remote: string, raftAddress = "", listeners?: readonly string[]): string | undefined {
-  const client = networkEndpoint(remote);
-  if (client === undefined) return undefined;
-  if (client.port === networkEndpoint(raftAddress)?.port)
-    return `${remote} is the server's Raft port, which does not serve clients. ${USE_CLIENT_PORT}`;
-  if (listeners === undefined) return undefined;
-  const network = listeners.flatMap((target) => {
+/**
+ * Returns whether the servers' own listeners show that no network client can connect. A failed connection is not enough, because a
+ * firewall may block only this machine. Other clients may also use another port or protocol, or the host's Raft IP address.
+ */
+export function isClosedToClients({ members, configured }: DatabaseView): boolean {
+  const isClosed = (member: MemberView): boolean => {
+    const hosts = [member.seen.server?.via, member.address].flatMap(
+      (remote) => networkEndpoint(remote ?? "")?.host ?? [],
+    );
+    const isUsable = (listener: Listener): boolean => hosts.some((host) => mayAccept(listener.host, host));
+    return findMismatch(member) !== undefined && networkListeners(member)?.some(isUsable) === false;
+  };
+  return members.every(isClosed) && configured.every(({ view }) => view !== undefined);
+}
+
+function networkListeners({ seen: { listeners } }: MemberView): Listener[] | undefined {
+  return listeners?.flatMap((target) => {
     // Any client that can write a Connection row chooses this text.
     const endpoint = /^[\w.:%[\]-]{1,300}$/.test(target) ? endpointOf(target) : undefined;
     return endpoint?.kind === "ptcp" || endpoint?.kind === "pssl" ? [{ ...endpoint, target }] : [];
   });
-  if (network.length === 0)
-    return `Clients use ${remote}, but the server has no network listener. Check that a --remote option or a Connection row starts with ptcp: or pssl:, and add one if not.`;
+}
 
-  const comparison = `Clients use ${remote}, but the server listens on ${network.map(({ target }) => target).join(", ")}.`;
+function findMismatch(member: MemberView): keyof typeof FIXES | undefined {
+  const { server } = member.seen;
+  const client = server?.ok === false ? networkEndpoint(server.via) : undefined;
+  if (client === undefined) return undefined;
+  if (client.port === networkEndpoint(member.address ?? "")?.port) return "raftPort";
+  const network = networkListeners(member);
+  if (network === undefined) return undefined;
+  if (network.length === 0) return "none";
   const onPort = network.filter(({ port }) => port === client.port);
-  if (onPort.length === 0) return `${comparison} Correct the port of the listener or of the client address.`;
+  if (onPort.length === 0) return "port";
   const onHost = onPort.filter(({ host }) => mayAccept(host, client.host));
-  if (onHost.length === 0) return `${comparison} Bind the listener to the IP address that clients use.`;
-  return onHost.some(({ kind }) => kind === `p${client.kind}`) ? undefined : `${comparison} ${PROTOCOL_MISMATCH}`;
+  if (onHost.length === 0) return onPort.some(({ host }) => !host || host === "0.0.0.0") ? "family" : "host";
+  return onHost.some(({ kind }) => kind === `p${client.kind}`) ? undefined : "protocol";
 }
 
 /** A host name can stand for any address, but other hosts never reach a loopback listener by name. */

@@ -5,15 +5,18 @@ import { failureText, isObserversFailure } from "../quorum/view.ts";
 import { advice, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Answer } from "../observe/types.ts";
-import { clientAddressRemedy } from "./client-address.ts";
-import { MISSING_KEY, PROTOCOL_MISMATCH, RELOAD_KEYS } from "./socket-errors.ts";
+import { clientAddressRemedy, isClosedToClients } from "./client-address.ts";
+import { explainTlsError, MISSING_KEY, RELOAD_KEYS } from "./socket-errors.ts";
+
+const CLOSED = { severity: "critical", title: "no member listens at an address that clients can reach" } as const;
 
 export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
   code: "client-port-silent",
   area: "clients",
   severity: "warning",
   title: "a member is running, but its client port is not responding",
-  explanation: "The server responds on its control socket, but not at the address that clients use.",
+  explanation:
+    "The server responds on its control socket, but not at the address that clients use. The severity rises to critical if the listeners of all members show that no network client can connect.",
   remedy: {
     kind: "repair",
     text: "Check the server's listeners (`ovs-appctl -t SOCKET ovsdb-server/list-remotes`), its certificates, and the firewall rules for the client port.",
@@ -24,7 +27,8 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
     view.members.flatMap((own) => {
       const { server, status } = own.seen;
       if (status?.ok !== true || !isNoAnswer(server) || isObserversFailure(server)) return [];
-      return [{ members: [own.member], evidence: [unanswered(failureText(server))], ...clientAddressRemedy(own) }];
+      const subject = { members: [own.member], evidence: [unanswered(failureText(server))] };
+      return [{ ...subject, ...clientAddressRemedy(own, view), ...(isClosedToClients(view) && CLOSED) }];
     }),
 };
 
@@ -42,7 +46,7 @@ export const controlSilent: FindingDefinition<"control-silent"> = {
     "The member is still serving clients, but ovnha cannot run `cluster/status` there to check its connections to the other members.",
   remedy: {
     kind: "inspect",
-    text: "Check the control socket path in the site file, and that your user has permission to open the socket.",
+    text: "Check that the control socket exists, and that your user has permission to open it. If its path is wrong, correct the site file.",
   },
   sources: ["observer"],
   sightings: 2,
@@ -97,7 +101,7 @@ export const badAnswer: FindingDefinition<"bad-answer"> = {
               {
                 members: [own.member],
                 evidence: [unanswered(failureText(answer))],
-                ...(answer === own.seen.server && clientAddressRemedy(own)),
+                ...(answer === own.seen.server && clientAddressRemedy(own, view)),
               },
             ]
           : [],
@@ -135,7 +139,7 @@ export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
     "A client leaves a server that has lost contact with the cluster, and tries the next address in its list.",
   remedy: {
     kind: "inspect",
-    text: "Configure the clients with the addresses of all members, and check the disconnected member's network.",
+    text: "Check that the clients have the addresses of all members, and check the disconnected member's network.",
   },
   sources: ["log"],
   sightings: 1,
@@ -215,9 +219,8 @@ export const tlsError: FindingDefinition<"tls-error"> = {
     pattern:
       /certificate (has )?expired|certificate verify failed|Private key must be configured|SSL_(accept|connect): .{0,300}error|received \S{1,10} data on \S{1,10} channel/i,
     advise(_context, _member, matching) {
-      const last = matching.at(-1)?.text ?? "";
-      if (last.includes("must be configured")) return `${MISSING_KEY} ${RELOAD_KEYS}`;
-      return /wrong version number| data on \S{1,10} channel/.test(last) ? PROTOCOL_MISMATCH : undefined;
+      const cause = explainTlsError(matching.at(-1)?.text ?? "");
+      return cause === MISSING_KEY ? `${cause} ${RELOAD_KEYS}` : cause;
     },
   },
 };
@@ -231,7 +234,7 @@ export const descriptorsExhausted: FindingDefinition<"descriptors-exhausted"> = 
     "The server is running, but cannot accept new connections from clients, from other members or on its control socket.",
   remedy: {
     kind: "repair",
-    text: "Raise the open file limit for the running process (`prlimit --pid PID --nofile=65536`) and for its service (LimitNOFILE). Then look for a client that leaks connections.",
+    text: "Raise the open file limit for the running process (`prlimit --pid PID --nofile=LIMIT`) and for its service (LimitNOFILE). Then look for a client that leaks connections.",
   },
   sources: ["log"],
   sightings: 1,
@@ -260,7 +263,7 @@ export const wrongDatabase: FindingDefinition<"wrong-database"> = {
     "The Northbound and Southbound addresses given to ovnha are probably swapped. ovnha cannot check the member until its address is correct.",
   remedy: {
     kind: "repair",
-    text: 'Correct the addresses in --nb and --sb, or in the site file. Northbound usually uses port 6641, and Southbound 6642. If you meant an interconnection database, add --db ic-nb or --db ic-sb, or list it under "databases" in the site file.',
+    text: 'Correct the addresses that you gave ovnha. Northbound usually uses port 6641, and Southbound 6642. If you meant an interconnection database, add --db ic-nb or --db ic-sb. You can also list that database under "databases" in the site file.',
   },
   sources: ["server"],
   sightings: 1,
@@ -283,6 +286,7 @@ export const prerequisiteStorm: FindingDefinition<"prerequisite-storm"> = {
   remedy: {
     kind: "repair",
     text: "Upgrade to Open vSwitch 3.4 or later. Until then, send writes directly to the leader.",
+    ifUpgraded: { version: "3.4", text: "Send writes directly to the leader." },
   },
   sources: ["log"],
   sightings: 1,

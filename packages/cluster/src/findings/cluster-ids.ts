@@ -88,7 +88,7 @@ export const foreignInbound: FindingDefinition<"foreign-inbound"> = {
     "The connecting server is not in the member list. It was removed from the cluster, lost its database file, or belongs to another cluster. A connection without a server ID may be only a health check or port scan.",
   remedy: {
     kind: "inspect",
-    text: "Run `ss -tn` on the member to find the unknown server's address. If that server should belong to this cluster, add it to the site file. Otherwise stop that server.",
+    text: "Run `ss -tn` on the member to find the unknown server's address. If that server does not belong to this cluster, stop it. Otherwise add it to the site file.",
   },
   sources: ["status"],
   sightings: 2,

@@ -32,6 +32,8 @@ export interface FindingDefinition<Code extends string = string> {
      * `untilConfirmed`. A recovery that cannot repair the finding then quotes them without an introduction.
      */
     readonly manualAction?: "always" | "until confirmed";
+    /** Only for a remedy that advises an upgrade of Open vSwitch: the text for servers that already run `version` or later. */
+    readonly ifUpgraded?: { readonly version: string; readonly text: string };
   };
   /** Where it can be seen. */
   readonly sources: readonly EvidenceSource[];
@@ -131,6 +133,8 @@ export interface Subject {
   readonly evidence: readonly Evidence[];
   /** Members that confirm it, besides those that the evidence comes from. */
   readonly witnesses?: readonly string[];
+  /** Overrides the title of the definition. */
+  readonly title?: string;
   /** Overrides the severity of the definition. */
   readonly severity?: Severity;
   /** Overrides the remedy of the definition. It must not be destructive. */

@@ -110,7 +110,7 @@ export const fileUnreadable: FindingDefinition<"file-unreadable"> = {
     "The member is running, but ovnha cannot verify that its database file is intact and would survive a restart.",
   remedy: {
     kind: "inspect",
-    text: "Check the member's host and file path in the site file, and that your user has permission to read the file.",
+    text: "Check that your user has permission to read the file. Also check the member's host and file path in the site file.",
   },
   sources: ["observer"],
   sightings: 2,

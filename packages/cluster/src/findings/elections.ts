@@ -55,6 +55,7 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
   remedy: {
     kind: "repair",
     text: "Upgrade to Open vSwitch 3.1 or later. Until then, disable any health check or timer that calls `ovsdb-server/compact`.",
+    ifUpgraded: { version: "3.1", text: "Disable any health check or timer that calls `ovsdb-server/compact`." },
   },
   sources: ["log", "history"],
   sightings: 1,
@@ -82,6 +83,7 @@ export const successorCompacting: FindingDefinition<"successor-compacting"> = {
   remedy: {
     kind: "repair",
     text: "Upgrade to Open vSwitch 2.17 or later. Until then, raise the election timer with `ovnha timer DATABASE TIME`.",
+    ifUpgraded: { version: "2.17", text: "Raise the election timer with `ovnha timer DATABASE TIME`." },
   },
   sources: ["log"],
   sightings: 1,
@@ -106,7 +108,14 @@ export const voteDeferred: FindingDefinition<"vote-deferred"> = {
   title: "a server is unable to vote in elections",
   explanation:
     "This is a bug in Open vSwitch before 2.13. Before it votes, the server waits for a Raft log entry that compaction has already removed.",
-  remedy: { kind: "repair", text: "Upgrade to Open vSwitch 2.13 or later." },
+  remedy: {
+    kind: "repair",
+    text: "Upgrade to Open vSwitch 2.13 or later.",
+    ifUpgraded: {
+      version: "2.13",
+      text: "The known bug is fixed in this version. Save the server's log, and report the problem to the Open vSwitch project.",
+    },
+  },
   sources: ["log"],
   sightings: 1,
   log: { causedBy: "itself", pattern: /deferred vote_request.{0,300}past last synced index 0/ },
@@ -120,7 +129,7 @@ export const timerDiffers: FindingDefinition<"timer-differs"> = {
   explanation: "The cluster's election timer does not match the value in the site file.",
   remedy: {
     kind: "timer",
-    text: "If the site file is right, set the timer with `ovnha timer DATABASE TIME`. Otherwise correct the site file.",
+    text: "If the expected value is right, set the timer with `ovnha timer DATABASE TIME`. Otherwise correct the site file.",
   },
   sources: ["status", "expected"],
   sightings: 1,
@@ -130,7 +139,7 @@ export const timerDiffers: FindingDefinition<"timer-differs"> = {
     if (authority === undefined || timerMs === undefined || wantedMs === undefined || timerMs === wantedMs) return [];
     const remedy = advice(
       "timer",
-      `If the site file is right, run ${timerCommand(database, wantedMs)}. Otherwise correct the site file.`,
+      `If the expected value is right, run ${timerCommand(database, wantedMs)}. Otherwise correct the site file.`,
     );
     return [
       {

@@ -12,12 +12,12 @@ export const addressChanged: FindingDefinition<"address-changed"> = {
   code: "address-changed",
   area: "identity",
   severity: "warning",
-  title: "a member's Raft address differs from the one in the site file",
+  title: "a member's Raft address differs from the expected one",
   explanation:
     "Usually the host's address has changed. A server keeps the Raft address stored in its database file, regardless of its start options, so the other members cannot connect to it.",
   remedy: {
     kind: "repair",
-    text: "If the site file is right, run `ovnha recover` to move the member to the new address. If the site file is wrong, correct it.",
+    text: "If the expected address is right, run `ovnha recover` to move the member to the new address. If the site file is wrong, correct it.",
   },
   sources: ["status", "file", "expected"],
   sightings: 1,

@@ -117,6 +117,10 @@ export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
   remedy: {
     kind: "restart",
     text: "Run `ovnha recover` to restart this server, so that another member is elected. To prevent this problem, upgrade to Open vSwitch 3.4 or later.",
+    ifUpgraded: {
+      version: "3.4",
+      text: "Run `ovnha recover` to restart this server, so that another member is elected.",
+    },
     manualAction: "always",
   },
   sources: ["status"],
@@ -145,6 +149,7 @@ export const joinerDisconnects: FindingDefinition<"joiner-disconnects"> = {
   remedy: {
     kind: "repair",
     text: "Upgrade to Open vSwitch 3.4 or later. Until then, compact the database before a join, and join while the load is low.",
+    ifUpgraded: { version: "3.4", text: "Compact the database before a join, and join while the load is low." },
   },
   sources: ["log", "history"],
   sightings: 1,
@@ -167,6 +172,10 @@ export const unreadableAddress: FindingDefinition<"unreadable-address"> = {
   remedy: {
     kind: "repair",
     text: "Upgrade both ovsdb-server and its tools to Open vSwitch 3.0 or later.",
+    ifUpgraded: {
+      version: "3.0",
+      text: "The server's version supports host names. Check the DNS records, and that ovsdb-tool has the same version.",
+    },
   },
   sources: ["log"],
   sightings: 1,

@@ -169,7 +169,7 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
     }),
 };
 
-const NAME_SOURCE = "Add the servers that accept writes to the site file, or pass their addresses to ovnha.";
+const NAME_SOURCE = "Give ovnha the addresses of the servers that accept writes. You can add them to the site file.";
 
 export const notJudged: FindingDefinition<"not-judged"> = {
   code: "not-judged",

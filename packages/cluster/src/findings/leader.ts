@@ -148,6 +148,7 @@ export const stuckCandidate: FindingDefinition<"stuck-candidate"> = {
   remedy: {
     kind: "restart",
     text: "Run `ovnha recover` to restart the member. To prevent this problem, upgrade to Open vSwitch 2.14 or later.",
+    ifUpgraded: { version: "2.14", text: "Run `ovnha recover` to restart the member." },
     manualAction: "always",
   },
   sources: ["status"],

@@ -138,7 +138,7 @@ const STANDALONE: Pick<Subject, "severity" | "remedy"> = {
   severity: "critical",
   remedy: {
     kind: "inspect",
-    text: "Keep clients away from this member, because their writes do not reach the cluster. Check its entry in the site file, and save any rows that you need from its database file. Then join it to the cluster with `ovnha replace MEMBER`.",
+    text: "Keep clients away from this member, because their writes do not reach the cluster. Check its entry in the site file. Save any rows that you need from its database file. Then join it to the cluster with `ovnha replace MEMBER`.",
     isDestructive: false,
     isIrreversible: false,
   },
@@ -198,6 +198,7 @@ export const believesRemoved: FindingDefinition<"believes-removed"> = {
   remedy: {
     kind: "restart",
     text: "Run `ovnha recover` to restart the member. To prevent this problem, upgrade to Open vSwitch 2.11 or later.",
+    ifUpgraded: { version: "2.11", text: "Run `ovnha recover` to restart the member." },
     manualAction: "always",
   },
   sources: ["status"],

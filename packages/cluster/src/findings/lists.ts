@@ -15,7 +15,7 @@ export const unexpectedMembers: FindingDefinition<"unexpected-members"> = {
     "The Raft configuration has servers that the site file does not expect. Every server counts toward the quorum, so one that no longer exists reduces fault tolerance.",
   remedy: {
     kind: "inspect",
-    text: "If the extra servers belong to the cluster, add them to the site file. Otherwise remove each one that is down with `ovnha kick DATABASE ADDRESS`.",
+    text: "If the extra servers belong to the cluster, add them to the site file. If an extra server is unwanted and down, remove it with `ovnha kick DATABASE ADDRESS`.",
   },
   sources: ["status", "expected"],
   sightings: 1,
@@ -30,7 +30,7 @@ export const missingMembers: FindingDefinition<"missing-members"> = {
   explanation: "A member left or was removed, and the cluster tolerates fewer failures.",
   remedy: {
     kind: "resize",
-    text: "If you removed a member on purpose, update the site file. Otherwise run `ovnha recover` to rejoin the missing members.",
+    text: "If you removed a member on purpose, update the site file. Unless the removal was intended, run `ovnha recover` to rejoin the missing members.",
   },
   sources: ["status", "expected"],
   sightings: 1,
@@ -77,9 +77,9 @@ export const removedWhileDown: FindingDefinition<"removed-while-down"> = {
     "The server was removed while it was down. It still considers itself a member, but cannot take part in the cluster.",
   remedy: {
     kind: "rejoin",
-    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, stop only this database server and remove it from the site file.",
+    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, stop only this database server. Then remove the member from the site file.",
     untilConfirmed:
-      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, stop only this database server and remove it from the site file.",
+      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, stop only this database server. Then remove the member from the site file.",
   },
   sources: ["status"],
   sightings: 2,
@@ -213,7 +213,7 @@ function compareExpected({ view, quorum, expected }: Context): { extra: Subject[
   const about = { members: [], evidence: evidence(`cluster size ${configured.length}: ${names}`) };
   const remedy = advice(
     "inspect",
-    `If you added members on purpose, set expected.members to ${expected.members + surplus} in the site file, and check that it lists them all. Otherwise remove each extra server that is down with \`ovnha kick DATABASE ADDRESS\`.`,
+    `If you added members on purpose, set expected.members to ${expected.members + surplus} in the site file, and check that it lists them all. If an extra server is unwanted and down, remove it with \`ovnha kick DATABASE ADDRESS\`.`,
   );
   return {
     extra: surplus > 0 ? [{ ...about, remedy, ...(surplus <= listed ? TEMPORARY : {}) }] : [],

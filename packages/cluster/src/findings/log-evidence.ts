@@ -21,6 +21,15 @@ const UNMEASURED: Evidence = {
   text: "possibly harmless: a client or port scanner can cause this, and no other check confirms it",
 };
 
+/** What a server logs about an incoming connection that does not speak its protocol, stays silent, or sends a bad request. */
+const FROM_STRAY_PEER =
+  /SSL_accept: (?!.{0,200}certificate expired)|received \S{1,10} data on |no response to inactivity probe|unknown column|No column /;
+
+/** Returns whether a stray connection explains the evidence. Such connections also appear in `cluster/status` and its counters. */
+function mayBeStray({ source, text }: Evidence): boolean {
+  return source === "log" ? FROM_STRAY_PEER.test(text) : source !== "observer";
+}
+
 /**
  * The rule for lines that anyone can cause: a hint weighs at most as much as a measured finding that it explains, and without
  * one it is information. So it never changes the health.
@@ -38,7 +47,8 @@ export function weighHint<T extends Weighed>(
     .filter(({ members }) => members.length === 0 || !members.every(isOfAnother))
     .map(({ severity }) => severity)
     .sort(compareSeverity);
-  if (measured === "info") return { ...hint, severity: "info", evidence: [...hint.evidence, UNMEASURED] };
+  if (measured === "info" && hint.evidence.some(mayBeStray))
+    return { ...hint, severity: "info", evidence: [...hint.evidence, UNMEASURED] };
   return compareSeverity(hint.severity, measured) < 0 ? { ...hint, severity: measured } : hint;
 }
 

@@ -15,7 +15,7 @@ export const clonedFile: FindingDefinition<"cloned-file"> = {
     "A database file or a whole disk was copied to another member. Two servers with the same ID can vote twice in one term.",
   remedy: {
     kind: "inspect",
-    text: "Do not remove the server ID, because the original member still uses it. If the site file lists one server twice, correct the site file. Otherwise the copy is on the member that does not own the reported Raft address. Stop only that database server, and move its database file elsewhere. Then run `ovnha recover`.",
+    text: "Do not remove the server ID, because the original member still uses it. If the site file lists one server twice, correct the site file. A copied file is on the member that does not own the reported Raft address. Stop only that database server, and move its database file elsewhere. Then run `ovnha recover`.",
     manualAction: "always",
   },
   sources: ["status", "server", "file"],
@@ -39,12 +39,12 @@ export const twoServers: FindingDefinition<"two-servers"> = {
   code: "two-servers",
   area: "identity",
   severity: "warning",
-  title: "a member's entry in the site file points to two different servers",
+  title: "a member's addresses and paths point to two different servers",
   explanation:
     "The member's client address, control socket and database file do not all belong to the same server. ovnha could check one server and then stop another.",
   remedy: {
     kind: "repair",
-    text: 'Make "remote", "control", "file" and "ssh" in this member\'s site file entry refer to the same server. If they already do, the database file was overwritten, so do not restart the member.',
+    text: 'Make sure that the client address, control socket, database file and host of this member belong to the same server. The site file sets them as "remote", "control", "file" and "ssh". If they already match, the database file was overwritten, so do not restart the member.',
   },
   sources: ["status", "server", "file"],
   sightings: 2,

@@ -7,6 +7,7 @@ import { inStatus, printLinks, printQuorum, rolesOf, unanswered } from "./eviden
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
 import { remedyOfCause, splitMembers } from "./outage.ts";
+import { explainTlsError } from "./socket-errors.ts";
 
 export const noQuorum: FindingDefinition<"no-quorum"> = {
   code: "no-quorum",
@@ -57,7 +58,7 @@ export const partialView: FindingDefinition<"partial-view"> = {
     "Querying a member's database port does not reveal the other members, so ovnha reports the health as unknown. This does not mean that the cluster has a problem.",
   remedy: {
     kind: "inspect",
-    text: "Give ovnha the address and database port of every member, or create a site file with `ovnha init --ssh USER@HOST`.",
+    text: "Give ovnha the address and database port of every member, or discover the members with `ovnha init --ssh USER@HOST`.",
   },
   sources: ["server"],
   sightings: 1,
@@ -114,7 +115,13 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
     if (members.length === 0 || !members.every(({ isUnreachable }) => isUnreachable)) return [];
     const evidence = members.map(({ failure = "no answer", member }) => unanswered(`${member}: ${failure}`));
     const isDenied = members.some(({ seen: { status } }) => status?.ok === false && status.error.isDenied === true);
-    return [{ members: members.map(({ member }) => member), evidence, ...(isDenied && { remedy: GET_ACCESS }) }];
+    // A server that fails in the TLS handshake is running, so starting it does not help.
+    const causes = new Set(
+      members.map(({ seen: { server } }) => (server?.ok === false ? explainTlsError(server.error.message) : undefined)),
+    );
+    const tlsRemedy = causes.has(undefined) ? undefined : advice("inspect", [...causes].join(" "));
+    const remedy = isDenied ? GET_ACCESS : tlsRemedy;
+    return [{ members: members.map(({ member }) => member), evidence, ...(remedy && { remedy }) }];
   },
 };
 
@@ -126,7 +133,7 @@ export const singleMember: FindingDefinition<"single-member"> = {
   explanation: "If this server fails, the database is not available, and its disk holds the only copy.",
   remedy: {
     kind: "resize",
-    text: "Add two more hosts to the site file, and run `ovnha join MEMBER` for each. If you want only one member, set expected.members to 1 in the site file.",
+    text: "Add two more members. List their hosts in the site file, and run `ovnha join MEMBER` for each. If you want only one member, set expected.members to 1 in the site file.",
   },
   sources: ["status"],
   sightings: 1,
@@ -170,7 +177,7 @@ export const noFaultTolerance: FindingDefinition<"no-fault-tolerance"> = {
   explanation: "Only just enough members are available for a quorum. If one more fails, writes stop.",
   remedy: {
     kind: "inspect",
-    text: "Do not stop any member. If a member is down, run `ovnha recover`. If all members are healthy, add a new one to the site file and run `ovnha join MEMBER`.",
+    text: "Do not stop any member. If a member is down, run `ovnha recover`. If all members are healthy, add a new one. List it in the site file, and run `ovnha join MEMBER`.",
   },
   sources: ["status"],
   sightings: 1,

@@ -1,9 +1,12 @@
-/** Explains a failed listen or connect by its error: an error code, or the text that the C library has for that code. */
+/**
+ * Explains a failed listen or connect by its error, in the words of C, OpenSSL, Go, Python or Node.js. Live checks, server logs and
+ * pasted client errors share these tables.
+ */
 
 type Explanations = readonly (readonly [RegExp, string])[];
 
-/** Open vSwitch reports a name that it cannot resolve as EAFNOSUPPORT. */
-const UNRESOLVED = /Address family not supported|ENOTFOUND|EAI_AGAIN|no such host/i;
+/** Open vSwitch reports a name that it cannot resolve as EAFNOSUPPORT, and its Python library as error -2 or -3. */
+const UNRESOLVED = /Address family not supported|ENOTFOUND|EAI_AGAIN|no such host|Unknown error -[23]\b/i;
 const CHECK_NAME = "The host name does not resolve, or the address is invalid. Check its spelling and the DNS records.";
 
 export const PROTOCOL_MISMATCH =
@@ -34,7 +37,29 @@ const LISTEN: Explanations = [
   [/No such file or directory/, "The socket's directory does not exist. Create it."],
 ];
 
+const TLS: Explanations = [
+  [/must be configured to use SSL|Protocol not available/, MISSING_KEY],
+  [/wrong.version.number|not speak TLS| data on \S{1,10} channel|not look like a TLS handshake/i, PROTOCOL_MISMATCH],
+  [
+    /certificate (?:has )?expired|expired certificate|CERT_HAS_EXPIRED/,
+    `A certificate has expired. Find it with \`openssl x509 -noout -enddate -in FILE\` on both sides, and renew it. If none has expired, check the clocks. ${RELOAD_KEYS}`,
+  ],
+  [
+    /does not match the host name|x509: certificate is (?:not )?valid for|contain any IP SANs/,
+    "The server's certificate does not contain the name or address that the client uses. Connect to a name in the certificate, or reissue the certificate.",
+  ],
+  [
+    /unknown.ca\b|unknown (?:certificate )?authority|certificate verify failed|SELF_SIGNED_CERT|UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|CERT_SIGNATURE_FAILURE/i,
+    `One side does not trust the other's certificate. Check that both use the same CA certificate, and that no certificate has expired. ${RELOAD_KEYS}`,
+  ],
+  [
+    /certificate.required|did.not.return.a.certificate/i,
+    "The server requires a client certificate. Configure a certificate and key on the client.",
+  ],
+];
+
 const CONNECT: Explanations = [
+  ...TLS,
   [UNRESOLVED, CHECK_NAME],
   [
     /Connection refused|ECONNREFUSED/i,
@@ -45,18 +70,24 @@ const CONNECT: Explanations = [
     "There is no route to the host. Check that the host is up, the routes to it, and firewall rules that reject packets.",
   ],
   [
-    /timed out|timeout|ETIMEDOUT/i,
+    /timed out|(?<!-)\btimeout\b(?!=)|ETIMEDOUT/i,
     "The connection times out. Check that the host is up and not overloaded, and that no firewall drops packets to that port.",
   ],
   [
     /Permission denied|Operation not permitted|EACCES|EPERM/i,
     "The connecting host denies the connection. Check its outbound firewall rules, SELinux or AppArmor, and the permissions of a Unix socket.",
   ],
-  [/Protocol not available/, MISSING_KEY],
-  [/^not-tls$/, PROTOCOL_MISMATCH],
   [
-    /Protocol error/,
+    /Protocol error|TLS handshake|SSL connection has been closed/,
     "The handshake fails. Check that both sides use the same protocol (ssl: or tcp:), and that their certificates are valid.",
+  ],
+  [
+    /End of file|Connection reset by peer|EPIPE|ECONNRESET/i,
+    "The server closes the connection. If this happens every time, check that the client uses ssl: for a pssl: listener, and read the server's log.",
+  ],
+  [
+    /failed \(\)/,
+    "The client connects, but rejects the server. The server may be a follower, lack a quorum, or serve another database. Add -vconsole:ovsdb_cs:info to the command to see the reason.",
   ],
   [/No such file or directory|ENOENT/i, "The socket does not exist. Check its path, and that the server is running."],
 ];
@@ -69,4 +100,9 @@ export function explainListenError(error: string): string | undefined {
 /** Returns the cause and remedy of a failed connect, or undefined for an unknown error. */
 export function explainConnectError(error: string): string | undefined {
   return CONNECT.find(([pattern]) => pattern.test(error))?.[1];
+}
+
+/** Returns the cause and remedy of a failed TLS handshake, or undefined for any other error. */
+export function explainTlsError(error: string): string | undefined {
+  return TLS.find(([pattern]) => pattern.test(error))?.[1];
 }

@@ -1,6 +1,7 @@
 /** Notices about what makes a database or its log grow. */
 import { isLearnedTable, type RowCounts, sumRows } from "../observe/tables.ts";
 import type { NoticeDefinition } from "./types.ts";
+import { formatValue, REPORTED_ROWS_MAX } from "../observe/surroundings/rewrites.ts";
 
 /** A smaller table is never reported. */
 const ROWS_MIN = 10_000;
@@ -10,7 +11,6 @@ const LEARNED_WARNING_ROWS = 50_000;
 const DOMINANT_SHARE = { learned: 0.5, other: 0.9 };
 /** These tables have most of the rows on a healthy site. */
 const NORMALLY_LARGE: readonly string[] = ["Logical_Flow", "Logical_Switch_Port"];
-const REPORTED_ROWS_MAX = 3;
 
 const AGEING_REMEDIES: ReadonlyMap<string, string> = new Map([
   [
@@ -68,6 +68,11 @@ const tableDominates: NoticeDefinition = {
   },
 };
 
+/** Each ovn-controller writes the identity of its own host into these columns. */
+const HOST_COLUMNS: readonly string[] = ["Chassis.hostname", "Encap.ip"];
+const SHARED_SYSTEM_ID =
+  "Several hosts use this chassis name as their system-id, usually because they were cloned from one image. Give each host its own ID in /etc/openvswitch/system-id.conf and with `ovs-vsctl set Open_vSwitch . external_ids:system-id=NAME`.";
+
 const rowRewritten: NoticeDefinition = {
   code: "row-rewritten",
   severity: "warning",
@@ -84,12 +89,19 @@ const rowRewritten: NoticeDefinition = {
       .slice(0, REPORTED_ROWS_MAX);
     const [first] = rows;
     if (first === undefined) return undefined;
-    const sentences = rows.map(({ database, table, uuid, column, changes, spanMs, isLoop, writers }) => {
-      const values = isLoop ? ", alternating between the same values" : "";
+    const sentences = rows.map(({ database, table, uuid, name, column, values = [], changes, spanMs, writers }) => {
+      const row = name === undefined ? `row ${uuid}` : `${formatValue("name", name)} (${uuid})`;
+      const how = values.length === 1 ? "toggling" : "alternating between";
+      const loop = values.length === 0 ? "" : `, ${how} ${values.join(" and ")}`;
       const by = writers.length === 0 ? "" : ` Written by ${writers.join(", ")}.`;
-      return `In ${database}, column ${column} of ${table} row ${uuid} changed ${changes} times in ${duration(spanMs)}${values}.${by}`;
+      return `In ${database}, column ${column} of ${table} ${row} changed ${changes} times in ${duration(spanMs)}${loop}.${by}`;
     });
-    return { severity: first.isLoop ? "warning" : "info", text: sentences.join(" ") };
+    const isSharedId = rows.some(({ table, column, isLoop }) => isLoop && HOST_COLUMNS.includes(`${table}.${column}`));
+    return {
+      severity: first.isLoop ? "warning" : "info",
+      text: sentences.join(" "),
+      ...(isSharedId && { remedy: SHARED_SYSTEM_ID }),
+    };
   },
 };
 

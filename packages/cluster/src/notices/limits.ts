@@ -63,7 +63,12 @@ const schemaMismatch: NoticeDefinition = {
       };
     const all = limits?.servers.filter(({ database }) => database === first.database) ?? [];
     const isReady = all.every(({ schema }) => schema?.installed === first.installed);
-    if (!isReady || !isNewer(first.installed, first.served)) return { text: parts.join(" ") };
+    if (!isReady) return { text: parts.join(" ") };
+    if (!isNewer(first.installed, first.served))
+      return {
+        text: parts.join(" "),
+        remedy: `Upgrade all members to the OVN version that has schema ${first.served}.`,
+      };
     // A conversion keeps every server busy and disconnects all clients, which a cluster with a fault may not survive.
     const { health, layout } = verdict.databases.find(({ database }) => database === first.database) ?? {};
     if (health !== "ok" && health !== "not-applicable")

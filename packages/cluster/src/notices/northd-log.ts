@@ -12,7 +12,7 @@ import {
   transactionError,
 } from "./client-logs.ts";
 import type { Occurrence } from "./types.ts";
-import { explainConnectError } from "../findings/socket-errors.ts";
+import { explainConnectError, explainTlsError } from "../findings/socket-errors.ts";
 import type { Line } from "../observe/log-lines.ts";
 
 /** So many lost connections or locks within this time, in ms, are a pattern. */
@@ -38,8 +38,13 @@ export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>
     "ovn-northd cannot reach a server. Check its --ovnnb-db and --ovnsb-db options, the servers' listeners, and the firewall.",
 };
 
+const PROBE_IS_LONG =
+  "ovn-northd already waits at least a minute for a response. Check the load on the database servers, and the network path to them.";
+
 /** Returns the remedy for a refusal. A failed connection is explained by its error. */
 export function remedyFor(reason: keyof typeof CURES, line: Line | undefined): string {
+  if (reason === "probe" && hasLongProbe(line)) return PROBE_IS_LONG;
+  if (reason === "tls") return `${explainTlsError(line?.text ?? "") ?? ""} ${CURES.tls}`.trim();
   const cause = reason === "address" ? explainConnectError(line?.text ?? "") : undefined;
   return cause === undefined ? CURES[reason] : `${cause} Also check --ovnnb-db and --ovnsb-db.`;
 }
@@ -60,10 +65,17 @@ export function fatalEndIn(who: string, log: ClientLog): Occurrence | undefined 
 }
 
 export function dropsIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
-  const drops = (withinMs: number): number =>
-    linesOf(log, withinMs).filter(({ text }) => text.includes("no response to inactivity probe")).length;
-  if (drops(PATTERN_MS) < DROPS_LEAST || drops(REPEATS_MS) === 0) return undefined;
-  return { text: `${who} lost ${drops(PATTERN_MS)} connections to inactivity probe timeouts in 10 minutes.` };
+  const drops = (withinMs: number): Line[] =>
+    linesOf(log, withinMs).filter(({ text }) => text.includes("no response to inactivity probe"));
+  const last = drops(REPEATS_MS).at(-1);
+  if (drops(PATTERN_MS).length < DROPS_LEAST || last === undefined) return undefined;
+  const text = `${who} lost ${drops(PATTERN_MS).length} connections to inactivity probe timeouts in 10 minutes.`;
+  return hasLongProbe(last) ? { text, remedy: PROBE_IS_LONG, command: [] } : { text };
+}
+
+/** Returns whether a probe timeout shows that the interval is already the advised minute, or longer. */
+function hasLongProbe(line: Line | undefined): boolean {
+  return Number(/probe after (\d{1,9})/.exec(line?.text ?? "")?.[1]) >= 60;
 }
 
 export function theftsIn(who: string, log: ClientLog | undefined): Occurrence | undefined {

@@ -16,6 +16,7 @@ import type { LogLine } from "./log-line.ts";
 import { knowsLeader } from "../status/leader.ts";
 import type { FoundLog } from "./read.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
+import { findingWithoutSiteFile } from "../verdict/site-file-advice.ts";
 
 function answer<T>(value: T): Answer<T> {
   return { ok: true, value, via: "paste", atMs: 0, tookMs: 0 };
@@ -101,7 +102,7 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
     ...verdict,
     health: found === "unknown" && isShownWell ? "ok" : found,
     quorum: mayWork ? { ...quorum, state: "unknown" } : quorum,
-    findings: findings.map(withCarefulRemedy),
+    findings: findings.map(withCarefulRemedy).map(findingWithoutSiteFile),
   };
 }
 
@@ -204,8 +205,9 @@ function findingsAt({ member, writer, timerMs }: Author, all: readonly LogLine[]
     .filter(({ evidence }) => evidence.some(({ source }) => source === "log"))
     .flatMap((finding) => (finding.code === "frequent-elections" ? aboutElections(finding, lines) : [finding]))
     .map((finding) => aboutClients(aboutDelays(finding, timerMs), writer))
+    .map(aboutRaftPort)
     .map((finding) => ({
-      ...withCarefulRemedy(finding),
+      ...findingWithoutSiteFile(withCarefulRemedy(finding)),
       evidence: finding.evidence.map((one) => ({ ...one, text: withoutYear(one.text) })),
     }));
 }
@@ -221,15 +223,21 @@ function aboutDelays(finding: Finding, timerMs: number | undefined): Finding {
   return { ...finding, severity: "info", remedy };
 }
 
+/** No peer can cause a failed bind of the Raft port. Other listen errors also occur briefly while a host name is resolved. */
+function aboutRaftPort(finding: Finding): Finding {
+  const failedBind = /\|raft\|WARN\|\S{1,300}: listen failed \((?!Resource temporarily|Address family)/;
+  const isClosed = finding.code === "listen-failed" && finding.evidence.some(({ text }) => failedBind.test(text));
+  return isClosed ? { ...finding, severity: FINDINGS[finding.code].severity } : finding;
+}
+
 function aboutClients(finding: Finding, writer: PastedLog["writer"]): Finding {
-  const { code, evidence } = finding;
+  const { code } = finding;
   if (code === "clients-see-stale-data") return { ...finding, remedy: inspect(ABOUT_STALE) };
   if (code !== "clients-disconnected" || writer !== "client") return finding;
   // A live observation waits for a measurement. In a paste, the client's own repeated report is the only measurement.
   return {
     ...finding,
     severity: FINDINGS[code].severity,
-    evidence: evidence.filter(({ source }) => source === "log"),
     remedy: inspect(ABOUT_DISCONNECTED),
   };
 }

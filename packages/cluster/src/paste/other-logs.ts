@@ -4,6 +4,8 @@ import { NO_YEAR, timeIn } from "./clean.ts";
 import type { LogLine } from "./log-line.ts";
 import { ERROR } from "./unexplained.ts";
 import { reportsMissingSchema } from "../notices/missing-schema.ts";
+import { FAILED_REMOTE } from "./client-errors.ts";
+import { hasNote } from "./notes.ts";
 
 /** The header of klog: the level, month and day, the time, the thread, and the place in the source. */
 const KLOG = /\b[IWEF](\d\d)(\d\d) (\d\d:\d\d:\d\d)\.\d{1,9} \d+ \S{1,100}:\d+\] /;
@@ -17,6 +19,10 @@ export function findOtherLogLine(line: string): LogLine | undefined {
   const [klog, month, day, clock] = KLOG.exec(text) ?? [];
   const atMs = timeIn(klog === undefined ? text.slice(0, 200) : `${NO_YEAR}-${month}-${day}T${clock}`);
   const isLog =
-    klog !== undefined || (atMs !== undefined && MARK.test(text)) || ERROR.test(text) || reportsMissingSchema(text);
+    klog !== undefined ||
+    (atMs !== undefined && MARK.test(text)) ||
+    ERROR.test(text) ||
+    reportsMissingSchema(text) ||
+    (FAILED_REMOTE.test(text) && hasNote(text));
   return isLog ? { prefix: "", text, atMs } : undefined;
 }

@@ -13,6 +13,8 @@ import { withReadableMasks } from "./masks.ts";
 import { findOtherLogLine } from "./other-logs.ts";
 import type { PastedError, PastedStatus, PastedText, PasteReport, Place } from "./types.ts";
 import { FAILURE } from "./unexplained.ts";
+import { FAILED_REMOTE } from "./client-errors.ts";
+import { hasNote } from "./notes.ts";
 
 export type FoundStatus = Omit<PastedStatus, "database" | "member" | "skipped">;
 export type FoundLog = Place & {
@@ -76,16 +78,31 @@ export function readPaste({ name: source, text, excerpt }: PastedText, found: Fo
 }
 
 /** The journal and containers also carry statuses, so only the lines that are left count. They are one log for each text. */
-function takeOtherLogs({ source, lines, used, found }: Reader): void {
+function takeOtherLogs(reader: Reader): void {
+  const { source, lines, used, found } = reader;
   let log: FoundLog | undefined;
   for (const [index, { text, number }] of lines.entries()) {
-    const line = used.has(index) ? undefined : findOtherLogLine(text);
+    if (used.has(index)) continue;
+    const joined = unwrapClientError(reader, index, text);
+    const line = findOtherLogLine(joined?.text ?? text);
     if (line === undefined) continue;
     log ??= { source, line: number, name: source, lines: [], writer: "other" };
     log.lines.push(line);
-    used.add(index);
+    use(reader, index, joined?.added);
   }
   if (log !== undefined && found.logs.push(log) > LOGS_MAX) refuse(source, `more than ${LOGS_MAX} logs`);
+}
+
+/** ovnha wraps its errors on a terminal, which separates the error code from the remote. */
+function unwrapClientError(reader: Reader, index: number, text: string): ReturnType<typeof unwrap> {
+  if (text.length > 200 || !FAILED_REMOTE.test(text) || hasNote(text)) return undefined;
+  let joined = text.trimEnd();
+  for (const [turn, rest] of following(reader, index).entries()) {
+    if (findOtherLogLine(rest) !== undefined || FAILED_REMOTE.test(rest)) break;
+    joined += ` ${rest.replace(/^[> ]+/, "").trimEnd()}`;
+    if (hasNote(joined)) return { text: joined, added: turn + 1 };
+  }
+  return undefined;
 }
 
 /** Returns the lines after one that may be its rest. */

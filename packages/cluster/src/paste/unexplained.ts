@@ -33,8 +33,9 @@ export const ERROR: RegExp = anyOf(
   FAILURE,
   /\|ERR\||\|WARN\|.{0,300}(?:[Ee]rror|[Ff]ail)|(?:^|[\s|])(?:ovsdb-(?:tool|client)|ov[ns]-\w{1,5}ctl): /,
   /(?:^|[\s[])(?:E\d{4} \d\d:|ERRO(?:R\b|\[)|[Ee]rror: |Traceback \()|level"?[=:] ?"?(?:error|ERROR)/,
+  /^ovnha: [a-z]/,
   // The last line of a traceback.
-  /[a-z](?:Error|Exception): /,
+  /(?:[a-z]Error|Exception): /,
 );
 
 const KINDS_MAX = 10;

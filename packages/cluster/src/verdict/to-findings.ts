@@ -10,6 +10,7 @@ import { withoutHarmfulStarts } from "./harmful-starts.ts";
 import type { Finding } from "./types.ts";
 import { evidenceMs } from "../findings/times.ts";
 import { findInRelayLogs, relayContextOf } from "../findings/relay-logs.ts";
+import { remedyIfUpgraded } from "./upgrade-advice.ts";
 
 const DEFINITIONS = Object.values(FINDINGS);
 
@@ -86,7 +87,7 @@ function toFinding(definition: FindingDefinition<FindingCode>, subject: Subject,
     code,
     severity: subject.severity ?? severity,
     database: view.database,
-    title,
+    title: subject.title ?? title,
     members: subject.members,
     servers: subject.servers ?? [],
     evidence: subject.evidence,
@@ -96,7 +97,9 @@ function toFinding(definition: FindingDefinition<FindingCode>, subject: Subject,
     sightingsNeeded: needed,
     isConfirmed,
     ...(isHint ? { isHint } : {}),
-    remedy: isSplit ? SETTLE_FIRST : (subject.remedy ?? remedyOf(definition.remedy, isAgreed)),
+    remedy: isSplit
+      ? SETTLE_FIRST
+      : (subject.remedy ?? remedyIfUpgraded(definition, subject, context) ?? remedyOf(definition.remedy, isAgreed)),
   };
 }
 

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { PasteReport } from "../../src/core.ts";
+import { explainPaste } from "../../src/paste/explain.ts";
 
 const FIXTURES = join(import.meta.dirname, "../fixtures");
 
@@ -99,4 +100,14 @@ export function claimsOf({ health, verdict, statuses, logs, errors, next }: Past
 
 export function codesOf({ verdict, logs }: PasteReport): string[] {
   return [...verdict.databases, ...logs].flatMap(({ findings }) => findings.map(({ code }) => code));
+}
+
+/** Returns all the advice about the logs in a text. */
+export function adviceIn(text: string): string {
+  const texts = explainPaste(text).logs.flatMap(({ findings, notices = [], notes = [] }) => [
+    ...findings.map(({ remedy }) => remedy.text),
+    ...notices.map(({ remedy }) => remedy),
+    ...notes.map(({ meaning }) => meaning),
+  ]);
+  return texts.join("\n");
 }

@@ -73,6 +73,8 @@ export interface Decision {
   readonly losses: readonly string[];
   /** Those of `losses` that describe the `accidental` clusters. */
   readonly accidentalLosses?: readonly string[];
+  /** Why no client can connect to a working cluster. This needs manual action, but must not delay the repair of another database. */
+  readonly clientOutages?: readonly Question[];
   /** Problems of a cluster that needs no recovery. */
   readonly warnings?: readonly Question[];
   /** What only a person can repair or decide. */

@@ -66,7 +66,9 @@ export function mayAccept(
   member: string | undefined,
   crashing: readonly string[] = [],
 ): boolean {
-  return finding.severity === "warning" && isAcceptable(finding.code) && keepsQuorum(judged, member, crashing);
+  // Closed client ports cost no vote, and a corrected --remote option takes effect only after a restart.
+  const isTolerable = finding.severity === "warning" || finding.code === "client-port-silent";
+  return isTolerable && isAcceptable(finding.code) && keepsQuorum(judged, member, crashing);
 }
 
 /** Returns whether a majority remains without the member, and without all members that a warning names as weak. */

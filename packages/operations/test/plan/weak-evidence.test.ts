@@ -1,6 +1,6 @@
 /** Lines that an outsider or ovnha itself can cause change neither the health, nor the gate, nor a recovery. */
 import { assess, FINDINGS, type Observation, ownWords, recentLines, track } from "@ovnha/cluster/core";
-import { addressOf, AT_MS, nameOf, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
+import { addressOf, AT_MS, nameOf, noAnswer, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -201,6 +201,15 @@ describe("a warning that the operator accepts", () => {
   ])("is neither offered nor accepted if %s", (_why, built, member) => {
     const { isOpen, reasons, accepted } = ask(built, member, "slow-poll");
     expect([isOpen, accepted, reasons.flatMap(({ accept }) => accept ?? [])]).toEqual([false, undefined, []]);
+  });
+
+  it("may be closed client ports, which a recovery reports but cannot repair", () => {
+    const built = new SampleCluster(3);
+    for (const index of [1, 2, 3])
+      Object.assign(built.at(index), { server: { ...noAnswer, via: `tcp:10.0.0.${index}:6642` }, listeners: [] });
+    expect(assess(built.observation()).health).toBe("critical");
+    expect([ask(built, 2).isOpen, ask(built, 2, "client-port-silent").isOpen]).toEqual([false, true]);
+    expect(recoveryOf(built.observation()).questions).toMatchObject([{ code: "NOT_HEALTHY" }]);
   });
 
   it("must have a name that can be accepted", () => {

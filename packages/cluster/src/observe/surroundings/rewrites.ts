@@ -4,7 +4,11 @@ export type RewrittenRow = {
   readonly database: string;
   readonly table: string;
   readonly uuid: string;
+  /** The row's name, if it has one and the server could be asked. */
+  readonly name?: string | undefined;
   readonly column: string;
+  /** The recurring values, formatted for people. For a set or a map, they are the elements that change. */
+  readonly values?: readonly string[] | undefined;
   readonly changes: number;
   /** The time between the first and the last change, in ms. */
   readonly spanMs: number;
@@ -22,6 +26,11 @@ const LOOP = { changesMin: 30, valuesMax: 4 };
 /** Changes to ever new values can be useful work, so more of them are needed. */
 const BUSY_CHANGES_MIN = 100;
 const WRITERS_MAX = 3;
+const VALUE_CHARACTERS_MAX = 100;
+/** Reports are copied into tickets, so the values of such columns and map keys are hidden. */
+const SECRET = /psk|passw|secret|token|private|credential|auth/i;
+/** How many rows a report names. */
+export const REPORTED_ROWS_MAX = 3;
 
 /** Sequence numbers, timestamps and the heartbeats of agents advance all the time on a healthy site. */
 const HEARTBEAT_TABLE = /_Global$|^Chassis(_Private)?$/;
@@ -43,11 +52,30 @@ export function findRewrittenRows(database: string, tail: string, modifiedMs: nu
     if (!repeats && (changes.length < BUSY_CHANGES_MIN || isRoutine(cell, changes))) return [];
     const writers = [...new Set(changes.flatMap(({ writer }) => writer ?? []))].slice(0, WRITERS_MAX);
     const isLoop = repeats && !isGroupMembership(cell);
-    return [{ database, ...cell, changes: changes.length, spanMs: Math.abs(lastMs - firstMs), isLoop, writers }];
+    const values = isLoop ? [...new Set(changes.map(({ value }) => formatValue(cell.column, value)))].sort() : [];
+    const spanMs = Math.abs(lastMs - firstMs);
+    return [{ database, ...cell, values, changes: changes.length, spanMs, isLoop, writers }];
   });
   return found
     .sort((a, b) => Number(b.isLoop) - Number(a.isLoop) || b.changes - a.changes)
     .filter((row, index, all) => all.findIndex(({ uuid }) => uuid === row.uuid) === index);
+}
+
+/** Formats the value of a column, given in the notation of RFC 7047, and shortens it if it is long. */
+export function formatValue(column: string, value: unknown): string {
+  const [kind, content] = Array.isArray(value) ? value : [];
+  const elements: unknown[] = Array.isArray(content) ? content : [];
+  const pairs = elements.filter(Array.isArray);
+  let text = formatAtom(column, value);
+  if (kind === "set") text = `[${elements.map((atom) => formatAtom(column, atom)).join(", ")}]`;
+  if (kind === "map")
+    text = `{${pairs.map(([key, atom]) => `${key}=${formatAtom(`${column} ${key}`, atom)}`).join(", ")}}`;
+  return text.length > VALUE_CHARACTERS_MAX ? `${text.slice(0, VALUE_CHARACTERS_MAX)}…` : text;
+}
+
+function formatAtom(name: string, atom: unknown): string {
+  if (SECRET.test(name)) return "(hidden)";
+  return Array.isArray(atom) ? String(atom[1]) : JSON.stringify(atom);
 }
 
 function isGroupMembership({ table, column }: Cell): boolean {

@@ -1,6 +1,6 @@
 /** From what was read to an examination. */
 import { formatDuration, type FoundNotice, noticesOf, type Site } from "@ovnha/cluster/core";
-import { diagnose, northdSample } from "@ovnha/cluster/internal";
+import { diagnose, findingWithoutSiteFile, northdSample, withoutSiteFile } from "@ovnha/cluster/internal";
 import type { ProbeSample } from "@ovnha/cluster/metrics";
 import type { SourceValues } from "./sources.ts";
 import type { Examination } from "./examination.ts";
@@ -37,10 +37,25 @@ export function conclude(
     backupFolder: site.backups,
     duration: formatDuration,
   });
-  const notices = isFull ? found : found.map(asGlance);
+  const { verdict, notices } = forUserOf(site, {
+    verdict: evidence.verdict,
+    notices: isFull ? found : found.map(asGlance),
+  });
   const last = readings?.at(-1);
   const surroundings = { ...samples, chassis, northd: last && northdSample(last, notices), probes, sources };
-  return { ...evidence, ...diagnose(evidence.verdict, notices, isChanging), notices, operations, surroundings };
+  return { ...evidence, ...diagnose(verdict, notices, isChanging), notices, operations, surroundings };
+}
+
+type Results = Pick<Examination, "verdict" | "notices">;
+
+/** Leaves out the advice about the site file if the site was not read from one. */
+function forUserOf({ path }: Site, { verdict, notices }: Results): Results {
+  if (path !== undefined) return { verdict, notices };
+  const databases = verdict.databases.map((each) => ({ ...each, findings: each.findings.map(findingWithoutSiteFile) }));
+  return {
+    verdict: { ...verdict, databases },
+    notices: notices.map((notice) => ({ ...notice, remedy: withoutSiteFile(notice.remedy) })),
+  };
 }
 
 /** Scripts take the health of a glance for the state of the service, and a new site has no backup yet. */

@@ -129,7 +129,7 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
       { code: "NOT_CLUSTERED", text, remedy: CONVERT_TO_CLUSTER } as const,
       ...findingsOf(situation, "warning"),
     ];
-    return { ...decision, questions: findingsOf(situation, "critical"), warnings };
+    return { ...decision, ...criticalOf(situation), warnings };
   }
   if (clusterId === undefined && clustersOf(servers).size > 0)
     return {
@@ -180,7 +180,7 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
   };
   if (found.problems.length + found.questions.length + lost.length > 0)
     return { ...found, questions: [...found.questions, ...lost] };
-  return { ...found, questions: findingsOf(situation, "critical"), warnings: findingsOf(situation, "warning") };
+  return { ...found, ...criticalOf(situation), warnings: findingsOf(situation, "warning") };
 }
 
 /** Whether a majority of the listed servers can commit writes with their own files, now or after a start. */
@@ -199,10 +199,21 @@ function canKeep(situation: Situation, repairs: readonly MemberRepair[]): boolea
   return able.length > 0 && able.length + onlyHeard.length >= needed;
 }
 
+function criticalOf(situation: Situation): Pick<Decision, "questions" | "clientOutages"> {
+  return {
+    questions: findingsOf(situation, "critical", (code) => code !== "client-port-silent"),
+    clientOutages: findingsOf(situation, "critical", (code) => code === "client-port-silent"),
+  };
+}
+
 /** What is wrong although all members are in, such as deleted rows or a slow disk. */
-function findingsOf({ judged }: Situation, severity: Severity): Question[] {
+function findingsOf(
+  { judged }: Situation,
+  severity: Severity,
+  isWanted: (code: string) => boolean = () => true,
+): Question[] {
   return judged.verdict.findings
-    .filter((finding) => weightOf(finding) === severity)
+    .filter((finding) => weightOf(finding) === severity && isWanted(finding.code))
     .map((finding) => ({
       code: "NOT_HEALTHY",
       ...aboutMembers(finding.members, finding.title),

@@ -76,8 +76,9 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const cases = CASES.filter((one) => one.applies(picture));
   const own = summarize(decisions);
   const isIdle = cases.length + own.actions.length === 0;
+  const outages = summarize(decisions.map((one) => ({ ...one, questions: one.clientOutages ?? [] }))).questions;
   // Starting the databases may start ovn-northd too. The proof at the end shows that.
-  const questions = [...own.questions, ...(isIdle ? needs.questions : [])];
+  const questions = [...own.questions, ...(isIdle ? [...outages, ...needs.questions] : [])];
   const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
   const refusals = [...missingCommands(site, decisions), ...startsBesideHold(site, steps), ...picture.shared.blockers];
   const restoresNorthbound = decisions.some((decision) => decision.key === "nb" && isFromBackup(decision));
@@ -112,6 +113,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     kind: "recovery",
     warnings: [
       ...own.warnings,
+      ...(isIdle ? [] : outages),
       ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),
       ...neutronWarnings(sources),
     ],

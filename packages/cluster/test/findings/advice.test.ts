@@ -1,0 +1,85 @@
+/** Advice fits the situation: one cause is reported once, and nothing is advised that is already true or does not exist. */
+import { noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { expect, test } from "vitest";
+import { assess, explainPaste, FINDINGS, groupByCause } from "../../src/core.ts";
+import { NOTICES } from "../../src/notices/notices.ts";
+import { findingWithoutSiteFile, withoutSiteFile } from "../../src/verdict/site-file-advice.ts";
+import { adviceIn } from "../paste/samples.ts";
+import { CASES } from "./cases.ts";
+
+const logOf = (...texts: string[]): string =>
+  texts.map((text, at) => `2026-03-02T11:00:1${at}.000Z|0001${at}|${text}\n`).join("");
+
+/** Returns a cluster in which the client ports of some members do not answer. `#` stands for the member's number. */
+function silent(remote: string, listener: string | undefined, members = [1, 2, 3]): SampleCluster {
+  const built = new SampleCluster(3);
+  for (const index of members) {
+    built.at(index).server = { ...noAnswer, via: remote.replace("#", String(index)) };
+    if (listener !== undefined) built.at(index).listeners = [listener.replace("#", String(index))];
+    if (remote.includes("["))
+      built.at(index).change((status) => JSON.parse(JSON.stringify(status).replace(/10\.0\.0\.(\d)/g, "[fd00::$1]")));
+  }
+  return built;
+}
+
+test.each([
+  ["no network listener", "critical", "no network listener", silent("tcp:10.0.0.#:6642", "punix:/sb.sock")],
+  ["an old IP address", "critical", "192.0.2.9", silent("tcp:10.0.0.#:6642", "ptcp:6642:192.0.2.9")],
+  ["an IPv6 site", "critical", "only IPv4", silent("tcp:[fd00::#]:6642", "ptcp:6642")],
+  ["one working member", "warning", "no network listener", silent("tcp:10.0.0.#:6642", "punix:/sb.sock", [1, 2])],
+  ["a firewall", "warning", "firewall", silent("tcp:10.0.0.#:6642", "ptcp:6642")],
+  ["unknown listeners", "warning", "firewall", silent("tcp:10.0.0.#:6642", undefined)],
+  ["a translated address", "warning", "10.0.0.3", silent("tcp:192.0.2.#:6642", "ptcp:6642:10.0.0.#")],
+  ["a mistyped port", "warning", "Correct the port", silent("tcp:10.0.0.#:6652", "ptcp:6642")],
+])("silent client ports with %s are one %s cause", (_name, weight, text, built) => {
+  const causes = groupByCause(assess(built.observation()).databases[0]?.findings ?? []);
+  expect(causes.filter(({ finding }) => finding.code === "client-port-silent")).toMatchObject([
+    { weight, finding: { remedy: { text: expect.stringContaining(text) } } },
+  ]);
+});
+
+test("every remedy that advises a version has a text for servers that run it", () => {
+  for (const { code, remedy } of Object.values(FINDINGS))
+    expect(remedy.ifUpgraded?.version, code).toBe(/Open vSwitch ([\d.]+) or later/.exec(remedy.text)?.[1]);
+});
+
+test.each([
+  ["2.17.9", true],
+  ["unknown", true],
+  ["3.1.0", false],
+  ["3.10.0", false],
+])("on version %s, an upgrade to 3.1 is advised: %s", (version, isAdvised) => {
+  const transfers = Array.from({ length: 8 }, () => "raft|INFO|Transferring leadership to write a snapshot.");
+  const advice = adviceIn(logOf(`ovsdb_server|INFO|ovsdb-server (Open vSwitch) ${version}`, ...transfers));
+  expect([advice.includes("Upgrade"), advice.includes("ovsdb-server/compact")]).toEqual([isAdvised, true]);
+});
+
+test.each([
+  [5, true],
+  [60, false],
+  [180, false],
+])("after probe timeouts of %i s, an interval of 60 s is advised: %s", (seconds, isAdvised) => {
+  const drop = `reconnect|ERR|tcp:192.0.2.1:6642: no response to inactivity probe after ${seconds} seconds`;
+  const [notice] = explainPaste(logOf("ovn_northd|INFO|started", drop, drop, drop)).logs[0]?.notices ?? [];
+  expect(notice?.command.join().includes("60000")).toBe(isAdvised);
+});
+
+test("every remedy still gives advice to a user without a site file", () => {
+  const remedies = Object.values(FINDINGS).flatMap(({ remedy }) => [remedy.text, remedy.untilConfirmed ?? remedy.text]);
+  for (const text of [...remedies, ...NOTICES.map(({ remedy }) => remedy)]) {
+    expect(withoutSiteFile(text), text).not.toBe("");
+    expect(withoutSiteFile(text).includes("ovnha recover"), text).toBe(text.includes("ovnha recover"));
+    expect(text).not.toMatch(/site file[^.]*\. Otherwise/);
+  }
+  for (const { make, size = 3, expected } of CASES) {
+    const built = new SampleCluster(size);
+    make(built);
+    const findings = assess(built.observation(), { expected }).databases[0]?.findings ?? [];
+    expect(JSON.stringify(findings.map(findingWithoutSiteFile))).not.toContain("site file");
+  }
+});
+
+test("advice about a pasted log mentions no site file", () => {
+  const advice = adviceIn("ovsdb-server: nb.db: record 7 shows that the server left the cluster");
+  expect([advice.includes("ovnha recover"), advice.includes("site file")]).toEqual([true, false]);
+});
