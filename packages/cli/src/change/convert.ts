@@ -23,6 +23,10 @@ const HELP = `
 Run this command after all members are running the new OVN version. It takes a
 backup first. It refuses to downgrade a schema or to delete data.`;
 
+const OLD_CHASSIS =
+  "Before you restart it, run `ovs-vsctl set open . external_ids:ovn-match-northd-version=true` on every chassis that " +
+  "still has the old ovn-controller, or its traffic may stop. Upgrade those chassis last.";
+
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addAcceptOption(addConfirmOptions(command))
     .option("--site <file>", "the site file, which describes the cluster")
@@ -52,14 +56,14 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   return declined ?? EXIT.good;
 }
 
-/** Returns the last lines of a conversion, which say how ovn-northd gets to run the new version. */
+/** Returns the last lines of a conversion, which say how ovn-northd and the chassis get to run the new version. */
 export function nextStepText({ northdRestart = [] }: Pick<ConversionPlan, "northdRestart">, flags: SiteFlags): string {
-  const done = "Done. ovn-northd runs the old version until it is restarted.";
-  if (northdRestart.length === 0) return completeCommands(`${done} ${RESTART_NORTHD}\n`, flags);
+  const done = `Done. ovn-northd runs the old version until it is restarted. ${OLD_CHASSIS}`;
+  if (northdRestart.length === 0) return completeCommands(`${done}\n${RESTART_NORTHD}\n`, flags);
   const lines = northdRestart.map(([program, name, ...args]) =>
     [`  ${program} ${name}${siteArguments(flags)}`, ...args.map(quoted)].join(" "),
   );
-  return `${done}\nRestarting its systemd unit also stops both databases on that member. To keep the quorum, run these commands one at a time:\n${lines.join("\n")}\n`;
+  return `${done}\nRestarting ovn-northd's systemd unit also stops both databases on that member. To keep the quorum, run these commands one at a time:\n${lines.join("\n")}\n`;
 }
 
 function planText({ conversions, blockers }: ConversionPlan): string {
