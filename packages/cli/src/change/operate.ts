@@ -18,6 +18,9 @@ import { rehearsed } from "./rehearsed.ts";
 
 export type ChangeFlags = SiteFlags & ConfirmFlags & { readonly json?: boolean };
 
+/** The refusals whose cause `doctor` can find. The others name their own next step. */
+const NEEDS_DIAGNOSIS: readonly string[] = ["NO_LEADER", "NO_QUORUM", "NOT_HEALTHY", "CHANGE_UNDER_WAY"];
+
 /** Adds the options that all changing commands have. */
 export function addChangeOptions(command: Command): Command {
   return addConfirmOptions(addSiteOptions(command, "change")).option("--json", "print JSON");
@@ -39,7 +42,7 @@ export async function operate(
   if (!isJson) show(terminal);
   if (isRefused || plan.isDone || plan.steps.length === 0) {
     if (isJson) printJson(terminal, { plan });
-    else if (plan.blockers.some(({ code }) => code !== "CANNOT_COME_BACK") && plan.workFolder === undefined)
+    else if (plan.blockers.some(({ code }) => NEEDS_DIAGNOSIS.includes(code)) && plan.workFolder === undefined)
       terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
     return isRefused ? EXIT.warning : EXIT.good;
   }
@@ -215,7 +218,9 @@ function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site,
   const say = (text: string): void => print(terminal, `${text}\n`);
   say("Done.");
   if (kind === "leave")
-    say("If the member has now left all databases, disable its database services, and remove it from the site file.");
+    say(
+      `If the member has now left all databases, disable its database services${site.path === undefined ? "" : ", and remove it from the site file"}.`,
+    );
   const tasks = plan.warnings.filter(({ code }) => code === "AFTER_JOIN");
   if (tasks.length > 0) say("Next steps:");
   for (const { text, remedy } of tasks) say(completeCommands(`  - ${text}\n    → ${remedy}`, flags));

@@ -43,11 +43,16 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   const { database } = options;
   const judged = judge(seen, expectedBy(site, options)).get(database);
   const base = { kind: "kick", title: `Remove ${target} from ${database}`, databases: [database] } as const;
-  const refuse = (code: PlanFinding["code"], text: string): KickPlan =>
-    makePlan(seen, { ...base, blockers: [{ code, text }] });
+  const refuse = (code: PlanFinding["code"], text: string, remedy?: string): KickPlan =>
+    makePlan(seen, { ...base, blockers: [{ code, text, remedy }] });
   if (judged === undefined) return refuse("NOT_FOUND", `no status was collected for ${database}`);
   const layout = whyNoCluster(judged);
-  if (layout !== undefined) return refuse("NOT_CLUSTERED", `${layout}, so there is no Raft member to remove`);
+  if (layout !== undefined)
+    return refuse(
+      "NOT_CLUSTERED",
+      `${layout}, so there is no Raft member to remove`,
+      "stop the server with the tool that manages it",
+    );
   const { voters } = judged.verdict.quorum;
   const found = findVoters(voters, target);
   // A name or an address may belong to a dead server and to its successor: the dead one is meant.
@@ -56,7 +61,7 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   const [voter] = candidates;
   if (voter === undefined) {
     const why = whyNotListed(judged, target, knownHosts(site, seen));
-    return why === undefined ? makePlan(seen, { ...base, isDone: true }) : refuse(why.code, why.text);
+    return why === undefined ? makePlan(seen, { ...base, isDone: true }) : refuse(why.code, why.text, why.remedy);
   }
   if (candidates.length > 1) {
     const list = candidates.map(({ short, address }) => `${short} at ${address}`).join(", ");
@@ -118,7 +123,7 @@ function knownHosts({ members }: Site, { databases }: Observation): string[] {
 }
 
 /** Undefined: the server has been removed already. */
-function whyNotListed({ view }: Judged, target: string, hosts: readonly string[]): PlanFinding | undefined {
+function whyNotListed({ view, verdict }: Judged, target: string, hosts: readonly string[]): PlanFinding | undefined {
   const removing = view.voices.find(
     ({ status }) =>
       status?.removing !== undefined &&
@@ -139,13 +144,31 @@ function whyNotListed({ view }: Judged, target: string, hosts: readonly string[]
     ({ view: member }) => hostOf(member?.seen.asked?.remote ?? "") === bareHost(target),
   );
   if (view.leader !== undefined && (isIdentity || (hosts.includes(bareHost(target)) && !hasMember))) return undefined;
+  // A member's name is gone too if every voter is known to be another member, as after a rebuild without that member.
+  const isMemberName = view.members.some(({ member }) => member === target);
+  const areVotersKnown = verdict.quorum.voters.every(({ member }) => member !== undefined);
+  if (view.leader !== undefined && isMemberName && areVotersKnown) return undefined;
   const known = view.configured.map(({ short, address }) => `${short} at ${address}`).join(", ");
-  return { code: "NOT_FOUND", text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})` };
+  return {
+    code: "NOT_FOUND",
+    text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})`,
+    remedy:
+      view.leader === undefined
+        ? "a removal needs a leader, so run `ovnha recover` first"
+        : "specify the ID or the address of one of these servers",
+  };
 }
+
+const UNLESS_SILENT =
+  "if the server is running, remove it with `ovnha leave` instead. " +
+  "If it has just stopped, wait for a few election timeouts, and try again. ovnha must be able to query the other members";
 
 function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined): PlanFinding[] {
   const blockers: PlanFinding[] = [];
   const silence = isDead(voter, judged);
+  // A member that is cut off cannot leave either, and the reason already says to repair its connection.
+  const answers = judged.view.members.some(({ member, hasAnswered }) => member === voter.member && hasAnswered);
+  const isCutOff = answers && voter.liveness === "silent";
   if (!silence.isHeld)
     blockers.push({
       code:
@@ -153,6 +176,7 @@ function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined
           ? "ONE_WITNESS"
           : "NOT_SILENT",
       text: silence.why,
+      remedy: isCutOff ? undefined : UNLESS_SILENT,
     });
   // If the leader does not hear the server, others must miss it as well: most live members, or the observer.
   const leader = judged.view.leader?.member;
@@ -160,6 +184,7 @@ function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined
     blockers.push({
       code: "NOT_SILENT",
       text: `the leader, ${leader}, does not report this server as unresponsive, so the server may still be running`,
+      remedy: silence.isHeld ? UNLESS_SILENT : undefined,
     });
   if (serverId === undefined)
     blockers.push({

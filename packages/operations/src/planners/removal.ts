@@ -32,7 +32,11 @@ export function removalBlockers({ view, verdict }: Judged, after: QuorumAfter): 
       text: `this change needs a confirmed quorum (quorum: ${state}). Run \`ovnha doctor\` to find the cause`,
     });
   if (after.configured === 0)
-    blockers.push({ code: "LAST_MEMBER", text: "the only member of a cluster cannot be removed" });
+    blockers.push({
+      code: "LAST_MEMBER",
+      text: "the only member of a cluster cannot be removed",
+      remedy: "first add another member with `ovnha join MEMBER`",
+    });
   else if (after.live < after.needed)
     blockers.push({
       code: "QUORUM_AFTER",

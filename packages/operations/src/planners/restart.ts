@@ -107,6 +107,10 @@ export function restartBlockers(
         text:
           `${database} would lose its quorum while a member restarts (${plural(quorum.live - 1, "server")} up, ` +
           `${quorum.needed} needed). A rolling restart needs a cluster that tolerates one failure`,
+        remedy:
+          quorum.configured < 3
+            ? "add members with `ovnha join MEMBER` until there are three, or accept an outage and restart the servers manually"
+            : "first bring the other members back with `ovnha recover`",
       });
   }
   return [...blockers, ...unseenBlockers(site, members, [...judged.keys()])];
