@@ -62,3 +62,4 @@ export { runnerOf } from "./reach/edge/runners.ts";
 export { type KubernetesEvent, publishEvent } from "./reach/kubernetes/edge/events.ts";
 export { type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
 export { waitingMasters } from "./site/masters.ts";
+export { worstHealth } from "./verdict/types.ts";

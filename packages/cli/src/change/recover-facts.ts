@@ -33,6 +33,8 @@ export async function knownOf(site: Site, flags: RecoveryFlags, terminal: Termin
   const wanted = flags.db?.map((name) => databaseNamed(name, site));
   const databases = databasesOf(site).filter((key) => wanted?.includes(DATABASE_NAMES[key]) !== false);
   if (databases.length === 0)
-    throw new UsageError("only the Northbound and Southbound databases can be recovered. Use --db nb or --db sb.");
+    throw new UsageError(
+      "only the Northbound and Southbound databases can be recovered. Use --db nb or --db sb. For the others, omit --db to get manual steps.",
+    );
   return { databases, ...(await memoryOf(site, terminal).recall()), signal: terminal.signal };
 }

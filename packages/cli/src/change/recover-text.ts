@@ -30,7 +30,9 @@ function causeLines({ causes, notices }: Examined): string[] {
   return [...new Set([...findings, ...around])].map(visibleLine);
 }
 
-function conclusionOf({ isDone, databases, blockers, questions }: RecoveryPlan): string {
+function conclusionOf({ isDone, databases, blockers, questions, warnings }: RecoveryPlan): string {
+  if (isDone && warnings.some(({ code }) => code === "SOURCE_UNVERIFIED"))
+    return "The databases work, but ovnha could not check them for lost data.";
   if (isDone) return `Nothing to recover in ${databases.join(" and ")}.`;
   if (blockers.length > 0) return "Recovery needs manual action first. Nothing was changed.";
   return questions.length > 0
@@ -89,9 +91,12 @@ function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   // An answer must not reach the other database. Without one, the whole site is the better choice.
   const needsBoth = questions.some(isAwaited) || isWrongStage(flags, questions);
   if (answers.length > 0 && flags.db !== undefined && !needsBoth) answers.push(["--db", ...flags.db]);
-  return [`ovnha recover${siteArguments(flags)}`, ...new Set(answers.map((words) => words.map(quoted).join(" ")))].join(
-    " ",
-  );
+  // Client addresses are not enough for a repair, so the next run uses the access that the operator has set up.
+  const { nb: _nb, sb: _sb, ...withHostAccess } = flags;
+  return [
+    `ovnha recover${siteArguments(isRefused("NO_COMMANDS") ? withHostAccess : flags)}`,
+    ...new Set(answers.map((words) => words.map(quoted).join(" "))),
+  ].join(" ");
 }
 
 export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
@@ -105,8 +110,10 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   // The next recovery is for a host that is back, so it must no longer be called stopped.
   const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;
   const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];
+  const needsHostAccess = (flags.nb ?? flags.sb) !== undefined && questions.some(({ code }) => code === "NO_COMMANDS");
   if (isWrongStage(flags, questions)) terminal.out(`Run instead:\n  ${agreeing}\n`);
-  else if (again === agreeing || questions.every(isAwaited)) terminal.out(`When that is done, run:\n  ${agreeing}\n`);
+  else if (again === agreeing || needsHostAccess || questions.every(isAwaited))
+    terminal.out(`When that is done, run:\n  ${agreeing}\n`);
   else
     print(
       terminal,

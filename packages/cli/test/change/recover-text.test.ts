@@ -22,6 +22,10 @@ test("a first stage for Southbound alone leads to one for the site", () => {
   expect(offered({ code: "SOURCE_MISMATCH", text: "alone" }, flags)).toEqual(["ovnha recover --northbound-first"]);
 });
 
+test("client addresses, which allow no repair, are not offered again", () => {
+  expect(offered({ code: "NO_COMMANDS", text: "no access" }, { nb: "tcp:10.0.0.1:6641" })).toEqual(["ovnha recover"]);
+});
+
 test("a plan that a keeper has overtaken at the prompt leaves no task besides a new plan", () => {
   const terminal = fakeTerminal();
   const plan = { steps: [], questions: [] } as unknown as RecoveryPlan;

@@ -1,5 +1,7 @@
 /** Plans a drill: each leader hands over, and one member may be restarted. The gate must open before and after each of these. */
 import type { Observation, Site } from "@ovnha/cluster/core";
+import { withSiteFileHints } from "../plan/site-file-advice.ts";
+import { CONVERT_TO_CLUSTER } from "../survey/unclustered.ts";
 import { expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
 import { settleTimeOf } from "../survey/settle-time.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
@@ -29,7 +31,11 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
   const restarted = restart === undefined ? [] : [restart];
   const blockers: PlanFinding[] = restartBlockers(site, seen, judged, restarted, accept);
   if (databases.length === 0)
-    blockers.push({ code: "NO_LEADER", text: "there is no clustered database, so there is no failover to test" });
+    blockers.push({
+      code: "NO_LEADER",
+      text: "there is no clustered database, so there is no failover to test",
+      remedy: CONVERT_TO_CLUSTER,
+    });
   const faults: Step[] = [];
   for (const database of databases) {
     const leader = judged.get(database)?.view.leader?.member;
@@ -59,7 +65,10 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
     ...[...faults, ...restarts].slice(-1).map((last) => gateStep(last, RECOVER_MS, accept)),
   ];
   const title = `Test the failover of ${databases.join(" and ") || "no database"}`;
-  return { ...makePlan(seen, { kind: "drill", title, databases, blockers, steps }), pauseMsMax };
+  return {
+    ...makePlan(seen, { kind: "drill", title, databases, blockers: withSiteFileHints(site, blockers), steps }),
+    pauseMsMax,
+  };
 }
 
 /** A step of its own, because a leader may hand over for a snapshot while the gate waits. Its hand-over is skipped then. */

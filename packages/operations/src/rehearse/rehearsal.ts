@@ -11,6 +11,13 @@ import { runVariation, type Task, type Variation } from "./variation.ts";
 /** A status can list any number of servers. With more than this, a plan is not rehearsed. */
 const SERVERS_MAX = 32;
 
+/** `doctor` recommends a recovery, so a recovery that is rejected must not refer to `doctor`. */
+const REPLACE_CLUSTER =
+  "if a server is starting or joining, wait for it to finish. Otherwise, replace the cluster. " +
+  "If it has a leader, run `ovnha backup take --into DIRECTORY` and `ovnha restore DIRECTORY --accept still-alive`. " +
+  "If it has none, copy the members' database files to this machine, " +
+  "find the most recent one with `ovnha file rank FILES`, and run `ovnha restore FILE`";
+
 export interface RehearsalOptions extends Knowledge {
   /** How far the plan has come. Only what is left is rehearsed, and the observation must be a new one. */
   readonly state?: PlanState | undefined;
@@ -38,7 +45,11 @@ export function* rehearse<P extends Plan>(
   for (let count = 1; ; count++) {
     const variation = runVariation(task, count - 1);
     if (variation.harm !== undefined) {
-      yield { ...plan, rehearsal: { variations: count }, blockers: [...plan.blockers, blockerOf(variation, count)] };
+      yield {
+        ...plan,
+        rehearsal: { variations: count },
+        blockers: [...plan.blockers, blockerOf(plan, variation, count)],
+      };
       return;
     }
     wasComplete ||= variation.isComplete;
@@ -77,7 +88,7 @@ function hasFacts({ members }: KnownDatabase): boolean {
   return members.some(({ isLogGuessed }) => isLogGuessed !== true);
 }
 
-function blockerOf({ harm, assumed, course, isNorthd }: Variation, count: number): PlanFinding {
+function blockerOf({ kind }: Plan, { harm, assumed, course, isNorthd }: Variation, count: number): PlanFinding {
   const how = [...assumed, ...course].join("; ");
   return {
     code: "REHEARSAL",
@@ -86,6 +97,8 @@ function blockerOf({ harm, assumed, course, isNorthd }: Variation, count: number
       ? "pause ovn-northd on all members (ovn-appctl -t ovn-northd pause), then run the command again. Do not stop its service, which can also stop the databases"
       : assumed.length > 0
         ? "restore access to the members that are not responding. If you cannot, stop them, and confirm that with `ovnha recover --stopped MEMBER`"
-        : "fix the problems that `ovnha doctor` reports, then run the command again",
+        : kind === "recovery"
+          ? REPLACE_CLUSTER
+          : "repair the members with `ovnha recover`, then run the command again",
   };
 }

@@ -1,5 +1,5 @@
 /** One picture of the whole site. `surveySite` takes it, and every planner that moves files works from it. */
-import type { DatabaseKey, FoundNotice, History, Observation } from "@ovnha/cluster/core";
+import type { DatabaseKey, FoundNotice, History, Observation, Verdict } from "@ovnha/cluster/core";
 import type { PlanCode } from "../plan/plan.ts";
 import type { JudgeOptions } from "./conditions.ts";
 import type { RestoreFacts, SourceFacts } from "./facts.ts";
@@ -36,6 +36,12 @@ export type UnreadFile = {
   readonly isDispensable?: boolean | undefined;
 };
 
+/** A number of rows, and the first of them, such as `Logical_Switch sw0`. */
+export type RowSample = { readonly count: number; readonly examples: readonly string[] };
+
+/** The named rows that only the present Northbound cluster has, and those that only the backup at the path `backup` has. */
+export type UniqueRows = { readonly backup: string; readonly inCluster: RowSample; readonly inBackup: RowSample };
+
 export interface Survey {
   /** What the servers answer, and the files that they use. */
   readonly observation: Observation;
@@ -47,6 +53,10 @@ export interface Survey {
   readonly rows?: ByCluster<number> | undefined;
   /** Only of databases of which more than one cluster was found. */
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
+  /** Only if the operator must choose between the present cluster and a backup. */
+  readonly uniqueRows?: UniqueRows | undefined;
+  /** The site's databases besides Northbound and Southbound. A recovery reports their faults, but does not repair them. */
+  readonly otherDatabases?: { readonly observation: Observation; readonly verdict: Verdict } | undefined;
   /** The best backups of the databases that may need one. Files of the continuous backup come first. */
   readonly backups?: readonly SourceFacts[] | undefined;
   /** The backups without a manifest, of the databases of which no member has a usable file. The last modified is first. */
@@ -68,7 +78,7 @@ export type HandMadeFile = { readonly database: DatabaseKey; readonly path: stri
 
 /** What is known beside the observation. Any part can be missing; the decision is then more careful. */
 export type Evidence = JudgeOptions &
-  Pick<Survey, "rows" | "clusters" | "backups" | "handMade" | "setAside" | "unread" | "accepted"> & {
+  Pick<Survey, "rows" | "clusters" | "uniqueRows" | "backups" | "handMade" | "setAside" | "unread" | "accepted"> & {
     readonly hosts?: (Pick<RestoreFacts, "members" | "records"> & Partial<Pick<RestoreFacts, "sources">>) | undefined;
     /** Members that are meant to join, and so are never taken for stopped relays. */
     readonly joining?: readonly string[] | undefined;

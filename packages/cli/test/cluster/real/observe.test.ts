@@ -82,7 +82,8 @@ describe.sequential("real clusters", () => {
     expect(doctor.out).toContain("between members: equal");
     expect(metrics.code).toBe(0);
     expect(metrics.out).toContain('ovn_cluster_quorum{database="OVN_Northbound"} 1');
-    expect(runbook).toMatchObject({ code: 0, out: expect.stringContaining("# No problems found") });
+    // This site file lacks the paths of the database files, which the runbook points out.
+    expect(runbook).toMatchObject({ code: 0, out: expect.stringContaining("# The databases work") });
     expect(restart).toMatchObject({ code: 0, out: expect.stringContaining("systemctl") });
   }, 40_000);
 

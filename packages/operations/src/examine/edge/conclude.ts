@@ -2,6 +2,7 @@
 import { formatDuration, type FoundNotice, noticesOf, type Site } from "@ovnha/cluster/core";
 import { diagnose, findingWithoutSiteFile, northdSample, withoutSiteFile } from "@ovnha/cluster/internal";
 import type { ProbeSample } from "@ovnha/cluster/metrics";
+import { withManualRepairs } from "../../planners/recover/other-databases.ts";
 import type { SourceValues } from "./sources.ts";
 import type { Examination } from "./examination.ts";
 
@@ -38,7 +39,7 @@ export function conclude(
     duration: formatDuration,
   });
   const { verdict, notices } = forUserOf(site, {
-    verdict: evidence.verdict,
+    verdict: withManualRepairs(site, evidence.observation, evidence.verdict),
     notices: isFull ? found : found.map(asGlance),
   });
   const last = readings?.at(-1);

@@ -8,7 +8,7 @@ import type { Examination } from "../../examine/edge/examination.ts";
 import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
 import { publishIdentity } from "../../memory/edge/publish.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
-import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
+import { surveyForRepair } from "../../planners/recover/edge/survey-recovery.ts";
 import { outlineRecovery } from "../../planners/recover/plan.ts";
 import { surveyHosts } from "../../survey/edge/hosts.ts";
 import { OffsiteBackups } from "../../survey/edge/offsite-backups.ts";
@@ -108,7 +108,7 @@ export class KeeperExaminer {
     const searched = await this.#withBackups(site);
     const survey = await (isUrgent
       ? surveySite(searched, { ...options, hostsOnly: true })
-      : surveyRecovery(searched, options));
+      : surveyForRepair(searched, options));
     this.#files = undefined;
     const { volumes, observed } = await this.#state.update((state) =>
       history === undefined ? {} : { observed: learnClusters(state.observed, survey.observation, history) },

@@ -1,5 +1,6 @@
 /** Nothing is done to a member about which the observations are incomplete or contradict each other. */
 import { folderOf } from "@ovnha/cluster/core";
+import { quote } from "../../plan/text.ts";
 import { isSameAddress, namesOf, ownerOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation } from "../../survey/situation.ts";
 import { ask, type MemberRepair } from "./repair.ts";
@@ -9,7 +10,7 @@ export function isDenied({ view: { seen } }: Server): boolean {
   return [seen.disk, seen.status].some((answer) => answer?.ok === false && answer.error.isDenied === true);
 }
 
-function unknownStatusRemedy(server: Server): string {
+function unknownStatusRemedy(situation: Situation, server: Server): string {
   if (isDenied(server))
     return "correct the login or grant the missing permissions. Access was denied, so the member may still be running";
   const { status } = server.view.seen;
@@ -19,7 +20,24 @@ function unknownStatusRemedy(server: Server): string {
       "the host is reachable, so try again. If the request times out again, " +
       "check the load on the host and on the machine that runs ovnha"
     );
-  return "if the host is down, bring it back. Otherwise, correct its ssh, pod or path settings in the site file";
+  const access =
+    server.member.isPodOnly === true
+      ? "check that kubectl can run commands in its pods"
+      : "correct its ssh, pod or path settings in the site file";
+  const ids = idsAt(situation, server);
+  if (server.disk !== undefined || server.view.hasAnswered || ids.some((line) => isHeard(situation, line)))
+    return `the host is up, so ${access}`;
+  const remedy = `if the host is down, bring it back. If it is up, ${access}`;
+  // Without a leader, no member can be removed. A rebuild offers --stopped instead.
+  if (situation.leader === undefined) return remedy;
+  return `${remedy}. If it is permanently gone, ${replacementSteps(server, ids.length > 0)}`;
+}
+
+function replacementSteps({ name, member }: Server, isListed: boolean): string {
+  const kick = isListed ? `remove it with \`ovnha kick all ${quote(name)}\`, then ` : "";
+  return member.tools.kind === "pod"
+    ? `${kick}replace the node as described in docs/operate/members.md`
+    : `${kick}replace its entry in the site file with a new host, and run \`ovnha join NEW_MEMBER\``;
 }
 
 /** Returns the question for a person, or undefined if the member can be judged. */
@@ -59,7 +77,7 @@ export function findContradiction(situation: Situation, server: Server): MemberR
   if (state === "unknown") {
     const reason = [view.seen.disk, view.seen.status].flatMap((answer) => (answer?.ok === false ? [answer.error] : []));
     const detail = `cannot determine whether the server is running (${reason[0]?.message ?? "no access to its host"})`;
-    const remedy = unknownStatusRemedy(server);
+    const remedy = unknownStatusRemedy(situation, server);
     return ask(server, "status unknown (no access or no response)", "MEMBER_UNREACHABLE", remedy, detail);
   }
   if (state !== "answers" && idsAt(situation, server).some((line) => isHeard(situation, line)))

@@ -4,6 +4,7 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import { commandText } from "../../plan/text.ts";
 import { connectionRemedy, hasFailed } from "./member-repair.ts";
 import { ask, type MemberRepair } from "./repair.ts";
+import { askAboutNeededVoter, hasOnlyWrongAddress } from "./needed-voter.ts";
 import { isRiskyToGrow, releaseConflict } from "./new-voter.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { isLeaving, isListedAs, isWhole, type Listed, namesOf, newestFirst, type Server } from "../../survey/server.ts";
@@ -32,6 +33,12 @@ function isHeardByLeader(situation: Situation, server: Server): boolean {
 export function keepCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
   const { leader, listed, judged } = situation;
   const needed = majorityOf(listed.length);
+  // No member can join a cluster whose only server cannot listen.
+  if (leader !== undefined && listed.length === 1 && hasOnlyWrongAddress(leader)) {
+    const others = given.flatMap(({ question }) => question ?? []).filter(({ code }) => code !== "CUT_OFF");
+    // The stop causes an outage, so whatever could block the rebuild is settled first.
+    return { questions: others.length > 0 ? others : [askAboutNeededVoter(situation, leader, false)] };
+  }
   const running = given.filter((repair) => isVoting(situation, repair)).map(({ server }) => server);
   // A majority that runs elects one of its own, whatever is started later.
   const candidates = running.length >= needed ? running : [...running, ...serversOf(given, "start")];
@@ -220,15 +227,9 @@ function renewalsOf(
   const voting = all.filter((renewal) => renewal.isVoting);
   const sizeThen = idle.reduce((sum, { server }) => sum + 1 - idsAt(situation, server).length, size);
   if (live + idle.length - 1 >= majorityOf(sizeThen)) return { renewals: [...idle, ...voting], refused: waiting };
-  const remedy = "do not stop this server. Take a backup, and bring the other members back first";
-  const detail = "the quorum depends on this server, which could not start again if it stopped";
-  return {
-    renewals: idle,
-    refused: [
-      ...waiting,
-      ...voting.flatMap(({ server }) => ask(server, detail, "NO_TOLERANCE", remedy).question ?? []),
-    ],
-  };
+  const hasAbsentMembers = live + idle.length < Math.max(sizeThen, situation.servers.length);
+  const needed = voting.map(({ server }) => askAboutNeededVoter(situation, server, hasAbsentMembers));
+  return { renewals: idle, refused: [...waiting, ...needed] };
 }
 
 /** Members that take the place of their own old ids come first. The others enlarge the cluster, which a dead voter can forbid. */
@@ -252,7 +253,7 @@ function besideTheDead(
     "because a failed join would still count toward the quorum";
   const remedy =
     "first bring back the server that is down. If it is permanently gone, remove it: " +
-    commandText(["ovnha", "kick", situation.key, address]);
+    `\`${commandText(["ovnha", "kick", situation.key, address])}\``;
   return {
     idle: [...returning, ...added],
     waiting: waiting.flatMap(({ server }) => ask(server, detail, "QUORUM_AFTER", remedy).question ?? []),

@@ -38,6 +38,20 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
   return [{ code: "NOT_HEALTHY", text, remedy }];
 }
 
+/** Returns a warning if only the off-site copy could show whether a working cluster has replaced the site's own, and it was not read. */
+export function uncheckedLosses({ unread = [] }: Survey): PlanFinding[] {
+  const missed = unread.find(({ reason }) => reason !== undefined);
+  if (missed === undefined) return [];
+  const { path, summary = `${path} could not be read`, reason = "" } = missed;
+  return [
+    {
+      code: "SOURCE_UNVERIFIED",
+      text: `ovnha cannot rule out that the present cluster was bootstrapped on wiped disks: ${summary}`,
+      remedy: `if your switches and ports exist, no recovery is needed. Otherwise, fix this and try again: ${reason}`,
+    },
+  ];
+}
+
 /**
  * Returns the line for a Southbound that ovn-northd has erased, after it read the Northbound of an accidental cluster. All its
  * members still work, so no repair of a member names it.

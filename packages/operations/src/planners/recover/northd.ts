@@ -115,7 +115,7 @@ const NEVER_SERVED: PlanFinding = {
     "Resetting ovn-northd could erase Southbound, because it has never processed this Northbound",
   remedy:
     "if Northbound has lost its data, restore a backup. " +
-    "Otherwise, run `ovnha doctor` to see why ovn-northd cannot connect",
+    "Otherwise, check ovn-northd's log, and the addresses and certificates that it uses for both databases",
 };
 
 const NOT_RESET: PlanFinding = {

@@ -3,6 +3,7 @@ import type { Observation, Site } from "@ovnha/cluster/core";
 import { rowsIn } from "../../plan/places.ts";
 import { makePlan, type Plan, type PlanFinding } from "../../plan/plan.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
+import { hasOnlyAddresses, NEEDS_HOST_ACCESS, withSiteFileHints } from "../../plan/site-file-advice.ts";
 import type { Step } from "../../plan/step.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { standaloneFile } from "../../steps/new-files.ts";
@@ -15,8 +16,9 @@ import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } 
 import { CASES } from "./cases.ts";
 import { asBackup, isBehindLastCommit } from "./continuous.ts";
 import { decide } from "./decide.ts";
-import { erasedSouth } from "./lost-content.ts";
+import { erasedSouth, uncheckedLosses } from "./lost-content.ts";
 import { northdNeeds } from "./northd.ts";
+import { otherDatabaseQuestions } from "./other-databases.ts";
 import { type Picture, pictureOf } from "./picture.ts";
 import { oncePerPod, startsBesideHold } from "./pods.ts";
 import { isRebuilt } from "./rebuild-steps.ts";
@@ -78,7 +80,14 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const isIdle = cases.length + own.actions.length === 0;
   const outages = summarize(decisions.map((one) => ({ ...one, questions: one.clientOutages ?? [] }))).questions;
   // Starting the databases may start ovn-northd too. The proof at the end shows that.
-  const questions = [...own.questions, ...(isIdle ? [...outages, ...needs.questions] : [])];
+  const open = [
+    ...own.questions,
+    ...(isIdle ? [...outages, ...needs.questions] : []),
+    ...otherDatabaseQuestions(site, facts),
+  ];
+  // Without access to the hosts, the problems and questions only say what could not be seen.
+  const lacksAccess = hasOnlyAddresses(site) && own.problems.length > 0;
+  const questions = lacksAccess ? [NEEDS_HOST_ACCESS] : withSiteFileHints(site, open);
   const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
   const refusals = [...missingCommands(site, decisions), ...startsBesideHold(site, steps), ...picture.shared.blockers];
   const restoresNorthbound = decisions.some((decision) => decision.key === "nb" && isFromBackup(decision));
@@ -91,7 +100,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     ...clusterFields(decisions),
     ...(picture.unfinished.length === 0 ? {} : { supersedes: picture.unfinished }),
     isDone: isIdle && questions.length === 0,
-    blockers: isIdle ? questions : unstaged.length > 0 ? unstaged : refusals,
+    blockers: isIdle ? questions : withSiteFileHints(site, unstaged.length > 0 ? unstaged : refusals),
     steps,
   });
   const sources = decisions.flatMap(({ rebuild }) => (rebuild && "kind" in rebuild.source ? [rebuild.source] : []));
@@ -101,7 +110,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   return {
     ...plan,
     ...own,
-    problems: [...own.problems, ...erasedSouth(facts, decisions), ...needs.problems],
+    problems: lacksAccess ? [] : [...own.problems, ...erasedSouth(facts, decisions), ...needs.problems],
     actions: [
       ...line(cases.slice(0, Math.max(0, firstOfDatabase))),
       ...own.actions,
@@ -112,6 +121,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     questions: isIdle || unstaged.length === 0 ? questions : [],
     kind: "recovery",
     warnings: [
+      ...(isIdle ? uncheckedLosses(facts) : []),
       ...own.warnings,
       ...(isIdle ? [] : outages),
       ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),

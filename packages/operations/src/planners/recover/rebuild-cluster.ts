@@ -194,7 +194,7 @@ function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
   const { disk } = server.view.seen;
   if (disk?.ok === true) return repair;
   const problem = `cannot read the database file (${disk?.error.message ?? "no access to its host"})`;
-  return ask(server, problem, "NO_FILE", "check the member's host, and its ssh setting in the site file");
+  return ask(server, problem, "NO_FILE", "check the member's host, and that this machine can run commands on it");
 }
 
 function lossesOf(
@@ -229,12 +229,13 @@ function behindDamage(members: readonly Server[]): string[] {
 
 function keepStopped(away: readonly Server[]): PlanFinding {
   const isKept = away.every(({ member }) => member.databases.nb.keepAway !== undefined);
+  const whenBack = isKept
+    ? "when the node is back, run the recovery again to add it. Until then, an ovnha-hold pod blocks its database pod"
+    : "when the host is back, do not let its servers start with their old database files. " +
+      "Run the recovery again to add it";
   return {
     code: "LEFT_OUT",
     text: `${namesOf(away)}: left out of the rebuilt cluster`,
-    remedy: isKept
-      ? "when the node is back, run the recovery again to add it. Until then, an ovnha-hold pod blocks its database pod"
-      : "when the host is back, do not let its servers start with their old database files. " +
-        "Run the recovery again to add it",
+    remedy: `${whenBack}. If it is permanently gone, add a new member in its place (see docs/operate/members.md)`,
   };
 }

@@ -53,5 +53,5 @@ export function manualRemedy({ code, remedy }: Pick<Finding, "code" | "remedy">)
   // A finding can override the remedy of its definition, and `manualAction` does not describe that text.
   const described = manualAction === "always" ? [text, untilConfirmed] : [untilConfirmed];
   if (rest === remedy.text || (manualAction !== undefined && described.includes(remedy.text))) return rest;
-  return `ovnha cannot repair this automatically, so it needs manual action. ${rest}`.trimEnd();
+  return `ovnha cannot repair this automatically, so it needs manual action. ${rest || `See ${code} in docs/reference/findings.md, and the server's log.`}`;
 }

@@ -1,9 +1,11 @@
-/** Advice for a site whose members all have another cluster than its own: after a wipe, or after a manual restore. */
+/** Advice for a site whose members all have another cluster than its own: after a wipe, a refill or a manual restore. */
 import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
+import { quote } from "../../plan/text.ts";
 import { recordedOwnCluster } from "../../survey/own-cluster.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
+import type { RowSample, UniqueRows } from "../../survey/survey.ts";
 import { continuousBackupOf } from "./continuous.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import { timeText } from "./time-text.ts";
@@ -26,7 +28,8 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
   const { key, database, options, clusterId: own = "" } = situation;
   const rows = options.rows?.[key]?.[id];
   const content = `${rows === undefined ? "the rows" : plural(rows, "row")} of cluster ${id}`;
-  const detail = `the database holds ${content}, and no member has a file of the original cluster ${own} any more`;
+  const unique = key === "nb" ? options.uniqueRows : undefined;
+  const detail = `the database holds ${content}, and no member has a file of the original cluster ${own} any more${uniqueRowsText(unique)}`;
   const continuous = continuousBackupOf(options, key, own);
   const restore =
     continuous !== undefined
@@ -44,8 +47,25 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
     options.expected?.clusterIds?.[database] === undefined
       ? "run `ovnha doctor --accept content-lost`"
       : `set expected.clusterIds.${database} to ${id} in the site file`;
-  const remedy = `if you restored this cluster manually and it has your switches and ports, ${accept}. If the disks were wiped, ${restore}${backupLocation(situation)}`;
+  const copyBack =
+    unique === undefined || unique.inBackup.count === 0
+      ? ""
+      : `Then copy back each row that you still need with \`ovnha undelete TABLE NAME --from ${quote(unique.backup)}\`. `;
+  const remedy =
+    "if this cluster has your switches and ports, because Kube-OVN or Neutron has refilled it after a disk wipe " +
+    `or because you restored it manually, keep it: ${accept}. ${copyBack}` +
+    `To return to the earlier data instead, and lose the rows that only this cluster has, ${restore}${backupLocation(situation)}`;
   return ask(server, "unexpected cluster ID", "SECOND_CLUSTER", remedy, detail);
+}
+
+function uniqueRowsText(unique: UniqueRows | undefined): string {
+  if (unique === undefined) return "";
+  const list = ({ count, examples }: RowSample): string =>
+    count === 0 ? "none" : `${count} (${examples.join(", ")}${count > examples.length ? ", …" : ""})`;
+  return (
+    `. Named rows only in this cluster: ${list(unique.inCluster)}. ` +
+    `Named rows only in the original cluster's backup: ${list(unique.inBackup)}`
+  );
 }
 
 /** Returns the last sentence of a remedy, which says where the keeper has its backups. It is empty if no keeper has recorded that. */

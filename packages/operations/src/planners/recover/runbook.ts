@@ -9,12 +9,16 @@ import {
   type Verdict,
   weightOf,
 } from "@ovnha/cluster/core";
+import { worstHealth } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { type RenderFormat, stepLines, styleOf } from "../../plan/render.ts";
 import { keyOfDatabase, memberOf, pathsOf, runAt } from "../../plan/site.ts";
+import { hasOnlyAddresses } from "../../plan/site-file-advice.ts";
 import { type Step, step } from "../../plan/step.ts";
 import type { StepId } from "../../plan/step-id.ts";
 import { statusLook } from "../../steps/looks.ts";
+import { uncheckedLosses } from "./lost-content.ts";
+import { needsRepair } from "./other-databases.ts";
 import { planRecovery, type RecoveryFacts, type RecoveryOptions } from "./plan.ts";
 import { type Execs, WithKubectl } from "./with-kubectl.ts";
 
@@ -77,6 +81,7 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RunbookOption
   });
   const section = (title: string, notes: readonly string[], own: readonly Step[]): RunbookSection[] =>
     notes.length + own.length === 0 ? [] : [{ title, notes, steps: own.map(numbered) }];
+  const unchecked = plan.isDone ? uncheckedLosses(facts) : [];
   const sections = [
     ...section(
       "Get access to the database files",
@@ -113,12 +118,18 @@ export function runbook(site: Site, facts: RecoveryFacts, options: RunbookOption
     ),
     ...section(
       "Needs manual action",
-      questions.map(({ text, remedy }) => (remedy === undefined ? text : `${text}. Remedy: ${remedy}`)),
+      [...questions, ...unchecked].map(({ text, remedy }) =>
+        remedy === undefined ? text : `${text}. Remedy: ${remedy}`,
+      ),
       [],
     ),
   ];
-  const { atMs, health } = verdict;
-  return { title: titleOf(verdict), atMs, health, summary: summaryOf(verdict), sections };
+  const broken = facts.otherDatabases?.verdict.databases.filter(needsRepair) ?? [];
+  const databases = [...verdict.databases, ...broken];
+  const whole = { ...verdict, databases, health: worstHealth(databases.map(({ health }) => health)) };
+  // With only client addresses, a plan asks for host access even on a healthy site.
+  const title = titleOf(whole, (plan.isDone || hasOnlyAddresses(site)) && unchecked.length === 0);
+  return { title, atMs: whole.atMs, health: whole.health, summary: summaryOf(whole), sections };
 }
 
 /** A database pod that is found by its node changes its name. The pod with the files has its sockets too. */
@@ -141,11 +152,12 @@ function byYou(id: StepId, title: string, commands: readonly Command[]): Step {
   return step({ id, phase: "look", title, do: commands.map((command) => runAt(HERE, command)), acts: false });
 }
 
-function titleOf({ health, databases }: Verdict): string {
+function titleOf({ health, databases }: Verdict, isDone: boolean): string {
   const wrong = databases
     .filter((one) => one.health !== "ok" && one.health !== "not-applicable")
     .map(({ database }) => database);
-  return wrong.length === 0 ? "No problems found" : `Runbook for ${wrong.join(" and ")}: ${health}`;
+  if (wrong.length > 0) return `Runbook for ${wrong.join(" and ")}: ${health}`;
+  return isDone ? "No problems found" : "The databases work, but see the steps below";
 }
 
 function summaryOf({ databases }: Verdict): string[] {

@@ -3,6 +3,7 @@ import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { DATABASE_NAMES, type Observation, type Site, type SiteMember, layoutOf } from "@ovnha/cluster/core";
 import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
+import { withSiteFileHints } from "../../plan/site-file-advice.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { diskNeeds } from "../../steps/disk-needs.ts";
@@ -139,7 +140,7 @@ function planForMember(
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...clusterFields(decisions),
     isDone: false,
-    blockers: findings.blockers,
+    blockers: withSiteFileHints(site, findings.blockers),
     warnings: [...findings.warnings, ...remaining],
     steps: [
       preflightStep(

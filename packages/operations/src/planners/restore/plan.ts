@@ -2,6 +2,7 @@
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
 import { rowsIn } from "../../plan/places.ts";
 import { PLAN_VERSION, type Plan, type PlanFinding, type RestorePlan } from "../../plan/plan.ts";
+import { withSiteFileHints } from "../../plan/site-file-advice.ts";
 import { plural } from "../../plan/plural.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import type { Step } from "../../plan/step.ts";
@@ -136,7 +137,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     ...(isFirstStage && { next: secondStage(surveyed, findings) }),
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
-    blockers: findings.blockers,
+    blockers: withSiteFileHints(site, findings.blockers),
     warnings: [...findings.warnings, ...relayWarnings(hosts.relays), ...neutronWarnings(sources)],
     steps: isFirstStage ? firstStage(steps) : steps,
     witnesses: [],

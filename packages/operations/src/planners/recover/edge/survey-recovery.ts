@@ -1,7 +1,11 @@
 /** A survey that samples for as long as a recovery needs to be sure. */
-import { majorityOf, type Site } from "@ovnha/cluster/core";
+import { setTimeout as pause } from "node:timers/promises";
+import { observe } from "@ovnha/cluster";
+import { databasesOf, emptyHistory, majorityOf, type Site, track } from "@ovnha/cluster/core";
+import { forwarded } from "../../../arguments.ts";
 import type { Decision } from "../../../steps/decision.ts";
 import { SAMPLES_LEAST, type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
+import { readUniqueRows } from "../../../survey/edge/unique-rows.ts";
 import type { Survey } from "../../../survey/survey.ts";
 import { decide } from "../decide.ts";
 import type { RecoveryFacts } from "../plan.ts";
@@ -9,15 +13,42 @@ import type { RecoveryFacts } from "../plan.ts";
 /** Samples are a second apart. A server or ovn-northd connects again within 8 s, and a join is stuck after 10 s. */
 const SAMPLES = { links: 12, most: 21 };
 
+type Options = Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "history" | "accepted" | "records">;
+
 /**
  * Observes all members several times, reads their files, and looks for other files if a database may need them. A host that
  * cannot be reached is a fact, not an error.
  */
-export function surveyRecovery(
-  site: Site,
-  options: Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "history" | "accepted" | "records"> = {},
-): Promise<RecoveryFacts> {
+export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
+  const [survey, otherDatabases] = await Promise.all([surveyForRepair(site, options), sampleOthers(site, options)]);
+  const needsChoice = decide(site, survey.observation, survey).some(
+    ({ key, questions }) => key === "nb" && questions.some(({ code }) => code === "SECOND_CLUSTER"),
+  );
+  const uniqueRows = needsChoice ? await readUniqueRows(site, survey, options.signal) : undefined;
+  return { ...survey, otherDatabases, uniqueRows };
+}
+
+/** Like {@link surveyRecovery}, without the facts that only an operator can act on. They must not delay or block a keeper. */
+export function surveyForRepair(site: Site, options: Options): Promise<RecoveryFacts> {
   return surveySite(site, { ...options, hostsOnly: true, samplesFor: (survey) => samplesFor(site, survey) });
+}
+
+/** Samples the databases besides Northbound and Southbound, unless the caller has selected only a part of the site. */
+async function sampleOthers(site: Site, options: Options): Promise<Survey["otherDatabases"]> {
+  const { signal } = options;
+  const databases = [...new Set(site.members.flatMap(({ others }) => Object.keys(others)))];
+  if (databases.length === 0 || databasesOf(site).some((key) => options.databases?.includes(key) === false))
+    return undefined;
+  let history = options.history ?? emptyHistory();
+  const endMs = performance.now() + SAMPLES_LEAST * 1_000;
+  for (let number = 1; ; number++) {
+    const observation = await observe(forwarded(site), { databases, extras: ["storage", "disk"], signal });
+    const tracked = track(history, observation, { expected: site.expected });
+    // Servers that time out are not asked again, because an urgent repair may be waiting.
+    if (number >= SAMPLES_LEAST || performance.now() >= endMs) return { observation, verdict: tracked.verdict };
+    history = tracked.history;
+    await pause(1_000, undefined, { signal });
+  }
 }
 
 function samplesFor(site: Site, survey: Survey): number {
