@@ -125,7 +125,8 @@ function healthBlockers(judged: Judged, members: readonly string[], accept: read
     text: `${database} is not healthy: ${[...new Set(findings.map(({ code }) => code))].join(", ") || health}`,
   };
   const isAcceptable = objections.every((finding) => going.every((member) => mayAccept(finding, judged, member)));
-  if (health !== "warning" || objections.length === 0 || !isAcceptable) return [blocker];
+  const isKnown = health === "warning" || health === "critical";
+  if (!isKnown || objections.length === 0 || !isAcceptable) return [blocker];
   const names = objections.map(({ code }) => (code === "crash-loop" ? CRASHING : code));
   const open = [...new Set(names)].filter((code) => !accept.includes(code));
   const flags = open.flatMap((code) => ["--accept", code]);

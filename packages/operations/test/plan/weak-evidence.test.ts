@@ -5,7 +5,8 @@ import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gate } from "../../src/execute/gate/gate.ts";
-import { actsOf, askedBy, leaderless, recoveryOf } from "../recovery/sample.ts";
+import { planRestart } from "../../src/planners/restart.ts";
+import { actsOf, askedBy, leaderless, recoveryOf, surveyed } from "../recovery/sample.ts";
 
 const stamped = (atMs: number, number: number, text: string): string =>
   `${new Date(atMs).toISOString()}|${String(number).padStart(5, "0")}|${text}\n`;
@@ -210,6 +211,9 @@ describe("a warning that the operator accepts", () => {
     expect(assess(built.observation()).health).toBe("critical");
     expect([ask(built, 2).isOpen, ask(built, 2, "client-port-silent").isOpen]).toEqual([false, true]);
     expect(recoveryOf(built.observation()).questions).toMatchObject([{ code: "NOT_HEALTHY" }]);
+    const [site] = surveyed(built.observation());
+    const { blockers } = planRestart(site, built.observation());
+    expect(blockers.flatMap(({ flags = [] }) => flags)).toEqual(["--accept", "client-port-silent"]);
   });
 
   it("must have a name that can be accepted", () => {
