@@ -3,6 +3,7 @@ import { formatDuration, type FoundNotice, noticesOf, type Site } from "@ovnha/c
 import { diagnose, findingWithoutSiteFile, northdSample, withoutSiteFile } from "@ovnha/cluster/internal";
 import type { ProbeSample } from "@ovnha/cluster/metrics";
 import { withManualRepairs } from "../../planners/recover/other-databases.ts";
+import { hasSiteFile } from "../../plan/site-file-advice.ts";
 import type { SourceValues } from "./sources.ts";
 import type { Examination } from "./examination.ts";
 
@@ -50,8 +51,8 @@ export function conclude(
 type Results = Pick<Examination, "verdict" | "notices">;
 
 /** Leaves out the advice about the site file if the site was not read from one. */
-function forUserOf({ path }: Site, { verdict, notices }: Results): Results {
-  if (path !== undefined) return { verdict, notices };
+function forUserOf(site: Site, { verdict, notices }: Results): Results {
+  if (hasSiteFile(site)) return { verdict, notices };
   const databases = verdict.databases.map((each) => ({ ...each, findings: each.findings.map(findingWithoutSiteFile) }));
   return {
     verdict: { ...verdict, databases },
