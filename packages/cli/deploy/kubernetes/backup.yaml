@@ -56,7 +56,7 @@ spec:
           # The containers run one after the other; rotation begins when a new backup is whole, and only then.
           initContainers:
             - name: take
-              args: [backup, take, --gzip]
+              args: [backup, take, --gzip, --accept, ic-failed]
               # This container has no service account token, so it must not fall back to kubectl exec.
               image: "registry.example/ovnha:0.4.0"
               imagePullPolicy: IfNotPresent

@@ -1,4 +1,4 @@
-/** `ovnha backup take`: backs up the databases of the site, all at once or none. */
+/** `ovnha backup take`: backs up the databases of the site as one set. */
 import { basename } from "node:path";
 import {
   takeArchive,
@@ -10,6 +10,7 @@ import {
   type VerifyReport,
 } from "@ovnha/backup";
 import { totalRows, mayBeOld } from "@ovnha/backup/core";
+import { databaseName } from "@ovnha/cluster/core";
 import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
@@ -30,18 +31,18 @@ import { findSources, type Sources, type TakeFlags } from "./sources.ts";
 import { upload } from "./upload.ts";
 
 const HELP = `
-Each backup is verified. --into - writes a tar archive to stdout. Risks:
   rows-lost     rows missing since the previous backup were deleted on purpose
   disconnected  allow stale or partial data from a server or a --file
   uncommitted   with --file, include log entries that may not be committed
-  not-uploaded  exit with 0 even if the upload to the "offsite" bucket fails`;
+  not-uploaded  exit with 0 even if the upload to the "offsite" bucket fails
+  ic-failed     exit with 0 even if an interconnection database's backup fails`;
 
-const RISKS = ["rows-lost", "disconnected", "uncommitted", "not-uploaded"];
+const RISKS = ["rows-lost", "disconnected", "uncommitted", "not-uploaded", "ic-failed"];
 const HEAD = ["backup", "rows", "size", "took", "from", "checked"] as const;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
-  addRiskOption(addSiteOptions(command), "proceed despite a risk (see below)", RISKS)
-    .option("--into <dir>", 'backup directory (default: "backups" in the site file)')
+  addRiskOption(addSiteOptions(command), "proceed despite one of the risks listed below", RISKS)
+    .option("--into <dir>", "directory (default: the site's), or - for tar on stdout")
     .option("--file <files...>", "database files to read if no server is available")
     .option("--gzip", "compress the backups")
     .option("--adopt", "let a former backup disk's off-site copies expire too")
@@ -64,8 +65,10 @@ async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOpti
   const { signal } = terminal;
   terminal.progress.setWork?.("backing up");
   const sources = await findSources(flags, terminal);
+  const isSelected = flags.db !== undefined || flags.file !== undefined || terminal.isDeprecated === true;
   return {
     ...sources,
+    optionalDatabases: isSelected ? [] : ["ic-nb", "ic-sb"].map(databaseName),
     isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, signal),
     // The folder of the site file has been there before; if it is missing, so is its disk.
     createFolder: flags.into !== undefined && terminal.isDeprecated !== true,
@@ -89,7 +92,14 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   const options = await optionsOf(flags, aside);
   const taken = await takeArchive(output, forwarded(options));
   printTaken(aside, { ...taken, warnings: taken.warnings.map((text) => completeCommands(text, flags)) });
-  return taken.backups.some(isDoubtful) ? EXIT.warning : EXIT.good;
+  return exitOf(taken, taken.backups.filter(isDoubtful), options, flags);
+}
+
+/** Returns the exit code for a set. `unverified` are its backups that were written, but cannot be trusted. */
+function exitOf(taken: TakenSet, unverified: readonly TakenBackup[], options: TakeOptions, flags: TakeFlags): number {
+  const excused = flags.accept?.includes("ic-failed") ? (options.optionalDatabases ?? []) : [];
+  if (taken.skipped?.some((database) => !excused.includes(database))) return EXIT.unknown;
+  return unverified.every(({ manifest }) => excused.includes(manifest.database)) ? EXIT.good : EXIT.warning;
 }
 
 function isDoubtful({ manifest }: TakenBackup): boolean {
@@ -118,14 +128,16 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
       verified: reports[index]?.ok === true,
     }));
     const problems = reports.flatMap((report) => (report.ok ? [] : report.problems));
-    printJson(terminal, { set: taken.id, backups, warnings, problems, offsite });
+    printJson(terminal, { set: taken.id, backups, skipped: taken.skipped, warnings, problems, offsite });
   } else {
     printTaken(terminal, { ...taken, warnings }, reports);
     if (offsite !== undefined && offsite.error === undefined)
       print(terminal, `Uploaded ${count(offsite.uploaded.length, "backup")} to ${offsite.address}.\n`);
   }
-  if (offsite?.error !== undefined && !accept.includes("not-uploaded")) return EXIT.warning;
-  return reports.every(({ ok }) => ok) ? EXIT.good : EXIT.warning;
+  const unverified = taken.backups.filter((_backup, index) => reports[index]?.ok !== true);
+  const code = exitOf(taken, unverified, options, flags);
+  const hasUploadFailed = offsite?.error !== undefined && !accept.includes("not-uploaded");
+  return code === EXIT.good && hasUploadFailed ? EXIT.warning : code;
 }
 
 function conclusionOf(backups: number, reports: readonly VerifyReport[], warnings: readonly string[]): string {

@@ -1,4 +1,4 @@
-/** Takes backups: several databases as one set, each with its manifest. Either all of them are written, or none. */
+/** Takes backups: several databases as one set, each with its manifest. Either all required ones are written, or none. */
 import { randomBytes } from "node:crypto";
 import { mkdir, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -41,6 +41,8 @@ export type TakeOptions = {
   readonly site?: Site | undefined;
   /** Default: the databases that the members of the site serve. */
   readonly databases?: readonly DatabaseSource[] | undefined;
+  /** Schema names of databases whose failure does not stop the others. The result lists them under `skipped`. Default: none. */
+  readonly optionalDatabases?: readonly string[] | undefined;
   /** Reads only the files in `databases`, and connects to no server. Default: false. */
   readonly filesOnly?: boolean | undefined;
   /** The folder for the backups. It must exist, unless `createFolder` is set. Default: `backups` of the site. */
@@ -92,6 +94,8 @@ export type TakenSet = {
   readonly backups: readonly TakenBackup[];
   /** The warnings of all manifests, each with the name of its database. */
   readonly warnings: readonly string[];
+  /** The `optionalDatabases` that could not be backed up, if any. `warnings` has the reasons. */
+  readonly skipped?: readonly string[] | undefined;
 };
 
 const BYTES_MAX = 16 * 2 ** 30;
@@ -120,6 +124,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
   const giveUp = new AbortController();
   const signal = options.signal === undefined ? giveUp.signal : AbortSignal.any([options.signal, giveUp.signal]);
   const partials: string[] = [];
+  const failures = new Map<string, Error>();
   const partial = (name: string): string => {
     const path = draftPath(join(into, name));
     partials.push(path);
@@ -143,13 +148,14 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
           isCompressed: gzipLevel !== undefined,
           sha256: digest.sha256,
           durationMs: Math.round(performance.now() - startMs),
-          set: { id, databases: sources.map(({ database }) => database) },
           doubt: await findDoubt(taken, into, options),
         });
         options.onProgress?.({ ...progressOf(taken), phase: "done" });
         return { name, draft, manifest };
       } catch (error) {
-        giveUp.abort(error);
+        failures.set(source.database, error as Error);
+        const isOptional = options.optionalDatabases?.includes(source.database) === true;
+        if (!isOptional || failures.size === sources.length) giveUp.abort(error);
         throw error;
       }
     });
@@ -157,7 +163,14 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
     aborted(options.signal);
     // The first failure stopped the other databases, so it is the one to report.
     if (giveUp.signal.aborted) throw giveUp.signal.reason;
-    const finished = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
+    // A set that names a missing database would count as incomplete.
+    const set = {
+      id,
+      databases: sources.map(({ database }) => database).filter((database) => !failures.has(database)),
+    };
+    const finished = outcomes
+      .flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []))
+      .map((one) => ({ ...one, manifest: { ...one.manifest, set } }));
     const copy = await copyOf(site);
     const texts = finished.flatMap(({ name, manifest }) => [
       ...(copy === undefined ? [] : [{ name: siteName(name), ...copy }]),
@@ -181,7 +194,9 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
         ...(await ramWarnings(into)),
         ...(site?.text !== undefined && copy === undefined ? [NO_COPY] : []),
         ...finished.flatMap(({ manifest }) => warningsOf(manifest)),
+        ...[...failures].map(([database, { message }]) => `${database} was not backed up: ${message}`),
       ],
+      ...(failures.size > 0 && { skipped: [...failures.keys()] }),
     };
   } finally {
     // A host may not have answered the timer lookup yet.
@@ -257,10 +272,9 @@ function manifestOf(
     readonly isCompressed: boolean;
     readonly sha256: string;
     readonly durationMs: number;
-    readonly set: Manifest["set"];
     readonly doubt: string | undefined;
   },
-): Manifest {
+): Omit<Manifest, "set"> {
   return {
     format: "ovnha-backup",
     formatVersion: 1,
@@ -279,7 +293,6 @@ function manifestOf(
     },
     source: taken.source,
     tool: { name: "@ovnha/backup", version: VERSION, engine: "native" },
-    set: about.set,
     nbCfg: taken.nbCfg,
     globalRow: taken.globalRow,
     doubt: about.doubt,
