@@ -67,6 +67,7 @@ export const SAFETY: Readonly<Record<string, readonly string[]>> = {
   planDrill: EVIDENCE,
   planRestart: [...EVIDENCE, "members"],
   planRestore: ["freeze", "sourceAgeMsMax"],
+  planProtection: ["keepGuards"],
   planUndelete: ["atMs"],
   readSource: ["verify"],
   surveyRecovery: ["databases", "history"],

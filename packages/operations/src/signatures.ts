@@ -325,12 +325,13 @@ export const planLeave: CallSignature = {
 };
 
 export const planProtection: CallSignature = {
-  name: "planProtection", usage: "planProtection(site, { install, … })", isAsync: true, error, parameters: [
+  name: "planProtection", usage: "planProtection(site, { install, … })", isAsync: true, safety: ["keepGuards"], error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "options", kinds: ["object"], required: ["install"], options: {
       acceptInRam: { kinds: ["boolean", "undefined"] },
       continuous: { kinds: ["boolean", "undefined"] },
       install: { kinds: ["object", "string"], choices: ["undo"], required: ["program", "units"] },
+      keepGuards: { kinds: ["boolean", "undefined"] },
       memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
     } },

@@ -30,6 +30,7 @@ type Flags = SiteFlags &
   ConfirmFlags &
   RiskFlags & {
     readonly undo?: boolean;
+    readonly keepGuards?: boolean;
     readonly continuous?: boolean;
     readonly check?: boolean;
     readonly ssh?: string;
@@ -38,11 +39,15 @@ type Flags = SiteFlags &
 const HELP = `
 Run this as root on a systemd host, and again after you upgrade ovnha or add a
 member. That host gets the keeper (automatic recovery), nightly backups and the
-exporter. Every member gets the disk guard, so that no server starts on an empty
-disk. No server is restarted. A host without Node.js 20.19 or newer is skipped
-(exit code 3). Off-site keys are read from /etc/ovnha/offsite.env.
+exporter. Debian and RPM members get the disk guard, which blocks a start on an
+empty disk. No server is restarted. A host without Node.js 20.19 or newer is
+skipped (exit code 3). Off-site keys are read from /etc/ovnha/offsite.env.
 --check also works on Kubernetes and from other machines. It exits with 0 if
 everything that was set up works, 1 if not, and 3 if it could not tell.`;
+
+/** A keeper on a host that is not a member cannot be detected. */
+const STANDBY_HINT =
+  "If a keeper on another host still protects this site, run `ovnha protect --undo --keep-guards` instead.\n\n";
 
 const EXIT_OF_CHECK = { protected: EXIT.good, unprotected: EXIT.warning, unknown: EXIT.unknown };
 
@@ -51,6 +56,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
   addRiskOption(command, "in-ram: allow backups or keeper state in RAM", ["in-ram"])
     .option("--continuous", "also install the continuous backup (kept by later runs)")
     .option("--undo", "remove what this command installed, but keep the backups")
+    .option("--keep-guards", "with --undo: remove only this host's services")
     .option("--check", "check that the protection works, and change nothing")
     .option("--ssh <host>", "with --check: the services' host, if it is not a member")
     .option("--json", "print JSON")
@@ -59,8 +65,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 }
 
 async function check(flags: Flags, terminal: Terminal): Promise<number> {
-  if (flags.undo || flags.continuous || flags.accept?.length)
-    throw new UsageError("--check changes nothing. Omit --undo, --continuous and --accept");
+  if (flags.undo || flags.keepGuards || flags.continuous || flags.accept?.length)
+    throw new UsageError("--check changes nothing. Omit --undo, --keep-guards, --continuous and --accept");
   const site = await resolveSite(flags, terminal);
   const found = await checkProtection(site, {
     memory: memoryOf(site, terminal),
@@ -73,7 +79,8 @@ async function check(flags: Flags, terminal: Terminal): Promise<number> {
 }
 
 async function run(flags: Flags, terminal: Terminal): Promise<number> {
-  const { continuous } = flags;
+  const { continuous, keepGuards } = flags;
+  if (keepGuards === true && flags.undo !== true) throw new UsageError("--keep-guards needs --undo");
   if (flags.ssh !== undefined)
     throw new UsageError("--ssh needs --check. To install or remove the services, run this command on their host");
   if (flags.undo === true && continuous === true)
@@ -87,10 +94,13 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
   const plan = await planProtection(site, {
     ...options,
     continuous,
+    keepGuards,
     acceptInRam,
     install: isUndo ? "undo" : shipped(),
   });
-  const show = (to: Terminal): void => print(to, completeCommands(planText(plan), flags));
+  const hosts = new Set(plan.steps.map(({ at }) => at));
+  const hint = isUndo && hosts.size > 1 ? STANDBY_HINT : "";
+  const show = (to: Terminal): void => print(to, completeCommands(planText(plan) + hint, flags));
   if (flags.json !== true) show(terminal);
   const hasSteps = plan.steps.length > 0;
   const question = (): Promise<number | undefined> => confirm(terminal, flags, "Run this plan?", show);
@@ -122,7 +132,8 @@ function printResult(terminal: Terminal, flags: Flags, plan: ProtectionPlan, lef
     print(terminal, isUndo ? "Done.\n" : `Done. To uninstall, run: ovnha protect --undo${site}\n`);
   printUnprotected(terminal, left);
   if (left.some(({ command }) => command !== "")) return;
-  const option = isUndo ? " --undo" : flags.continuous === true ? " --continuous" : "";
+  const undo = flags.keepGuards === true ? " --undo --keep-guards" : " --undo";
+  const option = isUndo ? undo : flags.continuous === true ? " --continuous" : "";
   if (plan.isPartial) print(terminal, `Fix the warnings above, then run: ovnha protect${option}${site}\n`);
   else if (!isUndo) print(terminal, `To check the protection, run: ovnha protect --check${site}\n`);
 }

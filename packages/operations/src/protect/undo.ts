@@ -22,15 +22,32 @@ import type { UnitSet } from "./units.ts";
 const SERVICES: readonly UnitSet[] = [KEEPER, BACKUP, CONTINUOUS_BACKUP, REHEARSAL, EXPORTER];
 const GUARDS: readonly UnitSet[] = [guardOfEach(DATABASE_KEYS), GUARD_OF_BOTH];
 
-/** Returns the plan that removes the units. It needs no healthy cluster. */
-export function planUndo(facts: ProtectionFacts): ProtectionPlan {
-  const hereFirst = facts.hosts.toSorted((first, second) => Number(second.isHere) - Number(first.isHere));
-  return joinPlans(hereFirst.map((host) => undoOn(facts, host)));
+/**
+ * Returns the plan that removes the units. It needs no healthy cluster. The disk guards stay if `keepGuards` is set, or if another
+ * member has a keeper, because the site is then still protected from there.
+ */
+export function planUndo(facts: ProtectionFacts, keepGuards = false): ProtectionPlan {
+  const here = facts.hosts.filter(({ isHere }) => isHere);
+  const others = facts.hosts.filter(({ isHere }) => !isHere);
+  const keeper = others.find(({ own }) => KEEPER.files.some((name) => name in own));
+  if (keeper === undefined && !keepGuards)
+    return joinPlans([...here, ...others].map((host) => undoOn(facts, host, GUARDS)));
+  const warnings =
+    keeper === undefined
+      ? []
+      : [
+          `The disk guards will not be removed, because ${keeper.name} also has a keeper. To remove them, run this command there too.`,
+        ];
+  return joinPlans([{ warnings }, ...here.map((host) => undoOn(facts, host, []))]);
 }
 
-function undoOn({ site, decisionFile }: ProtectionFacts, host: ProtectedHost): ProtectionPlan {
+function undoOn(
+  { site, decisionFile }: ProtectionFacts,
+  host: ProtectedHost,
+  guards: readonly UnitSet[],
+): ProtectionPlan {
   const at = host.name;
-  const sets = [...(host.isHere ? SERVICES : []), ...(host.member === undefined ? [] : GUARDS)];
+  const sets = [...(host.isHere ? SERVICES : []), ...(host.member === undefined ? [] : guards)];
   const foreignOf = ({ files }: UnitSet): string[] => host.foreign.filter((path) => files.includes(baseName(path)));
   const removed = sets.filter((set) => foreignOf(set).length === 0 && set.files.some((name) => name in host.own));
   const isNeededBy = (paths: readonly string[]): boolean =>

@@ -287,6 +287,23 @@ describe("the undo", () => {
       expect(JSON.stringify(steps.filter(({ at }) => at !== "here"))).not.toMatch(/systemctl\W+(stop|restart)|--now/);
   });
 
+  test("of a standby keeps the guards, on request or if a member has a keeper", () => {
+    const servicesOnly = planUndo(done).steps.filter(({ at }) => at === "here");
+    expect(planUndo(done, true).steps).toEqual(servicesOnly);
+    const plan = planUndo(changing(done, "node2", { own: { "ovnha-keep.service": "" } }));
+    expect(plan).toMatchObject({ steps: servicesOnly, warnings: [expect.stringContaining("node2 also has a keeper")] });
+  });
+
+  test("of a standby on a member keeps that member's guard, identity and program", () => {
+    const facts = changing(factsOf(), "node1", { isHere: true });
+    const commands = commandsAt(
+      planUndo(installed({ ...facts, hosts: facts.hosts.slice(0, 3) }), true),
+      "node1",
+    ).join();
+    expect(commands).toContain("ovnha-keep.service");
+    expect(commands).not.toMatch(/check-dirs|identity\.json|ovnha\.mjs/);
+  });
+
   test("keeps the program and the identity for a unit of the operator", () => {
     const paths = [`${UNIT_FOLDER}/${GUARD}`, `${UNIT_FOLDER}/mine.service`];
     const plan = planUndo(changing(done, "node1", { usingProgram: paths, usingIdentity: paths }));

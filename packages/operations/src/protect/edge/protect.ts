@@ -31,6 +31,8 @@ export type PlanProtectionOptions = {
   readonly install: ProtectionFiles | "undo";
   /** Also installs the continuous backup. Once installed, it is updated and removed with the other units. */
   readonly continuous?: boolean | undefined;
+  /** With `undo`: removes only the services on this machine, for a site that another keeper still protects. */
+  readonly keepGuards?: boolean | undefined;
   /** Installs even if the backups or the keeper's state are on a file system in RAM. An update never needs this. */
   readonly acceptInRam?: boolean | undefined;
   /** Default: the memory that `ovnha` has of this site. */
@@ -40,7 +42,7 @@ export type PlanProtectionOptions = {
 
 /** Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes nothing. */
 export async function planProtection(given: Site, options: PlanProtectionOptions): Promise<ProtectionPlan> {
-  const { install, continuous, acceptInRam = false, memory, signal } = options;
+  const { install, continuous, keepGuards, acceptInRam = false, memory, signal } = options;
   const refusal = refusalOf(given);
   if (refusal !== undefined || given.path === undefined)
     return joinPlans([{ blockers: [refusal ?? "The systemd units need a site file. Create one with `ovnha init`."] }]);
@@ -58,10 +60,12 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
 
   const facts = { site, hosts, decisionFile: join(stateFolder(site, { HOME: userInfo().homedir }), "keeper.json") };
   if (install === "undo") {
+    // A member that does not answer has nothing to remove in this case.
+    if (keepGuards && hosts.some(({ isHere }) => isHere)) return planUndo(facts, true);
     const warnings = failures.map(
       (text) => `${text} The disk guard was not removed there. Run this command again when the host is reachable.`,
     );
-    return { ...joinPlans([{ warnings }, planUndo(facts)]), isPartial: failures.length > 0 };
+    return { ...joinPlans([{ warnings }, planUndo(facts, keepGuards)]), isPartial: failures.length > 0 };
   }
   const disks = await checkDisks(facts, acceptInRam);
   const { offsite, ...bucket } = await checkOffsite(facts, signal);
@@ -102,8 +106,12 @@ function withoutAgent(site: Site): Site {
   return { ...site, members };
 }
 
-async function ownObstacle(path: string, { install, continuous }: PlanProtectionOptions): Promise<string | undefined> {
+async function ownObstacle(
+  path: string,
+  { install, continuous, keepGuards }: PlanProtectionOptions,
+): Promise<string | undefined> {
   const flags = install === "undo" ? ["--undo"] : continuous === true ? ["--continuous"] : [];
+  if (keepGuards === true) flags.push("--keep-guards");
   const command = ["sudo", "ovnha", "protect", ...flags, "--site", path];
   if (process.getuid?.() !== 0) return `Only root can change systemd units. Run \`${commandText(command)}\`.`;
   if (install === "undo" || (await stat(path)).uid === 0) return undefined;
