@@ -8,7 +8,9 @@ import { time } from "../terminal/arguments.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
 
 const HELP = `
-"ovnha sim timer" recommends a value.`;
+"ovnha sim timer" recommends a value.
+The ovn-central charm and the OpenStack operator revert this change. With those,
+set the timer in their own configuration.`;
 
 export function define(command: Command, { terminal, end }: CommandContext): void {
   addChangeOptions(command)
