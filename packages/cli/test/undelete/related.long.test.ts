@@ -69,6 +69,9 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 180_000 }, () => {
     expect(await restoreWarnings()).toContain("NEUTRON_SYNC");
     await write(site, "lr-del r");
     expect(await undeleted(site, "Logical_Router r")).toMatch(/another tenant.*Done.*neutron-ovn-db-sync-util/);
+    await write(site, "pg-add policy", "acl-add first to-lport 1 ip drop");
+    await write(site, "pg-del policy");
+    expect(await undeleted(site, "Port_Group policy")).toMatch(/ACL: 1, Port_Group: 1.*sync-shared.py/);
   });
 
   test("finds the last state of a row in the continuous backup, after all members have compacted", async () => {

@@ -1,28 +1,47 @@
 /** Neutron compares only its own SQL tables, so it does not notice that Northbound has gone back to earlier rows. */
+import type { Site } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 
-const SYNC_COMMAND =
-  "neutron-ovn-db-sync-util --config-file /etc/neutron/neutron.conf " +
+const SYNC_OPTIONS =
+  "--config-file /etc/neutron/neutron.conf " +
   "--config-file /etc/neutron/plugins/ml2/ml2_conf.ini --ovn-neutron_sync_mode log";
 
-const REMEDY =
-  `on a Neutron server, list the differences with \`${SYNC_COMMAND}\`, ` +
-  "then run that command again with `repair` in place of `log`";
+/** `CleanNoParentKeyAcls` does this in v1.12.35, v1.13.15 and v1.14.0 to v1.14.41. */
+const KUBE_OVN_DELETES_ACLS =
+  "Before Kube-OVN 1.15, kube-ovn-controller can delete Neutron's ACLs whenever it starts, as it does after a restore. " +
+  "With those versions, repeat the repair after each start";
+
+function syncSteps(program: string): string {
+  return `list the differences with \`${program} ${SYNC_OPTIONS}\`, then run that command again with \`repair\` in place of \`log\``;
+}
+
+/** Returns how to synchronize. The remedy contains its own warning, because the keeper reports nothing else. */
+function syncRemedy(foreignRows: SourceFacts["foreignRows"] = {}): string {
+  const counts = Object.entries(foreignRows).map(([table, count]) => `${table}: ${count}`);
+  if (counts.length === 0) return `on a Neutron server, ${syncSteps("neutron-ovn-db-sync-util")}`;
+  return (
+    `do not run Neutron's repair directly, because it can delete the rows of other clients (${counts.sort().join(", ")}). ` +
+    'Take a backup, and copy the script from "A Northbound that Neutron shares" in docs/operate/undelete.md to a Neutron server. ' +
+    `There, ${syncSteps("python3 sync-shared.py")}`
+  );
+}
 
 /** Returns the warning for a plan that restores these sources, if Neutron manages one of them. */
-export function neutronWarnings(sources: readonly SourceFacts[]): PlanFinding[] {
-  if (!sources.some(({ isNeutron }) => isNeutron)) return [];
+export function neutronWarnings(site: Site, sources: readonly SourceFacts[]): PlanFinding[] {
+  const source = sources.find(({ isNeutron }) => isNeutron);
+  if (source === undefined) return [];
   const text =
     "Neutron does not resynchronize a restored Northbound automatically. " +
     "Newer ports stay offline, and revoked security rules stay in force";
-  return [{ code: "NEUTRON_SYNC", text, remedy: REMEDY }];
+  const kubeOvn = site.profile.name.startsWith("kube-ovn") ? `. ${KUBE_OVN_DELETES_ACLS}` : "";
+  return [{ code: "NEUTRON_SYNC", text, remedy: syncRemedy(source.foreignRows) + kubeOvn }];
 }
 
-export const NEUTRON_UNDELETE: PlanFinding = {
-  code: "NEUTRON_SYNC",
-  text:
+/** Returns the warning for undeleting rows in a database that Neutron manages. */
+export function neutronUndeleteWarning(foreignRows: SourceFacts["foreignRows"]): PlanFinding {
+  const text =
     "Neutron does not know about undeleted rows. If the object was deleted through Neutron, " +
-    "its addresses can be assigned to another tenant, and a Neutron database repair deletes the rows again",
-  remedy: REMEDY,
-};
+    "its addresses can be assigned to another tenant, and a Neutron database repair deletes the rows again";
+  return { code: "NEUTRON_SYNC", text, remedy: syncRemedy(foreignRows) };
+}

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { planRecovery } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
 import { recordOf, unfinishedRecords } from "../../src/plan/record.ts";
+import { neutronWarnings } from "../../src/planners/neutron.ts";
 import { CLUSTER, hostsOf, NB, OTHER, observed, SB, State, siteOf } from "../rehearse/states.ts";
 import { acts, DAY_MS, harmOf, NEXT, plan, record, remembers, rivals, site, spares, surveyOf } from "./surveys.ts";
 
@@ -16,6 +17,15 @@ it("a recovery from a backup of Neutron's Northbound names the synchronization t
   const warning = plan(neutron).warnings.find(({ code }) => code === "NEUTRON_SYNC");
   expect(warning?.remedy).toContain("neutron-ovn-db-sync-util");
   expect(codes(plan(allWiped).warnings)).not.toContain("NEUTRON_SYNC");
+});
+
+it("a Northbound that Neutron shares gets the script that keeps foreign rows, and on Kube-OVN a warning", () => {
+  const sources = known.backups.map((backup) => ({ ...backup, isNeutron: true, foreignRows: { ACL: 2 } }));
+  const remedy = neutronWarnings(site, sources)[0]?.remedy;
+  expect(remedy).toMatch(/ACL: 2.*`python3 sync-shared.py /);
+  expect(remedy).not.toMatch(/neutron-ovn-db-sync-util|Kube-OVN/);
+  const kubeOvn = { ...site, profile: { ...site.profile, name: "kube-ovn" } };
+  expect(neutronWarnings(kubeOvn, sources)[0]?.remedy).toContain("Before Kube-OVN 1.15");
 });
 
 describe("the first stage", () => {

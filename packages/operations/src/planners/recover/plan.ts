@@ -125,7 +125,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...own.warnings,
       ...(isIdle ? [] : outages),
       ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),
-      ...neutronWarnings(sources),
+      ...neutronWarnings(site, sources),
     ],
     workFolder: hosts.workFolder,
     rebuilt: decisions.filter(isRebuilt).map(({ database }) => database),

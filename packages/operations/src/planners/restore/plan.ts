@@ -138,7 +138,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
     blockers: withSiteFileHints(site, findings.blockers),
-    warnings: [...findings.warnings, ...relayWarnings(hosts.relays), ...neutronWarnings(sources)],
+    warnings: [...findings.warnings, ...relayWarnings(hosts.relays), ...neutronWarnings(site, sources)],
     steps: isFirstStage ? firstStage(steps) : steps,
     witnesses: [],
     profile: site.profile.name,

@@ -1,5 +1,9 @@
 /** Recognizes a Northbound database that OpenStack Neutron manages. */
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
+import { countRows } from "@ovnha/dbfile/stream";
+import { type DatabaseSchema, RowCodec, type Uuid } from "@ovnha/ovsdb/core";
+import type { SourceFacts } from "../facts.ts";
+import { ForeignRows, ownershipColumns } from "../foreign-rows.ts";
 
 /** The start of a map entry such as `neutron:revision_number`. Inside a string, the quote would be escaped. */
 const KEY_START = '["neutron:';
@@ -15,13 +19,34 @@ export async function hasNeutronKeys(file: DbFile, signal: AbortSignal | undefin
   return false;
 }
 
-/** Like {@link hasNeutronKeys}, for a path. Returns false for an unreadable file, because verification reports that problem. */
-export async function isNeutronFile(path: string, signal: AbortSignal | undefined): Promise<boolean> {
+type NeutronFacts = Pick<SourceFacts, "isNeutron" | "foreignRows">;
+
+/** Reads whether Neutron manages a file's rows, and which it does not. Verification reports an unreadable file, so this ignores it. */
+export async function readNeutronFacts(path: string, signal: AbortSignal | undefined): Promise<NeutronFacts> {
   try {
     using file = await openDbFile(path, { signal });
-    return await hasNeutronKeys(file, signal);
+    if (!(await hasNeutronKeys(file, signal))) return {};
+    return { isNeutron: true, foreignRows: await countForeignRows(file, signal) };
   } catch (error) {
-    if (error instanceof DbFileError && signal?.aborted !== true) return false;
+    if (error instanceof DbFileError && signal?.aborted !== true) return {};
     throw error;
   }
+}
+
+async function countForeignRows(file: DbFile, signal: AbortSignal | undefined): Promise<Record<string, number>> {
+  const foreign = new ForeignRows();
+  const codecs = new Map<string, RowCodec>();
+  const decoder = new TextDecoder();
+  const onSchema = (schema: DatabaseSchema): void => {
+    for (const [name, table] of schema.tables) {
+      const columns = ownershipColumns(schema).get(name);
+      if (columns !== undefined) codecs.set(name, new RowCodec(table, columns, () => "auto"));
+    }
+  };
+  const onRow = (table: string, uuid: string, json: Uint8Array): void => {
+    const row = codecs.get(table)?.decodeFull(uuid as Uuid, JSON.parse(decoder.decode(json)));
+    if (row !== undefined) foreign.add(table, row);
+  };
+  await countRows(file, { onSchema, onRow, includeUncommitted: true, untilBad: true, signal });
+  return foreign.counts();
 }

@@ -20,7 +20,7 @@ import {
   uncompressedName,
 } from "@ovnha/backup/internal";
 import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
-import { isNeutronFile } from "./neutron-keys.ts";
+import { readNeutronFacts } from "./neutron-keys.ts";
 
 export interface SourceOptions {
   /**
@@ -51,8 +51,7 @@ export async function readSource(path: string, given: SourceOptions = {}): Promi
       remedy: "check the path. To list the backups in a directory, run `ovnha backup list DIRECTORY`",
     });
   const source = await readByKind(full, options);
-  const isNeutron = source.database === "nb" && (await isNeutronFile(full, options.signal));
-  return isNeutron ? { ...source, isNeutron } : source;
+  return source.database === "nb" ? { ...source, ...(await readNeutronFacts(full, options.signal)) } : source;
 }
 
 async function readByKind(full: string, options: TimedOptions): Promise<SourceFacts> {

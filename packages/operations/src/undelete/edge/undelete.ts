@@ -11,15 +11,16 @@ import { type AnyRow, type DatabaseSchema, isUuid, type JsonObject, RowCodec, ty
 import { errorTagIn, refusalIn } from "../../execute/probe/edge/write.ts";
 import { PlanError } from "../../plan/error.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { NEUTRON_UNDELETE } from "../../planners/neutron.ts";
+import { neutronUndeleteWarning } from "../../planners/neutron.ts";
 import { timeText } from "../../planners/recover/time-text.ts";
 import { FileSearch, type OpenedFile, ownServers, stateAt } from "../../survey/edge/member-logs.ts";
 import { hasNeutronKeys } from "../../survey/edge/neutron-keys.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { readSource } from "../../survey/edge/source.ts";
 import { type SiteSurveyOptions, surveySite } from "../../survey/edge/survey-site.ts";
+import { ForeignRows, ownershipColumns } from "../../survey/foreign-rows.ts";
 import { situationsOf } from "../../survey/situation.ts";
-import { lostRows } from "../lost-rows.ts";
+import { type LostRows, lostRows } from "../lost-rows.ts";
 import {
   byUuid,
   neededColumns,
@@ -179,8 +180,21 @@ async function planFrom(
     ...changes,
     warnings,
     found: { place, deleted, stateMs: state.dateMs, ...(stream !== undefined && { isContinuous: true }) },
-    ...((await hasNeutronKeys(file, signal)) && { next: NEUTRON_UNDELETE }),
+    ...((await hasNeutronKeys(file, signal)) && {
+      next: neutronUndeleteWarning(await countForeignRows(database, lost)),
+    }),
   };
+}
+
+/** Counts the rows of other clients that Neutron's repair would delete once the lost rows are back. */
+async function countForeignRows(database: LiveDatabase, lost: LostRows): Promise<Record<string, number>> {
+  const foreign = new ForeignRows();
+  const live = await readLive(database, ownershipColumns(database.schema));
+  for (const [table, rows] of live.tables) for (const row of rows.values()) foreign.add(table, row);
+  for (const { table, row } of lost.rows.values()) foreign.add(table, row);
+  // Only a router's earlier state refers to its lost ports and routes.
+  for (const { from } of lost.incoming) if (from.table === "Logical_Router") foreign.add(from.table, from.row);
+  return foreign.counts();
 }
 
 /** Warns if the wanted state falls into a gap. The continuous backup records all changes of a gap as one transaction. */
