@@ -107,7 +107,9 @@ test.skipIf(realOvs() === "skip" || NEUTRON === undefined)(
     configure(lab);
     const early = await tenant(lab, "early");
     await succeeds(lab, "backup", "take", "--into", "unshared");
-    expect(await succeeds(lab, "restore", "unshared", "--dry-run")).toContain("`neutron-ovn-db-sync-util ");
+    expect(await succeeds(lab, "restore", "unshared", "--dry-run", "--accept", "still-alive")).toContain(
+      "`neutron-ovn-db-sync-util ",
+    );
 
     await addForeignRows(lab, early);
     const foreign = await foreignRows(lab);
