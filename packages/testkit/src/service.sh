@@ -1,8 +1,11 @@
 #!/bin/sh
-# service.sh start|stop|exit|restart FOLDER [tcp:PORT]: a service manager for the ovsdb-server of FOLDER/db.db. All may be repeated.
+# service.sh start|stop|exit|restart FOLDER [tcp:PORT] [--OPTION...]: a service manager for the ovsdb-server of FOLDER/db.db. All may be repeated.
 # A site file names it where yours names systemctl or kubectl. FOLDER/../path holds the PATH in which the server is found.
 set -u
 cd "$2" || exit 1
+verb=$1 port=
+shift 2
+case "${1-}" in --*) ;; *) port=${1-} && shift $(($# > 0)) ;; esac
 alive() {
   [ -s pid ] || return 1
   # A process that has ended stays in the list until its parent notices.
@@ -18,12 +21,12 @@ start() {
   alive && return 0
   [ -e db.db ] || { echo "no db.db" >&2; exit 1; }
   PATH=$(cat ../path)
-  exec ovsdb-server db.db --remote="punix:$PWD/db.sock" ${1:+"--remote=p$1:127.0.0.1"} --unixctl="$PWD/ctl" --pidfile="$PWD/pid" \
+  exec ovsdb-server db.db --remote="punix:$PWD/db.sock" ${port:+"--remote=p$port:127.0.0.1"} "$@" --unixctl="$PWD/ctl" --pidfile="$PWD/pid" \
     --log-file="$PWD/log" --detach --no-chdir -vconsole:off -vfile:info </dev/null >/dev/null 2>&1
 }
-case "$1" in
-start) start "${3-}" ;;
-stop | exit) stop "$1" ;;
-restart) stop exit && start "${3-}" ;;
+case "$verb" in
+start) start "$@" ;;
+stop | exit) stop "$verb" ;;
+restart) stop exit && start "$@" ;;
 *) exit 64 ;;
 esac

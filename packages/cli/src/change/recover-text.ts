@@ -171,7 +171,7 @@ function printStopped(
 ): void {
   const say = (text: string): void => print(terminal, `${text}\n`);
   const step = plan.steps.find(({ id }) => id === result.step);
-  say(`Stopped at "${step?.title}": ${result.detail ?? result.reason}`);
+  say(`Stopped${step === undefined ? "" : ` at "${step.title}"`}: ${result.detail ?? result.reason}`);
   if (result.isTakenBack === true)
     say("The changes were undone, and the services that ovnha had stopped are running again.");
   if (isHalfDone(plan, result.state)) {

@@ -84,7 +84,7 @@ function findMismatch(member: MemberView): keyof typeof FIXES | undefined {
 }
 
 /** A host name can stand for any address, but other hosts never reach a loopback listener by name. */
-function mayAccept(bound: string | undefined, used: string): boolean {
+export function mayAccept(bound: string | undefined, used: string): boolean {
   const isIp = (host: string): boolean => /^[\d.]+$|:/.test(host);
   if (!bound || bound === "0.0.0.0") return !used.includes(":");
   if (bound === "::" || !isIp(bound)) return true;

@@ -8,7 +8,13 @@ export type Facts = Readonly<Record<string, string>>;
 export type JournalEvent =
   /** A process took the journal up. `planSha256` ties it to its plan. */
   | { readonly type: "opened"; readonly planId: string; readonly planSha256: string; readonly by: string }
-  | { readonly type: "begun"; readonly step: string; readonly attempt: number }
+  /** `clientAddresses`: those that worked before the operation. */
+  | {
+      readonly type: "begun";
+      readonly step: string;
+      readonly attempt: number;
+      readonly clientAddresses?: readonly string[] | undefined;
+    }
   /** `found`: it was done already. */
   | {
       readonly type: "done";
@@ -33,7 +39,13 @@ const atMs = z.number();
 const outcome = z.enum(["done", "undone", "restored"]).transform((word) => (word === "restored" ? "done" : word));
 const line: z.ZodType<JournalLine> = z.discriminatedUnion("type", [
   z.object({ type: z.literal("opened"), planId: z.string(), planSha256: z.string(), by: z.string(), atMs }),
-  z.object({ type: z.literal("begun"), step: z.string(), attempt: z.number().int().min(1), atMs }),
+  z.object({
+    type: z.literal("begun"),
+    step: z.string(),
+    attempt: z.number().int().min(1),
+    clientAddresses: z.array(z.string()).optional(),
+    atMs,
+  }),
   z.object({
     type: z.literal("done"),
     step: z.string(),

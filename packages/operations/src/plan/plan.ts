@@ -156,6 +156,7 @@ export type PlanCode =
   | "STILL_ALIVE"
   | "NOT_RESYNCHRONIZED"
   | "NEUTRON_SYNC"
+  | "SETTINGS_KEPT"
   | "TIMER_UNKNOWN"
   | "NOT_THE_MEMBER"
   | "NO_COMMANDS"

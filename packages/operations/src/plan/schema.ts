@@ -26,6 +26,12 @@ const proof = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("ping"), command }),
 ]);
 
+const row = z.record(text, z.json());
+const serverSettings = z.strictObject({
+  listeners: z.array(z.strictObject({ target: text, columns: row, servesSite: z.boolean() })),
+  ssl: row.optional(),
+});
+
 const at = { at: text, lane: text.optional() };
 const member = { lane: text.optional(), database: key, member: text, to: path, address: text, cid: text, sid: text };
 const action = z.discriminatedUnion("kind", [
@@ -85,6 +91,7 @@ const action = z.discriminatedUnion("kind", [
       rows: z.record(text, count).optional(),
     }),
     includeUncommitted: z.boolean(),
+    keptSettings: serverSettings.optional(),
   }),
   z.strictObject({
     ...member,

@@ -2,6 +2,7 @@
 import type { Command, DatabaseKey, Owner } from "@ovnha/cluster/core";
 import type { Condition } from "./condition.ts";
 import type { StepEffect } from "./effect.ts";
+import type { ServerSettings } from "./server-settings.ts";
 import type { StepId } from "./step-id.ts";
 
 /** A value that is known only after a step has run, such as the hash of a file that it made: the name of a fact. */
@@ -88,6 +89,8 @@ export type Action = { readonly lane?: string } & (
       readonly expect: ExpectedContent;
       /** Of a member's file: include the entries that it does not mark as committed, as a new leader would. */
       readonly includeUncommitted: boolean;
+      /** Replaces the Connection and SSL rows of the source that would close these listeners, or change these key files. */
+      readonly keptSettings?: ServerSettings;
     }
   /**
    * Makes a member's file of a new cluster, and compares every value with the standalone file. Without `finished`, the cluster

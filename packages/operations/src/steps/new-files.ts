@@ -82,6 +82,7 @@ export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] 
         to: standalone,
         expect: { databaseName, clusterId, index, term, sha256, sizeBytes, contentBytes, schemaVersion, rows },
         includeUncommitted,
+        ...(source.keptSettings && { keptSettings: source.keptSettings }),
       },
     ],
     acts: false,

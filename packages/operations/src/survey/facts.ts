@@ -3,6 +3,7 @@ import { DATABASE_KEYS, type DatabaseKey, type Site, type SiteMember } from "@ov
 import type { PlanRecord } from "../plan/record.ts";
 import type { HostFile } from "@ovnha/backup/core";
 import type { ConfiguredServer, ServerFacts } from "../plan/server.ts";
+import type { ServerSettings } from "../plan/server-settings.ts";
 
 /** Where `backup check-dirs` remembers which member a host has, if the site does not say otherwise. */
 export const IDENTITY_PATH = "/var/lib/ovnha/identity.json";
@@ -130,6 +131,8 @@ export interface SourceFacts {
   readonly passedOver?: readonly string[] | undefined;
   /** The most recent backup of the other kind, continuous or periodic. `isDeclined`: the operator has named the source's file. */
   readonly alternative?: Pick<SourceFacts, "path" | "takenMs" | "cid" | "index"> & { readonly isDeclined: boolean };
+  /** Added by a survey: the settings of the running servers that this file lacks. For a file on another host: all of them. */
+  readonly keptSettings?: ServerSettings | undefined;
   /** The pair that it was taken in. */
   readonly setId: string | undefined;
 }

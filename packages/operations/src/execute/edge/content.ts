@@ -14,6 +14,8 @@ import { REBUILT_MARKER, storedPieces } from "@ovnha/backup/internal";
 import { digestFile, ioError } from "@ovnha/backup";
 import { plural } from "../../plan/plural.ts";
 import { unreadable } from "../../survey/edge/source.ts";
+import { describeSettings } from "../../plan/server-settings.ts";
+import { keepSettings } from "./keep-settings.ts";
 import { isThere, removeDrafts } from "./local.ts";
 import { findPendingDeletion } from "./pending-deletion.ts";
 import { OutdatedPlanError, UnusablePlanError } from "../step-errors.ts";
@@ -29,10 +31,12 @@ type Converted = Flattened & { readonly pendingDeletion: number | undefined };
  * exchange the source, and a server may append to it.
  */
 export async function convertSource(
-  { from, to, expect, includeUncommitted }: Of<"convert">,
+  { from, to, database, expect, includeUncommitted, keptSettings }: Of<"convert">,
   signal: AbortSignal | undefined,
 ): Promise<Outcome> {
   let flattened: Converted | undefined;
+  // An earlier attempt may have changed the settings already, and the rows would then differ from the manifest.
+  if (keptSettings !== undefined) await rm(to, { force: true });
   if (!(await isThere(to))) {
     // A file that the plan has fetched into its work folder is a copy already.
     const isOwn = expect.sha256 === undefined && dirname(from) === dirname(to);
@@ -46,12 +50,15 @@ export async function convertSource(
       await rm(copy, { force: true });
     }
   }
-  const { rows, skipped, schemaVersion } = await checkStandalone(to, expect, flattened, signal);
+  const { rows: sourceRows, skipped, schemaVersion } = await checkStandalone(to, expect, flattened, signal);
+  const changed = keptSettings && (await keepSettings(to, database, keptSettings, signal));
+  const rows = changed?.rows ?? sourceRows;
   const made = await digestFile(to, signal);
   const warnings = skipped.map(
     ({ index, reason }) =>
       `${expect.databaseName}: skipped Raft log entry ${index}, which ovsdb-server also skips: ${reason}`,
   );
+  if (changed !== undefined) warnings.push(`${expect.databaseName}: kept ${describeSettings(changed.kept)}`);
   if (flattened?.pendingDeletion !== undefined)
     warnings.push(
       `${expect.databaseName}: skipped Raft log entry ${flattened.pendingDeletion}, because it deletes ports or datapaths and is not marked as committed. If Northbound no longer has them, ovn-northd will delete them again.`,

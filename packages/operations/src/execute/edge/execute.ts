@@ -4,7 +4,7 @@ import { BackupError } from "@ovnha/backup/core";
 import { accidentText } from "../../plan/text.ts";
 import { PlanError } from "../../plan/error.ts";
 import { observe } from "@ovnha/cluster";
-import { ClusterError, type Command, HERE, type Observation } from "@ovnha/cluster/core";
+import { ClusterError, type Observation } from "@ovnha/cluster/core";
 import { checkRights } from "@ovnha/cluster/kubernetes";
 import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
 import { MemberRecords } from "./member-records.ts";
@@ -13,6 +13,7 @@ import { restartedServers } from "../lock/edge/starts.ts";
 import { hasOnlyPaused, hasOnlyStopped, isAboutToMove, isHalfDone, resumeCommand } from "../../plan/unfinished.ts";
 import { protect } from "../lock/edge/protect.ts";
 import type { Plan } from "../../plan/plan.ts";
+import { commandsHere, databasesIn, placesIn } from "../../plan/scope.ts";
 import type { Step } from "../../plan/step.ts";
 import type { JournalEvent } from "../../plan/journal.ts";
 import {
@@ -26,6 +27,7 @@ import {
 } from "../../plan/progress.ts";
 import { awaitWrites, undoneStop } from "./after-undo.ts";
 import { tidyCopies } from "./unused-copies.ts";
+import { ClientWatch } from "./client-watch.ts";
 import type { Context } from "./context.ts";
 import { type Withdrawn, WithdrawnError } from "./failed-join.ts";
 import { AliveError, back, forward } from "./forward.ts";
@@ -70,6 +72,7 @@ export type CanUndo = boolean | "lose writes";
 /**
  * Executes a plan from where its journal ends: the beginning, or the point at which an earlier process was interrupted.
  * Holds the operation lock while it works, checks the conditions of each step, and stops at the first one that fails.
+ * It also stops, at the step `prove.clients`, if a client address that worked before no longer does.
  *
  * @throws PlanError `REFUSED` for a plan with blockers, or an undo that is not possible; `JOURNAL`, `BUSY`, `IO`; `ABORTED`
  * if the signal was raised. ClusterError `LOCKED` if another operation is under way, `UNREACHABLE` if too few members answer,
@@ -86,11 +89,13 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   const { places } = links;
   // Every place is looked up before anything is begun.
   for (const at of placesIn(plan)) places.host(at);
-  let state = foldJournal(plan, sha256, workFolder === undefined ? [] : (await readJournal(workFolder)).events);
+  const events = workFolder === undefined ? [] : (await readJournal(workFolder)).events;
+  let state = foldJournal(plan, sha256, events);
   const first = nextMove(plan, state, direction);
   refuse(first);
   if (first.kind === "closed")
     return { outcome: first.outcome, canUndo: undoOf(plan, state, workFolder), state, notes: [] };
+  using clients = new ClientWatch(options, direction, events);
   if (runners === undefined) {
     await checkRights(site, commandsHere(plan));
     const blocker = await kubeOvnBlocker(plan, site, { state, undo: options.undo, signal });
@@ -156,7 +161,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
   await using journal = await openJournal(plan, site, workFolder);
   if (workFolder !== undefined) state = foldJournal(plan, sha256, journal.events);
   const record = async (event: JournalEvent): Promise<void> => {
-    await journal.append(event, Date.now());
+    await journal.append(clients.annotate(event), Date.now());
     state = applyEvent(plan, sha256, state, event);
     if (workFolder === undefined) return;
     const isUnfinished = isHalfDone(plan, state) || isAboutToMove(plan, state);
@@ -205,7 +210,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     await members.refuseOvertaken(state);
   };
   try {
-    return await moveOn(run, { direction, workFolder, links, afterOutage });
+    return await moveOn(run, { direction, workFolder, links, clients, afterOutage });
   } catch (error) {
     for (const text of leftBehind(plan, site, state)) onNote(text);
     throw error;
@@ -216,11 +221,12 @@ type Course = {
   readonly direction: Direction;
   readonly workFolder: string | undefined;
   readonly links: Links;
+  readonly clients: ClientWatch;
   readonly afterOutage: () => Promise<void>;
 };
 
 /** Makes one move after the other, until the plan is closed or a step fails. */
-async function moveOn(run: Run, { direction, workFolder, links, afterOutage }: Course): Promise<Result> {
+async function moveOn(run: Run, { direction, workFolder, links, clients, afterOutage }: Course): Promise<Result> {
   const { plan, options, notes, state } = run;
   const { signal, site } = options;
   const isAborted = (): boolean => signal?.aborted === true;
@@ -233,6 +239,8 @@ async function moveOn(run: Run, { direction, workFolder, links, afterOutage }: C
     refuse(move);
     const unproved = move.kind === "close" && failure === undefined ? await proveUndo(run, workFolder) : undefined;
     if (unproved !== undefined) return { ...unproved, state: state(), notes };
+    const closed = failure === undefined ? await proveClients(move, run, clients, workFolder) : undefined;
+    if (closed !== undefined) return { ...closed, state: state(), notes };
     if (move.kind === "close") await run.record({ type: "closed", outcome: move.outcome });
     if (move.kind === "close" && move.outcome === "done" && workFolder !== undefined)
       notes.push(...(await tidyCopies(plan, workFolder, run.context)));
@@ -280,29 +288,17 @@ async function proveUndo(run: Run, workFolder: string | undefined): Promise<End 
   return { outcome: "stopped", step: stop.id, reason, remedy, repair: remedy, canResume: false, canUndo: false };
 }
 
-/** Every place that an action or a check of the plan names. */
-function placesIn(plan: Plan): Set<string> {
-  const found = new Set<string>();
-  for (const { before, do: actions, after, undo } of plan.steps) {
-    const undone = undo.kind === "actions" ? [...undo.before, ...undo.actions] : [];
-    for (const part of [...before, ...actions, ...after, ...undone])
-      if ("at" in part && part.at !== HERE) found.add(part.at);
-  }
-  return found;
-}
-
-/** The commands that the plan or its undo runs on this machine. */
-function commandsHere({ steps }: Plan): Command[] {
-  return steps
-    .flatMap((step) => [...step.do, ...(step.undo.kind === "actions" ? step.undo.actions : [])])
-    .flatMap((action) => (action.kind === "run" && action.at === HERE ? [action.command] : []));
-}
-
-/** The databases that the plan changes, and those that its conditions are about. */
-export function databasesIn(plan: Plan): string[] {
-  const checks = plan.steps.flatMap(({ before, after }) => [...before, ...after]);
-  const observed = checks.flatMap((check) => (check.kind === "observed" ? [check.condition.database] : []));
-  return [...new Set([...plan.databases, ...observed])];
+/** The plan stays open, so that a resume checks again. An undo is not offered, because the databases work. */
+async function proveClients(move: Move, run: Run, clients: ClientWatch, workFolder?: string): Promise<End | undefined> {
+  const { signal } = run.options;
+  const closed = await clients.findClosed(move, run);
+  if (signal?.aborted === true) throw interrupted(signal, run, workFolder);
+  if (closed === undefined) return undefined;
+  const { undoing } = run.state();
+  const canResume = workFolder !== undefined && !undoing;
+  const next = undoing ? "continue the undo" : canResume ? "resume the operation" : "run `ovnha status`";
+  const remedy = withNextStep(closed.repair, next);
+  return { outcome: "stopped", step: "prove.clients", ...closed, remedy, canResume, canUndo: false };
 }
 
 function undoOf(plan: Plan, state: PlanState, workFolder: string | undefined): CanUndo {

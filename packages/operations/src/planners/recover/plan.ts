@@ -11,6 +11,7 @@ import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
 import { findRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { memberTimers, timerWarnings } from "../../survey/election-timer.ts";
+import { keptSettingsWarnings } from "../kept-settings.ts";
 import { neutronWarnings } from "../neutron.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
 import { CASES } from "./cases.ts";
@@ -114,6 +115,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     actions: [
       ...line(cases.slice(0, Math.max(0, firstOfDatabase))),
       ...own.actions,
+      ...keptSettingsWarnings(sources).map(({ text }) => text),
       ...picture.shared.actions,
       ...line(cases.slice(Math.max(0, firstOfDatabase))),
     ],
@@ -124,6 +126,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...(isIdle ? uncheckedLosses(facts) : []),
       ...own.warnings,
       ...(isIdle ? [] : outages),
+      ...keptSettingsWarnings(sources),
       ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),
       ...neutronWarnings(site, sources),
     ],

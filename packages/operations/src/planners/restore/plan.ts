@@ -28,6 +28,7 @@ import {
   UNTRANSLATED_PORTS,
 } from "../northbound-first.ts";
 import { neutronWarnings } from "../neutron.ts";
+import { keptSettingsWarnings } from "../kept-settings.ts";
 import { checkBehind } from "./check-behind.ts";
 import { judgeAlive, judgeCluster, lostChecks } from "./check-cluster.ts";
 import { checkContinuous } from "./check-continuous.ts";
@@ -103,6 +104,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
   }
   const beforeStop = others.flatMap((checks) => checks ?? []);
   checkNorthbound(facts, findings);
+  findings.warnings.push(...keptSettingsWarnings(sources));
   if (options.electionTimerMs === undefined) findings.warnings.push(...timerWarnings(site, facts, sources));
   const finished = isFirstStage ? [] : finishedPlans(site, facts, databases, findings);
   if (!isFirstStage && isAwaited(facts.records) && (options.resynchronized !== true || finished.length === 0))

@@ -18,6 +18,7 @@ import { type Places, placesOf, type Runners } from "./places.ts";
 import { askServer, configuredServers, isNear } from "./servers.ts";
 import { type ConfiguredServer, type ServerFacts, serverRef } from "../../plan/server.ts";
 import {
+  hostFacts,
   IDENTITY_PATH,
   type MemberDatabaseFacts,
   type MemberFacts,
@@ -32,6 +33,7 @@ import { readCertificates } from "./certificates.ts";
 import { readNorthd } from "./northd.ts";
 import { recordsIn } from "./records.ts";
 import { rowReferences } from "./rows.ts";
+import { withKeptSettings } from "./server-settings.ts";
 
 /** What the script of host-script.ts and the checks use. */
 const TOOLS = "cat chmod chgrp chown dd id ln mkdir mv readlink rm sha256sum stat sync".split(" ");
@@ -68,15 +70,18 @@ export async function surveyHosts(site: Site, options: SurveyOptions = {}): Prom
   const members = answers.map(({ facts }) => facts);
   const records = mergeRecords(answers.flatMap((answer) => answer.records));
   const reachable = members.filter((member) => member.reachable).map(({ name }) => name);
-  const [references, northd] = await Promise.all([
+  const connected = ({ database }: SourceFacts): SiteMember[] =>
+    site.members.filter(({ name }) => hostFacts({ members }, name, database)?.server?.connected === true);
+  const [references, northd, compared] = await Promise.all([
     rowReferences(site, members, sources, hosts, signal),
     readNorthd(places, reachable).catch(() => ({})),
+    Promise.all(sources.map((source) => withKeptSettings(places, source, connected(source), signal))),
   ]);
   if (signal?.aborted === true)
     throw new PlanError("ABORTED", "interrupted while inspecting the hosts", { cause: signal.reason });
   const { freeBytes, disk } = await diskOf(places.host(HERE), workFolder);
   const uuids = Array.from({ length: uuidsFor(site) }, () => randomUUID());
-  const found = { members, sources, references, records, northd, workFreeBytes: freeBytes, workDisk: disk };
+  const found = { members, sources: compared, references, records, northd, workFreeBytes: freeBytes, workDisk: disk };
   return { id, atMs: Date.now(), uuids, workFolder, databases, ...found };
 }
 

@@ -37,7 +37,7 @@ import {
   surveyRecovery,
   surveyRestore,
 } from "../../../src/index.ts";
-import { databasesIn } from "../../../src/execute/edge/execute.ts";
+import { databasesIn } from "../../../src/plan/scope.ts";
 
 export const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"] as const;
 

@@ -4,9 +4,12 @@ import { observe } from "@ovnha/cluster";
 import { databasesOf, emptyHistory, majorityOf, type Site, track } from "@ovnha/cluster/core";
 import { forwarded } from "../../../arguments.ts";
 import type { Decision } from "../../../steps/decision.ts";
+import { placesOf } from "../../../survey/edge/places.ts";
+import { withKeptSettings } from "../../../survey/edge/server-settings.ts";
 import { SAMPLES_LEAST, type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
 import { readUniqueRows } from "../../../survey/edge/unique-rows.ts";
 import type { Survey } from "../../../survey/survey.ts";
+import { asBackup } from "../continuous.ts";
 import { decide } from "../decide.ts";
 import type { RecoveryFacts } from "../plan.ts";
 
@@ -29,8 +32,24 @@ export async function surveyRecovery(site: Site, options: Options = {}): Promise
 }
 
 /** Like {@link surveyRecovery}, without the facts that only an operator can act on. They must not delay or block a keeper. */
-export function surveyForRepair(site: Site, options: Options): Promise<RecoveryFacts> {
-  return surveySite(site, { ...options, hostsOnly: true, samplesFor: (survey) => samplesFor(site, survey) });
+export async function surveyForRepair(site: Site, options: Options): Promise<RecoveryFacts> {
+  const survey = await surveySite(site, { ...options, hostsOnly: true, samplesFor: (now) => samplesFor(site, now) });
+  return await withCurrentSettings(site, survey, options.signal);
+}
+
+/** A survey has backups only for the databases that may need one, so other repairs do not wait for this comparison. */
+async function withCurrentSettings(site: Site, survey: Survey, signal: AbortSignal | undefined): Promise<Survey> {
+  if (!survey.backups?.length) return survey;
+  const places = placesOf(site, undefined, signal);
+  const decisions = decide(site, survey.observation, survey, survey.hosts.databases);
+  const backups = survey.backups.map((backup) => {
+    const { servers = [], rebuild, questions = [] } = decisions.find(({ key }) => key === backup.database) ?? {};
+    // The operator's answer to a question can still lead to any backup.
+    const mayBeUsed = questions.length > 0 || asBackup(rebuild?.source)?.path === backup.path;
+    const connected = servers.filter(({ view }) => view.row?.connected === true).map(({ member }) => member);
+    return mayBeUsed ? withKeptSettings(places, backup, connected, signal) : backup;
+  });
+  return { ...survey, backups: await Promise.all(backups) };
 }
 
 /** Samples the databases besides Northbound and Southbound, unless the caller has selected only a part of the site. */
