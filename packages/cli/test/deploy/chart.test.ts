@@ -162,10 +162,12 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     expect(spec.podFailurePolicy.rules).toEqual([{ action: "FailJob", onExitCodes }]);
   });
 
-  test("only the first backup fails because of its upload or a volume in RAM", () => {
+  test("only the first backup fails because of its upload, an interconnection database or a volume in RAM", () => {
     const kindsWith = (word: string, ...values: readonly string[]): string[] =>
       objectsOf(render(values)).flatMap((each) => (JSON.stringify(each).includes(word) ? each.kind : []));
     expect(kindsWith("not-uploaded", "offsite=s3://ovn")).toEqual(["CronJob"]);
+    expect(kindsWith("ic-failed", "siteConfigMap=own")).toEqual(["CronJob"]);
+    expect(kindsWith("ic-failed")).toEqual([]);
     expect(kindsWith("OVNHA_REQUIRE_DISK")).toEqual(["Job"]);
     expect(kindsWith("OVNHA_REQUIRE_DISK", "acceptInRam=true")).toEqual([]);
   });

@@ -166,7 +166,8 @@ template:
           - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
       {{- end }}
       - name: take
-        args: [backup, take, --gzip, --accept, ic-failed{{ if and .Values.offsite (not .isFirst) }}, --accept, not-uploaded{{ end }}{{ if and (.Values.hostPath).anyNode (not .isFirst) }}, --adopt{{ end }}]
+        {{- /* Older images reject ic-failed, and only a custom site file can list interconnection databases. */}}
+        args: [backup, take, --gzip{{ if and .Values.siteConfigMap (not .isFirst) }}, --accept, ic-failed{{ end }}{{ if and .Values.offsite (not .isFirst) }}, --accept, not-uploaded{{ end }}{{ if and (.Values.hostPath).anyNode (not .isFirst) }}, --adopt{{ end }}]
         # This container has no service account token, so it must not fall back to kubectl exec.
         {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") }}
         {{- if $requiresDisk }}
