@@ -37,3 +37,20 @@ test("the scheduled job backs up and rotates Northbound, and reports the interco
   );
   expect(await ovnha(scheduled)).toMatchObject({ code: 3 });
 }, 60_000);
+
+test("the age of an interconnection database's backup is monitored once it has one", async () => {
+  const [folder, backups] = [temporaryFolder(), temporaryFolder()];
+  const [schema, site] = [join(folder, "ic.ovsschema"), join(folder, "site.json")];
+  const tables = { Transit_Switch: { columns: { name: { type: "string" } } } };
+  writeFileSync(schema, JSON.stringify({ name: IC, version: "1.0.0", tables }));
+  await using north = await startStandalone({ schemas: [SCHEMAS.northbound] });
+  await using interconnection = await startStandalone({ schemas: [schema] });
+  const databases = { [IC]: { remote: interconnection.remote } };
+  const members = [{ name: "m1", nb: { remote: north.remote }, sb: false, databases }];
+  writeFileSync(site, JSON.stringify({ backups, members }), { mode: 0o600 });
+  const ageLimit = /^ovn_backup_age_limit_seconds\{.*(OVN_IC_Northbound|ic-nb)/m;
+
+  expect((await run("metrics", "--site", site)).out).not.toMatch(ageLimit);
+  await run("backup", "take", "--site", site);
+  expect((await run("metrics", "--site", site)).out).toMatch(ageLimit);
+}, 60_000);

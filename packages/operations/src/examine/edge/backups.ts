@@ -11,7 +11,7 @@ import { readStreamLags } from "./stream-lag.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** Returns one sample for each observed database of OVN. @throws if the folder cannot be read */
+/** Returns one sample for Northbound, Southbound, and each other database with a backup. @throws if the folder cannot be read */
 export async function readBackups(
   site: Site,
   { databases, endedMs }: Observation,
@@ -30,8 +30,7 @@ export async function readBackups(
     .sort((first, second) => second.atMs - first.atMs);
   const lagOf = await readStreamLags(site.backups, entries.filter(isContinuous));
   const uploads = site.offsite === undefined ? undefined : await readUploadLags(site.backups, site.offsite);
-  return databases.flatMap(({ database }) => {
-    if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [];
+  return databases.flatMap(({ database }): BackupSample[] => {
     const [last, ...earlier] = good
       .filter(({ manifest }) => manifest.database === database)
       .map(({ manifest, atMs }) => ({
@@ -40,6 +39,9 @@ export async function readBackups(
         rows: totalRows(manifest),
         durableRows: totalRows({ ...manifest, rows: withoutLearnedTables(manifest.rows) }),
       }));
+    // The scheduled job succeeds without an interconnection database, so only the age shows that its backups have stopped.
+    if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb)
+      return last === undefined ? [] : [{ database, ageMaxMs, last, earlier }];
     const continuous = lagOf?.(database);
     // The files of a continuous backup that was turned off have no uploader any more.
     const offsite = uploads?.filter((one) => one.database === database && (one.kind === "periodic" || continuous));
