@@ -15,7 +15,7 @@ export const clonedFile: FindingDefinition<"cloned-file"> = {
     "A database file or a whole disk was copied to another member. Two servers with the same ID can vote twice in one term.",
   remedy: {
     kind: "inspect",
-    text: "Do not remove the server ID, because the original member still uses it. If the site file lists one server twice, correct the site file. A copied file is on the member that does not own the reported Raft address. Stop only that database server, and move its database file elsewhere. Then run `ovnha recover`.",
+    text: "Do not remove the server ID, because the original member still uses it. If you gave ovnha one server twice, correct that and stop nothing. Otherwise the copy is on the member that does not own the reported Raft address. Stop only that database server, and move its database file elsewhere. Then run `ovnha recover`.",
     manualAction: "always",
   },
   sources: ["status", "server", "file"],

@@ -83,3 +83,7 @@ test("advice about a pasted log mentions no site file", () => {
   const advice = adviceIn("ovsdb-server: nb.db: record 7 shows that the server left the cluster");
   expect([advice.includes("ovnha recover"), advice.includes("site file")]).toEqual([true, false]);
 });
+
+test("a user without a site file is not told to stop a server that was only listed twice", () => {
+  expect(withoutSiteFile(FINDINGS["cloned-file"].remedy.text)).toMatch(/twice.*Otherwise.*Stop only/);
+});

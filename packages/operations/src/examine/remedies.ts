@@ -78,5 +78,8 @@ function objectionTo(command: string, facts: Facts, database?: string): string |
 }
 
 function refusalOf(change: string, { blockers: [blocker] }: Plan): string | undefined {
-  return blocker && `${change} would help, but has to wait: ${withRemedy(blocker).replace(/\.$/, "")}.`;
+  if (blocker === undefined) return undefined;
+  // The reader is already looking at the diagnosis.
+  const reason = withRemedy(blocker).replace(/[.;] [Rr]un `ovnha doctor`[^.]*/, "");
+  return `${change} would help, but has to wait: ${reason.replace(/\.$/, "")}.`;
 }

@@ -14,8 +14,9 @@ const SERVERS_MAX = 32;
 /** `doctor` recommends a recovery, so a recovery that is rejected must not refer to `doctor`. */
 const REPLACE_CLUSTER =
   "if a server is starting or joining, wait for it to finish. Otherwise, replace the cluster. " +
-  "If it has a leader, run `ovnha backup take --into DIRECTORY` and `ovnha restore DIRECTORY --accept still-alive`. " +
-  "If it has none, copy the members' database files to this machine, " +
+  "If it has a leader, stop the clients that write to Northbound, because writes after the backup are lost. " +
+  "Then run `ovnha backup take --into DIRECTORY` and `ovnha restore DIRECTORY --accept still-alive`. " +
+  "If the cluster has no leader, copy the members' database files to this machine, " +
   "find the most recent one with `ovnha file rank FILES`, and run `ovnha restore FILE`";
 
 export interface RehearsalOptions extends Knowledge {

@@ -53,6 +53,7 @@ test.each([
   const { observation, history } = wiped(...members);
   const checked = checkRemedies({ verdict, notices: [] }, { site, observation, history, nextStep: undefined });
   expect(remediesOf(checked.verdict).includes(command)).toBe(isKept);
+  expect(remediesOf(checked.verdict)).not.toContain("ovnha doctor");
 });
 
 test("a runbook leaves out the steps of a plan that the simulation has refused", () => {

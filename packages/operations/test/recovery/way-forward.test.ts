@@ -57,7 +57,7 @@ describe("an interconnection database", () => {
     ["bootstrap", [1], /Compare .*cluster\/kick \S+ a001.*`mv .*join-cluster \S+ \S+ tcp:10.0.0.1:6644/],
     ["wiped", [3], /cluster\/kick \S+ a003.*run `ovsdb-tool join-cluster \S+ \S+ tcp:10.0.0.3:6644/],
     ["dead", [3], /^Start or restart .* on m3/],
-    ["wiped", [2, 3], /rebuild the cluster/],
+    ["wiped", [2, 3], /has no data.*Do not start m2 .*rebuild the cluster/],
   ] as const)("gets manual steps: %s %j", (fault, members, steps) => {
     const survey = beside(observed(new State(3, IC).with(fault, ...members)));
     const { observation, verdict } = survey.otherDatabases;

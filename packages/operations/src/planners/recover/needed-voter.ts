@@ -18,7 +18,8 @@ export function askAboutNeededVoter(situation: Situation, server: Server, hasAbs
     ...aboutMembers([server.name], "the quorum depends on this server, which could not start again if it stopped"),
     remedy: hasAbsentMembers
       ? "do not stop this server. Take a backup, and bring the other members back first"
-      : "do not stop this server. Save its data with `ovnha backup take --into DIRECTORY`, " +
+      : "do not stop this server. Stop the clients that write to Northbound, because writes after the backup are lost. " +
+        "Save the data with `ovnha backup take --into DIRECTORY`, " +
         "and then write new database files with `ovnha restore DIRECTORY --accept still-alive`",
   };
 }

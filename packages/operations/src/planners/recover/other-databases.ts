@@ -19,6 +19,8 @@ import type { Survey } from "../../survey/survey.ts";
 import { aboutMembers, withoutRecover } from "./repair.ts";
 
 const MANUAL = '"Repair an interconnection database" in docs/operate/platforms.md';
+/** The sentences of a remedy that protect data. Other warnings forbid the manual steps that these databases need. */
+const DATA_WARNING = /^(?:Do not (?:delete|start|restart|remove the server ID)|Keep )/;
 
 /** Returns whether a database is down, split, or lacks a member. */
 export function needsRepair({ health, quorum, asked }: DatabaseVerdict): boolean {
@@ -64,7 +66,9 @@ function manualRepair(
 ): string {
   // A fault outside the database, such as a full disk, must be fixed first.
   const first = causes.flatMap(({ remedy }) =>
-    remedy.kind === "repair" || remedy.kind === "upgrade" ? withoutRecover(remedy.text) : [],
+    remedy.kind === "repair" || remedy.kind === "upgrade"
+      ? withoutRecover(remedy.text)
+      : remedy.text.split(/(?<=\.) /).filter((sentence) => DATA_WARNING.test(sentence)),
   );
   const seen = observation.databases.find(({ database }) => database === verdict.database);
   const steps = seen !== undefined && needsRepair(verdict) ? stepsOf(site, verdict, viewDatabase(seen).members) : [];
@@ -73,11 +77,12 @@ function manualRepair(
 
 function stepsOf(site: Site, verdict: DatabaseVerdict, members: readonly MemberView[]): string[] {
   const { database, quorum, clusterId } = verdict;
-  if (quorum.configured === 0) return ["Start each stopped server, but only if it still has its database file."];
+  if (quorum.configured === 0) return startSteps(members);
   const leader = members.find(({ member }) => member === verdict.leader?.member);
   if (leader === undefined || quorum.live < quorum.needed)
     return [
-      "Start each stopped server that still has its database file, and check the network between the members.",
+      ...startSteps(members),
+      "Check the network between the members.",
       "If most files are lost, rebuild the cluster from the most recent file or backup.",
     ];
   const live = quorum.voters.filter(({ liveness, isGhost }) => liveness === "live" && !isGhost);
@@ -105,6 +110,16 @@ function stepsOf(site: Site, verdict: DatabaseVerdict, members: readonly MemberV
         : `Start or restart the ${database} server on ${view.member}, but only if it still has its database file.`;
     }),
   ];
+}
+
+/** A server truncates a corrupt file when it starts, and may bootstrap an empty cluster if it has no file. */
+function startSteps(members: readonly MemberView[]): string[] {
+  const warnings = members.flatMap(({ member, seen }) => {
+    const disk = diskOf(seen);
+    const flaw = disk && flawOf(disk);
+    return flaw === undefined ? [] : `Do not start ${member} (${flaw}).`;
+  });
+  return [...warnings, "Start each stopped server that has an intact database file."];
 }
 
 function rejoinSteps(site: Site, { database, quorum }: DatabaseVerdict, leader: MemberView, view: MemberView): string {
