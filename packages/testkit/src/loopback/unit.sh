@@ -7,9 +7,9 @@ home=$2
 file=$home/state/ovn$3_db.db
 run=$home/run/ovn$3_db
 log=$home/log/ovsdb-server-$3.log
-# Sets name, schema, listen, address and first, and with TLS the options in tls.
+# Sets name, schema, listen, address and first, and with TLS the options in tls. It may set programs, the PATH of another release.
 . "$home/$3.conf"
-PATH=$(cat "$home/../path")
+PATH=${programs:+$programs:}$(cat "$home/../path")
 
 runs() {
   { read -r pid <"$run.pid"; } 2>/dev/null && grep -qsF "$run.ctl" "/proc/$pid/cmdline"

@@ -1,5 +1,7 @@
 /** The faults that are combined. Each is one entry. */
 import { appendFileSync, rmSync, writeFileSync } from "node:fs";
+import type { ManualTask } from "../../advice/driver.ts";
+import { ASKS_TO } from "../../advice/requests.ts";
 import { ELECTION_TIMER_MS } from "../content.ts";
 import { freeze } from "../damage.ts";
 import type { Host } from "../host.ts";
@@ -16,7 +18,7 @@ export type Scene = {
   readonly oldFileOf: (server: Server) => Buffer;
   /** The Raft addresses of servers whose hosts have disappeared. */
   readonly ghosts: string[];
-  readonly repairs: (() => unknown)[];
+  readonly repairs: ManualTask[];
 };
 
 export type Fault = {
@@ -40,7 +42,11 @@ function cut(...directions: readonly ("dport" | "sport")[]): Fault["make"] {
   return async ({ repairs }, host, keys) => {
     const ports = keys.map((key) => DATABASES[key].raftPort);
     await host.filter(directions.map((direction) => `tcp ${direction} { ${ports} } drop`).join("\n"));
-    repairs.push(() => host.clearFilters());
+    repairs.push({
+      name: `repair the network of ${host.name}`,
+      askedBy: ASKS_TO.repairNetwork,
+      perform: () => host.clearFilters(),
+    });
   };
 }
 
@@ -72,7 +78,11 @@ export const FAULTS = {
     async make({ lab, repairs }, host) {
       await host.fillDisk();
       await Promise.all(KEYS.map((key) => useLastBlock(lab, key)));
-      repairs.push(() => host.freeDisk());
+      repairs.push({
+        name: `free the disk of ${host.name}`,
+        askedBy: ASKS_TO.freeDisk,
+        perform: () => host.freeDisk(),
+      });
     },
   },
   "cut-one-way": {
@@ -108,7 +118,11 @@ export const FAULTS = {
     async make({ repairs }, host) {
       await host.unplug();
       await host.powerOff();
-      repairs.push(() => host.plug().then(() => host.boot()));
+      repairs.push({
+        name: `bring back ${host.name}`,
+        askedBy: ASKS_TO.bringHostBack,
+        perform: () => host.plug().then(() => host.boot()),
+      });
     },
   },
   "old-file": {
@@ -167,7 +181,11 @@ export const FAULTS = {
       const stranger = (await lab.otherSite()).find(({ address }) => !operator.siteText.includes(address));
       if (stranger === undefined) throw new Error("the site file names all members of the other site already");
       operator.replaceAddress(host.address, stranger.address);
-      repairs.push(() => operator.replaceAddress(stranger.address, host.address));
+      repairs.push({
+        name: `correct the address of ${host.name}`,
+        askedBy: ASKS_TO.correctSiteFile,
+        perform: () => operator.replaceAddress(stranger.address, host.address),
+      });
     },
   },
 } as const satisfies Readonly<Record<string, Fault>>;

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { appendFileSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { otherProgram } from "../../ovnha-program.ts";
 import { textOf } from "../../processes.ts";
 import type { CaseResult } from "./run-case.ts";
 
@@ -20,13 +21,15 @@ export function revision(): string {
   return `${git("rev-parse", "--short", "HEAD") || "unknown"}${git("status", "--porcelain", ...SOURCES) === "" ? "" : "+"}`;
 }
 
-/** Returns a hash of the sources of all packages. A commit that changes only tests or documents keeps it. */
+/** Returns a hash of the sources of all packages, and of any other build under test. A commit that changes only tests or documents keeps it. */
 export function sourcesHash(): string {
   const hash = createHash("sha256");
   for (const path of git("ls-files", "--cached", "--others", "--exclude-standard", ...SOURCES)
     .split("\n")
     .sort())
     hash.update(`${path}\n${textOf(join(TOP, path))}`);
+  const program = otherProgram();
+  if (program !== undefined) hash.update(textOf(program));
   return hash.digest("hex").slice(0, 12);
 }
 

@@ -26,15 +26,19 @@ const EXIT_CODES: readonly (number | undefined)[] = [0, 1, 3];
 /** The writer gets this long for one more write after a fault, which the member with the fault then misses. */
 const WRITE_MS = 4_000;
 
-/** The lab must have `one.members` members. */
-export async function runCase(lab: Lab, one: Case): Promise<CaseResult> {
+/** The lab must have `one.members` members. `act` replaces the runs of `ovnha recover`. */
+export async function runCase(lab: Lab, one: Case, act = recover): Promise<CaseResult> {
   lab.note(JSON.stringify(one));
   using oracle = await startOracle(lab);
   const scene = await makeFaults(lab, one);
   await oracle.before();
-  const { reached, ms, worse, short } = await recover(scene, one, oracle);
+  return resultOf(one.name, await act(scene, oracle, one));
+}
+
+/** What a recovery has reached counts only if there is no complaint. */
+export function resultOf(name: string, { reached, ms, worse, short }: Recovery): CaseResult {
   return {
-    name: one.name,
+    name,
     outcome: worse.length > 0 ? "WORSE" : short.length > 0 ? "FAILED" : reached,
     ms,
     worse,
@@ -42,9 +46,9 @@ export async function runCase(lab: Lab, one: Case): Promise<CaseResult> {
   };
 }
 
-type Recovery = Verdict & Pick<CaseResult, "ms"> & { readonly reached: CaseResult["outcome"] };
+export type Recovery = Verdict & Pick<CaseResult, "ms"> & { readonly reached: CaseResult["outcome"] };
 
-async function recover({ lab, repairs, ghosts }: Scene, one: Case, oracle: Oracle): Promise<Recovery> {
+async function recover({ lab, repairs, ghosts }: Scene, oracle: Oracle, one: Case): Promise<Recovery> {
   const toHealth = async (action: Promise<unknown>): Promise<Recovery> => {
     const startMs = performance.now();
     const wrong = await complaintsOf(action);
@@ -62,7 +66,7 @@ async function recover({ lab, repairs, ghosts }: Scene, one: Case, oracle: Oracl
   const first = await oracle.judge(code === 0 ? "healthy" : demandOf(one), { isQuick: true });
   const works = oracle.state?.databases.every(({ serving }) => serving.length > 0);
   lab.note("a person repairs hosts, links, disks and the site file");
-  for (const repair of repairs) await repair();
+  for (const repair of repairs) await repair.perform();
   const second = await toHealth(lab.operator.must(...RECOVER, ...ghosts.flatMap((address) => ["--stopped", address])));
   const later = (texts: readonly string[]): string[] => texts.map((text) => `second run, ${text}`);
   return {
