@@ -1,0 +1,134 @@
+/** A broken Northbound on simulated servers, on which the advice driver runs the plans of `planRecovery`. */
+import { drawsOf } from "@ovnha/simulator/core";
+import type { ManualTask, Situation } from "@ovnha/testkit/advice/driver";
+import type { Reply } from "@ovnha/testkit/advice/reply";
+import { ASKS_TO } from "@ovnha/testkit/advice/requests";
+import type { MemberObservation, Site } from "@ovnha/cluster/core";
+import { PATIENCE_MS, type Step } from "../../src/plan/step.ts";
+import { planRecovery, type RecoveryPlan } from "../../src/planners/recover/plan.ts";
+import { Checker } from "../../src/rehearse/checks.ts";
+import { standingOf } from "../../src/rehearse/harm.ts";
+import { Stage } from "../../src/rehearse/stage.ts";
+import { rehearseInSurvey } from "../../src/site.ts";
+import { CLUSTER, hostsOf, idOf, NB, observed, siteOf, type State } from "../rehearse/states.ts";
+
+const SETTLE_MS = 20_000;
+const ELECTION_ROUNDS = 8;
+/** No client has written to a second bootstrap. */
+const ROWS = { nb: Object.fromEntries([201, 202, 203].map((n) => [idOf(n), 0])) };
+
+export class SimulatedSite implements Situation {
+  readonly tasks: readonly ManualTask[];
+  /** The problems, actions and questions of each plan, to explain a failure. */
+  readonly transcript: string[] = [];
+  readonly #site: Site;
+  readonly #stage: Stage;
+  readonly #checker: Checker;
+  /** The acknowledged writes that the faults have left. */
+  readonly #owed: readonly number[];
+  readonly #unreachable = new Set<string>();
+
+  constructor(state: State, seed: number) {
+    const { members } = state;
+    const seen = observed(state).databases[0]!;
+    this.#site = { ...siteOf(members.length), expected: { clusterIds: { [NB]: CLUSTER } } };
+    this.#stage = new Stage({ seen, members, clusterId: CLUSTER, accept: [], givesUp: [] }, drawsOf(seed));
+    this.#checker = new Checker(this.#site, [this.#stage], [NB]);
+    this.tasks = members.flatMap((member) => this.#tasksFor(member));
+    for (const { name, process, isUnreachable } of members) {
+      if (isUnreachable) this.#unreachable.add(name);
+      // A file that was deleted under a server is gone once that server has stopped.
+      if (process === "stopped") this.#stage.machine(name)?.stop("kill");
+    }
+    this.#checker.pass(SETTLE_MS);
+    const { stored, acknowledged } = standingOf(this.#stage, 0);
+    this.#owed = (acknowledged.get(CLUSTER) ?? []).filter((entry) => stored.has(entry));
+  }
+
+  /** "doctor" only plans. Any other command also runs the plan, unless it is refused. */
+  async run([command]: readonly string[]): Promise<Reply> {
+    const { isDone, blockers, questions, steps, problems, actions } = await this.#plan();
+    const text = [...new Set([...blockers, ...questions])].map((one) => `${one.text}\n${one.remedy}`).join("\n");
+    this.transcript.push(`${command}: ${[...problems, ...actions].join("; ")}\n${text}`);
+    if (isDone || blockers.length > 0) return { isSuccess: isDone, hasActed: false, text };
+    if (command === "doctor") return { isSuccess: false, hasActed: false, text: "", command: ["recover"] };
+    const stoppedAt = steps.find((step) => !this.#perform(step));
+    if (stoppedAt !== undefined) this.transcript.push(`stopped at ${stoppedAt.id}`);
+    return { isSuccess: stoppedAt === undefined && text === "", hasActed: stoppedAt !== steps[0], text };
+  }
+
+  /** One cluster commits writes, consists of exactly the members, and has lost nothing. */
+  async becomesHealthy(): Promise<boolean> {
+    this.#checker.pass(SETTLE_MS);
+    const { machines } = this.#stage.world;
+    const [leader] = standingOf(this.#stage, ELECTION_ROUNDS).working.values();
+    const ids = Object.keys(leader?.servers ?? {});
+    const serving = machines.filter(({ active }) => active?.connectedSeen && ids.includes(active.node.sid));
+    const isComplete = machines.every((machine) =>
+      this.#owed.every((entry) => machine.file()?.entries.includes(entry)),
+    );
+    return isComplete && ids.length === machines.length && serving.length === machines.length;
+  }
+
+  #plan(): Promise<RecoveryPlan> {
+    const { known, world } = this.#stage;
+    const members = this.#stage
+      .observe()
+      .members.map((seen, index) =>
+        this.#unreachable.has(seen.member) ? known.seen.members[index]! : this.#withRemotes(seen),
+      );
+    const observation = { startedMs: world.nowMs, endedMs: world.nowMs, databases: [{ database: NB, members }] };
+    const survey = { observation, hosts: hostsOf(this.#site, observation), rows: ROWS };
+    const limits = { budgetMs: Infinity, variationsMax: 2 };
+    return rehearseInSurvey(planRecovery(this.#site, survey), this.#site, survey, limits);
+  }
+
+  /** Unlike a real server, a simulated one does not report the addresses through which it is joining. */
+  #withRemotes(seen: MemberObservation): MemberObservation {
+    const { member, status: answer } = seen;
+    const remotesForJoining = this.#stage.machine(member)?.host.disk.header?.remote_addresses;
+    if (remotesForJoining === undefined || answer?.ok !== true || answer.value.type !== "status") return seen;
+    const status = { ...answer.value.status, remotesForJoining };
+    return { ...seen, status: { ...answer, value: { ...answer.value, status } } };
+  }
+
+  #perform({
+    before,
+    after,
+    effects = [],
+    ifDone,
+    patienceMs = PATIENCE_MS,
+    waitMs,
+    repeatMs = waitMs,
+  }: Step): boolean {
+    const checker = this.#checker;
+    if (ifDone === "skip" && after.length > 0 && checker.wait(after, 0)) return true;
+    if (!checker.wait(before, patienceMs)) return false;
+    for (let waitedMs = repeatMs; ; waitedMs += repeatMs) {
+      for (const effect of checker.wait(before, 0) ? effects : []) {
+        this.#stage.apply(effect);
+        if (effect.type === "restart") this.#stage.machine(effect.member)?.start();
+      }
+      checker.pass(50);
+      if (checker.wait(after, repeatMs)) return true;
+      if (waitedMs >= waitMs) return false;
+    }
+  }
+
+  #tasksFor({ name, isUnreachable, isDiskFull, cutFrom }: State["members"][number]): ManualTask[] {
+    const { host } = this.#stage.machine(name)!;
+    const bringBack = (): boolean => this.#unreachable.delete(name);
+    const free = (): void => {
+      host.disk.isFull = false;
+      host.server?.stepWith({ type: "disk", writable: true });
+    };
+    const reconnect = (): void => {
+      for (const { active } of this.#stage.world.machines) active?.world.net.healAll();
+    };
+    return [
+      ...(isUnreachable ? [{ name: `bring back ${name}`, askedBy: ASKS_TO.bringHostBack, perform: bringBack }] : []),
+      ...(isDiskFull ? [{ name: `free the disk of ${name}`, askedBy: ASKS_TO.freeDisk, perform: free }] : []),
+      ...(cutFrom ? [{ name: `reconnect ${name}`, askedBy: ASKS_TO.repairNetwork, perform: reconnect }] : []),
+    ];
+  }
+}
