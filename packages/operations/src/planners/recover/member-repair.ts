@@ -1,6 +1,7 @@
 /** What each member needs. `decide.ts` decides what the cluster can afford. */
 import { arrivalsOf, type Finding, folderOf, majorityOf } from "@ovnha/cluster/core";
 import { findContradiction } from "./contradictions.ts";
+import { joinProtocolRemedy } from "./join-protocol.ts";
 import { repairOfOutsider } from "./other-clusters.ts";
 import { isDeclaredStopped } from "../../survey/stopped.ts";
 import { ask, type MemberRepair } from "./repair.ts";
@@ -150,7 +151,9 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
       server,
       "cannot join the cluster",
       "CUT_OFF",
-      connectionRemedy(situation, [server]) ?? "check the network and certificates between this member and the others",
+      joinProtocolRemedy(server, members) ??
+        connectionRemedy(situation, [server]) ??
+        "check the network and certificates between this member and the others",
     );
   return { server, kind: "wait", problem: "joining" };
 }

@@ -17,7 +17,10 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const isStandalone = clusterId.startsWith(STANDALONE);
   const what = isStandalone ? "a standalone database" : `cluster ${clusterId}`;
   if (kind === "foreign") {
-    const remedy = "remove this member from the site file, or correct its entry";
+    const ifNeverJoined =
+      ". If it should have joined this site, and no client needs its data, " +
+      `stop its server and move ${server.member.databases[key].file} out of the data directory`;
+    const remedy = `remove this member from the site file, or correct its entry${server.listed.length === 1 ? ifNeverJoined : ""}`;
     return ask(
       server,
       "in an unrelated cluster",
