@@ -26,6 +26,8 @@ export type Mistake = {
 /** Nothing listens on this port, or on this host of the lab's own network. */
 const wrongPort = (address: string): string => address.replace(/:\d{4}\b/, ":7699");
 const wrongHost = (address: string): string => address.replace(/(127\.\d+\.\d+)\.(\d)/, "$1.10$2");
+/** No host has this address, which is reserved for documentation. */
+const UNASSIGNED = "tcp:192.0.2.9:7643";
 
 function lacksNewerRelease(): string | undefined {
   return newerFolder() === undefined ? "a second release in OVNHA_LAB_UPGRADE" : undefined;
@@ -88,6 +90,15 @@ async function joinWith(scene: Scene, local: string, remote: string): Promise<vo
   await m3.service("start");
 }
 
+/** These servers were told to use TLS, so only an operator can decide that they join without it. */
+function permitUnencryptedJoin({ tasks }: Scene, servers: readonly LoopbackServer[]): void {
+  tasks.push({
+    name: "permit an unencrypted join",
+    askedBy: /stop the joining server/,
+    perform: () => Promise.all(servers.map((server) => server.service("stop"))),
+  });
+}
+
 export const MISTAKES: Readonly<Record<string, Mistake>> = {
   "site-file-wrong-port": { make: (scene) => misdescribe(scene, scene.m2.remote, wrongPort(scene.m2.remote)) },
   "site-file-raft-port": { make: (scene) => misdescribe(scene, scene.m2.remote, scene.m2.address) },
@@ -105,7 +116,7 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
   "first-unassigned-address": {
     lacks: lacksIsolation,
     async make(scene) {
-      await bootstrapAt(scene, "tcp:192.0.2.9:7643");
+      await bootstrapAt(scene, UNASSIGNED);
       // m1 serves clients, so the decision to interrupt them is left to an operator.
       scene.tasks.push({
         name: "stop m1",
@@ -116,18 +127,32 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
   },
   "first-wrong-protocol": {
     hasTls: true,
-    make: (scene) => bootstrapAt(scene, scene.m1.address.replace("ssl:", "tcp:")),
+    async make(scene) {
+      await bootstrapAt(scene, scene.m1.address.replace("ssl:", "tcp:"));
+      permitUnencryptedJoin(scene, [scene.m2, scene.m3]);
+    },
   },
   "join-to-client-port": { make: (scene) => joinWith(scene, scene.m3.address, scene.m1.remote) },
   "join-wrong-protocol": {
-    make: (scene) => joinWith(scene, scene.m3.address, scene.m1.address.replace("tcp:", "ssl:")),
+    async make(scene) {
+      await joinWith(scene, scene.m3.address, scene.m1.address.replace("tcp:", "ssl:"));
+      permitUnencryptedJoin(scene, [scene.m3]);
+    },
   },
-  "join-from-wrong-address": { make: (scene) => joinWith(scene, wrongHost(scene.m3.address), scene.m1.address) },
+  "join-unassigned-address": { lacks: lacksIsolation, make: (scene) => joinWith(scene, UNASSIGNED, scene.m1.address) },
   "never-started": { make: (scene) => bootstrap(scene) },
   "each-bootstraps": {
     async make(scene) {
       await bootstrap(scene);
-      for (const member of ["m2", "m3"]) await fault(scene.lab, "second-bootstrap", member);
+      for (const member of ["m2", "m3"]) {
+        await fault(scene.lab, "second-bootstrap", member);
+        // Only an operator knows that this host does not belong to another site.
+        scene.tasks.push({
+          name: `give up the cluster of ${member}`,
+          askedBy: new RegExp(`stop its server and move \\S+/${member}/`),
+          perform: () => fault(scene.lab, "wiped", member),
+        });
+      }
     },
   },
   "older-never-joined": {
