@@ -25,13 +25,13 @@ export class ClientWatch implements Disposable {
 
   /** Starts to try the addresses. Nothing waits for the answers, so an address that is down does not delay a repair. */
   constructor(
-    { site, runners, observe, signal }: ExecuteOptions,
+    { site, runners, observe, checksClients = true, signal }: ExecuteOptions,
     direction: Direction,
     events: readonly JournalEvent[],
   ) {
     this.#places = placesOf(site, runners, AbortSignal.any([this.#end.signal, ...(signal ? [signal] : [])]));
     const recorded = events.flatMap((event) => (event.type === "begun" ? (event.clientAddresses ?? []) : []));
-    const all = observe === undefined ? clientAddressesOf(site) : [];
+    const all = checksClients && observe === undefined ? clientAddressesOf(site) : [];
     // An undo may close an address that only the operation itself has opened.
     const original = events.find((event) => event.type === "begun")?.clientAddresses ?? [];
     this.#clients = direction === "undo" ? all.filter(({ address }) => original.includes(address)) : all;

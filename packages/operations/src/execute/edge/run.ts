@@ -48,6 +48,8 @@ export interface ExecuteOptions {
   readonly undo?: boolean | "lose writes" | undefined;
   /** Undoes the plan at once if it fails right after the pause of ovn-northd, or after the stop and before a file is moved. */
   readonly takesBack?: boolean | undefined;
+  /** Whether success requires that the client addresses which worked before still work. Default: true. */
+  readonly checksClients?: boolean | undefined;
   /** For the journal, so that a later process can resume or undo the plan. Default: that of the plan, if it has one. */
   readonly workFolder?: string | undefined;
   readonly freshBackup?: FreshBackup | undefined;

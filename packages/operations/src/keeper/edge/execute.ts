@@ -65,7 +65,8 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
     isRecorded = true;
     return true;
   };
-  const options = { site, history, signal, onProgress, confirm, takesBack: replacesCluster };
+  // The next round reports a closed client address. Waiting for a member that has just failed would delay its repair.
+  const options = { site, history, signal, onProgress, confirm, takesBack: replacesCluster, checksClients: false };
   const result = await execute(plan, options).catch((error: unknown) => {
     if (isRecorded || signal?.aborted === true) throw error;
     return { outcome: "not begun", reason: (error as Error).message } as const;
