@@ -69,6 +69,7 @@ export type Verdict = {
 
 const HEALTHS: readonly Health[] = ["not-applicable", "ok", "warning", "unknown", "critical"];
 
+/** Returns the worst of these health values, or `not-applicable` if there are none. */
 export function worstHealth(healths: readonly Health[]): Health {
   return healths.reduce<Health>(
     (worst, health) => (HEALTHS.indexOf(health) > HEALTHS.indexOf(worst) ? health : worst),
