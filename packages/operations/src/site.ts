@@ -12,7 +12,7 @@ export {
   isSiteCluster,
   parseHistory,
   examine,
-  advise,
+  adviseNextStep,
   readSourceAt,
   planUndelete,
   undelete,

@@ -1,7 +1,7 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
 import type { Site } from "@ovnha/cluster/core";
 import { outlineRecovery } from "@ovnha/operations/core";
-import { type AdvisedExamination, advise, type Examination } from "@ovnha/operations/site";
+import { type AdvisedExamination, adviseNextStep, type Examination } from "@ovnha/operations/site";
 import { checkProtection } from "@ovnha/operations/watch";
 import type { Command } from "commander";
 import { printQuestions } from "../change/recover-text.ts";
@@ -119,7 +119,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
 function adviseShown(site: Site, examination: Examination, terminal: Terminal): Promise<AdvisedExamination> {
   const { environment: env, variationsMax, signal, progress } = terminal;
   const options = { stateFolder: memoryOf(site, terminal).folder, env, variationsMax, signal };
-  return advise(site, examination, { ...options, onProgress: progress.show }).finally(progress.clear);
+  return adviseNextStep(site, examination, { ...options, onProgress: progress.show }).finally(progress.clear);
 }
 
 function probeText(probe: Examination["probes"][number]): string {

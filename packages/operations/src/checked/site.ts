@@ -2,7 +2,7 @@
 import { checked } from "../arguments.ts";
 import { convertSchemas as uncheckedConvertSchemas } from "../convert/edge/convert.ts";
 import { planConversion as uncheckedPlanConversion } from "../convert/edge/plan.ts";
-import { advise as uncheckedAdvise } from "../examine/edge/advise.ts";
+import { adviseNextStep as uncheckedAdviseNextStep } from "../examine/edge/advise.ts";
 import { examine as uncheckedExamine } from "../examine/edge/examine.ts";
 import { prepareRecovery as uncheckedPrepareRecovery } from "../examine/edge/prepare-recovery.ts";
 import { rehearseInSurvey as uncheckedRehearseInSurvey } from "../execute/edge/rehearse-survey.ts";
@@ -21,7 +21,10 @@ import { surveySite as uncheckedSurveySite } from "../survey/edge/survey-site.ts
 import { planUndelete as uncheckedPlanUndelete, undelete as uncheckedUndelete } from "../undelete/edge/undelete.ts";
 import * as signatures from "../signatures.ts";
 
-export const advise: typeof uncheckedAdvise = /* @__PURE__ */ checked(uncheckedAdvise, signatures.advise);
+export const adviseNextStep: typeof uncheckedAdviseNextStep = /* @__PURE__ */ checked(
+  uncheckedAdviseNextStep,
+  signatures.adviseNextStep,
+);
 export const convertSchemas: typeof uncheckedConvertSchemas = /* @__PURE__ */ checked(
   uncheckedConvertSchemas,
   signatures.convertSchemas,

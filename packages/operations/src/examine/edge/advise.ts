@@ -25,7 +25,7 @@ export interface AdvisedExamination extends Examination {
  * Returns the examination with the next step, and without the commands that would be refused. If a problem calls for a recovery,
  * it plans and simulates one, which may download backups. It changes nothing on the site, and starts no pod.
  */
-export async function advise(
+export async function adviseNextStep(
   site: Site,
   examination: Examination,
   options: AdviseOptions = {},
