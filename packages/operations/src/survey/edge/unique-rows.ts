@@ -23,12 +23,12 @@ export async function readUniqueRows(
   signal: AbortSignal | undefined,
 ): Promise<UniqueRows | undefined> {
   const north = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
-  const [present = [], ...rivals] = clustersOf(north?.servers ?? []).values();
+  const [present = [], ...otherClusters] = clustersOf(north?.servers ?? []).values();
   const [server] = present.filter(({ flaw }) => flaw === undefined).sort(newestFirst);
   const backup = survey.backups?.find(
     ({ database, cid, problems }) => database === "nb" && cid === north?.clusterId && problems.length === 0,
   );
-  if (server?.file === undefined || backup === undefined || backup.cid === server.clusterId || rivals.length > 0)
+  if (server?.file === undefined || backup === undefined || backup.cid === server.clusterId || otherClusters.length > 0)
     return undefined;
   const { path, sizeBytes = 0 } = server.file;
   const host = placesOf(site, undefined, signal).host(server.name);
