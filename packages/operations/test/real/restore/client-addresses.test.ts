@@ -3,10 +3,10 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
 import type { DatabaseKey, Site } from "@ovnha/cluster/core";
-import { createFirstFile, freePort, runCommand, SCHEMAS } from "@ovnha/testkit";
+import { createFirstFile, freePort, realOvs, runCommand, SCHEMAS } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
 import { SERVICE, type ServiceCluster, siteOf, startServiceCluster } from "@ovnha/testkit/service-cluster";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import {
   execute,
   planRecovery,
@@ -62,83 +62,94 @@ async function plan(lab: Lab, site: Site, ...backups: string[]): Promise<Restore
 
 const keptBy = ({ warnings }: Pick<RestorePlan, "warnings">) => warnings.filter(({ code }) => code === "SETTINGS_KEPT");
 
-test("a restore keeps the working listeners, and ovn-northd reconnects over TCP", LIMIT, async () => {
-  await using nb = await startLab("nb");
-  await using sb = await startLab("sb");
-  const other = `ptcp:${await freePort()}:127.0.0.1`;
-  await nb.ctl("set-connection", `ptcp:${nb.port}:127.0.0.9`, other);
-  const backups = [await nb.backUp(), await sb.backUp()];
-  for (const lab of [nb, sb]) await lab.ctl("--inactivity-probe=60000", "set-connection", lab.listener);
-  // The lab ends every process that runs in its directory.
-  const start = 'cd "$0" && OVN_RUNDIR=$0 ovn-northd --detach --no-chdir --pidfile "$@" >/dev/null 2>&1';
-  await runCommand("sh", ["-c", start, nb.folders.join(), `--ovnnb-db=${nb.remote}`, `--ovnsb-db=${sb.remote}`]);
-  await nb.ctl("--wait=sb", "sync");
+describe.skipIf(realOvs() === "skip")("with listeners from the database", () => {
+  test("a restore keeps the working listeners, and ovn-northd reconnects over TCP", LIMIT, async () => {
+    await using nb = await startLab("nb");
+    await using sb = await startLab("sb");
+    const other = `ptcp:${await freePort()}:127.0.0.1`;
+    await nb.ctl("set-connection", `ptcp:${nb.port}:127.0.0.9`, other);
+    const backups = [await nb.backUp(), await sb.backUp()];
+    for (const lab of [nb, sb]) await lab.ctl("--inactivity-probe=60000", "set-connection", lab.listener);
+    // The lab ends every process that runs in its directory.
+    const start = 'cd "$0" && OVN_RUNDIR=$0 ovn-northd --detach --no-chdir --pidfile "$@" >/dev/null 2>&1';
+    await runCommand("sh", ["-c", start, nb.folders.join(), `--ovnnb-db=${nb.remote}`, `--ovnsb-db=${sb.remote}`]);
+    await nb.ctl("--wait=sb", "sync");
 
-  const site = siteOf({ nb, sb });
-  const planned = await plan(nb, site, ...backups);
-  expect(keptBy(planned)).toHaveLength(2);
-  expect(await execute(planned, { site })).toMatchObject({ outcome: "done" });
-  expect((await nb.ctl("get-connection")).trim().split("\n").sort()).toEqual([nb.listener, other].sort());
-  expect(await sb.ctl("get", "Connection", ".", "inactivity_probe")).toContain("60000");
-  await nb.ctl("--wait=sb", "sync");
-});
+    const site = siteOf({ nb, sb });
+    const planned = await plan(nb, site, ...backups);
+    expect(keptBy(planned)).toHaveLength(2);
+    expect(await execute(planned, { site })).toMatchObject({ outcome: "done" });
+    expect((await nb.ctl("get-connection")).trim().split("\n").sort()).toEqual([nb.listener, other].sort());
+    expect(await sb.ctl("get", "Connection", ".", "inactivity_probe")).toContain("60000");
+    await nb.ctl("--wait=sb", "sync");
+  });
 
-test("a restore keeps the working SSL row", LIMIT, async () => {
-  await using nb = await startLab("nb", "ssl");
-  const { server, client } = await makePki(join(nb.folder, "pki"));
-  await nb.ctl("set-ssl", ...["key", "cert", "ca"].map((name) => join(nb.folder, `missing-${name}.pem`)));
-  await nb.ctl("set-connection", nb.listener);
-  const backup = await nb.backUp();
-  await nb.ctl("set-ssl", server.key, server.cert, server.ca);
+  test("a restore keeps the working SSL row", LIMIT, async () => {
+    await using nb = await startLab("nb", "ssl");
+    const { server, client } = await makePki(join(nb.folder, "pki"));
+    await nb.ctl("set-ssl", ...["key", "cert", "ca"].map((name) => join(nb.folder, `missing-${name}.pem`)));
+    await nb.ctl("set-connection", nb.listener);
+    const backup = await nb.backUp();
+    await nb.ctl("set-ssl", server.key, server.cert, server.ca);
 
-  const site = siteOf({ nb }, { tls: { ca: client.ca, certificate: client.cert, key: client.key } });
-  expect(await execute(await plan(nb, site, backup), { site })).toMatchObject({ outcome: "done" });
-  const keys = ["-p", client.key, "-c", client.cert, "-C", client.ca];
-  expect(await runCommand("ovn-nbctl", [...keys, `--db=${nb.remote}`, "ls-list"])).toContain("restored");
-});
+    const site = siteOf({ nb }, { tls: { ca: client.ca, certificate: client.cert, key: client.key } });
+    expect(await execute(await plan(nb, site, backup), { site })).toMatchObject({ outcome: "done" });
+    const keys = ["-p", client.key, "-c", client.cert, "-C", client.ca];
+    expect(await runCommand("ovn-nbctl", [...keys, `--db=${nb.remote}`, "ls-list"])).toContain("restored");
+  });
 
-test("a restore does not keep a wrong listener or an SSL row with missing files", LIMIT, async () => {
-  await using nb = await startLab("nb");
-  await nb.ctl("set-connection", nb.listener);
-  const backup = await nb.backUp();
-  await nb.ctl("set-connection", `ptcp:${nb.port}:127.0.0.9`);
-  await nb.ctl("set-ssl", ...["key", "cert", "ca"].map((name) => join(nb.folder, `missing-${name}.pem`)));
-  expect(keptBy(await plan(nb, nb.site, backup))).toEqual([]);
-});
+  test("a restore does not keep a wrong listener or an SSL row with missing files", LIMIT, async () => {
+    await using nb = await startLab("nb");
+    await nb.ctl("set-connection", nb.listener);
+    const backup = await nb.backUp();
+    await nb.ctl("set-connection", `ptcp:${nb.port}:127.0.0.9`);
+    await nb.ctl("set-ssl", ...["key", "cert", "ca"].map((name) => join(nb.folder, `missing-${name}.pem`)));
+    expect(keptBy(await plan(nb, nb.site, backup))).toEqual([]);
+  });
 
-test.for(["backup", "new cluster"])("a recovery after a wipe uses the listener of the %s", LIMIT, async (owner) => {
-  await using nb = await startLab("nb");
-  if (owner === "backup") await nb.ctl("set-connection", nb.listener);
-  await nb.backUp();
-  const [clusterId] = await nb.cids();
-  await nb.service("stop", 0);
-  for (const { file, address, start } of Object.values(nb.servers)) {
-    rmSync(file);
-    await createFirstFile(file, SCHEMAS.northbound, address);
-    await runCommand("sh", start.flat().slice(1));
-  }
-  await nb.connected();
-  if (owner !== "backup") await nb.ctl("set-connection", nb.listener);
+  test.for(["backup", "new cluster"])("a recovery after a wipe uses the listener of the %s", LIMIT, async (owner) => {
+    await using nb = await startLab("nb");
+    if (owner === "backup") await nb.ctl("set-connection", nb.listener);
+    await nb.backUp();
+    const [clusterId] = await nb.cids();
+    await nb.service("stop", 0);
+    for (const { file, address, start } of Object.values(nb.servers)) {
+      rmSync(file);
+      await createFirstFile(file, SCHEMAS.northbound, address);
+      await runCommand("sh", start.flat().slice(1));
+    }
+    await nb.connected();
+    if (owner !== "backup") await nb.ctl("set-connection", nb.listener);
 
-  const expected = { members: 1, clusterIds: { [NAMES.nb]: clusterId } };
-  const site = siteOf({ nb }, { backups: join(nb.folder, "backups"), expected });
-  const planned = planRecovery(site, await surveyRecovery(site, { workFolder: join(nb.folder, "work") }));
-  expect(keptBy(planned)).toHaveLength(owner === "backup" ? 0 : 1);
-  expect(await execute(planned, { site })).toMatchObject({ outcome: "done" });
-  expect(await runCommand("ovn-nbctl", [`--db=${nb.remote}`, "ls-list"])).toContain("restored");
-});
+    const expected = { members: 1, clusterIds: { [NAMES.nb]: clusterId } };
+    const site = siteOf({ nb }, { backups: join(nb.folder, "backups"), expected });
+    const planned = planRecovery(site, await surveyRecovery(site, { workFolder: join(nb.folder, "work") }));
+    expect(keptBy(planned)).toHaveLength(owner === "backup" ? 0 : 1);
+    expect(await execute(planned, { site })).toMatchObject({ outcome: "done" });
+    expect(await runCommand("ovn-nbctl", [`--db=${nb.remote}`, "ls-list"])).toContain("restored");
+  });
 
-test("an operation that closes a client address fails, also when resumed, until its remedy is run", LIMIT, async () => {
-  await using nb = await startLab("nb");
-  const planned = await plan(nb, nb.site, await nb.backUp());
-  await nb.ctl("set-connection", nb.listener);
+  test(
+    "an operation that closes a client address fails, also when resumed, until its remedy is run",
+    LIMIT,
+    async () => {
+      await using nb = await startLab("nb");
+      const planned = await plan(nb, nb.site, await nb.backUp());
+      await nb.ctl("set-connection", nb.listener);
 
-  const options = { site: nb.site, takesBack: true, pollMs: 5 };
-  const stopped = { outcome: "stopped", reason: expect.stringContaining(nb.remote), canUndo: false, canResume: true };
-  expect(await execute(planned, options)).toMatchObject(stopped);
-  const resumed = await execute(planned, options);
-  expect(resumed).toMatchObject(stopped);
-  const command = resumed.outcome === "stopped" ? resumed.repair?.split("\n").at(-1) : undefined;
-  await runCommand("sh", ["-c", command ?? "false"]);
-  expect(await execute(planned, options)).toMatchObject({ outcome: "done" });
+      const options = { site: nb.site, takesBack: true, pollMs: 5 };
+      const stopped = {
+        outcome: "stopped",
+        reason: expect.stringContaining(nb.remote),
+        canUndo: false,
+        canResume: true,
+      };
+      expect(await execute(planned, options)).toMatchObject(stopped);
+      const resumed = await execute(planned, options);
+      expect(resumed).toMatchObject(stopped);
+      const command = resumed.outcome === "stopped" ? resumed.repair?.split("\n").at(-1) : undefined;
+      await runCommand("sh", ["-c", command ?? "false"]);
+      expect(await execute(planned, options)).toMatchObject({ outcome: "done" });
+    },
+  );
 });
