@@ -15,10 +15,7 @@ const CASES = PAIRS.map((pair, seed) => {
   return { ...pair, seed, version: draw(2) === 0 ? "3.1.0" : "3.7.1", member: 1 + draw(3) };
 });
 
-/** A joining server that reaches a follower, but not the leader, is still waited for without end. */
-const SOLVED = CASES.filter(({ first, second }) => first !== "cut" || second !== "bootstrap");
-
-it.each(SOLVED)("repairs $first on member $member and $second on the next, with $version", async (one) => {
+it.each(CASES)("repairs $first on member $member and $second on the next, with $version", async (one) => {
   const { first, second, seed, version, member } = one;
   const site = new SimulatedSite(new State(3, NB, version).with(first, member).with(second, (member % 3) + 1), seed);
   expect(failureLines(await followAdvice(site)), site.transcript.join("\n")).toEqual([]);

@@ -146,7 +146,8 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   const isMisled = !isAdded && (!asksMember || (server.clusterId ?? clusterId) !== clusterId);
   if (isMisled || (has("catchup-stuck") && !has("slow-disk")))
     return renewWithoutData(situation, server, "cannot join the cluster");
-  if (situation.leader !== undefined && has("remotes-unreachable") && !asksReturning(situation, server))
+  const isCutOff = has("remotes-unreachable") || (!isAdded && missesLeader(situation, server));
+  if (situation.leader !== undefined && isCutOff && !asksReturning(situation, server))
     return ask(
       server,
       "cannot join the cluster",
@@ -156,6 +157,14 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
         "check the network and certificates between this member and the others",
     );
   return { server, kind: "wait", problem: "joining" };
+}
+
+/** Whether a joining server reaches another member, but not the leader, which alone can add it. */
+function missesLeader({ leader }: Situation, { view }: Server): boolean {
+  const links = view.status?.connections ?? [];
+  const working = links.filter(({ isConnected }) => isConnected);
+  const reachesLeader = working.some(({ nickname }) => leader?.id?.startsWith(nickname));
+  return working.length > 0 && working.length < links.length && !reachesLeader;
 }
 
 /** Whether a joining server asks a member that is down, and that this recovery brings back. */
