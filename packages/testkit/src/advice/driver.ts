@@ -93,6 +93,7 @@ class Driver {
     } else {
       this.#tried.add(line);
       if (mustAct) this.#fail(reply.isSuccess ? "did nothing" : "refused", line);
+      else if (reply.isSuccess && (await this.#situation.becomesHealthy(this.#remaining))) return undefined;
     }
     if (reply.isSuccess) return { args: DOCTOR };
     return this.#follow(reply, reply.hasActed || reply.text.includes("ovnha doctor"));
@@ -104,7 +105,9 @@ class Driver {
       for (const task of asked) await task.perform();
       this.course.stops.push(...asked.map(({ name }) => name));
       this.#remaining = this.#remaining.filter((task) => !asked.includes(task));
-      return (await this.#isHealthyAfterChange()) ? undefined : { args: afterwards ?? DOCTOR };
+      this.#tried.clear();
+      if (afterwards !== undefined) return { args: afterwards };
+      return (await this.#isHealthyAfterChange()) ? undefined : { args: DOCTOR };
     }
     const args = [command, conditional].find((each) => each !== undefined && this.#canConfirm(each));
     if (args === undefined) return mayDiagnose ? { args: DOCTOR } : this.#fail("dead end", text);
