@@ -3,13 +3,13 @@ import { withRemedy } from "@ovnha/ovsdb/internal";
 
 /** Codes of {@link BackupError}; stable. */
 export type BackupErrorCode =
-  /** An argument is invalid: an unknown database, a negative count, an empty path. */
+  /** An argument is invalid: an unknown database, a negative count, an empty path, a bucket address or an `AWS_*` variable. */
   | "ARGUMENT"
   /** A file exists that must not be overwritten. */
   | "EXISTS"
-  /** A file, folder or database does not exist. */
+  /** A file, directory, database or bucket does not exist. */
   | "NOT_FOUND"
-  /** The file system reported an error: no space, no permission, a failing disk. `cause` has the system's code. */
+  /** The file system reported an error, whose code is in `cause`. Or an S3 endpoint is unreachable, untrusted or not an S3 server. */
   | "IO"
   /** No member and no file can be read: unreachable, disconnected, behind the others, or of another cluster. */
   | "NO_SOURCE"
@@ -27,15 +27,15 @@ export type BackupErrorCode =
   | "TOOL_FAILED"
   /** The installed program is too old for this, the native engine cannot do it, or a file must be unpacked by hand. */
   | "UNSUPPORTED"
-  /** A limit of size, time or count was reached. */
+  /** A limit of size, time or count was reached, a bucket is full, or its server is throttling requests. */
   | "LIMIT"
   /** The remembered identity of a member cannot be read. */
   | "IDENTITY"
   /** The journal of a restore is damaged, or belongs to another plan. */
   | "JOURNAL"
-  /** Another process works on the same restore. */
+  /** Another process works on the same restore or continuous backup. */
   | "BUSY"
-  /** A plan must not be carried out, or can no longer be undone. The message has every reason. */
+  /** A plan or restore test is unsafe, a plan can no longer be undone, or a bucket has refused a request. The message has every reason. */
   | "REFUSED"
   /** The caller's signal was aborted. */
   | "ABORTED";

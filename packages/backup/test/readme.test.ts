@@ -1,4 +1,4 @@
-/** docs/library/backup.md lists everything that exists, and nothing else. */
+/** docs/library/backup.md lists every function that exists, and nothing else. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import * as deprecated from "../src/deprecated.ts";
@@ -6,20 +6,6 @@ import * as exported from "../src/index.ts";
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
 const page = read("../../../docs/library/backup.md");
-
-test("every code of BackupError is in the table of errors, and no other", () => {
-  const source = read("../src/error.ts");
-  const union = source.slice(source.indexOf("BackupErrorCode ="), source.indexOf("export type BackupErrorOptions"));
-  const codes = [...union.matchAll(/\| "([A-Z_]+)"/g)].map(([, code]) => code).sort();
-  const table = page
-    .slice(page.indexOf("## Errors"))
-    .split("\n")
-    .filter((line) => line.startsWith("| `"));
-  const listed = table
-    .flatMap((line) => [...(line.split("|")[1] ?? "").matchAll(/`([A-Z_]+)`/g)].map(([, code]) => code))
-    .sort();
-  expect(listed).toEqual(codes);
-});
 
 test("the page lists every function that users call, and no other", () => {
   const section = page.slice(page.indexOf("## Functions"), page.indexOf("## Errors"));

@@ -39,20 +39,39 @@ file is read again.
 | \`doneBytes\`, \`totalBytes\` | The current position and the file size |
 `;
 
+/** An option that has the same description in this many commands is described only once. */
+const COMMON_USES_MIN = 6;
+
+type Option = CommandNode["options"][number];
+
 export function referencePage(tree: CommandNode): string {
-  return `${HEAD}${leavesOf(tree).map(section).join("")}`;
+  const commands = leavesOf(tree);
+  const rows = commands.flatMap(({ options }) => options.map(optionRow));
+  const common = new Set(rows.filter((one) => rows.filter((other) => other === one).length >= COMMON_USES_MIN));
+  const sections = commands.map((command) => section(command, common));
+  return `${HEAD}\n## Common options\n\nEach command below lists the ones that it takes.\n${table([...common])}${sections.join("")}`;
 }
 
-function section({ path, summary, usage, arguments: given, options }: CommandNode): string {
-  const rows = [
-    ...given.map(({ name, about }) => [name, about] as const),
-    ...options.map(({ flags, about, usually }) => {
-      const end = usually === undefined ? "" : `. Default: ${usually}`;
-      return [flags, `${about}${end}`] as const;
-    }),
-  ];
-  const table = rows.map(([name, about]) => `| \`${name}\` | ${about.replaceAll("|", "\\|")} |\n`).join("");
-  return `\n## ovnha ${path.join(" ")}\n\n${sentence(summary)}\n\n    ${usage}\n${table === "" ? "" : `\n| | |\n|---|---|\n${table}`}`;
+function section(command: CommandNode, commonRows: ReadonlySet<string>): string {
+  const { path, summary, usage, arguments: given, options } = command;
+  const common = options.filter((option) => commonRows.has(optionRow(option)));
+  const own = options.filter((option) => !common.includes(option));
+  const rows = [...given.map(({ name, about }) => row(name, about)), ...own.map(optionRow)];
+  const names = common.map(({ flags }) => `\`${flags.split(" ")[0]}\``).join(", ");
+  const footer = names === "" ? "" : `\n[Common options](#common-options): ${names}.\n`;
+  return `\n## ovnha ${path.join(" ")}\n\n${sentence(summary)}\n\n    ${usage}\n${table(rows)}${footer}`;
+}
+
+function optionRow({ flags, about, usually }: Option): string {
+  return row(flags, usually === undefined ? about : `${about}. Default: ${usually}`);
+}
+
+function row(name: string, about: string): string {
+  return `| \`${name}\` | ${about.replaceAll("|", "\\|")} |\n`;
+}
+
+function table(rows: readonly string[]): string {
+  return rows.length === 0 ? "" : `\n| | |\n|---|---|\n${rows.join("")}`;
 }
 
 function sentence(text: string): string {

@@ -1,7 +1,7 @@
 /** The reference pages are made from the definitions. `OVNHA_UPDATE=1` writes them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { AREAS, type EvidenceSource, FINDINGS } from "../src/core.ts";
+import { AREAS, FINDINGS } from "../src/core.ts";
 import type { FindingDefinition } from "../src/findings/definition.ts";
 import { METRICS } from "../src/metrics.ts";
 import { NOTICES } from "../src/notices/notices.ts";
@@ -18,20 +18,8 @@ const HEADINGS: Readonly<Record<(typeof AREAS)[number], string>> = {
   clients: "Clients and connectivity",
 };
 
-const SOURCES: Readonly<Record<EvidenceSource, string>> = {
-  status: "server status output",
-  server: "database queries",
-  storage: "the server's storage status",
-  memory: "`memory/show` output",
-  log: "log messages",
-  file: "files on the member's host",
-  observer: "ovnha's own connections to the members",
-  expected: "the site file",
-  history: "earlier checks",
-};
-
 const LOG_ONLY =
-  "[Clients or port scans](../operate/restarts.md#errors-caused-by-port-scans) can cause the same log messages, so the severity is info unless another check confirms a problem.";
+  "[Clients or port scans](../operate/restarts.md#errors-caused-by-port-scans) can cause the same log messages.";
 
 type Summary = Pick<FindingDefinition, "code" | "severity" | "title" | "explanation">;
 
@@ -42,29 +30,21 @@ function entry({ code, severity, title, explanation }: Summary, items: readonly 
 }
 
 function findingEntry(finding: FindingDefinition): string {
-  const { remedy, sources, sightings, log } = finding;
-  const detection = [
-    `${sources.map((source) => SOURCES[source]).join(", ")}.`,
-    ...(sightings === 1 ? [] : [`The problem must appear in ${sightings} consecutive checks.`]),
-    ...(log?.causedBy === "anyone" ? [LOG_ONLY] : []),
-  ];
-  // The cautious advice comes first, because a reader of this page does not know whether ovnha has verified the problem.
+  const { remedy, log } = finding;
+  // The page gives the cautious advice, because its reader does not know whether ovnha has verified the problem.
   return entry(finding, [
     `**What to do**: ${remedy.untilConfirmed ?? remedy.text}`,
-    ...(remedy.untilConfirmed === undefined
-      ? []
-      : [`**Once \`ovnha doctor\` has verified the diagnosis, it advises**: ${remedy.text}`]),
-    `**Detected from**: ${detection.join(" ")}`,
+    ...(log?.causedBy === "anyone" ? [LOG_ONLY] : []),
   ]);
 }
 
 function noticeEntry(notice: NoticeDefinition): string {
-  const { remedy, command, alerts = { OvnNotice: [] } } = notice;
+  const { remedy, command, alerts } = notice;
   const line = command.join(" ");
   return entry(notice, [
     `**What to do**: ${remedy}`,
-    ...(remedy.includes(line) ? [] : [`**Related command**: \`${line}\``]),
-    `**Prometheus alert**: ${Object.keys(alerts).join(", ")}`,
+    ...(remedy.includes(line) || line === "ovnha doctor" ? [] : [`**Related command**: \`${line}\``]),
+    ...(alerts === undefined ? [] : [`**Prometheus alert**: ${Object.keys(alerts).join(", ")}`]),
   ]);
 }
 
@@ -74,7 +54,7 @@ function findingsPage(): string {
     return `## ${HEADINGS[area]}\n\n${own.map(findingEntry).join("\n")}`;
   });
   const about =
-    "Problems outside Raft are called notices. They appear under `notices` in JSON output, and in the `ovn_notice` metric.";
+    "Problems outside Raft are called notices. They appear under `notices` in JSON output, and in the `ovn_notice` metric. Their Prometheus alert is `OvnNotice`, unless an entry names another.";
   sections.push(`## ovn-northd, chassis and upkeep\n\n${about}\n\n${NOTICES.map(noticeEntry).join("\n")}`);
   return `# Findings
 
@@ -82,6 +62,8 @@ A finding is a problem that ovnha has detected. This page explains what each fin
 Look it up by its code, which is stable and appears in command output, in the \`ovn_cluster_finding\` metric and in \`Finding.code\`.
 
 Run \`ovnha doctor\` for advice that fits your cluster's current state. It names the affected members and prints the next command to run.
+A problem that may be transient counts as confirmed only after two or three consecutive checks. Where clients or port scans
+can cause the same log messages, the severity is info unless another check confirms a problem.
 
 This page is generated from \`packages/cluster/src/findings/\` and \`packages/cluster/src/notices/\`.
 

@@ -110,7 +110,7 @@ describe("the one-page runbook", () => {
     const lines = commands("debian").filter((text) => text.startsWith("ovnha "));
     expect(lines.length).toBeGreaterThan(4);
     for (const [, name, ...words] of lines.map((text) => text.split(" "))) {
-      const known = sections.find((text) => text.startsWith(`${name}\n`))?.match(/(?<=^\| `)--[\w-]+/gm);
+      const known = sections.find((text) => text.startsWith(`${name}\n`))?.match(/(?<=`)--[\w-]+/g);
       expect(known).toEqual(expect.arrayContaining(["--site", ...words.filter((word) => word.startsWith("--"))]));
     }
   });

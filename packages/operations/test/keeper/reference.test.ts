@@ -21,23 +21,24 @@ function startOf(secondsMax: number): string {
 
 function page(): string {
   const purposes = actions.map(([name, rule]) => [code(name), rule.description, rule.allowedBy.map(code).join(" or ")]);
-  const limits = actions.map(([name, { evidenceSecondsMax, dailyLimit, retry }]) => [
-    code(name),
-    startOf(evidenceSecondsMax),
-    retry.rule,
-    { limited: "yes", counted: "no, but each success counts", exempt: "no" }[dailyLimit],
-  ]);
+  const namesByTiming = new Map<string, string[]>();
+  for (const [name, { evidenceSecondsMax, dailyLimit, retry }] of actions) {
+    const limited = { limited: "yes", counted: "no, but each success counts", exempt: "no" }[dailyLimit];
+    const timing = [startOf(evidenceSecondsMax), retry.rule, limited].join(" | ");
+    namesByTiming.set(timing, [...(namesByTiming.get(timing) ?? []), code(name)]);
+  }
+  const limits = [...namesByTiming].map(([timing, names]) => [names.join(", "), timing]);
   const rules = preconditions.map((one) => {
     const names = actions.filter(([, rule]) => rule.preconditions.includes(one)).map(([name]) => code(name));
     return [code(one.code), one.rule, names.length === actions.length ? "all" : names.join(", ")];
   });
   return `# The keeper's rules
 
-This page lists every repair that [the keeper](../operate/keeper.md) can make, and the preconditions for each. When the keeper
+This page lists every repair that [the keeper](../operate/keeper.md) can make, the preconditions for each, and the keeper's events. When the keeper
 refuses a repair, its log line includes a code in parentheses. Look up that code here. If it is not listed, it is a critical
 [finding](findings.md) that the keeper cannot repair.
 
-The page is generated from \`packages/operations/src/keeper/actions.ts\`.
+The rules are generated from \`packages/operations/src/keeper/actions.ts\`.
 
 ## Actions
 
@@ -80,6 +81,38 @@ change a server or a file. The keeper finishes an interrupted action even after 
 | \`keeps-failing\` | The last ${BACKOFF.alertAfter} or more attempts were unsuccessful. The keeper alerts and keeps trying. |
 | \`no-action\` | A database has a fault that the keeper cannot repair. |
 | \`overdue\` | The keeper is still waiting ${OVERDUE_MS / 60_000} minutes after \`evidenceSeconds\` has elapsed, for example because the fault keeps changing. |
+
+## Events and alerts
+
+The keeper logs each state and reason once per outage. It also logs these events:
+
+| event | meaning |
+|---|---|
+| \`no-quorum\`, \`quorum\` | A database has lost or regained its quorum. This is reported immediately. |
+| \`rescued\` | An emergency backup was saved and verified. |
+| \`step\` | A repair step begins. This event is not sent to the webhook. |
+| \`done\` | An action succeeded. The text says what was lost. |
+| \`refused\` | An action stopped before it changed a server or a file, or was undone. It will be retried. |
+| \`failed\` | An action stopped after a change. A server may be left stopped. |
+| \`protection-lost\`, \`protection-restored\` | A [service that protects the site](../operate/monitoring.md#check-the-protection) has stopped working, or works again. |
+| \`warning\` | The backup directory or the keeper's state directory is in RAM, so a reboot erases it. |
+| \`error\` | The keeper itself has a problem, such as an unwritable directory, or an emergency backup that failed verification. |
+
+\`keeper.webhook\` receives the keeper's events and every [state](../operate/keeper.md#states) except \`waiting\`. Retries of an action do not
+send them again. The endpoint must accept any JSON object, because the keeper drops an event that is rejected as malformed.
+
+An idle keeper checks the protection every 10 minutes, and as soon as it notices a late backup or upload. It reports a loss once, after
+confirming it 30 seconds later. It does not scrape the exporter, and cannot report its own absence.
+
+In a pod, the keeper also publishes the webhook's events as Kubernetes Events of the Deployment \`ovnha\`, with reasons such as \`NeedsPerson\`
+and \`ProtectionLost\`. If its chart is too old to grant the permission, it logs a \`warning\` and carries on.
+
+\`\`\`sh
+kubectl get events --namespace kube-system --field-selector source=ovnha-keeper
+\`\`\`
+
+Alertmanager receives \`OvnClusterNoQuorum\`, \`OvnBackupLagging\`, \`OvnOffsiteBackupLagging\`, \`OvnKeeperNeedsPerson\` and \`OvnKeeperWritesSetAside\` directly, without
+Prometheus. The label \`site\` has the members' names. If the keeper exits, its alerts expire after 15 minutes.
 `;
 }
 
