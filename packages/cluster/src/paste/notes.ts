@@ -22,7 +22,7 @@ const MEANINGS: readonly Meaning[] = [
       "The client needs the leader but reached a follower, so it tries its next address. This is normal at startup and after a leader change. If the client never connects, add the leader's address to its configuration. If this message comes in frequent bursts, check the server logs to see why the leader keeps changing.",
   },
   {
-    pattern: /unable to connect to any endpoints.{0,2000}is not leader/,
+    pattern: /unable to connect to any endpoints.{0,2000}is not leader|: endpoint is not leader/,
     meaning:
       "None of the servers that the client reached is the leader. This is normal for a few seconds during an election. If it persists, check that the cluster has a quorum and that the client has the leader's address.",
   },

@@ -8,8 +8,9 @@ import { adviceIn } from "./samples.ts";
 
 const logOf = (...texts: string[]): string =>
   texts.map((text, at) => `2026-03-02T11:00:1${at}.000Z|0001${at}|${text}\n`).join("");
+/** The wording is that of libovsdb's client/client.go, around the errors of Go's net and crypto/tls packages. */
 const go = (error: string): string =>
-  `E0302 11:00:10.000100 9 client.go:9] unable to connect to any endpoints: failed to connect to ssl:db1:6641: ${error}`;
+  `E0302 11:00:10.000100 9 client.go:9] failed to connect to ssl:db1:6641: ${error}`;
 const python = (text: string): string =>
   `2026-03-02 11:00:10.123 77 ERROR ovsdbapp.backend.ovs_idl.idlutils [-] ${text}`;
 
@@ -20,7 +21,11 @@ const daemons = (line: string): Evidence => ({
   "ovn-controller": logOf("main|INFO|OVS IDL reconnected, force recompute.", line),
 });
 
-function socketError(error: string, inGo = error.toLowerCase(), inPython = error): Evidence {
+function socketError(
+  error: string,
+  inGo = `dial tcp 192.0.2.1:6641: connect: ${error.toLowerCase()}`,
+  inPython = error,
+): Evidence {
   const attempt = `reconnect|INFO|tcp:db1:6641: connection attempt failed (${error})`;
   return {
     ...daemons(attempt),
@@ -28,7 +33,7 @@ function socketError(error: string, inGo = error.toLowerCase(), inPython = error
     "ovn-nbctl": `ovn-nbctl: tcp:db1:6641: database connection failed (${error})`,
     "ovsdb-client": `ovsdb-client: failed to connect to "tcp:db1:6641" (${error})`,
     Python: python(`Unable to open stream to tcp:db1:6641 to retrieve schema: ${inPython}`),
-    Go: go(`failed to open connection: dial tcp: ${inGo}`),
+    Go: go(`failed to open connection: ${inGo}`),
   };
 }
 
@@ -37,7 +42,7 @@ function certificateError(alert: string, inGo: string, inPython: string): Eviden
     ...daemons(`stream_ssl|WARN|SSL_read: error:0A000415:SSL routines::${alert}`),
     server: logOf(`stream_ssl|WARN|SSL_accept: error:0A000415:SSL routines::${alert}`),
     Python: `ssl.SSLCertVerificationError: [SSL: CERTIFICATE_VERIFY_FAILED] certificate verify failed: ${inPython} (_ssl.c:992)`,
-    Go: go(`failed to open connection: x509: ${inGo}`),
+    Go: go(`failed to open connection: tls: failed to verify certificate: x509: ${inGo}`),
   };
 }
 
@@ -50,10 +55,20 @@ const schemaError = (details: string): string =>
 const CAUSES: readonly (readonly [RegExp, Evidence])[] = [
   [/connection is refused/, socketError("Connection refused")],
   [/no route/, socketError("Network is unreachable")],
-  [/times out/, socketError("Connection timed out", "i/o timeout")],
+  [/times out/, socketError("Connection timed out", "dial tcp 192.0.2.1:6641: i/o timeout")],
   [/denies/, socketError("Permission denied")],
-  [/socket does not exist/, socketError("No such file or directory")],
-  [/does not resolve/, socketError("Address family not supported by protocol", "no such host", "Unknown error -3")],
+  [
+    /socket does not exist/,
+    socketError("No such file or directory", "dial unix /run/ovn/ovnnb_db.sock: connect: no such file or directory"),
+  ],
+  [
+    /does not resolve/,
+    socketError(
+      "Address family not supported by protocol",
+      "dial tcp: lookup db1 on 192.0.2.53:53: no such host",
+      "Unknown error -3",
+    ),
+  ],
   [
     /A certificate has expired/,
     certificateError(
