@@ -38,7 +38,7 @@ test("the scheduled job backs up and rotates Northbound, and reports the interco
   expect(await ovnha(scheduled)).toMatchObject({ code: 3 });
 }, 60_000);
 
-test("the age of an interconnection database's backup is monitored once it has one", async () => {
+test("the age of an interconnection database's backup is monitored, even before the first one", async () => {
   const [folder, backups] = [temporaryFolder(), temporaryFolder()];
   const [schema, site] = [join(folder, "ic.ovsschema"), join(folder, "site.json")];
   const tables = { Transit_Switch: { columns: { name: { type: "string" } } } };
@@ -48,9 +48,9 @@ test("the age of an interconnection database's backup is monitored once it has o
   const databases = { [IC]: { remote: interconnection.remote } };
   const members = [{ name: "m1", nb: { remote: north.remote }, sb: false, databases }];
   writeFileSync(site, JSON.stringify({ backups, members }), { mode: 0o600 });
-  const ageLimit = /^ovn_backup_age_limit_seconds\{.*(OVN_IC_Northbound|ic-nb)/m;
+  const never = /^ovn_backup_timestamp_seconds\{.*(OVN_IC_Northbound|ic-nb).* 0$/m;
 
-  expect((await run("metrics", "--site", site)).out).not.toMatch(ageLimit);
+  expect((await run("metrics", "--site", site)).out).toMatch(never);
   await run("backup", "take", "--site", site);
-  expect((await run("metrics", "--site", site)).out).toMatch(ageLimit);
+  expect((await run("metrics", "--site", site)).out).not.toMatch(never);
 }, 60_000);

@@ -11,7 +11,7 @@ import { readStreamLags } from "./stream-lag.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** Returns one sample for Northbound, Southbound, and each other database with a backup. @throws if the folder cannot be read */
+/** Returns one sample for each observed database. @throws if the folder cannot be read */
 export async function readBackups(
   site: Site,
   { databases, endedMs }: Observation,
@@ -40,8 +40,7 @@ export async function readBackups(
         durableRows: totalRows({ ...manifest, rows: withoutLearnedTables(manifest.rows) }),
       }));
     // The scheduled job succeeds without an interconnection database, so only the age shows that its backups have stopped.
-    if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb)
-      return last === undefined ? [] : [{ database, ageMaxMs, last, earlier }];
+    if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [{ database, ageMaxMs, last, earlier }];
     const continuous = lagOf?.(database);
     // The files of a continuous backup that was turned off have no uploader any more.
     const offsite = uploads?.filter((one) => one.database === database && (one.kind === "periodic" || continuous));
