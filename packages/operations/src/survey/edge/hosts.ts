@@ -70,12 +70,15 @@ export async function surveyHosts(site: Site, options: SurveyOptions = {}): Prom
   const members = answers.map(({ facts }) => facts);
   const records = mergeRecords(answers.flatMap((answer) => answer.records));
   const reachable = members.filter((member) => member.reachable).map(({ name }) => name);
-  const connected = ({ database }: SourceFacts): SiteMember[] =>
-    site.members.filter(({ name }) => hostFacts({ members }, name, database)?.server?.connected === true);
+  const serversOf = ({ database }: SourceFacts) =>
+    site.members.map((member) => ({
+      member,
+      connected: hostFacts({ members }, member.name, database)?.server?.connected,
+    }));
   const [references, northd, compared] = await Promise.all([
     rowReferences(site, members, sources, hosts, signal),
     readNorthd(places, reachable).catch(() => ({})),
-    Promise.all(sources.map((source) => withKeptSettings(places, source, connected(source), signal))),
+    Promise.all(sources.map((source) => withKeptSettings(places, source, serversOf(source), signal))),
   ]);
   if (signal?.aborted === true)
     throw new PlanError("ABORTED", "interrupted while inspecting the hosts", { cause: signal.reason });

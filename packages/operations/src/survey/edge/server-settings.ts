@@ -1,8 +1,10 @@
 /** Compares the listeners and key files that the running servers read from their database with those in a backup. */
 import type { Host } from "@ovnha/backup";
-import { type DatabaseKey, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { dialerOf } from "@ovnha/cluster/kubernetes";
+import { clientRemote, DATABASE_NAMES, type DatabaseKey, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { mayAccept, networkEndpoint } from "@ovnha/cluster/internal";
 import { type DbFile, type ListedRow, listRows, openDbFile } from "@ovnha/dbfile";
+import { openSession } from "@ovnha/ovsdb";
 import type { JsonObject } from "@ovnha/ovsdb/core";
 import { z } from "zod";
 import { serverRef } from "../../plan/server.ts";
@@ -20,21 +22,31 @@ import type { Places } from "./places.ts";
 import { callServer } from "./servers.ts";
 
 const ROWS_MAX = 1_000;
-const selected = z.object({ rows: z.array(z.record(z.string(), z.json())).max(ROWS_MAX) });
-const settingsReply = z.tuple([selected, selected]);
+const MONITOR_MS = 5_000;
+const TABLES = ["Connection", "SSL"];
+const wireRow = z.record(z.string(), z.json());
+const selectReply = z.array(z.object({ rows: z.array(wireRow).max(ROWS_MAX) }));
+const monitorReply = z.record(z.string(), z.record(z.string(), z.object({ new: wireRow })));
+
+/** `connected` says whether the member's server has a leader, and is undefined if it does not answer. */
+type Candidate = { readonly member: SiteMember; readonly connected: boolean | undefined };
 
 /**
- * Adds `keptSettings` to a source. `connected` lists the members whose servers have a leader, because other servers may hold a
- * query back. Settings that cannot be read must not block a repair, and `execute` still reports a client address that closes.
+ * Adds `keptSettings` to a source. Servers with a leader are asked first, because the others may have outdated rows.
+ * Settings that cannot be read must not block a repair, and `execute` still reports a client address that closes.
  */
 export async function withKeptSettings(
   places: Places,
   source: SourceFacts,
-  connected: readonly SiteMember[],
+  servers: readonly Candidate[],
   signal: AbortSignal | undefined,
 ): Promise<SourceFacts> {
+  const askAny = (connected: boolean): Promise<ServerSettings> =>
+    Promise.any(
+      servers.filter((one) => one.connected === connected).map((one) => askSettings(places, one, source.database)),
+    );
   try {
-    const current = await Promise.any(connected.map((member) => askSettings(places, member, source.database)));
+    const current = await askAny(true).catch(() => askAny(false));
     // A file on another host is compared once the plan has fetched it.
     if (source.at !== HERE) return { ...source, keptSettings: current };
     using file = await openDbFile(source.path, { signal });
@@ -63,18 +75,44 @@ export async function readSettingsTable(
 }
 
 /** Rejects if the server uses no settings from its database, so that the answer of another member counts. */
-async function askSettings(places: Places, member: SiteMember, key: DatabaseKey): Promise<ServerSettings> {
+async function askSettings(
+  places: Places,
+  { member, connected }: Candidate,
+  key: DatabaseKey,
+): Promise<ServerSettings> {
   const server = serverRef(member, key);
   const tools = places.tools(member.name);
-  const selects = ["Connection", "SSL"].map((table) => ({ op: "select", table, where: [] }));
-  const reply = await callServer(tools, server, ["query", [server.databaseName, ...selects]], places.tls);
-  const [connections, sslTable] = settingsReply.parse(reply);
-  const found = connections.rows.flatMap((row) => listenerSetting(places.site, key, writableColumns(row)) ?? []);
+  const [connections = [], sslRows = []] = await (connected ? selectTables : monitorTables)(places, member, key);
+  const found = connections.flatMap((row) => listenerSetting(places.site, key, writableColumns(row)) ?? []);
   const listeners = found.length > 0 && (await usesConnectionTable(tools, server)) ? found : [];
-  const [ssl] = sslTable.rows.map(writableColumns);
+  const [ssl] = sslRows.map(writableColumns);
   if (ssl !== undefined && (await usesSslRow(tools, member, key, ssl))) return { listeners, ssl };
   if (listeners.length === 0) throw new Error(`${member.name} uses no settings from ${server.databaseName}`);
   return { listeners };
+}
+
+async function selectTables({ tools, tls }: Places, member: SiteMember, key: DatabaseKey): Promise<JsonObject[][]> {
+  const query = [DATABASE_NAMES[key], ...TABLES.map((table) => ({ op: "select", table, where: [] }))];
+  const reply = await callServer(tools(member.name), serverRef(member, key), ["query", query], tls);
+  return selectReply.parse(reply).map(({ rows }) => rows);
+}
+
+/** A server without a leader holds every query back while it has uncommitted log entries, but it still answers a monitor. */
+async function monitorTables(
+  { site, tools, tls }: Places,
+  member: SiteMember,
+  key: DatabaseKey,
+): Promise<JsonObject[][]> {
+  const signal = tools(member.name).callSignal();
+  const options = { transport: dialerOf(site), tls, signal, timeoutMs: MONITOR_MS, connectMs: MONITOR_MS };
+  await using session = openSession(clientRemote(member, key), options);
+  const requests = Object.fromEntries(TABLES.map((table) => [table, {}]));
+  const reply = monitorReply.parse(await session.call("monitor", [DATABASE_NAMES[key], null, requests], { signal }));
+  return TABLES.map((table) =>
+    Object.values(reply[table] ?? {})
+      .slice(0, ROWS_MAX)
+      .map((update) => update.new),
+  );
 }
 
 function writableColumns(row: JsonObject): JsonObject {

@@ -46,8 +46,8 @@ async function withCurrentSettings(site: Site, survey: Survey, signal: AbortSign
     const { servers = [], rebuild, questions = [] } = decisions.find(({ key }) => key === backup.database) ?? {};
     // The operator's answer to a question can still lead to any backup.
     const mayBeUsed = questions.length > 0 || asBackup(rebuild?.source)?.path === backup.path;
-    const connected = servers.filter(({ view }) => view.row?.connected === true).map(({ member }) => member);
-    return mayBeUsed ? withKeptSettings(places, backup, connected, signal) : backup;
+    const candidates = servers.map(({ member, view }) => ({ member, connected: view.row?.connected }));
+    return mayBeUsed ? withKeptSettings(places, backup, candidates, signal) : backup;
   });
   return { ...survey, backups: await Promise.all(backups) };
 }
