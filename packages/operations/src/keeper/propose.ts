@@ -1,6 +1,6 @@
 /** The second stage of a round: turns the recovery planner's decisions into candidate actions. */
 import { asBackup } from "../planners/recover/continuous.ts";
-import { planRecovery } from "../planners/recover/plan.ts";
+import { clientOutagesOf, planRecovery } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { ACTIONS } from "./actions.ts";
@@ -44,7 +44,10 @@ function proposeRebuild(context: KeeperContext, action: "rebuild" | "restore"): 
   const plan = planRecovery(site, survey, { unfinished: interruptedRebuilds, resetClients: true });
   // Evidence is collected per title, and this title is the same before and after a containment.
   const title = summarize(recovery).actions.join("; ") || `finish the interrupted ${action}`;
-  const blockers = [...plan.blockers, ...plan.questions];
+  // Closed client ports get their own alert, and must not keep an interrupted rebuild unfinished.
+  const outages = clientOutagesOf(recovery);
+  const questions = plan.questions.filter(({ text }) => !outages.some((outage) => outage.text === text));
+  const blockers = [...plan.blockers, ...questions];
   return {
     action,
     key: ACTIONS[action].ledgerKey,

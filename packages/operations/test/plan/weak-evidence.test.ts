@@ -5,6 +5,7 @@ import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gate } from "../../src/execute/gate/gate.ts";
+import { planRecovery } from "../../src/planners/recover/plan.ts";
 import { planRestart } from "../../src/planners/restart.ts";
 import { actsOf, askedBy, leaderless, recoveryOf, surveyed } from "../recovery/sample.ts";
 
@@ -211,7 +212,10 @@ describe("a warning that the operator accepts", () => {
     expect(assess(built.observation()).health).toBe("critical");
     expect([ask(built, 2).isOpen, ask(built, 2, "client-port-silent").isOpen]).toEqual([false, true]);
     expect(recoveryOf(built.observation()).questions).toMatchObject([{ code: "NOT_HEALTHY" }]);
-    const [site] = surveyed(built.observation());
+    const [site, facts] = surveyed(built.observation());
+    const members = site.members.map((member) => ({ ...member, serves: ["sb" as const] }));
+    const finishing = planRecovery({ ...site, members }, facts, { unfinished: ["0123abcd"] });
+    expect([finishing.blockers, askedBy(finishing)]).toEqual([[], ["NOT_HEALTHY"]]);
     const { blockers } = planRestart(site, built.observation());
     expect(blockers.flatMap(({ flags = [] }) => flags)).toEqual(["--accept", "client-port-silent"]);
   });

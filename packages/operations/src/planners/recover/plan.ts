@@ -79,17 +79,22 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const cases = CASES.filter((one) => one.applies(picture));
   const own = summarize(decisions);
   const isIdle = cases.length + own.actions.length === 0;
-  const outages = summarize(decisions.map((one) => ({ ...one, questions: one.clientOutages ?? [] }))).questions;
+  const outages = clientOutagesOf(decisions);
+  const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
+  // Only a step that starts a server can reopen the client ports.
+  const mayReopen = steps.some(({ effects = [] }) =>
+    effects.some(({ type }) => type === "start" || type === "restart"),
+  );
   // Starting the databases may start ovn-northd too. The proof at the end shows that.
   const open = [
     ...own.questions,
-    ...(isIdle ? [...outages, ...needs.questions] : []),
+    ...(mayReopen ? [] : outages),
+    ...(isIdle ? needs.questions : []),
     ...otherDatabaseQuestions(site, facts),
   ];
   // Without access to the hosts, the problems and questions only say what could not be seen.
   const lacksAccess = hasOnlyAddresses(site) && own.problems.length > 0;
   const questions = lacksAccess ? [NEEDS_HOST_ACCESS] : withSiteFileHints(site, open);
-  const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
   const refusals = [...missingCommands(site, decisions), ...startsBesideHold(site, steps), ...picture.shared.blockers];
   const restoresNorthbound = decisions.some((decision) => decision.key === "nb" && isFromBackup(decision));
   const unstaged = stageBlockers(site, hosts.records, options, { databases: only, restoresNorthbound });
@@ -125,7 +130,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     warnings: [
       ...(isIdle ? uncheckedLosses(facts) : []),
       ...own.warnings,
-      ...(isIdle ? [] : outages),
+      ...(mayReopen ? outages : []),
       ...keptSettingsWarnings(sources),
       ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),
       ...neutronWarnings(site, sources),
@@ -133,6 +138,11 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     workFolder: hosts.workFolder,
     rebuilt: decisions.filter(isRebuilt).map(({ database }) => database),
   };
+}
+
+/** Returns the findings about databases that work, but that no network client can reach. */
+export function clientOutagesOf(decisions: readonly Decision[]): RecoveryPlan["questions"] {
+  return summarize(decisions.map((one) => ({ ...one, questions: one.clientOutages ?? [] }))).questions;
 }
 
 function isFromBackup({ rebuild }: Decision): boolean {
