@@ -1,4 +1,5 @@
 /** The addresses under which this machine's clients know the servers of a site. */
+import { hostOf } from "../address.ts";
 import { remotesHere, type Target } from "./targets.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "./profile.ts";
 import type { Site, SiteMember } from "./site.ts";
@@ -30,4 +31,11 @@ export function portOf({ tls }: Site, { remotes, isPodOnly }: SiteMember, key: D
   if (remote === undefined || isPodOnly === true || remote.startsWith("unix:")) return undefined;
   // Without a certificate the handshake fails, and the server logs that as an error.
   return remote.startsWith("ssl:") && tls?.certificate === undefined ? undefined : remote;
+}
+
+/** Returns the client address of a server if `ovsdb-client` can try it on the member itself, where no firewall is in the way. */
+export function ownPortOf({ remotes, addresses }: SiteMember, key: DatabaseKey): string | undefined {
+  const [remote = "", address = ""] = [remotes[key], addresses[key]];
+  // Another host is a forwarded port or a service, and a port with TLS needs a certificate.
+  return /^tcp:[\d.:a-f[\]]+$/i.test(remote) && hostOf(remote) === hostOf(address) ? remote : undefined;
 }

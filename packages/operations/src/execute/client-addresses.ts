@@ -1,6 +1,6 @@
 /** Which client addresses must still work at the end of an operation, and how to reopen one that does not. */
 import type { DatabaseKey, Site } from "@ovnha/cluster/core";
-import { hostInAddress, networkEndpoint, portOf } from "@ovnha/cluster/internal";
+import { hostInAddress, networkEndpoint, ownPortOf, portOf } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";
 import { serverRef } from "../plan/server.ts";
@@ -11,17 +11,24 @@ export interface ClientAddress {
   readonly address: string;
   readonly key: DatabaseKey;
   readonly server: ServerRef;
+  /** Whether this machine may try the address. */
+  readonly fromHere: boolean;
+  /** Whether `ovsdb-client` may try it on the member, through ssh or in the pod. */
+  readonly fromMember: boolean;
 }
 
-/** Returns the network addresses of the members that this machine can try without a tunnel. */
+/** Returns the network addresses of the members that can be tried. */
 export function clientAddressesOf(site: Site): ClientAddress[] {
   return site.members.flatMap((member) =>
     member.serves.flatMap((key) => {
-      const address = portOf(site, member, key);
+      const address = member.remotes[key];
       if (address === undefined) return [];
       // A `kubectl port-forward` ends when its pod is replaced.
       const isLoopback = /^(127\.|::1$|localhost$)/.test(networkEndpoint(address)?.host ?? "");
-      return member.tools.kind === "pod" && isLoopback ? [] : [{ address, key, server: serverRef(member, key) }];
+      const { kind } = member.tools;
+      const fromHere = portOf(site, member, key) !== undefined && !(kind === "pod" && isLoopback);
+      const fromMember = (kind === "pod" || kind === "ssh") && ownPortOf(member, key) !== undefined;
+      return fromHere || fromMember ? [{ address, key, server: serverRef(member, key), fromHere, fromMember }] : [];
     }),
   );
 }

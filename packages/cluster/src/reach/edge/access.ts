@@ -1,8 +1,7 @@
 /** How the members of a site are observed. */
 import { filesTls, type TlsSource } from "@ovnha/ovsdb";
 import { type DatabaseAccess, type HostAccess, type MemberAccess, targetsOf } from "../../site/targets.ts";
-import { hostOf } from "../../address.ts";
-import { portOf, remotesForClients, socketOf } from "../../site/client-remote.ts";
+import { ownPortOf, portOf, remotesForClients, socketOf } from "../../site/client-remote.ts";
 import type { DatabaseKey, DatabaseLayout } from "../../site/profile.ts";
 import type { RunnerSpec, Site, SiteMember } from "../../site/site.ts";
 import { lastOutputOf } from "./pod-runner.ts";
@@ -97,10 +96,7 @@ function waysToHost(
 /** Many operators reach only the API server. The port is asked from its own pod, where no firewall is in the way. */
 function waysToPod(site: Site, member: SiteMember, key: DatabaseKey): Pick<DatabaseAccess, "remote" | "inside"> {
   const socket = `unix:${socketOf(member, key)}`;
-  const [remote = "", address = ""] = [member.remotes[key], member.addresses[key]];
-  // Another host is a forwarded port or a service, and a port with TLS needs a certificate.
-  const isOwnPort = /^tcp:[\d.:a-f[\]]+$/i.test(remote) && hostOf(remote) === hostOf(address);
-  return { remote: portOf(site, member, key) ?? socket, inside: isOwnPort ? remote : socket };
+  return { remote: portOf(site, member, key) ?? socket, inside: ownPortOf(member, key) ?? socket };
 }
 
 function prefixOf({ toolPrefix }: DatabaseLayout): Pick<DatabaseAccess, "toolPrefix"> {

@@ -3,9 +3,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { JournalEvent } from "../../plan/journal.ts";
 import type { Direction, Move } from "../../plan/progress.ts";
 import type { ServerFacts } from "../../plan/server.ts";
-import type { ServerRef } from "../../plan/step.ts";
 import { type Places, placesOf } from "../../survey/edge/places.ts";
-import { askServer } from "../../survey/edge/servers.ts";
+import { type AskedServer, askServer } from "../../survey/edge/servers.ts";
 import { type ClientAddress, clientAddressesOf, isTakenOut, reopenRemedy } from "../client-addresses.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
 
@@ -13,6 +12,8 @@ import type { ExecuteOptions, Run } from "./run.ts";
 const WAIT_MS = 60_000;
 /** An address is closed after this many failures in a row while its server works. Unlike a time, a count suits slow machines. */
 const FAILURES_MAX = 30;
+/** An address that has not answered this machine after this time, in ms, may be behind a firewall. */
+const FIREWALL_MS = 1_000;
 
 type Failure = { readonly client: ClientAddress; readonly isServing: boolean };
 
@@ -36,9 +37,9 @@ export class ClientWatch implements Disposable {
     const original = events.find((event) => event.type === "begun")?.clientAddresses ?? [];
     this.#clients = direction === "undo" ? all.filter(({ address }) => original.includes(address)) : all;
     if (direction === "forward") for (const address of recorded) this.#working.set(address, undefined);
-    for (const { address, server } of this.#clients)
-      void this.#ask({ ...server, remotes: [address] }).then((facts) => {
-        if (facts?.connected === true) this.#working.set(address, facts.sid);
+    for (const client of this.#clients)
+      void this.#connect(client).then((facts) => {
+        if (facts !== undefined) this.#working.set(client.address, facts.sid);
       });
   }
 
@@ -53,7 +54,10 @@ export class ClientWatch implements Disposable {
    * Returns undefined if all work, if the move needs no check, or if the operation was interrupted.
    */
   async findClosed(move: Move, run: Run): Promise<{ readonly reason: string; readonly repair: string } | undefined> {
-    const isDue = move.kind === "close" || (move.kind === "step" && move.step.id === "prove.northd");
+    // Stopping early must not skip a step that starts something, such as the standby instances of ovn-northd.
+    const onlyChecksRemain = run.plan.steps.every(({ id, acts }) => !acts || run.state().steps.get(id) === "done");
+    const isDue =
+      move.kind === "close" || (move.kind === "step" && move.step.id === "prove.northd" && onlyChecksRemain);
     // A plan that takes a recovery back returns to the earlier outage on purpose.
     const failures = isDue && run.plan.undoes === undefined ? await this.#waitForAll(run) : [];
     if (failures.length === 0) return undefined;
@@ -75,7 +79,7 @@ export class ClientWatch implements Disposable {
     const waitFor = async (client: ClientAddress): Promise<Failure[]> => {
       const { address, server } = client;
       for (let tries = 1, failuresInRow = 0; signal?.aborted !== true; tries++) {
-        if ((await this.#ask({ ...server, remotes: [address] })) !== undefined) break;
+        if ((await this.#connect(client)) !== undefined) break;
         const isServing = (await this.#ask(server))?.connected === true;
         failuresInRow = isServing ? failuresInRow + 1 : 0;
         if (failuresInRow >= FAILURES_MAX || performance.now() > endMs) return [{ client, isServing }];
@@ -91,7 +95,16 @@ export class ClientWatch implements Disposable {
     return (await Promise.all(expected.map(waitFor))).flat();
   }
 
-  async #ask(server: ServerRef): Promise<ServerFacts | undefined> {
+  /** Tries an address from this machine, and then on its member. A server without a leader answers too. */
+  async #connect({ address, server, fromHere, fromMember }: ClientAddress): Promise<ServerFacts | undefined> {
+    const atAddress = { ...server, remotes: [address] };
+    const direct = fromHere ? this.#ask(atAddress) : undefined;
+    if (!fromMember) return await direct;
+    const prompt = await Promise.race([direct, pause(FIREWALL_MS, undefined, { ref: false })]);
+    return prompt ?? (await this.#ask({ ...atAddress, onMember: true })) ?? (await direct);
+  }
+
+  async #ask(server: AskedServer): Promise<ServerFacts | undefined> {
     try {
       return await askServer(this.#places.tools(server.member), server, this.#places.tls);
     } catch {

@@ -16,10 +16,13 @@ const SECOND_MS = 3_000;
 /** A method of RFC 7047 §4.1 with its parameters. `query` is a transaction that only reads. */
 export type Request = readonly [method: "query" | "transact" | "get_schema", params: readonly Json[]];
 
+/** With `onMember`, `ovsdb-client` connects on the member, even to a network address. */
+export type AskedServer = ServerRef & { readonly onMember?: boolean };
+
 /** Returns the result as it is on the wire. A request that fails at one remote is sent again to the next one. */
 export async function callServer(
   tools: Host,
-  server: ServerRef,
+  server: AskedServer,
   request: Request,
   tls: TlsSource | undefined,
 ): Promise<Json> {
@@ -44,11 +47,11 @@ async function askAt(
   remote: string,
   limitMs: number,
   tools: Host,
-  server: ServerRef,
+  server: AskedServer,
   [method, params]: Request,
   tls: TlsSource | undefined,
 ): Promise<Json> {
-  if (isNear(remote, server, tools)) {
+  if (server.onMember !== true && isNear(remote, server, tools)) {
     // A call that is given up tells the server so; if only the session ended, it would wait for its limit.
     const signal = tools.callSignal();
     await using session = openSession(remote, { timeoutMs: limitMs, connectMs: limitMs, signal, tls, clock: ownClock });
@@ -73,7 +76,7 @@ async function askAt(
  * Returns what the server reports about itself. Undefined: it does not serve the database.
  * @throws PlanError, ClusterError, or the runner's error, if it does not answer.
  */
-export async function askServer(tools: Host, server: ServerRef, tls?: TlsSource): Promise<ServerFacts | undefined> {
+export async function askServer(tools: Host, server: AskedServer, tls?: TlsSource): Promise<ServerFacts | undefined> {
   const answer = await callServer(tools, server, ["query", serverQuestion(server.databaseName)], tls);
   const row = readServerAnswer(answer);
   if (row === undefined) return undefined;
