@@ -14,7 +14,6 @@ import { printJson } from "../terminal/json.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { printNeutronSync } from "./neutron.ts";
-import { printDeploymentWarning } from "./unfinished.ts";
 import { rehearsed } from "./rehearsed.ts";
 
 export type ChangeFlags = SiteFlags & ConfirmFlags & { readonly json?: boolean };
@@ -192,7 +191,6 @@ function printResult(
       if (result.isTakenBack === true)
         return say("The changes were undone, and the services that ovnha had stopped are running again.");
       if (workFolder === undefined) return;
-      if (isHalfDone(plan, result.state)) printDeploymentWarning(terminal, site);
       // The two are equal if the remedy does not advise resuming.
       const isResumeAdvised = result.remedy !== result.repair;
       if (result.canResume && isResumeAdvised && next === undefined)

@@ -16,7 +16,6 @@ import type { RecoveryFlags } from "./recover-facts.ts";
 import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
 import { printNeutronSync } from "./neutron.ts";
-import { printDeploymentWarning } from "./unfinished.ts";
 
 type Examined = Pick<Examination, "causes" | "notices">;
 
@@ -137,7 +136,7 @@ export function printEnd(
     say("Undone. Servers that the recovery started with their existing database files were left running.");
     return printStatusCommand(terminal, flags);
   }
-  if (result.outcome === "stopped") return printStopped(terminal, plan, site, result, flags, causes);
+  if (result.outcome === "stopped") return printStopped(terminal, plan, result, flags, causes);
   if (plan.steps.some(({ phase }) => phase === "move away"))
     say(`Old files are kept in ${asideName(site, plan.id)}/old in the database directory.`);
   if (plan.rebuilt.some((database) => site.expected?.clusterIds?.[database] !== undefined))
@@ -164,7 +163,6 @@ function intoOption({ backups }: Site): string {
 function printStopped(
   terminal: Terminal,
   plan: RecoveryPlan,
-  site: Site,
   result: Stopped,
   flags: Flags,
   causes: readonly Notice[],
@@ -174,12 +172,12 @@ function printStopped(
   say(`Stopped${step === undefined ? "" : ` at "${step.title}"`}: ${result.detail ?? result.reason}`);
   if (result.isTakenBack === true)
     say("The changes were undone, and the services that ovnha had stopped are running again.");
-  if (isHalfDone(plan, result.state)) {
+  if (isHalfDone(plan, result.state))
     say(
       "The rebuild is unfinished, but no files were lost. Running the recovery again, from any machine, will finish it.",
     );
-    printDeploymentWarning(terminal, site);
-  }
+  // The data is already restored, so the next recovery will not mention Neutron.
+  if (step?.phase === "prove" || result.step === "prove.clients") printNeutronSync(terminal, plan.warnings);
   printNotices(terminal, causes);
   if (plan.questions.length === 0 && result.isOutdated === true) {
     print(

@@ -2,13 +2,11 @@
 import type { Site } from "@ovnha/cluster/core";
 import type { Plan } from "./plan.ts";
 import { hasBegun, type PlanState } from "./progress.ts";
+import { isHalfDone } from "./unfinished.ts";
 
 /** Returns a sentence for each such thing, and then one that says how to release them. Empty if there is none. */
-export function leftBehind(
-  { steps, databases }: Plan,
-  { platform, profile, members }: Site,
-  state: PlanState,
-): string[] {
+export function leftBehind(plan: Plan, { platform, profile, members }: Site, state: PlanState): string[] {
+  const { steps, databases } = plan;
   const stopped = new Map<string, string>();
   const paused = new Set<string>();
   let isFrozen = false;
@@ -41,6 +39,9 @@ export function leftBehind(
         ? "The ovnha-freeze pods are keeping the controllers Pending, so new pods get no network."
         : `The ${profile.name} controllers are stopped.`),
     paused.size > 0 && `ovn-northd on ${list(paused)} is paused or stopped, so network changes do not take effect.`,
+    profile.pods === undefined &&
+      isHalfDone(plan, state) &&
+      "Until the cluster is back, do not run a deployment tool such as OpenStack-Ansible. It can delete the old database files and bootstrap an empty cluster.",
   ].filter((text) => text !== false);
   if (found.length === 0) return [];
   const byHand = hasPods ? "Do not delete these pods" : "Do not start anything manually";

@@ -9,23 +9,27 @@ const SYNC_OPTIONS =
 
 /** `CleanNoParentKeyAcls` does this in v1.12.35, v1.13.15 and v1.14.0 to v1.14.41. */
 const KUBE_OVN_DELETES_ACLS =
-  "Before Kube-OVN 1.15, kube-ovn-controller can delete Neutron's ACLs whenever it starts, as it does after a restore. " +
-  "With those versions, repeat the repair after each start";
+  "Before Kube-OVN 1.15, kube-ovn-controller can delete Neutron's ACLs whenever it starts, as it does after a rebuild or restore. " +
+  "With those versions, run Neutron's repair after each start";
 
 function syncSteps(program: string): string {
   return `list the differences with \`${program} ${SYNC_OPTIONS}\`, then run that command again with \`repair\` in place of \`log\``;
 }
 
 /** Returns how to synchronize. The remedy contains its own warning, because the keeper reports nothing else. */
-function syncRemedy(foreignRows: SourceFacts["foreignRows"] = {}): string {
-  const counts = Object.entries(foreignRows).map(([table, count]) => `${table}: ${count}`);
-  if (counts.length === 0) return `on a Neutron server, ${syncSteps("neutron-ovn-db-sync-util")}`;
+function syncRemedy(foreignRows: SourceFacts["foreignRows"]): string {
+  const counts = foreignRows && Object.entries(foreignRows).map(([table, count]) => `${table}: ${count}`);
+  if (counts?.length === 0) return `on a Neutron server, ${syncSteps("neutron-ovn-db-sync-util")}`;
+  const detail = counts === undefined ? "" : ` (${counts.sort().join(", ")})`;
   return (
-    `do not run Neutron's repair directly, because it can delete the rows of other clients (${counts.sort().join(", ")}). ` +
+    `do not run Neutron's repair directly, because it can delete the rows of other clients${detail}. ` +
     'Take a backup, and copy the script from "A Northbound that Neutron shares" in docs/operate/undelete.md to a Neutron server. ' +
     `There, ${syncSteps("python3 sync-shared.py")}`
   );
 }
+
+/** For a Kube-OVN database that Neutron shares, if no Northbound backup was restored. */
+export const KUBE_OVN_NOTE: string = `${KUBE_OVN_DELETES_ACLS}. Use the script from "A Northbound that Neutron shares" in docs/operate/undelete.md, which keeps Kube-OVN's rows`;
 
 /** Returns the warning for a plan that restores these sources, if Neutron manages one of them. */
 export function neutronWarnings(site: Site, sources: readonly SourceFacts[]): PlanFinding[] {

@@ -99,7 +99,7 @@ export interface SourceFacts {
   readonly truncation?: string | undefined;
   /** True for a Northbound database that OpenStack Neutron manages. */
   readonly isNeutron?: boolean | undefined;
-  /** With `isNeutron`: the number of other clients' rows that Neutron's database repair can delete, by table. */
+  /** With `isNeutron`: the number of other clients' rows that Neutron's database repair can delete, by table. Absent if unknown. */
   readonly foreignRows?: Readonly<Record<string, number>> | undefined;
   readonly databaseName: string;
   readonly schemaVersion: string | undefined;

@@ -12,7 +12,7 @@ const allWiped = surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), known);
 const codes = (findings: readonly { code: string }[]) => findings.map(({ code }) => code);
 
 it("a recovery from a backup of Neutron's Northbound names the synchronization tool", () => {
-  const backups = known.backups.map((backup) => ({ ...backup, isNeutron: backup.database === "nb" }));
+  const backups = known.backups.map((backup) => ({ ...backup, isNeutron: backup.database === "nb", foreignRows: {} }));
   const neutron = surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), { ...known, backups });
   const warning = plan(neutron).warnings.find(({ code }) => code === "NEUTRON_SYNC");
   expect(warning?.remedy).toContain("neutron-ovn-db-sync-util");
@@ -26,6 +26,11 @@ it("a Northbound that Neutron shares gets the script that keeps foreign rows, an
   expect(remedy).not.toMatch(/neutron-ovn-db-sync-util|Kube-OVN/);
   const kubeOvn = { ...site, profile: { ...site.profile, name: "kube-ovn" } };
   expect(neutronWarnings(kubeOvn, sources)[0]?.remedy).toContain("Before Kube-OVN 1.15");
+});
+
+it("foreign rows that could not be counted get the script too", () => {
+  const sources = known.backups.map((backup) => ({ ...backup, isNeutron: true }));
+  expect(neutronWarnings(site, sources)[0]?.remedy).toMatch(/other clients\. .*sync-shared.py/);
 });
 
 describe("the first stage", () => {

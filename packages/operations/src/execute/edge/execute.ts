@@ -34,6 +34,7 @@ import { AliveError, back, forward } from "./forward.ts";
 import { Links, OUTAGE_MS } from "./links.ts";
 import { leftBehind } from "../../plan/left-behind.ts";
 import { openJournal } from "./journal-file.ts";
+import { neutronNotes } from "./neutron-note.ts";
 import { checkOldFiles } from "./old-files.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
@@ -199,6 +200,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
         );
     },
     notes,
+    earlierResume: plan.steps.find(({ id }) => id === "resume" && state.steps.get(id) === "done"),
     confirmed: [],
     placed: new Set(),
     failedStarts: [],
@@ -243,7 +245,7 @@ async function moveOn(run: Run, { direction, workFolder, links, clients, afterOu
     if (closed !== undefined) return { ...closed, state: state(), notes };
     if (move.kind === "close") await run.record({ type: "closed", outcome: move.outcome });
     if (move.kind === "close" && move.outcome === "done" && workFolder !== undefined)
-      notes.push(...(await tidyCopies(plan, workFolder, run.context)));
+      notes.push(...(await neutronNotes(plan, site, signal)), ...(await tidyCopies(plan, workFolder, run.context)));
     if (move.kind === "close" && failure?.outcome === "stopped") {
       const { repair } = failure;
       const remedy = failure.remedy === repair ? repair : withNextStep(repair, "run the command again");

@@ -58,6 +58,8 @@ export async function forward(
   // A step that is refused was not begun, so an undo has nothing to take back.
   await record({ type: "begun", step: step.id, attempt });
   if (step.phase === "verify" && attempt > 1) await startAgain(run);
+  // ovn-northd is still paused if a closed client port kept it from reading Northbound then.
+  if (step.id === "prove.northd" && run.earlierResume !== undefined) await beside(run.earlierResume, run);
   const joins = new JoinWatch(step, run);
   await act(step, attempt, run, () => joins.look()).catch(async (error: Error) => {
     throw await joins.explain(error, (extra) => beside(extra, run));

@@ -92,6 +92,8 @@ export interface Run {
   /** Throws if an outage may have kept a question or a command of this attempt from arriving. */
   readonly checkLinks: (step: Step) => Promise<void>;
   readonly notes: string[];
+  /** The step that resumes ovn-northd, if an earlier process has run it. */
+  readonly earlierResume?: Step | undefined;
   /** Conditions that held at the end of the step before. */
   readonly confirmed: Check[];
   /** The places and paths to which this process has moved files. */

@@ -6,6 +6,7 @@ import { execute, type Result } from "../../execute/edge/execute.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
+import { KUBE_OVN_NOTE } from "../../planners/neutron.ts";
 import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { Survey } from "../../survey/survey.ts";
@@ -80,7 +81,8 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
   // If this write fails, the entry stays `begun`, which counts toward the limits too.
   await record(outcome).catch(() => {});
   if (outcome === "refused") await removeRepeatedRecord(site, plan, survey);
-  if (outcome === "done") return { outcome, text };
+  if (outcome === "done")
+    return { outcome, text: result.notes.includes(KUBE_OVN_NOTE) ? `${text}. ${KUBE_OVN_NOTE}` : text };
   return { outcome, text: `${text}: ${result.outcome === "stopped" ? result.reason : result.notes.join("; ")}` };
 }
 

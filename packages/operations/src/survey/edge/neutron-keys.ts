@@ -26,7 +26,9 @@ export async function readNeutronFacts(path: string, signal: AbortSignal | undef
   try {
     using file = await openDbFile(path, { signal });
     if (!(await hasNeutronKeys(file, signal))) return {};
-    return { isNeutron: true, foreignRows: await countForeignRows(file, signal) };
+    // Without a count, the advice assumes that there are foreign rows.
+    const foreignRows = await countForeignRows(file, signal).catch(() => void signal?.throwIfAborted());
+    return { isNeutron: true, foreignRows };
   } catch (error) {
     if (error instanceof DbFileError && signal?.aborted !== true) return {};
     throw error;

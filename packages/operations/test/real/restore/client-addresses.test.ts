@@ -3,6 +3,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
 import type { DatabaseKey, Site } from "@ovnha/cluster/core";
+import { localRunner } from "@ovnha/runner";
 import { createFirstFile, freePort, realOvs, runCommand, SCHEMAS } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
 import { SERVICE, type ServiceCluster, siteOf, startServiceCluster } from "@ovnha/testkit/service-cluster";
@@ -16,6 +17,8 @@ import {
   surveyRecovery,
   surveyRestore,
 } from "../../../src/index.ts";
+import { placesOf } from "../../../src/survey/edge/places.ts";
+import { withKeptSettings } from "../../../src/survey/edge/server-settings.ts";
 
 const LIMIT = { timeout: 120_000 };
 const NAMES = { nb: "OVN_Northbound", sb: "OVN_Southbound" } as const;
@@ -98,6 +101,19 @@ describe.skipIf(realOvs() === "skip")("with listeners from the database", () => 
     expect(await runCommand("ovn-nbctl", [...keys, `--db=${nb.remote}`, "ls-list"])).toContain("restored");
   });
 
+  test("the monitor for servers without a leader finds the same settings as a query", LIMIT, async () => {
+    await using nb = await startLab("nb");
+    const backup = await nb.backUp();
+    await nb.ctl("set-connection", nb.listener);
+    const [places, source] = [placesOf(nb.site, undefined, undefined), await readSource(backup)];
+    const keptFrom = async (connected: boolean) => {
+      const servers = nb.site.members.map((member) => ({ member, connected }));
+      return (await withKeptSettings(places, source, servers, undefined)).keptSettings;
+    };
+    expect(await keptFrom(false)).toMatchObject({ listeners: [{ target: nb.listener }] });
+    expect(await keptFrom(false)).toEqual(await keptFrom(true));
+  });
+
   test("a restore does not keep a wrong listener or an SSL row with missing files", LIMIT, async () => {
     await using nb = await startLab("nb");
     await nb.ctl("set-connection", nb.listener);
@@ -127,6 +143,15 @@ describe.skipIf(realOvs() === "skip")("with listeners from the database", () => 
     expect(keptBy(planned)).toHaveLength(owner === "backup" ? 0 : 1);
     expect(await execute(planned, { site })).toMatchObject({ outcome: "done" });
     expect(await runCommand("ovn-nbctl", [`--db=${nb.remote}`, "ls-list"])).toContain("restored");
+  });
+
+  test("on Kube-OVN, Neutron's keys in the data add a note, although the plan has no warning", LIMIT, async () => {
+    await using nb = await startLab("nb");
+    await nb.ctl("set", "Logical_Switch", "restored", 'external_ids:"neutron:mtu"=1442');
+    const planned = { ...(await plan(nb, nb.site, await nb.backUp())), warnings: [] };
+    const site = { ...nb.site, profile: { ...nb.site.profile, name: "kube-ovn" } };
+    const { notes } = await execute(planned, { site, runners: { m1: localRunner() } });
+    expect(notes.join()).toContain("can delete Neutron's ACLs");
   });
 
   test(
