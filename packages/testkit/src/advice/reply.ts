@@ -4,7 +4,7 @@
 export type Reply = {
   /** The exit code was 0. */
   readonly isSuccess: boolean;
-  /** At least one step of a plan ran. */
+  /** At least one step of a plan ran. A plan that only waited, and then gave up, does not count. */
   readonly hasActed: boolean;
   /** The instructions, in which the driver looks for manual tasks. */
   readonly text: string;
@@ -22,6 +22,8 @@ const REFERS_TO_FINDINGS = /advice (?:above|under)|see above/;
 /** The remedy of a finding, or a notice with its command. */
 const REMEDY = /^ +→ .*|^(?:critical|warning) .*(?:\nCommand:\n.*)?/gm;
 const RUNNING_STEP = /^\s*\[\s*\d+\/\d+\]/m;
+const CHANGING_STEP = /^\s*\[\s*\d+\/\d+\] (?!Wait|Verify)/m;
+const STOPPED = /^Stopped at /m;
 const PLACEHOLDER = /^[A-Z]+$/;
 
 /** Reads output that was not wrapped for a terminal. */
@@ -36,7 +38,7 @@ export function readReply({ code, output }: { readonly code: number | undefined;
   const candidates = [commandUnder("What to do|Run instead"), ...quoted, commandUnder("Command:")];
   return {
     isSuccess: code === 0,
-    hasActed: RUNNING_STEP.test(output),
+    hasActed: (STOPPED.test(output) ? CHANGING_STEP : RUNNING_STEP).test(output),
     text,
     command: candidates.find((args) => args !== undefined && isRepair(args) && `${args}` !== `${afterwards}`),
     afterwards,
