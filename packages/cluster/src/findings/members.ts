@@ -1,6 +1,6 @@
 /** Members that are down or do not answer, and links between members. */
 import { lineOf, type MemberView, nameOf } from "../quorum/view.ts";
-import { type Context, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
+import { advice, type Context, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import { LAG_MAX, leaderByRow } from "./server-rows.ts";
 import { brokenLinks, silentServers } from "./silence.ts";
@@ -78,7 +78,10 @@ export const oneWayLink: FindingDefinition<"one-way-link"> = {
     brokenLinks(context, "one-way").map((subject) => {
       const { history, nowMs } = context;
       const sinceMs = history?.findings[findingKey("one-way-link", subject.members)]?.firstMs ?? nowMs;
-      if (nowMs - sinceMs >= RECONNECT_MS) return subject;
+      if (nowMs - sinceMs >= RECONNECT_MS) {
+        const text = `${subject.members[1]} is not accepting Raft connections. Check its firewall, its Raft address, and that its Raft port is open.`;
+        return { ...subject, remedy: advice("repair", text) };
+      }
       const remedy = waitRemedy(
         "No action is needed yet. Members can take 10 s to reconnect after a restart, so this becomes a warning only if it lasts longer.",
       );

@@ -47,11 +47,21 @@ const BAD_FILES: readonly FindingCode[] = [
   ...(["not-clustered", "zero-cluster-id", "file-damaged", "committed-entries-cut"] as const),
   ...(["commit-beyond-log", "state-went-backwards", "own-id-missing"] as const),
 ];
+/** What failed writes do to a server and its file. */
+const FAILED_WRITES: readonly FindingCode[] = [
+  "write-errors",
+  "storage-failed",
+  "commit-beyond-log",
+  "file-damaged",
+  "file-not-open",
+];
 const REMOVED: readonly FindingCode[] = ["kicked-file", "not-a-member", "removed-while-down"];
 
 /** Faults that break the connections between running servers, and the errors that follow from them. */
 const LINK_CAUSES: readonly FindingCode[] = ["certificate-expired", "name-unresolved"];
 const BROKEN_LINK: readonly FindingCode[] = ["one-way-link", "peer-link-down", "term-ahead", "connect-failed"];
+/** How `cluster/status` shows the connections whose errors `connect-failed` quotes from the logs. */
+const LINK_SYMPTOMS: readonly FindingCode[] = ["network-split", "peer-link-down", "one-way-link", "peer-down"];
 
 type Rule = {
   readonly cause: FindingCode;
@@ -71,7 +81,7 @@ const RULES: readonly Rule[] = [
     cause: "cluster-id-mismatch",
     hidesName: true,
     own: [...NEW_FILE, "split-suspect", "single-member"],
-    any: [...OUTAGE, ...OLD_ID],
+    any: [...OUTAGE, ...OLD_ID, "clients-see-stale-data"],
   },
   {
     cause: "content-lost",
@@ -88,7 +98,7 @@ const RULES: readonly Rule[] = [
   { cause: "file-missing", hidesName: true, own: SILENCE, any: OUTAGE },
   {
     cause: "disk-full",
-    own: [...SILENCE, ...BEHIND, ...CRASHED, "write-errors", "storage-failed", "commit-beyond-log"],
+    own: [...SILENCE, ...BEHIND, ...CRASHED, ...FAILED_WRITES],
     any: OUTAGE,
   },
   ...REMOVED.map(
@@ -130,6 +140,7 @@ const RULES: readonly Rule[] = [
   { cause: "slow-poll", own: BEHIND, any: ["frequent-elections", "client-reconnects"] },
   { cause: "descriptors-exhausted", own: ["client-port-silent", "control-silent", "one-way-link"] },
   { cause: "peer-link-down", own: ["term-ahead", "one-way-link", "link-flapping", "views-differ"], any: OUTAGE },
+  ...LINK_SYMPTOMS.map((cause): Rule => ({ cause, any: ["connect-failed"] })),
   { cause: "peer-not-replicating", own: BEHIND, any: OUTAGE },
   { cause: "no-quorum", any: OUTAGE },
   { cause: "remotes-unreachable", own: NEW_FILE, any: TOO_FEW },
@@ -175,10 +186,16 @@ export function groupByCause(findings: readonly Finding[]): FindingCause[] {
   return causes.sort((one, other) => compareSeverity(one.weight, other.weight));
 }
 
-/** Returns the remedy of the worst consequence, if that is worse than its cause. The others end with the cause. */
-export function urgentRemedy({ finding, consequences: [worst], weight }: FindingCause): string | undefined {
+/**
+ * Returns the remedy of the worst consequence, if that is worse than its cause. The others end with the cause. For broken links,
+ * the explanation of the logged error comes first.
+ */
+export function urgentRemedy({ finding, consequences, weight }: FindingCause): string | undefined {
   if (LINK_CAUSES.includes(finding.code)) return undefined;
-  return weight === weightOf(finding) || worst?.remedy.kind === "none" ? undefined : worst?.remedy.text;
+  const [worst] = consequences;
+  const ofWorst = weight === weightOf(finding) || worst?.remedy.kind === "none" ? undefined : worst?.remedy.text;
+  const ofError = LINK_SYMPTOMS.includes(finding.code) ? connectionCause(consequences)?.remedy.text : undefined;
+  return ofWorst === undefined || ofError === undefined ? (ofWorst ?? ofError) : `${ofError} ${ofWorst}`;
 }
 
 /** Returns the most specific finding that explains broken connections. It is a hint, so use it only in messages. */
