@@ -17,7 +17,7 @@ import { namesOf, STANDALONE } from "../../survey/server.ts";
 import { isHeard, isInconsistent, type Situation, situationsOf } from "../../survey/situation.ts";
 import type { Evidence } from "../../survey/survey.ts";
 import { AWAITED, isAwaited, type StageOptions } from "../northbound-first.ts";
-import { isVoting, keepCluster } from "./keep-cluster.ts";
+import { askAboutUnlistedLeader, isVoting, keepCluster } from "./keep-cluster.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { chooseRepair } from "./member-repair.ts";
 import { comparisonOf, mayRival } from "./other-clusters.ts";
@@ -76,12 +76,14 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
     text: "the repair must wait, because ovn-northd could connect to the wrong Northbound cluster and erase Southbound",
     remedy: isNorthAsked ? "resolve the Northbound problem first" : "run the command without --db",
   };
+  // These do not depend on Northbound. Answering them now lets one recovery repair both databases.
+  const aboutHosts = decision.questions.filter(({ flags }) => flags?.[0] === "--stopped");
   return {
     ...rest,
     isOpen: true,
     accidental: [],
     losses: [],
-    questions: decision.problems.length === 0 ? decision.questions : [question],
+    questions: decision.problems.length === 0 ? decision.questions : [...aboutHosts, question],
   };
 }
 
@@ -152,6 +154,14 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
   // A start of this cluster would give clients two databases to write to.
   if (!works && hasRival)
     return { ...decision, isOpen: true, problems, questions: repairs.flatMap(({ question }) => question ?? []) };
+  const unlisted = askAboutUnlistedLeader(situation);
+  if (unlisted !== undefined)
+    return {
+      ...decision,
+      isOpen: repairs.some(({ isGivenUp }) => isGivenUp === true),
+      problems: ["the leader is not a member of the site", ...problemsOf(repairs)],
+      questions: [...repairs.flatMap(({ question }) => question ?? []), unlisted],
+    };
   const isKept = !mustRebuild && canKeep(situation, repairs);
   const wanted = isKept ? keepCluster(situation, repairs) : rebuildCluster(situation, repairs);
   const chosen = avoidLeaderChecker(site, situation, wanted);

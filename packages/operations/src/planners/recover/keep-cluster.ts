@@ -196,6 +196,19 @@ export function askAboutStranger({ servers }: Situation, { id, address }: Listed
   };
 }
 
+/** A leader that the site file omits cannot be queried, so no repair could be carried out or verified. */
+export function askAboutUnlistedLeader(situation: Situation): PlanFinding | undefined {
+  const { leader } = situation.judged.verdict;
+  if (situation.leader !== undefined || isOneWorkload(situation.servers)) return undefined;
+  const line = strangersOf(situation).find(({ id }) => leader?.short !== undefined && id.startsWith(leader.short));
+  if (line === undefined || !isHeard(situation, line)) return undefined;
+  return {
+    code: "ADDRESS",
+    text: `the cluster's leader is at ${line.address}, but no member in the site file has that address`,
+    remedy: "add that host to the site file, or correct the address of the member that it should be",
+  };
+}
+
 /** Members that do not vote come first. A member that votes is stopped only if the others are a majority by then. */
 function renewalsOf(
   situation: Situation,
