@@ -4,7 +4,7 @@ export { mayAccept } from "./findings/client-address.ts";
 export { ownPortOf, portOf } from "./site/client-remote.ts";
 export { PodError } from "./control/tool-failure.ts";
 export { northdSample } from "./metrics/northd-sample.ts";
-export { canCommit } from "./notices/databases.ts";
+export { canCommit, ofOvn } from "./notices/databases.ts";
 export { findingWithoutSiteFile, withoutSiteFile } from "./verdict/site-file-advice.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";

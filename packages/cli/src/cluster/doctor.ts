@@ -118,7 +118,8 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
 
 function adviseShown(site: Site, examination: Examination, terminal: Terminal): Promise<AdvisedExamination> {
   const { environment: env, variationsMax, signal, progress } = terminal;
-  const options = { stateFolder: memoryOf(site, terminal).folder, env, variationsMax, signal };
+  const mayStartPods = terminal.mustNotStartPods !== true;
+  const options = { stateFolder: memoryOf(site, terminal).folder, env, variationsMax, signal, mayStartPods };
   return adviseNextStep(site, examination, { ...options, onProgress: progress.show }).finally(progress.clear);
 }
 

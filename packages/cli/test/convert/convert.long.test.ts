@@ -50,6 +50,8 @@ test.skipIf(realOvs() === "skip")("convert refuses all that can do harm, and the
     delete tables["DNS"];
   });
   await unchanged(["--yes"], /^1 .*DATA_LOST.* in DNS, Logical_Switch.other_config remedy/);
+  const refused = (await site.judge("doctor")).notices.find(({ code }) => code === "schema-mismatch");
+  expect(refused).toMatchObject({ command: "", remedy: expect.stringContaining("Logical_Switch.other_config") });
   install("99.0.0", (tables) => delete tables["Logical_Switch"]?.columns["dns_records"]);
   await unchanged(["--dry-run"], /^0 .* to 99.0.0 Empty .* removed: Logical_Switch.dns_records/);
   await unchanged([], /^1 .*Add --yes/);

@@ -8,7 +8,7 @@ import type { RecoverySummary } from "../planners/recover/summary.ts";
 export interface NextStep {
   /**
    * `ready`: a recovery would run. `refused`: it needs `tasks` first. `nothing`: it would change nothing.
-   * `unplanned`: planning needs helper pods or took too long, so the other fields are an estimate from the running servers.
+   * `unplanned`: no helper pods were started, or planning took too long, so the other fields are an estimate from the running servers.
    */
   readonly state: "ready" | "refused" | "nothing" | "unplanned";
   /** What must be fixed for a server to start. A recovery starts servers, but does not remove such obstacles. */

@@ -6,8 +6,8 @@ import { checkRemedies } from "../../src/examine/remedies.ts";
 import { outlineRecovery, planRecovery } from "../../src/planners/recover/plan.ts";
 import { runbook } from "../../src/planners/recover/runbook.ts";
 import { last } from "../keeper/rounds.ts";
-import type { State } from "../rehearse/states.ts";
-import { site, surveyOf } from "./surveys.ts";
+import { OTHER, type State } from "../rehearse/states.ts";
+import { rivals, site, surveyOf } from "./surveys.ts";
 
 const wiped = (...members: number[]) => surveyOf((state) => state.with("wiped", ...members));
 const remediesOf = ({ databases }: Verdict): string =>
@@ -44,6 +44,11 @@ test.each([
   ["ovnha timer nb 4s", [], true],
   ["ovnha timer nb 4s", [2, 3], false],
   ["ovnha restart m1", [3], false],
+  ["ovnha restart MEMBER", [3], true],
+  ["ovnha drill", [], true],
+  ["ovnha drill", [3], false],
+  ["ovnha kick all m3", [], false],
+  ["ovnha kick all m3", [2, 3], false],
 ])("`%s` with the members %j wiped stays in a remedy: %s", (command, members, isKept) => {
   const judged = assess(wiped(3).observation);
   const north = judged.databases[0]!;
@@ -54,6 +59,16 @@ test.each([
   const checked = checkRemedies({ verdict, notices: [] }, { site, observation, history, nextStep: undefined });
   expect(remediesOf(checked.verdict).includes(command)).toBe(isKept);
   expect(remediesOf(checked.verdict)).not.toContain("ovnha doctor");
+});
+
+test.each([
+  [[3], true],
+  [[2, 3], false],
+])("with the members %j wiped, a backup is recommended: %s", (members, isKept) => {
+  const { observation, history } = wiped(...members);
+  const found = { verdict: assess(observation), notices: [{ ...NOTICE, command: ["ovnha", "backup", "take"] }] };
+  const { notices } = checkRemedies(found, { site, observation, history, nextStep: undefined });
+  expect(notices[0]!.command.length > 0).toBe(isKept);
 });
 
 test("a runbook leaves out the steps of a plan that the simulation has refused", () => {
@@ -69,4 +84,26 @@ test("the keeper names the planner's tasks only if a recovery would be refused",
   const tasksOf = (...members: number[]) => last((state: State) => state.with("wiped", ...members), { may: [] }).tasks;
   expect(tasksOf(1, 2)).toBeUndefined();
   expect(tasksOf(1, 2, 3)?.[0]?.code).toBe("NO_FILE");
+});
+
+test("a leader that the site file omits is named, and not waited for", () => {
+  const { observation, hosts } = wiped();
+  const leader = assess(observation).databases[0]!.leader!.member;
+  const partial = { ...site, members: site.members.filter(({ name }) => name !== leader) };
+  const databases = observation.databases.map((seen) => ({
+    ...seen,
+    members: seen.members.filter(({ member }) => member !== leader),
+  }));
+  const { steps, blockers } = planRecovery(partial, { observation: { ...observation, databases }, hosts });
+  expect(steps).toEqual([]);
+  expect(blockers[0]?.text).toContain(`the cluster's leader is at tcp:10.0.0.${leader!.slice(1)}:6643`);
+});
+
+test("a host that blocks both databases is named for both at once", () => {
+  const { blockers } = planRecovery(
+    site,
+    surveyOf((state) => state.with("unreachable", 3).cluster(OTHER, [1]), rivals()),
+  );
+  expect(blockers.map(({ text }) => text)).toContainEqual(expect.stringContaining("the repair must wait"));
+  expect(blockers.find(({ flags }) => flags?.[0] === "--stopped")?.text).toMatch(/^\[nb, sb\]/);
 });

@@ -11,7 +11,7 @@ import { ALL_WIPED } from "./all-wiped.ts";
 import { CHART } from "./chart.ts";
 import { foundingStory, powerCut, reinstall } from "./damage.ts";
 import { DEPLOYED } from "./deployed.ts";
-import { HELD } from "./held.ts";
+import { HELD, mustShow } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
@@ -113,12 +113,14 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await lab.kubectl("wait", "node/master2", "--for=condition=Ready=Unknown", "--timeout=200s");
     },
     async act(lab, oracle) {
+      mustShow((await lab.operator.ovnha(["doctor"])).output, /Needs manual action:.*ovnha recover --stopped master2/);
       const { code, output } = await lab.operator.ovnha([...RECOVER, "--stopped", "master2"]);
       if (code !== 1 || !/Needs manual action:\n.*master2/.test(output))
         throw new Error(`ovnha recover ended with exit code ${code}, and must leave master2 to the operator with 1`);
       await mustBeHealthy(oracle, "while master2 is off");
       await lab.node("master2").powerOn();
       await lab.kubectl("wait", "node/master2", "--for=condition=Ready", "--timeout=200s");
+      mustShow((await lab.operator.ovnha(["doctor"])).output, /for this repair:.*master2/);
       await lab.operator.must(...RECOVER);
     },
   },

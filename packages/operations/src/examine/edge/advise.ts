@@ -1,16 +1,20 @@
 /** Checks an examination's advice against the planners, as `ovnha doctor` does. */
-import type { Site } from "@ovnha/cluster/core";
+import type { FoundNotice, Site } from "@ovnha/cluster/core";
+import { withWorkloads } from "@ovnha/cluster/kubernetes";
+import { planConversion } from "../../convert/edge/plan.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
-import { outlineRecovery } from "../../planners/recover/plan.ts";
+import { outlineRecovery, type RecoveryPlan } from "../../planners/recover/plan.ts";
 import { mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
-import { checkRemedies } from "../remedies.ts";
+import { checkRemedies, type Refusal } from "../remedies.ts";
 import type { Examination } from "./examination.ts";
 import { prepareRecovery, type RecoveryRequest } from "./prepare-recovery.ts";
 
 export type AdviseOptions = Pick<RecoveryRequest, "env" | "variationsMax" | "signal"> & {
   /** The directory with the site's saved state. Default: `stateFolder(site)`. */
   readonly stateFolder?: string | undefined;
-  /** The time limit for planning a recovery, in ms. Default: 60,000. */
+  /** On Kubernetes, allows the helper pods that read the database files. Without them, the next step is `unplanned`. */
+  readonly mayStartPods?: boolean | undefined;
+  /** The time limit for planning a recovery, in ms. Default: 90,000. */
   readonly timeoutMs?: number | undefined;
   /** Called with what takes time. */
   readonly onProgress?: ((text: string) => void) | undefined;
@@ -23,7 +27,7 @@ export interface AdvisedExamination extends Examination {
 
 /**
  * Returns the examination with the next step, and without the commands that would be refused. If a problem calls for a recovery,
- * it plans and simulates one, which may download backups. It changes nothing on the site, and starts no pod.
+ * it plans and simulates one, which may download backups. It changes no database or server.
  */
 export async function adviseNextStep(
   site: Site,
@@ -33,7 +37,25 @@ export async function adviseNextStep(
   const { observation, before: history, operations } = examination;
   if (operations.length > 0) return examination;
   const nextStep = await findNextStep(site, examination, options);
-  return { ...examination, ...checkRemedies(examination, { site, observation, history, nextStep }), nextStep };
+  const conversionBlockers = await checkConversion(site, examination, options);
+  const remedies = checkRemedies(examination, { site, observation, history, nextStep, conversionBlockers });
+  return { ...examination, ...remedies, nextStep };
+}
+
+/** Returns why a schema conversion would be refused, if a notice recommends one. */
+async function checkConversion(
+  site: Site,
+  { notices }: Examination,
+  { signal, onProgress }: AdviseOptions,
+): Promise<readonly Refusal[]> {
+  if (!notices.some(({ command }) => command.join(" ") === "ovnha convert")) return [];
+  onProgress?.("checking whether a schema conversion would work …");
+  try {
+    return (await planConversion(site, { signal })).blockers;
+  } catch (error) {
+    signal?.throwIfAborted();
+    return [{ text: (error as Error).message }];
+  }
 }
 
 async function findNextStep(
@@ -44,18 +66,16 @@ async function findNextStep(
   if (health === "ok") return undefined;
   const outline = outlineRecovery(site, observation, { history: before });
   if (!mayNeedRecovery(verdict, notices, outline)) return undefined;
-  if (site.members.some(({ tools }) => tools.kind === "pod")) return unplannedStep(verdict, outline);
+  const needsPods = site.members.some(({ tools }) => tools.kind === "pod");
+  if (needsPods && (options.mayStartPods !== true || notices.some(precedesRecovery)))
+    return unplannedStep(verdict, outline);
 
-  const { env, variationsMax, signal, timeoutMs = 60_000, onProgress } = options;
+  const { signal, timeoutMs = 90_000, onProgress } = options;
   const deadline = AbortSignal.timeout(timeoutMs);
   onProgress?.("checking whether a recovery would work …");
-  const step = await prepareRecovery(site, {
-    stateFolder: options.stateFolder ?? stateFolder(site),
-    env,
-    variationsMax,
-    signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]),
-  }).then(
-    ({ plan }) => plannedStep(verdict, plan),
+  const limited = { ...options, signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) };
+  const step = await simulatedPlan(site, limited).then(
+    (plan) => plannedStep(verdict, plan),
     (error: Error) => {
       if (signal?.aborted === true) throw error;
       // A recovery would fail with the same error, and the diagnosis must not be lost over it.
@@ -64,4 +84,16 @@ async function findNextStep(
   );
   // An interrupted survey can mistake the interruption for an unreachable host.
   return deadline.aborted ? unplannedStep(verdict, outline) : step;
+}
+
+/** Returns whether a notice already names the next step, so that helper pods would only delay the answer. */
+function precedesRecovery({ code, severity, command }: FoundNotice): boolean {
+  if (code === "pods-rejected") return true;
+  return code === "master-replacement" && severity !== "info" && command.join(" ") !== "ovnha recover";
+}
+
+async function simulatedPlan(site: Site, options: AdviseOptions): Promise<RecoveryPlan> {
+  const { env, variationsMax, signal } = options;
+  const request = { stateFolder: options.stateFolder ?? stateFolder(site), env, variationsMax, signal };
+  return (await prepareRecovery(await withWorkloads(site, { signal }), request)).plan;
 }
