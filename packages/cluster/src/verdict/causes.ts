@@ -98,7 +98,7 @@ const RULES: readonly Rule[] = [
   { cause: "file-missing", hidesName: true, own: SILENCE, any: OUTAGE },
   {
     cause: "disk-full",
-    own: [...SILENCE, ...BEHIND, ...CRASHED, ...FAILED_WRITES],
+    own: [...SILENCE, ...BEHIND, ...CRASHED, ...FAILED_WRITES, "peer-hung"],
     any: OUTAGE,
   },
   ...REMOVED.map(
