@@ -7,6 +7,7 @@ export const adviseNextStep: CallSignature = {
     { name: "examination", kinds: ["object"], required: ["causes", "contents", "health", "notices", "observation", "operations", "probes", "verdict"] },
     { name: "options", kinds: ["object", "undefined"], options: {
       env: { kinds: ["object", "undefined"] },
+      mayStartPods: { kinds: ["boolean", "undefined"] },
       onProgress: { kinds: ["function", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       stateFolder: { kinds: ["string", "undefined"] },
