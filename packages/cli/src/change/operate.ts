@@ -42,7 +42,7 @@ export async function operate(
   if (!isJson) show(terminal);
   if (isRefused || plan.isDone || plan.steps.length === 0) {
     if (isJson) printJson(terminal, { plan });
-    else if (plan.blockers.some(({ code }) => NEEDS_DIAGNOSIS.includes(code)) && plan.workFolder === undefined)
+    else if (plan.blockers.some(needsDiagnosis) && plan.workFolder === undefined)
       terminal.out(`\nWhat to do:\n  ovnha doctor${siteArguments(flags)}\n`);
     return isRefused ? EXIT.warning : EXIT.good;
   }
@@ -57,6 +57,10 @@ export async function operate(
   // A restore ends with its own next steps.
   if (code === EXIT.good && !isJson && plan.kind !== "restore") printStatusCommand(terminal, flags);
   return code;
+}
+
+function needsDiagnosis({ code, remedy }: Plan["blockers"][number]): boolean {
+  return NEEDS_DIAGNOSIS.includes(code) && (remedy === undefined || remedy.includes("ovnha doctor"));
 }
 
 export function printStatusCommand(terminal: Terminal, flags: SiteFlags): void {

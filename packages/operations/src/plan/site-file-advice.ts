@@ -22,7 +22,10 @@ export const NEEDS_HOST_ACCESS: PlanFinding = {
 };
 
 /** Returns the findings with the command that creates a site file, where they need a setting and the user has no such file. */
-export function withSiteFileHints(site: Site, findings: readonly PlanFinding[]): readonly PlanFinding[] {
+export function withSiteFileHints<Found extends Pick<PlanFinding, "text" | "remedy">>(
+  site: Site,
+  findings: readonly Found[],
+): readonly Found[] {
   if (hasSiteFile(site)) return findings;
   const newFile = `a new site file (create it with \`${initCommand(site)}\`)`;
   return findings.map((finding) => ({

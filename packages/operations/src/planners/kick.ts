@@ -7,6 +7,7 @@ import { appctl, pathsOf, runAt } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";
 import { removeIdStep } from "../steps/remove-id.ts";
 import { statusLook } from "../steps/looks.ts";
+import { whyNoLeaderStatus } from "./no-leader.ts";
 import { type QuorumAfter, removalBlockers, type RemoveOptions, sizeWarnings } from "./removal.ts";
 
 export type KickPlan = Plan & {
@@ -123,7 +124,8 @@ function knownHosts({ members }: Site, { databases }: Observation): string[] {
 }
 
 /** Undefined: the server has been removed already. */
-function whyNotListed({ view, verdict }: Judged, target: string, hosts: readonly string[]): PlanFinding | undefined {
+function whyNotListed(judged: Judged, target: string, hosts: readonly string[]): PlanFinding | undefined {
+  const { view, verdict } = judged;
   const removing = view.voices.find(
     ({ status }) =>
       status?.removing !== undefined &&
@@ -156,6 +158,7 @@ function whyNotListed({ view, verdict }: Judged, target: string, hosts: readonly
       view.leader === undefined
         ? "a removal needs a leader, so run `ovnha recover` first"
         : "specify the ID or the address of one of these servers",
+    ...whyNoLeaderStatus(judged),
   };
 }
 

@@ -2,9 +2,11 @@
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { expectedBy, judge, quorumWithout } from "../survey/conditions.ts";
 import { makePlan, type Plan } from "../plan/plan.ts";
-import { appctl } from "../plan/site.ts";
+import { appctl, keyOfDatabase } from "../plan/site.ts";
 import { observed, step } from "../plan/step.ts";
+import { commandText } from "../plan/text.ts";
 import { statusLook } from "../steps/looks.ts";
+import { whyNoLeaderStatus } from "./no-leader.ts";
 import { removalBlockers, type RemoveOptions, sizeWarnings } from "./removal.ts";
 
 /** Plans that a member leaves the cluster of one database. It transfers its leadership first. */
@@ -28,23 +30,26 @@ export function planLeave(site: Site, seen: Observation, member: string, options
           {
             code: "NOT_FOUND",
             text: `${member} is not a cluster member, or is not responding. Check the name, and run \`ovnha doctor\``,
+            ...whyNoLeaderStatus(judged),
           } as const,
         ];
     return makePlan(seen, { ...base, blockers, isDone: isGone });
   }
   const after = quorumWithout(verdict.quorum.voters, voter.key);
   const blockers = removalBlockers(judged, after);
+  const kick = (target: string): string => commandText(["ovnha", "kick", keyOfDatabase(database) ?? database, target]);
   for (const ghost of verdict.quorum.voters.filter(({ isGhost }) => isGhost))
     blockers.push({
       code: "NOT_HEALTHY",
       text:
         `stale server ID ${ghost.short} at ${ghost.address} still counts toward the quorum, but can never vote. ` +
-        "Remove it first with `ovnha kick`",
+        `Remove it first with \`${kick(ghost.short)}\``,
     });
   if (own?.status === undefined)
     blockers.push({
       code: "NOT_FOUND",
-      text: `${member} is not responding, so it cannot leave. If it is permanently down, remove it with \`ovnha kick\``,
+      text: `${member} is not responding, so it cannot leave. If it is permanently down, remove it with \`${kick(member)}\``,
+      remedy: "otherwise, start its server or restore access to its control socket, then try again",
     });
   return makePlan(seen, {
     ...base,

@@ -2,6 +2,7 @@
 import { plural } from "../plan/plural.ts";
 import { changeUnderWay, type JudgeOptions, type Judged } from "../survey/conditions.ts";
 import type { PlanFinding } from "../plan/plan.ts";
+import { whyNoLeaderStatus } from "./no-leader.ts";
 
 export type RemoveOptions = JudgeOptions & {
   /** Schema name, such as `OVN_Southbound`. */
@@ -18,13 +19,15 @@ export interface QuorumAfter {
   readonly live: number;
 }
 
-export function removalBlockers({ view, verdict }: Judged, after: QuorumAfter): PlanFinding[] {
+export function removalBlockers(judged: Judged, after: QuorumAfter): PlanFinding[] {
+  const { view, verdict } = judged;
   const blockers: PlanFinding[] = [];
   const { state } = verdict.quorum;
   if (view.leader === undefined)
     blockers.push({
       code: "NO_LEADER",
       text: "the cluster has no leader, so no server can be removed. Run `ovnha doctor` to find the cause",
+      ...whyNoLeaderStatus(judged),
     });
   else if (state !== "yes" && state !== "presumed")
     blockers.push({
@@ -43,7 +46,7 @@ export function removalBlockers({ view, verdict }: Judged, after: QuorumAfter): 
       text:
         "the removal would leave no quorum, " +
         `with ${after.live} of ${plural(after.configured, "server")} up and ${after.needed} needed. ` +
-        "Bring the other members back first",
+        "Bring the other members back first with `ovnha recover`",
     });
   const change = changeUnderWay(view);
   if (change !== undefined)

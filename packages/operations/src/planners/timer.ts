@@ -5,6 +5,7 @@ import { changeUnderWay, expectedBy, judge, type JudgeOptions } from "../survey/
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { appctl } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";
+import { whyNoLeaderStatus } from "./no-leader.ts";
 
 export type TimerOptions = JudgeOptions & {
   /** Schema name, such as `OVN_Southbound`. */
@@ -30,6 +31,8 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
     );
   const judged = judge(seen, expectedBy(site, options)).get(database);
   if (judged === undefined) return refuse("NOT_FOUND", `no status was collected for ${database}`);
+  const obstacle = whyNoLeaderStatus(judged);
+  if (obstacle !== undefined) return makePlan(seen, { ...base, blockers: [{ code: "NO_LEADER", ...obstacle }] });
   const { view, verdict } = judged;
   const leader = view.leader;
   const fromMs = leader?.status?.electionTimer?.ms;

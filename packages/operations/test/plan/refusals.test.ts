@@ -174,6 +174,21 @@ describe("an election timer", () => {
   });
 });
 
+it.each([[[1]], [[1, 2, 3]]])(
+  "a working cluster without the control sockets of %j is not called leaderless",
+  (lost) => {
+    const cluster = new SampleCluster(3);
+    for (const index of lost) cluster.at(index).status = noAnswer;
+    const seen = cluster.observation();
+    const plans = [
+      planElectionTimer(seen, 2_000, { database }),
+      planLeave(seen, nameOf(2), { database }),
+      planKick(seen, nameOf(2), { database }),
+    ];
+    for (const { blockers } of plans) expect(blockers[0]?.text).toContain(`control socket of the leader, ${nameOf(1)}`);
+  },
+);
+
 describe("a condition", () => {
   const seen = (make: (one: SampleCluster) => unknown, size = 3): Observation => {
     const one = new SampleCluster(size);

@@ -6,6 +6,7 @@ import { formatSchema, stringifyJson } from "@ovnha/ovsdb/core";
 import { GATE_EXTRAS } from "../../execute/gate/edge/hosts.ts";
 import { type PassOptions, passGate } from "../../execute/gate/edge/pass.ts";
 import { gate, type GateReason, OF_RESTARTS, withOption } from "../../execute/gate/gate.ts";
+import { withSiteFileHints } from "../../plan/site-file-advice.ts";
 import { compareVersions } from "../../planners/findings.ts";
 import { judge } from "../../survey/conditions.ts";
 import { placesOf } from "../../survey/edge/places.ts";
@@ -84,7 +85,7 @@ export async function planNow(
       text: "a schema conversion requires a backup, but no backup directory is configured",
       remedy: 'set "backups" in the site file to a directory',
     });
-  return { conversions, blockers };
+  return { conversions, blockers: withSiteFileHints(site, blockers) };
 }
 
 /** No server stops, so the dangers of a restart do not count. */
@@ -92,7 +93,15 @@ function healthBlockers(reasons: readonly GateReason[]): Blocker[] {
   const texts = reasons
     .filter(({ code }) => !OF_RESTARTS.includes(code))
     .map((reason) => `${reason.database} ${withOption(reason)}`.trim());
-  return texts.length === 0 ? [] : [{ code: "NOT_HEALTHY", text: texts.join("; "), remedy: "run `ovnha doctor`" }];
+  return texts.length === 0
+    ? []
+    : [
+        {
+          code: "NOT_HEALTHY",
+          text: texts.join("; "),
+          remedy: "resolve this and try again. If a member is unhealthy, `ovnha doctor` shows the cause",
+        },
+      ];
 }
 
 async function planDatabase(
@@ -127,7 +136,9 @@ async function planDatabase(
     return {
       code: "RELEASES_DIFFER",
       text,
-      remedy: "upgrade the older servers, then restart them with `ovnha restart`",
+      remedy: releases.includes(undefined)
+        ? "make sure that every server answers `ovs-appctl version` on its control socket, then try again"
+        : "upgrade the older servers, then restart them with `ovnha restart`",
     };
   }
   const dropped = droppedBy(served, installed);

@@ -141,7 +141,7 @@ function planForMember(
     ...clusterFields(decisions),
     isDone: false,
     blockers: withSiteFileHints(site, findings.blockers),
-    warnings: [...findings.warnings, ...remaining],
+    warnings: [...withSiteFileHints(site, findings.warnings), ...remaining],
     steps: [
       preflightStep(
         databases.map((key) => ({ member: target, key })),

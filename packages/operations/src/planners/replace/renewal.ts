@@ -15,6 +15,7 @@ import {
 } from "../../survey/server.ts";
 import { isListed, type Situation } from "../../survey/situation.ts";
 import type { Findings } from "../findings.ts";
+import { whyNoLeaderStatus } from "../no-leader.ts";
 import { findContradiction } from "../recover/contradictions.ts";
 import { isRiskyToGrow, releaseConflict } from "../recover/new-voter.ts";
 import { guardNewerFile } from "../recover/newer-file.ts";
@@ -40,10 +41,11 @@ export function decideRenewal(
   const { name } = written;
   const found = servers.find((other) => other.name === name);
   if (leader === undefined || found === undefined) {
+    const obstacle = whyNoLeaderStatus(situation.judged);
     findings.refuse(
       "NO_QUORUM",
-      `${database} has no leader with a quorum`,
-      "recover the cluster first: `ovnha recover`",
+      obstacle?.text ?? `${database} has no leader with a quorum`,
+      obstacle?.remedy ?? "recover the cluster first: `ovnha recover`",
     );
     return undefined;
   }
@@ -116,7 +118,9 @@ function checkQuorum(
       "NO_QUORUM",
       `${database} has no quorum without ${target.name}: ${live.length} of ${plural(size, "server")} connected, ` +
         `${majorityOf(size)} needed`,
-      "bring another member back first",
+      voters.length === size
+        ? "first add members with `ovnha join MEMBER` until there are three"
+        : "bring another member back first with `ovnha recover`",
     );
   // A wrong address would have the cluster remove a server that works.
   for (const { name, address, member } of live)
@@ -182,7 +186,7 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
     findings.refuse(
       "NO_FILE",
       `cannot compare ${what} with the leader's Raft log to rule out data loss`,
-      "run `ovnha doctor` to find the cause",
+      `make sure that ovnha can read ${server.member.databases[key].file} on ${name}, then try again`,
     );
   } else if (clusterId === own) {
     const lastIndex = Math.max(leader.log.index, (leader.view.status?.log?.end ?? 0) - 1);
@@ -231,6 +235,8 @@ export function checkNeighbour(situation: Situation, name: string, findings: Fin
     "NO_QUORUM",
     `stopping ${name} also stops its ${database} server, ` +
       `which would leave that cluster without a quorum (${others.length} of ${listed.length} connected)`,
-    `bring another member of ${database} back first`,
+    connected.length === listed.length
+      ? `first add members to ${database} with \`ovnha join MEMBER\` until there are three`
+      : `bring another member of ${database} back first with \`ovnha recover\``,
   );
 }

@@ -140,7 +140,11 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
     isDone: false,
     blockers: withSiteFileHints(site, findings.blockers),
-    warnings: [...findings.warnings, ...relayWarnings(hosts.relays), ...neutronWarnings(site, sources)],
+    warnings: [
+      ...withSiteFileHints(site, findings.warnings),
+      ...relayWarnings(hosts.relays),
+      ...neutronWarnings(site, sources),
+    ],
     steps: isFirstStage ? firstStage(steps) : steps,
     witnesses: [],
     profile: site.profile.name,
