@@ -29,7 +29,8 @@ export type Held = {
 /** One database with its verdict. */
 export type Judged = {
   readonly view: DatabaseView;
-  readonly verdict: Pick<DatabaseVerdict, "database" | "quorum" | "findings" | "health">;
+  readonly verdict: Pick<DatabaseVerdict, "database" | "quorum" | "findings" | "health"> &
+    Partial<Pick<DatabaseVerdict, "leader">>;
   /** Keys of the servers to which another member had a link within the last two election rounds. */
   readonly linkedLately?: ReadonlySet<string>;
 };
