@@ -6,16 +6,13 @@ import { CHART_BACKUPS_PREFIX } from "@ovnha/cluster/internal";
 import { withChartBackups, withRescuedBackups } from "@ovnha/operations/site";
 import { memoryOf } from "../site/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { print } from "../terminal/text.ts";
+import { printNote } from "../terminal/text.ts";
 
 /** Looks for the chart's backups and the keeper's emergency backups, and shows progress and notes. */
 export async function reachBackups(site: Site, terminal: Terminal, atMs?: number): Promise<Site> {
   const { progress, signal } = terminal;
   if (site.profile.pods !== undefined) progress.show("looking for the Helm chart's backups …");
-  const onNote = (text: string): void => {
-    progress.clear();
-    print({ ...terminal, out: terminal.err }, `note: ${text}\n`);
-  };
+  const onNote = (text: string): void => printNote(terminal, text);
   const stateFolder = memoryOf(site, terminal).folder;
   const withChart = await withChartBackups(site, { stateFolder, atMs, signal, onNote }).finally(progress.clear);
   return withRescuedBackups(withChart, stateFolder);

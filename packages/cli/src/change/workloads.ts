@@ -3,7 +3,7 @@ import type { Site } from "@ovnha/cluster";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
 import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { print } from "../terminal/text.ts";
+import { printNote } from "../terminal/text.ts";
 
 /** On Kube-OVN, reads the workloads, and starts the pods that reach the files. */
 export function reachFiles(site: Site, terminal: Terminal): Promise<Site> {
@@ -14,9 +14,6 @@ export function reachFiles(site: Site, terminal: Terminal): Promise<Site> {
       "reading the database files requires helper pods, which this deprecated command does not start. To start them, run the ovnha command shown above.",
     );
   if (site.profile.pods !== undefined) progress.show("accessing the database files on the nodes …");
-  const onNote = (text: string): void => {
-    progress.clear();
-    print({ ...terminal, out: terminal.err }, `note: ${text}\n`);
-  };
+  const onNote = (text: string): void => printNote(terminal, text);
   return withWorkloads(site, { signal, onNote }).finally(progress.clear);
 }

@@ -14,7 +14,7 @@ import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { count, duration, print } from "../terminal/text.ts";
+import { count, duration, print, printNote } from "../terminal/text.ts";
 import { completeRemedies, withSiteOptions } from "../report/advice.ts";
 import { conclude, type NextStep, printConclusion } from "../report/conclusion.ts";
 import { keepHistory, readHistory } from "./history.ts";
@@ -120,7 +120,8 @@ function adviseShown(site: Site, examination: Examination, terminal: Terminal): 
   const { environment: env, variationsMax, signal, progress } = terminal;
   const mayStartPods = terminal.mustNotStartPods !== true;
   const options = { stateFolder: memoryOf(site, terminal).folder, env, variationsMax, signal, mayStartPods };
-  return adviseNextStep(site, examination, { ...options, onProgress: progress.show }).finally(progress.clear);
+  const onNote = (text: string): void => printNote(terminal, text);
+  return adviseNextStep(site, examination, { ...options, onNote, onProgress: progress.show }).finally(progress.clear);
 }
 
 function probeText(probe: Examination["probes"][number]): string {

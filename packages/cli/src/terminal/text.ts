@@ -77,3 +77,9 @@ function drawTable(head: readonly string[], rows: readonly (readonly string[])[]
 export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
+
+/** Prints a note on standard error, in place of the progress line. */
+export function printNote(terminal: Terminal, text: string): void {
+  terminal.progress.clear();
+  print({ ...terminal, out: terminal.err }, `note: ${text}\n`);
+}

@@ -98,7 +98,7 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
       const cause = explainConnectError(error);
       const own = serverOf(context, member);
       if (own !== undefined && (own.status !== undefined || (!isClient(own) && isRaftAddress(context, target))))
-        return cause && `A peer's Raft port is unreachable. ${cause}`;
+        return cause && `The Raft port of ${hostOf(target) ?? target} is unreachable. ${cause}`;
       if (isRaftAddress(context, target)) return `${target} is a Raft port. ${USE_CLIENT_PORT}`;
       const working = context.view.voices.flatMap(({ seen: { server } }) =>
         server?.ok === true && hostOf(target) !== undefined && hostOf(server.via) === hostOf(target) ? server.via : [],

@@ -101,6 +101,8 @@ const RULES: readonly Rule[] = [
     own: [...SILENCE, ...BEHIND, ...CRASHED, ...FAILED_WRITES, "peer-hung"],
     any: OUTAGE,
   },
+  // A leader whose writes have failed stops reading messages, so its status blames the other members.
+  { cause: "disk-full", onlyWith: "stale-leader", any: ["term-ahead", "peer-hung", "peer-not-replicating"] },
   ...REMOVED.map(
     (cause): Rule => ({
       cause,

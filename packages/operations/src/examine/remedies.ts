@@ -108,15 +108,20 @@ function objectionTo(command: string, facts: Judged, database?: string): string 
 
 /** A backup needs a quorum, and must know which cluster is the right one. */
 function canBackUp({ observation, verdict }: Judged): boolean {
-  const findings = ofOvn({ observation, verdict }).flatMap((database) => database.findings);
+  const findings = ofOvn({ verdict }).flatMap((database) => database.findings);
   return canCommit({ observation, verdict }) && !findings.some(({ code }) => code === "cluster-id-mismatch");
 }
 
-/** `ovnha kick` reads the full server ID from a database file, so an ID that the examination lacks is no obstacle. */
-function kickBlockers(target: string, { site, observation, history }: Facts): PlanFinding[] {
-  return observation.databases
-    .flatMap(({ database }) => planKick(site, observation, target, { database, history }).blockers)
-    .filter(({ code }) => code !== "FULL_ID_UNKNOWN");
+/**
+ * Returns the obstacles that will still exist when the operator runs `ovnha kick`. That command reads the full server ID from a
+ * database file, and a server that has just stopped needs only a few more seconds of silence.
+ */
+function kickBlockers(name: string, { site, observation, history }: Facts): PlanFinding[] {
+  return observation.databases.flatMap(({ database }) => {
+    const { blockers, target } = planKick(site, observation, name, { database, history });
+    const passing = ["FULL_ID_UNKNOWN", ...(target?.liveness === "live" ? [] : ["NOT_SILENT"])];
+    return blockers.filter(({ code }) => !passing.includes(code));
+  });
 }
 
 function refusalOf(change: string, [blocker]: readonly Refusal[]): string | undefined {

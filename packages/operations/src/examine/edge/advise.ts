@@ -16,6 +16,8 @@ export type AdviseOptions = Pick<RecoveryRequest, "env" | "variationsMax" | "sig
   readonly mayStartPods?: boolean | undefined;
   /** The time limit for planning a recovery, in ms. Default: 90,000. */
   readonly timeoutMs?: number | undefined;
+  /** Called with the reason if the helper pods cannot be used, such as a missing permission. */
+  readonly onNote?: ((text: string) => void) | undefined;
   /** Called with what takes time. */
   readonly onProgress?: ((text: string) => void) | undefined;
 };
@@ -72,7 +74,7 @@ async function findNextStep(
 
   const { signal, timeoutMs = 90_000, onProgress } = options;
   const deadline = AbortSignal.timeout(timeoutMs);
-  onProgress?.("checking whether a recovery would work …");
+  onProgress?.(`${needsPods ? "starting helper pods, and " : ""}checking whether a recovery would work …`);
   const limited = { ...options, signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) };
   const step = await simulatedPlan(site, limited).then(
     (plan) => plannedStep(verdict, plan),
@@ -93,7 +95,7 @@ function precedesRecovery({ code, severity, command }: FoundNotice): boolean {
 }
 
 async function simulatedPlan(site: Site, options: AdviseOptions): Promise<RecoveryPlan> {
-  const { env, variationsMax, signal } = options;
+  const { env, variationsMax, signal, onNote } = options;
   const request = { stateFolder: options.stateFolder ?? stateFolder(site), env, variationsMax, signal };
-  return (await prepareRecovery(await withWorkloads(site, { signal }), request)).plan;
+  return (await prepareRecovery(await withWorkloads(site, { signal, onNote }), request)).plan;
 }

@@ -20,7 +20,12 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     const ifNeverJoined =
       ". If it should have joined this site, and no client needs its data, " +
       `stop its server and move ${server.member.databases[key].file} out of the data directory`;
-    const remedy = `remove this member from the site file, or correct its entry${server.listed.length === 1 ? ifNeverJoined : ""}`;
+    // Without a recorded cluster ID, the site's cluster is only the one that most entries point to.
+    const ifMisjudged = situation.isKnown
+      ? ""
+      : ". If this is the right cluster, correct the other members' entries instead";
+    const alternative = server.listed.length === 1 ? ifNeverJoined : ifMisjudged;
+    const remedy = `remove this member from the site file, or correct its entry${alternative}`;
     return ask(
       server,
       "in an unrelated cluster",
