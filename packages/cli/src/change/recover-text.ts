@@ -145,12 +145,12 @@ export function printEnd(
     );
   if (plan.questions.length === 0) say("Recovered.");
   printNeutronSync(terminal, plan.warnings);
-  printQuestions(terminal, plan.questions, flags);
-  if (plan.rebuilt.length > 0 && plan.questions.length === 0)
+  if (plan.rebuilt.length > 0 && plan.questions.every(({ code }) => code === "LEFT_OUT"))
     terminal.out(
       `Take a backup of the new cluster now:\n  ovnha backup take${siteArguments(flags)}${intoOption(site)}\n`,
     );
   else if (plan.questions.length === 0) printStatusCommand(terminal, flags);
+  printQuestions(terminal, plan.questions, flags);
 }
 
 /** A new machine lacks the site's backup directory, which `backup take` creates only with `--into`. */

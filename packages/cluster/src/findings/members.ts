@@ -135,6 +135,8 @@ export const memberUnreachable: FindingDefinition<"member-unreachable"> = {
   },
 };
 
+const CHECK_SERVER = "Check whether the member's server is running and reachable from this machine.";
+
 export const memberSilent: FindingDefinition<"member-silent"> = {
   code: "member-silent",
   area: "members",
@@ -144,14 +146,18 @@ export const memberSilent: FindingDefinition<"member-silent"> = {
     "The member is either down or unreachable from this machine. ovnha cannot tell which, because it has no `cluster/status` output that covers the member.",
   remedy: {
     kind: "inspect",
-    text: "Check whether the member's server is running and reachable from this machine. To let ovnha check this, add SSH access or control sockets to the site file.",
+    text: `${CHECK_SERVER} To let ovnha check this, add SSH access or control sockets to the site file.`,
   },
   sources: ["observer"],
   sightings: 2,
   check(context) {
     const { members, isHeard } = unlistedSilent(context);
     if (isHeard !== undefined) return [];
-    return members.map(({ member, failure = "no answer" }) => ({ members: [member], evidence: [unanswered(failure)] }));
+    return members.map(({ member, seen, failure = "no answer" }) => ({
+      members: [member],
+      evidence: [unanswered(failure)],
+      ...(seen.asked?.control === undefined ? {} : { remedy: advice("inspect", CHECK_SERVER) }),
+    }));
   },
 };
 

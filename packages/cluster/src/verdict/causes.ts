@@ -116,8 +116,10 @@ const RULES: readonly Rule[] = [
   { cause: "storage-failed", own: [...SILENCE, ...BEHIND, "write-errors"], any: OUTAGE },
   { cause: "write-errors", own: BEHIND, any: ["replication-stalled"] },
   { cause: "storage-inconsistent", own: BEHIND },
-  { cause: "quorum-lost-to-dead-ids", any: [...OUTAGE, ...OLD_ID, ...NEW_FILE] },
+  { cause: "quorum-lost-to-dead-ids", any: [...OUTAGE, ...OLD_ID, ...NEW_FILE, "join-in-progress"] },
   { cause: "duplicate-address", own: NEW_FILE, any: [...OUTAGE, ...OLD_ID, "identity-changed"] },
+  // A wiped member that has not managed to rejoin still receives the messages for its old ID.
+  { cause: "misrouted-messages", onlyWith: "joining", own: JOINING, any: [...OLD_ID, "join-in-progress"] },
   ...(["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const).map(
     (cause): Rule => ({ cause, own: [...SILENCE, ...CRASHED, "control-silent"], any: OUTAGE }),
   ),

@@ -151,13 +151,15 @@ function whyNotListed(judged: Judged, target: string, hosts: readonly string[]):
   const areVotersKnown = verdict.quorum.voters.every(({ member }) => member !== undefined);
   if (view.leader !== undefined && isMemberName && areVotersKnown) return undefined;
   const known = view.configured.map(({ short, address }) => `${short} at ${address}`).join(", ");
+  const names = view.members.map(({ member }) => member).join(", ");
+  const ifMisspelled = isMemberName || isIdentity ? "" : `, and is not the name of a member (${names})`;
   return {
     code: "NOT_FOUND",
-    text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})`,
+    text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})${ifMisspelled}`,
     remedy:
       view.leader === undefined
         ? "a removal needs a leader, so run `ovnha recover` first"
-        : "specify the ID or the address of one of these servers",
+        : "specify the name, the ID or the address of the server that is down",
     ...whyNoLeaderStatus(judged),
   };
 }

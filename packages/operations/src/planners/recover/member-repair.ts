@@ -159,7 +159,10 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   return { server, kind: "wait", problem: "joining" };
 }
 
-/** Whether a joining server reaches another member, but not the leader, which alone can add it. */
+/**
+ * Whether some links of a joining server are down, and none is known to lead to the leader, which alone can add it. Real servers
+ * often call these links 0000, so the caller must also check that the leader is not adding the server.
+ */
 function missesLeader({ leader }: Situation, { view }: Server): boolean {
   const links = view.status?.connections ?? [];
   const working = links.filter(({ isConnected }) => isConnected);

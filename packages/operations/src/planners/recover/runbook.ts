@@ -163,9 +163,10 @@ function titleOf({ health, databases }: Verdict, isDone: boolean): string {
 function summaryOf({ databases }: Verdict): string[] {
   return databases.map(({ database, health, quorum, leader, findings }) => {
     const codes = [...new Set(findings.filter((finding) => weightOf(finding) !== "info").map(({ code }) => code))];
+    const votes =
+      quorum.configured === 0 ? "" : ` (${quorum.live} of ${quorum.configured} up, ${quorum.needed} needed)`;
     return (
-      `${database}: ${health}; quorum: ${quorum.state} (${quorum.live} of ${quorum.configured} up, ` +
-      `${quorum.needed} needed); leader: ` +
+      `${database}: ${health}; quorum: ${quorum.state}${votes}; leader: ` +
       `${leader?.member ?? leader?.short ?? "unknown"}${codes.length > 0 ? `; ${codes.join(", ")}` : ""}`
     );
   });
