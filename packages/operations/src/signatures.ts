@@ -8,6 +8,7 @@ export const adviseNextStep: CallSignature = {
     { name: "options", kinds: ["object", "undefined"], options: {
       env: { kinds: ["object", "undefined"] },
       mayStartPods: { kinds: ["boolean", "undefined"] },
+      onNote: { kinds: ["function", "undefined"] },
       onProgress: { kinds: ["function", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       stateFolder: { kinds: ["string", "undefined"] },
