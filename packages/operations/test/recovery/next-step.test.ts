@@ -107,3 +107,11 @@ test("a host that blocks both databases is named for both at once", () => {
   expect(blockers.map(({ text }) => text)).toContainEqual(expect.stringContaining("the repair must wait"));
   expect(blockers.find(({ flags }) => flags?.[0] === "--stopped")?.text).toMatch(/^\[nb, sb\]/);
 });
+
+test("no election is awaited behind a broken link, if the stopped member must not start first", () => {
+  const survey = surveyOf((state) =>
+    state.with("old", 1).with("old", 3).set(3, { process: "running" }).with("isolated", 3),
+  );
+  const { steps, blockers } = planRecovery(site, survey);
+  expect([steps, blockers.map(({ code }) => code)]).toEqual([[], ["CUT_OFF"]]);
+});

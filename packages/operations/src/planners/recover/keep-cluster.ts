@@ -53,19 +53,20 @@ export function keepCluster(situation: Situation, given: readonly MemberRepair[]
   const starts = serversOf(repairs, "start").sort(
     (a, b) => Number(isLeaving(b)) - Number(isLeaving(a)) || newestFirst(a, b),
   );
-  if (leader === undefined) {
-    const hidden = repairs.some(({ kind, server }) => kind === "person" && hasNewerLog(situation, server, lastIndex));
-    if (hidden) return { questions };
-    if (starts.length === 0 && judged.verdict.quorum.state === "no")
-      return { questions: [...questions, brokenLinks(situation, running)] };
-    if (starts.length === 0 && running.length < needed) return { questions };
-  }
   // A leader that is cut off goes on appending entries. They were never acknowledged, and the others cannot wait for them.
   const isOlder = (server: Server): boolean =>
     running.includes(best) && isMissed(situation, best)
       ? server.log.index < best.committed
       : newestFirst(best, server) < 0;
   const first = leader === undefined ? electorsOf(isOlder, running, starts, needed) : [];
+  if (leader === undefined) {
+    const hidden = repairs.some(({ kind, server }) => kind === "person" && hasNewerLog(situation, server, lastIndex));
+    if (hidden) return { questions };
+    // Without another voter, waiting cannot bring an election about.
+    if (first.length === 0 && judged.verdict.quorum.state === "no")
+      return { questions: [...questions, brokenLinks(situation, running)] };
+    if (starts.length === 0 && running.length < needed) return { questions };
+  }
   const voters = [...new Set([...running, ...starts])];
   const { ghosts, unconfirmed } = ghostsOf(situation, repairs);
   const { renewals, refused } = renewalsOf(situation, repairs, voters, ghosts);
