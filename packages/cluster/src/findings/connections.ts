@@ -97,8 +97,9 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
       const { target, error = "" } = attemptIn(matching.at(-1));
       const cause = explainConnectError(error);
       const own = serverOf(context, member);
+      const peers = matching.map((line) => attemptIn(line).target).map((address) => hostOf(address) ?? address);
       if (own !== undefined && (own.status !== undefined || (!isClient(own) && isRaftAddress(context, target))))
-        return cause && `The Raft port of ${hostOf(target) ?? target} is unreachable. ${cause}`;
+        return cause && `The Raft port of ${[...new Set(peers)].sort().join(" and ")} is unreachable. ${cause}`;
       if (isRaftAddress(context, target)) return `${target} is a Raft port. ${USE_CLIENT_PORT}`;
       const working = context.view.voices.flatMap(({ seen: { server } }) =>
         server?.ok === true && hostOf(target) !== undefined && hostOf(server.via) === hostOf(target) ? server.via : [],

@@ -102,7 +102,11 @@ const RULES: readonly Rule[] = [
     any: OUTAGE,
   },
   // A leader whose writes have failed stops reading messages, so its status blames the other members.
-  { cause: "disk-full", onlyWith: "stale-leader", any: ["term-ahead", "peer-hung", "peer-not-replicating"] },
+  {
+    cause: "disk-full",
+    onlyWith: "stale-leader",
+    any: ["term-ahead", "peer-hung", "peer-not-replicating", "peer-link-down"],
+  },
   ...REMOVED.map(
     (cause): Rule => ({
       cause,
