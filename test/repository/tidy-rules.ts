@@ -67,11 +67,11 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     "planners",
     "rehearse",
     "execute",
+    "convert",
     "examine",
     "keeper",
     "protect",
     "undelete",
-    "convert",
     "checked",
   ],
 };
