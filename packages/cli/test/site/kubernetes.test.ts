@@ -19,6 +19,7 @@ case "$*" in
 *" create "*) [ ! -e rights ] || cat rights ;;
 *" exec "*) echo 'error: unable to upgrade connection: container not found ("ovn-central")' >&2; exit 1 ;;
 *" logs pod/ovn-central-x1 "*) echo "ERROR! host ip 10.0.0.7 not in env NODE_IPS" ;;
+*"--selector=job-name="*) echo '{"items":[{"metadata":{"name":"helper"},"status":{"phase":"Failed","message":"no room"}}]}' ;;
 *"get nodes"*) cat nodes ;;
 *"--namespace=$(cat namespace) get deployment/"*) cat workloads ;;
 *"get pods ovn-central-x1"*) cat first ;;
@@ -89,6 +90,8 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
   it("doctor quotes the last words of a container that is down", async () => {
     const { out } = await ovnha("doctor", "--samples", "1", "--db", "nb");
     expect(out.match(/master\d.*host ip 10.0.0.7/g)).toEqual([expect.stringMatching(/^master1/)]);
+    // Without its helper pods, a recovery would be refused.
+    expect(out.replace(/\s+/g, " ")).toMatch(/Needs manual action:.*failed to start: no room/);
   }, 60_000);
 
   it("looks in the namespace of the context, and then in kube-system", async () => {
