@@ -70,7 +70,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "a database has no recent backup",
     explanation:
       "The last good backup is older than the site file allows (`expected.backupAgeHours`), or there is none.",
-    remedy: "Run `ovnha backup take` as soon as the cluster has a quorum. Also check the scheduled backup job.",
+    remedy: "Run `ovnha backup take`, which needs a quorum. If backups are scheduled, also check that job.",
     command: ["ovnha", "backup", "take"],
     alerts: { OvnBackupStale: ["> ovn_backup_age_limit_seconds"] },
     check: ({ backups = [], backupFolder, observation, duration }) =>
