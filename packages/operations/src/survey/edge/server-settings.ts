@@ -104,8 +104,13 @@ async function monitorTables(
   key: DatabaseKey,
 ): Promise<JsonObject[][]> {
   const signal = tools(member.name).callSignal();
-  const options = { transport: dialerOf(site), tls, signal, timeoutMs: MONITOR_MS, connectMs: MONITOR_MS };
-  await using session = openSession(clientRemote(member, key), options);
+  await using session = openSession(clientRemote(member, key), {
+    transport: dialerOf(site),
+    tls,
+    signal,
+    timeoutMs: MONITOR_MS,
+    connectMs: MONITOR_MS,
+  });
   const requests = Object.fromEntries(TABLES.map((table) => [table, {}]));
   const reply = monitorReply.parse(await session.call("monitor", [DATABASE_NAMES[key], null, requests], { signal }));
   return TABLES.map((table) =>
