@@ -17,6 +17,17 @@ async function powerCut(lab: Lab, change: (host: Host) => Promise<void>, names: 
 
 const wipe = (host: Host): Promise<void> => host.wipe();
 
+/** In the lab, a host that is only powered off refuses connections, which tells the keeper that it is running. */
+async function loseHost(host: Host): Promise<void> {
+  await host.unplug();
+  await host.powerOff();
+}
+
+async function bringBack(host: Host): Promise<void> {
+  await host.plug();
+  await host.boot();
+}
+
 function healing(...wiped: readonly string[]): Trial {
   return keeperTrial(
     `a power cut wipes ${wiped.join(" and ")}, clients write, and the keeper alone heals the site`,
@@ -117,14 +128,14 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     "m3 is dead, and the servers on m2 are stopped; the keeper starts them, and then reports m3",
     SHORT_EVIDENCE_S,
     async (lab) => {
-      await lab.member("m3").powerOff();
+      await loseHost(lab.member("m3"));
       await lab.member("m2").service("stop", "ovn-nb-ovsdb", "ovn-sb-ovsdb");
     },
     async (lab, keeper) => {
       await keeper.says(/done: .*start m2/);
       await lab.moreWrites();
       await keeper.says(/needs-person: .*m3/);
-      await lab.member("m3").boot();
+      await bringBack(lab.member("m3"));
       await keeper.says(/^idle/);
     },
   ),
@@ -132,14 +143,14 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     "m3 is dead, and m1 bootstraps an empty cluster; the keeper stops it, and lets m1 join only when m3 is back",
     SHORT_EVIDENCE_S,
     async (lab) => {
-      await lab.member("m3").powerOff();
+      await loseHost(lab.member("m3"));
       await lab.member("m1").wipe();
       await lab.member("m1").boot();
     },
     async (lab, keeper) => {
       await keeper.says(/done: .*stop the newly bootstrapped/);
       await keeper.says(/needs-person: .*m3/);
-      await lab.member("m3").boot();
+      await bringBack(lab.member("m3"));
       await keeper.says(/done: .*replace m1/);
       await keeper.says(/^idle/);
       neverRebuilt(keeper);
