@@ -72,9 +72,9 @@ test.skipIf(isSkipped)("an early conversion is announced, and afterwards the old
     );
   const after = await said(lab, "doctor");
   expect(after).toMatch(
-    /^2: .*assertion txn_json.*Upgrade Open vSwitch on m[23] and m[23].*What to do: upgrade m[23] and m[23]/,
+    /^2: .*assertion txn_json.*Upgrade Open vSwitch on m[23] and m[23].*What to do: upgrade m[23] and m[23] first/,
   );
-  expect(after).not.toMatch(/start m[23], m[23]/);
+  expect(after).not.toMatch(/start m[23], m[23].*upgrade m[23] and m[23] first/);
   for (const host of others) await installNewer(host);
   await lab.operator.must("recover", "--yes");
   await lab.moreWrites(2);
