@@ -13,11 +13,12 @@ import { canLab, NO_COMPLAINT, startLab } from "../../src/lab.ts";
 import { realS3 } from "../../src/s3.ts";
 
 const names = process.env["OVNHA_TRIALS"]?.split(",") ?? Object.keys(TRIALS);
-const timeoutOf = (name: string) => (TRIALS[name]?.isSlow ? 1_200_000 : 600_000);
+/** Longer than the trials' own waits, which fail with the lab's transcript. */
+const TRIAL_MS = 1_800_000;
 
 describe.skipIf(!canLab()).concurrent("trial", () => {
   for (const name of names)
-    test.skipIf(TRIALS[name]?.needsS3 && realS3() === "skip")(name, { timeout: timeoutOf(name) }, async () => {
+    test.skipIf(TRIALS[name]?.needsS3 && realS3() === "skip")(name, { timeout: TRIAL_MS }, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab({ hasTls: trial.hasTls });
       const { worse, short } = await runTrial(lab, trial);

@@ -20,7 +20,6 @@ const beforeCuts = new WeakMap<Lab, BeforeCut>();
 export const REPLACE_MASTERS: Trial = {
   about: "all members and ovnha's host are replaced by the manual; then all are wiped, and no command is typed",
   losesNoPacket: true,
-  isSlow: true,
   async damage(lab) {
     const { operator, colleague } = lab;
     operator.siteText += `keeper: { may: ${ALLOWED_ACTIONS}, evidenceSeconds: ${SHORT_EVIDENCE_S} }\n`;

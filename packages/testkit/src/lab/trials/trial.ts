@@ -9,8 +9,6 @@ export type Trial = {
   readonly hasTls?: true;
   /** The trial needs an S3 server, and its test is skipped without one. */
   readonly needsS3?: true;
-  /** The trial takes about ten minutes, so CI does not sample it. */
-  readonly isSlow?: true;
   /** Runs before the oracle watches. */
   readonly setUp?: (lab: Lab) => Promise<void>;
   /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */
