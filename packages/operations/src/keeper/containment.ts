@@ -2,11 +2,12 @@
  * Builds the plans that end a split brain. A wiped member can bootstrap an empty cluster that accepts writes, and from which
  * ovn-northd erases the real Southbound database.
  */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import { type DatabaseKey, northdFolder, type SiteMember } from "@ovnha/cluster/core";
 import { NO_NORTHD_NEEDS } from "../planners/recover/northd.ts";
 import { type Picture, pictureOf } from "../planners/recover/picture.ts";
 import { stepsOf } from "../planners/recover/plan.ts";
 import type { Decision } from "../steps/decision.ts";
+import { resumeSteps } from "../steps/northd.ts";
 import { namesOf, type Server } from "../survey/server.ts";
 import { KEYS } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
@@ -24,8 +25,9 @@ export function runningDiscarded({ givenUp = [] }: Decision): Server[] {
 /**
  * Proposes to pause ovn-northd and to stop the servers of newly bootstrapped clusters. No file is moved.
  *
- * If the pause is likely to fail, the first candidate stops only Northbound, where clients lose writes. That is safe without a
- * pause. Stopping the other Southbound cluster is not: it would send an ovn-northd with the wrong rows to the real one.
+ * If the pause is likely to fail, the first candidate stops only Northbound, where clients lose writes. It pauses the instances
+ * that respond, or none if that has failed too. Stopping the other Southbound cluster always needs the whole pause: it would send an
+ * ovn-northd with the wrong rows to the real one.
  */
 export function proposeContainment(context: KeeperContext): Candidate[] {
   if (context.containment.flatMap(runningDiscarded).length === 0) return [];
@@ -34,10 +36,12 @@ export function proposeContainment(context: KeeperContext): Candidate[] {
   const complete = candidateOf(context, both, false);
 
   const responsive = both.pause.filter(({ name }) => !isUnresponsive(context, name));
-  const pause = backoffOf(complete.key, context.attempts).failures > 0 ? [] : responsive;
-  const northbound = { ...pictureFor(context, ["nb"]), pause };
-  if (pause.length === both.pause.length || northbound.accidental.length === 0) return [complete];
-  return [candidateOf(context, northbound, true), complete];
+  const hasFailed = ({ key }: Candidate): boolean => backoffOf(key, context.attempts).failures > 0;
+  const pauseMayFail = responsive.length < both.pause.length || (both.pause.length > 0 && hasFailed(complete));
+  const northbound = pictureFor(context, ["nb"]);
+  if (!pauseMayFail || northbound.accidental.length === 0) return [complete];
+  const withPause = candidateOf(context, { ...northbound, pause: responsive }, true);
+  return [hasFailed(withPause) ? candidateOf(context, { ...northbound, pause: [] }, true) : withPause, complete];
 }
 
 /** Returns the planner's input for a recovery that only stops the newly bootstrapped clusters of these databases. */
@@ -53,9 +57,25 @@ function pictureFor({ site, facts, containment }: KeeperContext, keys: readonly 
   return pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd: NO_NORTHD_NEEDS });
 }
 
+/**
+ * Returns the paused instances that the plan resumes. One beside a newly bootstrapped Southbound that keeps running is left to the
+ * `resume` action, which needs its control socket. It would find no port bound there, and keep marking every port in the real
+ * Northbound as down.
+ */
+function resumable(context: KeeperContext, { pause, accidental }: Picture): SiteMember[] {
+  if (!northboundWorks(context)) return [];
+  const leftRunning = context.containment
+    .flatMap(runningDiscarded)
+    .filter((server) => !accidental.some((stopped) => stopped.server === server));
+  const staysPaused = (member: SiteMember): boolean =>
+    leftRunning.some(({ name }) => name === member.name) && northdFolder(context.site, member) !== undefined;
+  return pause.filter((member) => !staysPaused(member));
+}
+
 function candidateOf(context: KeeperContext, picture: Picture, isNorthboundOnly: boolean): Candidate {
   const { decisions, accidental, pause } = picture;
-  const steps = stepsOf(picture).filter(({ id }) => id !== "resume" || northboundWorks(context));
+  const resume = resumeSteps(picture.context, resumable(context, picture));
+  const steps = stepsOf(picture).flatMap((step) => (step.id === "resume" ? resume : step));
   const members = namesOf([...new Set(accidental.map(({ member }) => member))]);
   const target = isNorthboundOnly ? `${members} (Northbound only)` : members;
   const title = `${pause.length > 0 ? "pause ovn-northd and " : ""}stop the newly bootstrapped cluster on ${target}`;

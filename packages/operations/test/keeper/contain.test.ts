@@ -145,9 +145,22 @@ describe("an ovn-northd that does not respond", () => {
     },
   );
 
-  test("nor does a pause that has failed for another reason", () => {
-    expect(stepsOf(first(firstAlone, { ...rivals(), actions: [did("contain m1", "refused")] }))).toEqual([
-      "stop-accidental",
+  test("nor does a pause that keeps failing for another reason", () => {
+    const actions = [
+      did("contain m1", "refused"),
+      { ...did("contain m1 (Northbound only)", "refused"), ageMs: 20_000 },
+    ];
+    expect(stepsOf(first(firstAlone, { ...rivals(), actions }))).toEqual(["stop-accidental"]);
+  });
+
+  test.each([0, 1])("the instance beside the other Southbound stays paused, after %i failed attempts", (length) => {
+    const actions = Array.from({ length }, () => did("contain m1", "refused"));
+    const effects = planOf(firstAlone, { ...busy, actions }).steps.flatMap(({ effects = [] }) => effects);
+    expect(effects.map(({ type, member }) => `${type} ${member}`)).toEqual([
+      "pause northd m1",
+      "pause northd m2",
+      "stop m1",
+      "resume northd m2",
     ]);
   });
 

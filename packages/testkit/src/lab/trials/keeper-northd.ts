@@ -69,6 +69,8 @@ export const KEEPER_NORTHD_TRIALS: Readonly<Record<string, Trial>> = {
       // Stopping the other Southbound needs the pause, which fails until the frozen instance continues.
       for (let attempt = 0; attempt < 3; attempt++) await keeper.says(/^refused: .*stop the newly bootstrapped/);
       await keeper.says(/^needs-person: .*failed 3 times/);
+      // A second active instance, on the other Southbound, would keep marking the ports in Northbound as down.
+      assert.match(await askNorthd(lab.member("m1"), "status"), /paused/, "ovn-northd on m1 was resumed too early");
       for (const host of lab.members.slice(1)) await signalNorthd(host, "CONT");
       await mustReportSetAside(lab, keeper, await keeper.says(/^done: .*nb.*replace m1/));
       await keeper.says(/^idle/);
