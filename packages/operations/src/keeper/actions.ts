@@ -103,7 +103,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     ...IMMEDIATE,
     description:
-      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. If an ovn-northd does not respond, the new cluster's Northbound servers are stopped first, and ovn-northd stays paused on the members whose new Southbound server is still running.",
+      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. If an ovn-northd does not respond, the new cluster's Northbound servers are stopped first, if necessary without any pause.",
     allowedBy: ["contain"],
     preconditions: [
       ...ALWAYS,

@@ -25,8 +25,8 @@ export function runningDiscarded({ givenUp = [] }: Decision): Server[] {
 /**
  * Proposes to pause ovn-northd and to stop the servers of newly bootstrapped clusters. No file is moved.
  *
- * If the pause is likely to fail, the first candidate stops only Northbound, where clients lose writes. It pauses the instances
- * that respond, or none if that has failed too. Stopping the other Southbound cluster always needs the whole pause: it would send an
+ * If the pause is likely to fail, the first candidate stops only Northbound, where clients lose writes. It pauses fewer instances
+ * after each failure, and finally none. Stopping the other Southbound cluster always needs the whole pause: it would send an
  * ovn-northd with the wrong rows to the real one.
  */
 export function proposeContainment(context: KeeperContext): Candidate[] {
@@ -40,7 +40,8 @@ export function proposeContainment(context: KeeperContext): Candidate[] {
   const pauseMayFail = responsive.length < both.pause.length || (both.pause.length > 0 && hasFailed(complete));
   const northbound = pictureFor(context, ["nb"]);
   if (!pauseMayFail || northbound.accidental.length === 0) return [complete];
-  const withPause = candidateOf(context, { ...northbound, pause: responsive }, true);
+  const pause = responsive.filter((member) => !hasFailed(complete) || staysPaused(context, northbound, member));
+  const withPause = candidateOf(context, { ...northbound, pause }, true);
   return [hasFailed(withPause) ? candidateOf(context, { ...northbound, pause: [] }, true) : withPause, complete];
 }
 
@@ -58,23 +59,20 @@ function pictureFor({ site, facts, containment }: KeeperContext, keys: readonly 
 }
 
 /**
- * Returns the paused instances that the plan resumes. One beside a newly bootstrapped Southbound that keeps running is left to the
- * `resume` action, which needs its control socket. It would find no port bound there, and keep marking every port in the real
- * Northbound as down.
+ * Returns whether the member's ovn-northd is left to the `resume` action, which needs its control socket. If the plan leaves a newly
+ * bootstrapped Southbound running on the member, the instance would find no port bound there, and keep marking every port in the
+ * real Northbound as down.
  */
-function resumable(context: KeeperContext, { pause, accidental }: Picture): SiteMember[] {
-  if (!northboundWorks(context)) return [];
-  const leftRunning = context.containment
-    .flatMap(runningDiscarded)
-    .filter((server) => !accidental.some((stopped) => stopped.server === server));
-  const staysPaused = (member: SiteMember): boolean =>
-    leftRunning.some(({ name }) => name === member.name) && northdFolder(context.site, member) !== undefined;
-  return pause.filter((member) => !staysPaused(member));
+function staysPaused({ site, containment }: KeeperContext, { accidental }: Picture, member: SiteMember): boolean {
+  const stopped = accidental.map(({ server }) => server);
+  const leftRunning = containment.flatMap(runningDiscarded).filter((server) => !stopped.includes(server));
+  return leftRunning.some(({ name }) => name === member.name) && northdFolder(site, member) !== undefined;
 }
 
 function candidateOf(context: KeeperContext, picture: Picture, isNorthboundOnly: boolean): Candidate {
   const { decisions, accidental, pause } = picture;
-  const resume = resumeSteps(picture.context, resumable(context, picture));
+  const resumed = pause.filter((member) => northboundWorks(context) && !staysPaused(context, picture, member));
+  const resume = resumeSteps(picture.context, resumed);
   const steps = stepsOf(picture).flatMap((step) => (step.id === "resume" ? resume : step));
   const members = namesOf([...new Set(accidental.map(({ member }) => member))]);
   const target = isNorthboundOnly ? `${members} (Northbound only)` : members;

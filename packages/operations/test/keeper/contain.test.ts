@@ -153,15 +153,12 @@ describe("an ovn-northd that does not respond", () => {
     expect(stepsOf(first(firstAlone, { ...rivals(), actions }))).toEqual(["stop-accidental"]);
   });
 
-  test.each([0, 1])("the instance beside the other Southbound stays paused, after %i failed attempts", (length) => {
-    const actions = Array.from({ length }, () => did("contain m1", "refused"));
+  test.each([
+    [[], ["pause northd m1", "pause northd m2", "stop m1", "resume northd m2"]],
+    [[did("contain m1", "refused")], ["pause northd m1", "stop m1"]],
+  ])("the instance beside the other Southbound stays paused (%#)", (actions, expected) => {
     const effects = planOf(firstAlone, { ...busy, actions }).steps.flatMap(({ effects = [] }) => effects);
-    expect(effects.map(({ type, member }) => `${type} ${member}`)).toEqual([
-      "pause northd m1",
-      "pause northd m2",
-      "stop m1",
-      "resume northd m2",
-    ]);
+    expect(effects.map(({ type, member }) => `${type} ${member}`)).toEqual(expected);
   });
 
   test("must be paused before the other Southbound stops, and before the working instances are", () => {

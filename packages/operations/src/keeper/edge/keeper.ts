@@ -161,9 +161,10 @@ export class Keeper {
   /** Returns whether an action may still have left something behind. If a survey has found nothing, that is saved. */
   async #hasUncheckedActions({ facts, decision }: Examined): Promise<boolean> {
     const ids = facts.actions.filter(mayHaveLeftovers).map(({ id }) => id);
-    const isPaused = Object.values(facts.hosts?.northd ?? {}).includes("paused");
-    const isClean =
-      facts.hosts !== undefined && facts.otherOperation === undefined && (decision.state === "idle" || !isPaused);
+    const states = Object.values(facts.hosts?.northd ?? {});
+    // A paused instance does not answer while it loads a database.
+    const mayBePaused = states.includes("silent") || (decision.state !== "idle" && states.includes("paused"));
+    const isClean = facts.hosts !== undefined && facts.otherOperation === undefined && !mayBePaused;
     const { cleanedUp } = await this.#state.update(() => (isClean ? { cleanedUp: ids } : {}));
     return ids.some((id) => !cleanedUp.includes(id));
   }
