@@ -1,4 +1,4 @@
-/** A round of the keeper in which the site changes between the examination and the last survey. */
+/** Rounds of the keeper, with mocks of its examination, policy and actions. */
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { KeeperExaminer } from "../../src/keeper/edge/examine.ts";
@@ -6,7 +6,7 @@ import { executeAction } from "../../src/keeper/edge/execute.ts";
 import { Keeper } from "../../src/keeper/edge/keeper.ts";
 import { decideKeeper } from "../../src/keeper/policy.ts";
 import { site } from "../recovery/surveys.ts";
-import { healthy } from "./rounds.ts";
+import { did, healthy } from "./rounds.ts";
 
 vi.mock("../../src/keeper/edge/examine.ts");
 vi.mock("../../src/keeper/edge/execute.ts");
@@ -32,4 +32,20 @@ test.each([
   });
 
   expect((await new Keeper({ workFolder }).round(site))?.outcome).toBe(outcome);
+});
+
+test.each([
+  ["standby", false],
+  ["silent", true],
+])("after a containment, an ovn-northd that is %s needs another survey: %s", async (state, isSurveyed) => {
+  const workFolder = temporaryFolder();
+  onTestFinished(() => removeFolder(workFolder));
+  const facts = { ...healthy, hosts: { ...healthy.hosts, northd: { m1: state } }, actions: [did("contain m1")] };
+  const examiner = vi.mocked(KeeperExaminer.prototype);
+  examiner.examine.mockResolvedValue(facts as never);
+  examiner.addFiles.mockResolvedValue(facts as never);
+  vi.mocked(decideKeeper).mockReturnValue({ decision: { state: "idle", text: "" } } as never);
+
+  await new Keeper({ workFolder }).round(site);
+  expect(examiner.addFiles).toHaveBeenLastCalledWith(expect.anything(), facts, isSurveyed);
 });
