@@ -133,6 +133,8 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
     await expect(attempt().finally(() => vi.restoreAllMocks())).rejects.toThrow("nb_cfg 12 has not reached");
     await expect(attempt()).rejects.toThrow("Northbound has nb_cfg 12 and");
     await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "resume"]);
+    // OVN 23.03 can stay asleep after `resume`, and nothing else would wake it: Unix sockets have no inactivity probe.
+    await runCommand("ovn-appctl", ["-t", inside("northd.ctl"), "status"]);
     const note = await waitFor(() => attempt().catch(() => undefined), { what: "the proof" });
     expect(note).toBe("ovn-northd: working (nb_cfg 12 reached Southbound)");
   });

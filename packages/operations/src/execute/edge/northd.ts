@@ -9,6 +9,8 @@ type NorthdAction = Extract<Action, { readonly kind: "northd" }>;
 
 /** How long it may compute before it answers, in s. */
 const BUSY_S = 20;
+/** The time limit for a command that only wakes the instance, in s. */
+const WAKE_S = 1;
 /** It tries one member after the other, with pauses of up to 8 s. */
 const CONNECT_MS = 45_000;
 const POLL_MS = 500;
@@ -23,6 +25,8 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
       `ovn-northd on ${at} is still paused, because it has not connected to Northbound. Run \`ovnha recover\` to resume it`,
     ];
   const answer = await send(action, verb, context);
+  // Older releases, such as 23.03, can stay asleep after `resume` until their next event. Any other command wakes them.
+  if (verb === "resume" && typeof answer !== "string") await send(action, "status", context, WAKE_S);
   if (answer === "stopped" || (typeof answer !== "string" && answer[0] !== undefined)) return [];
   const text = `ovn-northd on ${at} did not respond to the ${verb} command`;
   if (verb === "resume") return [text];
@@ -30,9 +34,9 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
   throw new PlanError("REFUSED", `${text}, and could erase Southbound`, { remedy });
 }
 
-function send({ at, folder }: NorthdAction, command: string, context: Context): Promise<NorthdAnswer> {
+function send({ at, folder }: NorthdAction, command: string, context: Context, limitS = BUSY_S): Promise<NorthdAnswer> {
   const { runner, signal } = context.tools(at);
-  return callNorthd({ runner, folder, limitS: BUSY_S, signal }, [command]);
+  return callNorthd({ runner, folder, limitS, signal }, [command]);
 }
 
 /** It asks for the rows as soon as it is connected, and answers no question while it reads them. */
