@@ -5,10 +5,12 @@ import { runCase } from "../../src/lab/pairs/run-case.ts";
 import { canLab, NO_COMPLAINT, startLab } from "../../src/lab.ts";
 
 const names = process.env["OVNHA_PAIRS"]?.split(",") ?? ["3:dead+wiped", "3:ssh-drops@put"];
+/** Longer than the waits of a case, which fail with the lab's transcript. */
+const CASE_MS = 1_200_000;
 
 describe.skipIf(!canLab()).concurrent("case", () => {
   for (const name of names)
-    test(name, async () => {
+    test(name, { timeout: CASE_MS }, async () => {
       const one = caseOf(name) ?? expect.fail(`there is no case "${name}"`);
       await using lab = await startLab({ members: one.members });
       const { worse, short } = await runCase(lab, one);
