@@ -82,6 +82,18 @@ describe("a cluster that was born from wiped disks", () => {
     expect([alone.steps, alone.questions[0]?.remedy]).toEqual([[], expect.stringContaining("without --db")]);
   });
 
+  it.each([
+    { where: "beside a working original", wiped: [1], isRefused: true },
+    { where: "beside an original without a quorum", wiped: [1, 2], isRefused: false },
+    { where: "nowhere", wiped: [], isRefused: false },
+  ])("with --db nb and a second Southbound $where, refused: $isRefused", ({ wiped, isRefused }) => {
+    const observation = observed(new State(3, NB).cluster(OTHER, [1]), new State(3, SB).cluster(OTHER, wiped));
+    const hosts = { ...hostsOf(site, observation), northd: RUNNING, databases: ["nb"] as const };
+    const { steps, blockers } = plan({ observation, hosts, ...rivals() });
+    expect(steps.length === 0).toBe(isRefused);
+    expect(blockers.map(({ remedy }) => remedy)).toEqual(isRefused ? ["run the command without --db"] : []);
+  });
+
   it("is not replaced by the old backup of an earlier installation, or because a clock is far behind", () => {
     const all = (state: State): State => state.cluster(OTHER, [1, 2, 3]);
     expect(plan(surveyOf(all, { ...rivals(), backups: spares({ takenMs: -DAY_MS }) })).rebuilt).toEqual([NB, SB]);

@@ -57,7 +57,8 @@ export function decide(
   const decisions = all
     .filter(({ key }) => isChanged(key) || (key === "sb" && isHeld))
     .map((decision) => {
-      if (decision.key !== "sb") return decision;
+      if (decision.key === "nb")
+        return !isChanged("sb") && needsBothRepaired(all) ? postponed(decision, [REPAIR_BOTH]) : decision;
       if (isOpen) return leftAlone(decision, isChanged("nb"));
       return isHeld ? held(decision) : decision;
     });
@@ -72,7 +73,6 @@ function held(decision: Decision): Decision {
 
 /** ovn-northd derives Southbound from whichever Northbound it reaches, so a Southbound that comes back could be erased. */
 function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
-  const { repair: _repair, rebuild: _rebuild, proved: _proved, givenUp: _givenUp, ...rest } = decision;
   const question: PlanFinding = {
     code: "SECOND_CLUSTER",
     text: "the repair must wait, because ovn-northd could connect to the wrong Northbound cluster and erase Southbound",
@@ -80,14 +80,31 @@ function leftAlone(decision: Decision, isNorthAsked: boolean): Decision {
   };
   // These do not depend on Northbound. Answering them now lets one recovery repair both databases.
   const aboutHosts = decision.questions.filter(({ flags }) => flags?.[0] === "--stopped");
-  return {
-    ...rest,
-    isOpen: true,
-    accidental: [],
-    losses: [],
-    questions: decision.problems.length === 0 ? decision.questions : [...aboutHosts, question],
-  };
+  return postponed(decision, decision.problems.length === 0 ? decision.questions : [...aboutHosts, question]);
 }
+
+/** Returns the decision without any change to the database. */
+function postponed(decision: Decision, questions: readonly Question[]): Decision {
+  const { repair: _repair, rebuild: _rebuild, proved: _proved, givenUp: _givenUp, ...rest } = decision;
+  return { ...rest, isOpen: true, accidental: [], losses: [], questions };
+}
+
+/**
+ * Returns whether both databases have a second cluster that serves clients, while the real Southbound works. Each Southbound then has
+ * an active ovn-northd. With only one Northbound left, the two would overwrite each other's `up` column of every port without end.
+ */
+function needsBothRepaired(decisions: readonly Decision[]): boolean {
+  return (
+    decisions.some(({ key, works }) => key === "sb" && works) &&
+    decisions.every(({ givenUp = [] }) => givenUp.some(({ view }) => view.row?.connected === true))
+  );
+}
+
+const REPAIR_BOTH: PlanFinding = {
+  code: "SECOND_CLUSTER",
+  text: "Southbound also has a second cluster. If only Northbound were repaired, ovn-northd would keep marking every port as down",
+  remedy: "run the command without --db",
+};
 
 function decideDatabases(site: Site, situations: readonly Situation[]): Decision[] {
   const separate = situations.map((situation) => ({

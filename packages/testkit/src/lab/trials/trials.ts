@@ -46,17 +46,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
   "first-wiped": {
     about: "m1 comes back with an empty disk and creates new clusters, which its ovn-northd and the writer use",
-    async damage(lab) {
-      const others = lab.members.slice(1);
-      // Otherwise chance would decide which databases the new ovn-northd finds first.
-      for (const host of others)
-        await host.filter(`ip saddr ${NETWORK}.1 tcp dport { 6641, 6642 } reject with tcp reset`);
-      await reinstall(lab, "m1");
-      const hasStrayRow = async (): Promise<boolean> =>
-        JSON.stringify(await lab.server("m1", "sb").select("Address_Set", ["name"])).includes("write_");
-      await waitFor(hasStrayRow, { what: "ovn-northd of m1 to translate the new Northbound", pauseMs });
-      for (const host of others) await host.clearFilters();
-    },
+    damage: wipeFirst,
   },
   "two-wiped": {
     about: "m1 and m2 come back with empty disks and form new clusters, which the writer uses",
@@ -302,6 +292,14 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       }
     },
   },
+  "northbound-only": {
+    about: "m1 has created new clusters for both databases; recover is refused with --db nb, and works without it",
+    damage: wipeFirst,
+    async act(lab) {
+      await refused(lab, [...RECOVER, "--db", "nb"]);
+      await lab.operator.must(...RECOVER);
+    },
+  },
 };
 
 const UNDO = [...RECOVER, "--undo"];
@@ -315,6 +313,17 @@ export async function prepare(lab: Lab, { user = "root" }: Trial): Promise<void>
 
 function nbctl(lab: Lab, ...args: readonly string[]): Promise<string> {
   return lab.member("m1").run("ovn-nbctl", "--no-leader-only", ...args);
+}
+
+async function wipeFirst(lab: Lab): Promise<void> {
+  const others = lab.members.slice(1);
+  // Otherwise chance would decide which databases the new ovn-northd finds first.
+  for (const host of others) await host.filter(`ip saddr ${NETWORK}.1 tcp dport { 6641, 6642 } reject with tcp reset`);
+  await reinstall(lab, "m1");
+  const hasStrayRow = async (): Promise<boolean> =>
+    JSON.stringify(await lab.server("m1", "sb").select("Address_Set", ["name"])).includes("write_");
+  await waitFor(hasStrayRow, { what: "ovn-northd of m1 to translate the new Northbound", pauseMs });
+  for (const host of others) await host.clearFilters();
 }
 
 async function wipeAll(lab: Lab): Promise<void> {
