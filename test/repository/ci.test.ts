@@ -1,6 +1,8 @@
 /** CI runs every test in a fixed selection, and neither a hang nor a continued run hides a failure. */
 import { execFileSync, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -85,6 +87,24 @@ describe.skipIf(spawnSync("timeout", ["--version"]).status !== 0)("the runner", 
     const { status, stdout } = spawnSync(process.execPath, [join(TOP, ".ci/summary.mjs"), cwd], { encoding: "utf8" });
     expect(stdout).toContain('The run "hangs" was stopped before its end');
     expect(status).toBe(1);
+  });
+
+  test.each(["ends", "is aborted"])("kills a worker that ignores SIGTERM when its job %s", async (how) => {
+    const cwd = directoryWith({
+      "scripts/test.mjs": `(await import("node:child_process")).fork("worker.cjs").on("message", () => process.exit());`,
+      "worker.cjs": `process.on("SIGTERM", () => {}); require("node:net").connect("socket").on("data", () => process.send(0));`,
+    });
+    const server = createServer().listen(join(cwd, "socket"));
+    onTestFinished(() => void server.close());
+    const abort = new AbortController();
+    const run = Promise.allSettled([
+      runJobs([job("a")], { cwd, reports: cwd, limitSeconds: 600, signal: abort.signal }),
+    ]);
+    const [worker] = await once(server, "connection");
+    if (how === "ends") worker.write("end");
+    else abort.abort();
+    await once(worker.resume(), "close");
+    expect(await run).toMatchObject([{ status: how === "ends" ? "fulfilled" : "rejected" }]);
   });
 
   test("runs each job without a result once, and those that need the whole machine last", async () => {

@@ -1,5 +1,5 @@
 /** Runs jobs of long tests, and writes the files that `.ci/summary.mjs` adds up. */
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -45,7 +45,7 @@ async function runJob(job: Job, { cwd, reports, limitSeconds, signal, onResult }
   ];
   const command = [process.execPath, "scripts/test.mjs", "--long", ...vitestOptions, job.file];
   const log = openSync(`${report}.log`, "w");
-  // timeout(1) signals its whole process group, which includes vitest's workers.
+  // timeout(1) creates a process group, which includes vitest's workers.
   const child = spawn("timeout", ["--kill-after=10", String(limitSeconds), ...command], {
     cwd,
     env: { ...process.env, NO_COLOR: "1", ...job.environment },
@@ -53,8 +53,18 @@ async function runJob(job: Job, { cwd, reports, limitSeconds, signal, onResult }
     signal,
   });
   closeSync(log);
+  // A worker can survive SIGTERM, and its lab would disturb the later jobs. The "error" event reports the abort.
+  for (const event of ["exit", "error"]) child.once(event, () => killGroup(child));
   await once(child, "exit");
   const status = child.exitCode ?? 1;
   writeFileSync(`${report}.status`, String(status));
   onResult?.(job, status, (performance.now() - startMs) / 1000);
+}
+
+function killGroup({ pid }: ChildProcess): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, "SIGKILL");
+  } catch {
+    // All its processes have ended.
+  }
 }
