@@ -3,7 +3,19 @@ import type { Period } from "../catalogue/periods.ts";
 import type { BackupError } from "../error.ts";
 import type { StreamGap } from "../store/stream-state.ts";
 
-/** Why a file was started. `cannot-resume` means that no member could send the changes since the previous file's end. */
+/**
+ * Why a file was started:
+ *
+ * - `start`: the process has started, or taken over as a standby. It never appends to an existing file, so synced bytes never change.
+ * - `log-size`: the appended changes are larger than both the snapshot and 4 MiB. The old file keeps growing until the new one has
+ *   caught up, also in the bucket, so this snapshot is always read in batches.
+ * - `cannot-resume`: no member remembers the file's last transaction, or the file is behind another member and has received nothing
+ *   for 3 s.
+ * - `schema`: the schema was converted.
+ * - `new-cluster`: the cluster was rebuilt or restored.
+ * - `file-failed`: a sync failed, or another process moved the file, deleted it or changed its size.
+ * - `clock`: the clock was set back by more than a second. Timestamps that occurred twice are ambiguous.
+ */
 export type NewFileReason = "start" | "cannot-resume" | "schema" | "new-cluster" | "log-size" | "file-failed" | "clock";
 
 /** Why a file was deleted: the retention policy does not keep it, or the disk has stayed full. */

@@ -18,7 +18,10 @@ export type StreamState = {
   readonly electionTimerMs?: number | undefined;
   /** The time of the snapshot with which the file begins, in ms since 1970. */
   readonly startMs: number;
-  /** The file has every change that was committed before this time, in ms since 1970. It also advances while nothing changes. */
+  /**
+   * The file has every change that was committed before this time, in ms since 1970. It advances only while a leader and a majority
+   * answer, also when nothing is written.
+   */
   readonly currentMs: number;
   /** The file has every change up to this Raft log index, and possibly later ones. */
   readonly index: number;
