@@ -89,10 +89,12 @@ describe.skipIf(spawnSync("timeout", ["--version"]).status !== 0)("the runner", 
     expect(status).toBe(1);
   });
 
-  test.each(["ends", "is aborted"])("kills a worker that ignores SIGTERM when its job %s", async (how) => {
+  test.each(["ends", "is aborted"])("kills a worker that survives SIGTERM when its job %s", async (how) => {
     const cwd = directoryWith({
       "scripts/test.mjs": `(await import("node:child_process")).fork("worker.cjs").on("message", () => process.exit());`,
-      "worker.cjs": `process.on("SIGTERM", () => {}); require("node:net").connect("socket").on("data", () => process.send(0));`,
+      "worker.cjs": `process.on("SIGTERM", () => socket.write("stopping"));
+        const socket = require("node:net").connect("socket");
+        socket.on("data", (text) => (String(text) === "end" ? process.send(0) : socket.write(text)));`,
     });
     const server = createServer().listen(join(cwd, "socket"));
     onTestFinished(() => void server.close());
@@ -103,7 +105,10 @@ describe.skipIf(spawnSync("timeout", ["--version"]).status !== 0)("the runner", 
     const [worker] = await once(server, "connection");
     if (how === "ends") worker.write("end");
     else abort.abort();
-    await once(worker.resume(), "close");
+    let heard = "";
+    worker.once("data", () => worker.write("cleaned up")).on("data", (text: Buffer) => (heard += text));
+    await once(worker, "close");
+    expect(heard.includes("cleaned up")).toBe(how === "is aborted");
     expect(await run).toMatchObject([{ status: how === "ends" ? "fulfilled" : "rejected" }]);
   });
 

@@ -17,6 +17,13 @@ export type RunOptions = {
   readonly onResult?: (job: Job, status: number, seconds: number) => void;
 };
 
+/** The time between SIGTERM and SIGKILL, in which the workers stop the servers that are outside their process group. */
+const CLEANUP_SECONDS = 5;
+/** timeout(1) sends SIGKILL only while its own child runs. It still does so if this process has already exited. */
+const OUTLAST_SIGTERM = `trap 'sleep ${2 * CLEANUP_SECONDS}' TERM; "$@"`;
+/** The shell's exit status for SIGKILL, which timeout(1) also sends to itself. */
+const KILLED = 137;
+
 /** Runs the jobs that have no result in the reports yet. A failed job is not repeated, so continuing a run cannot hide it. */
 export async function runJobs(jobs: readonly Job[], options: RunOptions): Promise<void> {
   const pending = new Set(jobs.filter(({ name }) => !existsSync(join(options.reports, `${name}.status`))));
@@ -46,17 +53,18 @@ async function runJob(job: Job, { cwd, reports, limitSeconds, signal, onResult }
   const command = [process.execPath, "scripts/test.mjs", "--long", ...vitestOptions, job.file];
   const log = openSync(`${report}.log`, "w");
   // timeout(1) creates a process group, which includes vitest's workers.
-  const child = spawn("timeout", ["--kill-after=10", String(limitSeconds), ...command], {
+  const limits = [`--kill-after=${CLEANUP_SECONDS}`, String(limitSeconds)];
+  const child = spawn("timeout", [...limits, "sh", "-c", OUTLAST_SIGTERM, "sh", ...command], {
     cwd,
     env: { ...process.env, NO_COLOR: "1", ...job.environment },
     stdio: ["ignore", log, log],
     signal,
   });
   closeSync(log);
-  // A worker can survive SIGTERM, and its lab would disturb the later jobs. The "error" event reports the abort.
-  for (const event of ["exit", "error"]) child.once(event, () => killGroup(child));
+  // A worker can outlive vitest, and its lab would disturb the later jobs.
+  child.once("exit", () => killGroup(child));
   await once(child, "exit");
-  const status = child.exitCode ?? 1;
+  const status = child.exitCode ?? KILLED;
   writeFileSync(`${report}.status`, String(status));
   onResult?.(job, status, (performance.now() - startMs) / 1000);
 }
