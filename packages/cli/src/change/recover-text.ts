@@ -76,6 +76,17 @@ function isWrongStage(flags: Flags, questions: readonly PlanFinding[]): boolean 
   return questions.length === 1 && questions[0]?.code === code;
 }
 
+/** Returns whether no answer can make the command work with `--db`, because the problem may involve the other database. */
+function isRefusedForOneDatabase({ db }: Flags, questions: readonly PlanFinding[]): boolean {
+  const codes: readonly PlanFinding["code"][] = ["SECOND_CLUSTER", "ALSO_DOWN"];
+  return db !== undefined && questions.some(({ code, flags }) => codes.includes(code) && flags === undefined);
+}
+
+/** Drops `--db` together with the answers, which were about that database only. */
+function forWholeSite({ db: _db, ...flags }: Flags): Flags {
+  return { ...flags, stopped: [], accept: [] };
+}
+
 /** The command again, with the answers that were given before and those that the questions offer. */
 function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
   const isRefused = (code: PlanFinding["code"]): boolean => questions.some((question) => question.code === code);
@@ -112,6 +123,8 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
   const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];
   const needsHostAccess = (flags.nb ?? flags.sb) !== undefined && questions.some(({ code }) => code === "NO_COMMANDS");
   if (isWrongStage(flags, questions)) terminal.out(`Run instead:\n  ${agreeing}\n`);
+  else if (isRefusedForOneDatabase(flags, questions))
+    terminal.out(`When that is done, run:\n  ${commandOf(forWholeSite(flags), [])}\n`);
   else if (again === agreeing || needsHostAccess || questions.every(isAwaited))
     terminal.out(`When that is done, run:\n  ${agreeing}\n`);
   else

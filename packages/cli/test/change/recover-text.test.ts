@@ -22,6 +22,16 @@ test("a first stage for Southbound alone leads to one for the site", () => {
   expect(offered({ code: "SOURCE_MISMATCH", text: "alone" }, flags)).toEqual(["ovnha recover --northbound-first"]);
 });
 
+test.each(["SECOND_CLUSTER", "ALSO_DOWN"] as const)("%s without an answer drops --db and its answers", (code) => {
+  const flags = { db: ["nb"], accept: ["second-cluster"], stopped: ["m3"] } as const;
+  expect(offered({ code, text: "both" }, flags)).toEqual(["ovnha recover"]);
+});
+
+test("an answer about one database does not reach the other", () => {
+  const split = { code: "SECOND_CLUSTER", text: "split", flags: ["--accept", "second-cluster"] } as const;
+  expect(offered(split, { db: ["nb"] })).toEqual(["ovnha recover", "ovnha recover --accept second-cluster --db nb"]);
+});
+
 test("client addresses, which allow no repair, are not offered again", () => {
   expect(offered({ code: "NO_COMMANDS", text: "no access" }, { nb: "tcp:10.0.0.1:6641" })).toEqual(["ovnha recover"]);
 });
