@@ -37,6 +37,7 @@ test.each([
 test.each([
   ["standby", false],
   ["silent", true],
+  ["unknown", true],
 ])("after a containment, an ovn-northd that is %s needs another survey: %s", async (state, isSurveyed) => {
   const workFolder = temporaryFolder();
   onTestFinished(() => removeFolder(workFolder));

@@ -162,8 +162,9 @@ export class Keeper {
   async #hasUncheckedActions({ facts, decision }: Examined): Promise<boolean> {
     const ids = facts.actions.filter(mayHaveLeftovers).map(({ id }) => id);
     const states = Object.values(facts.hosts?.northd ?? {});
-    // A paused instance does not answer while it loads a database.
-    const mayBePaused = states.includes("silent") || (decision.state !== "idle" && states.includes("paused"));
+    // A paused instance does not answer while it loads a database, and a query can fail.
+    const hasUnread = states.includes("silent") || states.includes("unknown");
+    const mayBePaused = hasUnread || (decision.state !== "idle" && states.includes("paused"));
     const isClean = facts.hosts !== undefined && facts.otherOperation === undefined && !mayBePaused;
     const { cleanedUp } = await this.#state.update(() => (isClean ? { cleanedUp: ids } : {}));
     return ids.some((id) => !cleanedUp.includes(id));
