@@ -11,7 +11,7 @@ import { resumeSteps } from "../steps/northd.ts";
 import { namesOf, type Server } from "../survey/server.ts";
 import { KEYS } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
-import { isUnresponsive, northboundWorks, pausingUnresponsiveFirst } from "./northd.ts";
+import { isUnresponsive, northboundWorks } from "./northd.ts";
 import { isAccidental } from "./repair-parts.ts";
 import { keeperPlan } from "./repair-plans.ts";
 import { backoffOf } from "./retry.ts";
@@ -40,9 +40,16 @@ export function proposeContainment(context: KeeperContext): Candidate[] {
   const pauseMayFail = responsive.length < both.pause.length || (both.pause.length > 0 && hasFailed(complete));
   const northbound = pictureFor(context, ["nb"]);
   if (!pauseMayFail || northbound.accidental.length === 0) return [complete];
-  const pause = responsive.filter((member) => !hasFailed(complete) || staysPaused(context, northbound, member));
+  const pause = responsive.filter(
+    (member) => staysPaused(context, northbound, member) || !(hasFailed(complete) || mayHoldLock(context, member)),
+  );
   const withPause = candidateOf(context, { ...northbound, pause }, true);
   return [hasFailed(withPause) ? candidateOf(context, { ...northbound, pause: [] }, true) : withPause, complete];
+}
+
+/** Returns whether pausing the instance could pass the real Southbound's lock to an unresponsive one, which may have the wrong rows. */
+function mayHoldLock({ facts, recovery }: KeeperContext, { name }: SiteMember): boolean {
+  return facts.hosts.northd?.[name] !== "standby" && recovery.some(({ key, works }) => key === "sb" && works);
 }
 
 /** Returns the planner's input for a recovery that only stops the newly bootstrapped clusters of these databases. */
@@ -77,6 +84,6 @@ function candidateOf(context: KeeperContext, picture: Picture, isNorthboundOnly:
   const members = namesOf([...new Set(accidental.map(({ member }) => member))]);
   const target = isNorthboundOnly ? `${members} (Northbound only)` : members;
   const title = `${pause.length > 0 ? "pause ovn-northd and " : ""}stop the newly bootstrapped cluster on ${target}`;
-  const plan = keeperPlan(context, decisions, title, pausingUnresponsiveFirst(context, steps));
+  const plan = keeperPlan(context, decisions, title, steps);
   return { action: "contain", key: `${KEYS.contain} ${target}`, plan, decisions };
 }

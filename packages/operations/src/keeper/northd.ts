@@ -1,6 +1,5 @@
 /** How the keeper's plans treat ovn-northd. */
 import type { SiteMember } from "@ovnha/cluster/core";
-import type { Action, Step } from "../plan/step.ts";
 import { northdNeeds } from "../planners/recover/northd.ts";
 import type { Decision } from "../steps/decision.ts";
 import type { KeeperContext } from "./context.ts";
@@ -15,17 +14,6 @@ export function isUnresponsive({ facts }: KeeperContext, member: string): boolea
 /** Returns whether the site's own Northbound cluster has a leader. */
 export function northboundWorks({ recovery }: KeeperContext): boolean {
   return recovery.some(({ key, works }) => key === "nb" && works);
-}
-
-/** Pauses unresponsive instances before the others. If that fails, the instances that serve a working site are left running. */
-export function pausingUnresponsiveFirst(context: KeeperContext, steps: readonly Step[]): Step[] {
-  const mayFail = (action: Action): boolean => "at" in action && isUnresponsive(context, action.at);
-  return steps.map((step) => {
-    if (step.id !== "pause" || !step.do.some(mayFail) || !northboundWorks(context)) return step;
-    const ordered = [...step.do.filter(mayFail), ...step.do.filter((action) => !mayFail(action))];
-    // The actions of one lane run in order, and stop at the first failure.
-    return { ...step, do: ordered.map((action) => ({ ...action, lane: "ovn-northd" })) };
-  });
 }
 
 /** Returns the members whose stopped ovn-northd is started together with a repair. `part` is what that repair does. */

@@ -10,7 +10,7 @@ import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
 import { proofSteps } from "../steps/proof.ts";
 import { expectedBy, judge } from "../survey/conditions.ts";
 import type { KeeperContext } from "./context.ts";
-import { northdToStart, pausingUnresponsiveFirst } from "./northd.ts";
+import { northdToStart } from "./northd.ts";
 import type { RepairPart } from "./repair-parts.ts";
 import type { Candidate } from "./types.ts";
 
@@ -38,7 +38,7 @@ export function proposeRepair(context: KeeperContext, part: RepairPart): Candida
   const northd = { ...NO_NORTHD_NEEDS, stopped: northdToStart(context, decisions) };
   // Without the records, the plan does not try to finish an interrupted rebuild.
   const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd });
-  const steps = pausingUnresponsiveFirst(context, stepsOf(picture));
+  const steps = stepsOf(picture);
   const changed = decisions.filter(({ database }) =>
     steps.some(({ effects }) => effects?.some((one) => one.database === database && !one.type.endsWith("northd"))),
   );

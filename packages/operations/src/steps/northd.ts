@@ -6,20 +6,32 @@ import { DATABASE_NAMES, northdFolder, type Site, type SiteMember } from "@ovnha
 import type { StepEffect } from "../plan/effect.ts";
 import type { PlanRecord } from "../plan/record.ts";
 import { type Action, type Step, step } from "../plan/step.ts";
-import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
+import { hostFacts, type NorthdState, type RestoreFacts } from "../survey/facts.ts";
 import { type PlanContext, run } from "./context.ts";
 
 /** ovn-northd receives about this many bytes of Northbound in one millisecond. */
 const BYTES_PER_MS = 10_000;
+/** Every other state is in group 1, because it does not show whether the instance holds the lock. */
+const PAUSE_GROUPS: Partial<Record<NorthdState, number>> = { standby: 0, active: 2 };
 
-/** The members whose ovn-northd runs, or may run, and can be paused. */
-export function pausable({ site }: PlanContext, { northd, members }: RestoreFacts): SiteMember[] {
-  return site.members.filter((member) => {
-    if (!members.some(({ name, reachable }) => name === member.name && reachable)) return false;
-    if (northdFolder(site, member) === undefined) return member.northd !== undefined;
-    const state = northd?.[member.name];
-    return state !== undefined && state !== "stopped" && state !== "paused";
-  });
+/**
+ * Returns the members whose ovn-northd runs, or may run, and can be paused, in the order in which to pause them.
+ *
+ * A paused instance releases the Southbound lock. A standby that has read an empty Northbound would take that lock, and erase
+ * Southbound within milliseconds. Standby instances therefore come first, then those that may hold the lock, and active ones last.
+ * Within each group, the members of a discarded cluster come first, because their instances are the most likely to have read it.
+ */
+export function pausable({ site, staysStopped = [] }: PlanContext, { northd, members }: RestoreFacts): SiteMember[] {
+  const group = ({ name }: SiteMember): number => PAUSE_GROUPS[northd?.[name] ?? "unknown"] ?? 1;
+  const rank = ({ name }: SiteMember): number => (staysStopped.some(({ member }) => member.name === name) ? 0 : 1);
+  return site.members
+    .filter((member) => {
+      if (!members.some(({ name, reachable }) => name === member.name && reachable)) return false;
+      if (northdFolder(site, member) === undefined) return member.northd !== undefined;
+      const state = northd?.[member.name];
+      return state !== undefined && state !== "stopped" && state !== "paused";
+    })
+    .sort((a, b) => group(a) - group(b) || rank(a) - rank(b));
 }
 
 /** The members whose ovn-northd one of these plans has stopped. Nothing else tells, because their instances cannot be asked. */
@@ -36,7 +48,7 @@ export function stoppedBy(records: readonly PlanRecord[], site: Site, { members 
 function actionsFor(context: PlanContext, members: readonly SiteMember[], verb: "pause" | "resume"): Action[] {
   const sizes = context.members.map(({ name }) => hostFacts(context, name, "nb")?.file?.sizeBytes ?? 0);
   const settleMs = 1_000 + Math.ceil(Math.max(0, ...sizes) / BYTES_PER_MS);
-  return members.flatMap((member): Action[] => {
+  const actions = members.flatMap((member): Action[] => {
     const folder = northdFolder(context.site, member);
     if (folder !== undefined) return [{ kind: "northd", verb, at: member.name, folder, settleMs }];
     // An instance that is stopped and started again has forgotten its rows. One that keeps running could erase Southbound.
@@ -44,6 +56,8 @@ function actionsFor(context: PlanContext, members: readonly SiteMember[], verb: 
       run(member.name, command, verb === "resume"),
     );
   });
+  // The actions of one lane run in order, and stop at the first failure. The active instance then keeps the lock.
+  return verb === "pause" ? actions.map((action) => ({ ...action, lane: "ovn-northd" })) : actions;
 }
 
 function effectsFor(members: readonly SiteMember[], type: `${"pause" | "resume" | "start"} northd`): StepEffect[] {
@@ -52,7 +66,7 @@ function effectsFor(members: readonly SiteMember[], type: `${"pause" | "resume" 
 
 const namesOf = (members: readonly SiteMember[]): string => members.map(({ name }) => name).join(", ");
 
-/** An undo runs `beforeResume` when the old servers are running again. */
+/** `members` must be in the order of {@link pausable}. An undo runs `beforeResume` when the old servers are running again. */
 export function pauseSteps(
   context: PlanContext,
   members: readonly SiteMember[],

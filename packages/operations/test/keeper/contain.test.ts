@@ -161,9 +161,15 @@ describe("an ovn-northd that does not respond", () => {
     expect(effects.map(({ type, member }) => `${type} ${member}`)).toEqual(expected);
   });
 
-  test("must be paused before the other Southbound stops, and before the working instances are", () => {
-    const [pause] = planOf(northboundStopped, busy).steps;
-    expect(pause?.do).toMatchObject(["m3", "m1", "m2"].map((at) => ({ at, verb: "pause", lane: "ovn-northd" })));
+  test("must be paused before the other Southbound stops, and before the active instance is", () => {
+    const hosts = { northd: { m1: "standby", m2: "active", m3: "silent" } } as const;
+    const [pause] = planOf(northboundStopped, { ...busy, hosts }).steps;
+    expect(pause?.do).toMatchObject(["m1", "m3", "m2"].map((at) => ({ at, verb: "pause", lane: "ovn-northd" })));
+  });
+
+  test.each(["active", "cut off"] as const)("does not get the lock of an instance that is %s", (m2) => {
+    const { steps } = planOf(firstAlone, { ...busy, hosts: { northd: { m1: "silent", m2, m3: "standby" } } });
+    expect(steps.find(({ id }) => id === "pause")?.do).toMatchObject([{ at: "m3" }]);
   });
 });
 

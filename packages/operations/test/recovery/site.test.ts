@@ -142,11 +142,14 @@ describe("a cluster that was born from wiped disks", () => {
     expect([after(), after("pause"), after("pause", "stop-accidental")]).toEqual([false, true, false]);
   });
 
-  it("pauses an ovn-northd whose state is not known", () => {
-    const hosts = { northd: { ...RUNNING, m1: "unknown" } } as const;
-    expect(plan(surveyOf((state) => state.cluster(OTHER, [1]), { ...rivals(), hosts })).steps[0]?.title).toBe(
-      "Pause ovn-northd on m1, m2, m3",
-    );
+  it.each([
+    [{ m1: "active", m2: "standby", m3: "standby" }, ["m3", "m2", "m1"]],
+    [{ m1: "active", m2: "standby", m3: "unknown" }, ["m2", "m3", "m1"]],
+    [{ m1: "silent", m2: "standby", m3: "active" }, ["m2", "m1", "m3"]],
+    [{ m1: "cut off", m2: "standby", m3: "cut off" }, ["m2", "m3", "m1"]],
+  ] as const)("pauses each ovn-northd in turn, and the holder of the lock last: %j", (northd, order) => {
+    const [pause] = plan(surveyOf((state) => state.cluster(OTHER, [3]), { ...rivals(), hosts: { northd } })).steps;
+    expect(pause?.do).toMatchObject(order.map((at) => ({ at, verb: "pause", lane: "ovn-northd" })));
   });
 
   it("keeps stopped controllers stopped while a person has to decide", () => {

@@ -70,7 +70,10 @@ export async function configurationOf(server: Pick<Server, "control" | "database
 }
 
 /** Runs a command of ovn-appctl for the ovn-northd of a host. The answer is empty if there is none. */
-export async function askNorthd(host: Host, command: "status" | "pause" | "resume"): Promise<string> {
+export async function askNorthd(
+  host: Host,
+  command: "status" | "pause" | "resume" | `${Key}-connection-status`,
+): Promise<string> {
   const pid = textOf(host.path("run/ovn/ovn-northd.pid")).trim();
   return String(await rawCall(`unix:${host.path(`run/ovn/ovn-northd.${pid}.ctl`)}`, command, []).catch(() => ""));
 }

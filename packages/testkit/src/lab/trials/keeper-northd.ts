@@ -20,7 +20,7 @@ async function signalNorthd(host: Host, signal: "STOP" | "CONT"): Promise<void> 
  * Wipes m1, and returns the member whose ovn-northd is then on standby. The other instance must hold the lock before m1 boots.
  * Otherwise the instance on m1 could take the lock, and erase Southbound before any keeper sees the fault.
  */
-async function wipeFirst(lab: Lab): Promise<Host> {
+export async function wipeFirst(lab: Lab): Promise<Host> {
   await lab.member("m1").wipe();
   lab.note("m1 is wiped");
   const others = lab.members.slice(1);
