@@ -2,7 +2,7 @@
  * Steps for ovn-northd. It derives whichever Southbound it reaches from the Northbound that it saw last, and keeps those rows
  * while it is disconnected. So it is paused while Northbound changes hands.
  */
-import { DATABASE_NAMES, northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, majorityOf, northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { PlanRecord } from "../plan/record.ts";
 import { type Action, type Step, step } from "../plan/step.ts";
@@ -56,8 +56,18 @@ function actionsFor(context: PlanContext, members: readonly SiteMember[], verb: 
       run(member.name, command, verb === "resume"),
     );
   });
-  // The actions of one lane run in order, and stop at the first failure. The active instance then keeps the lock.
-  return verb === "pause" ? actions.map((action) => ({ ...action, lane: "ovn-northd" })) : actions;
+  return verb === "pause" ? inTurn(actions) : actions;
+}
+
+/** The actions of one lane run in order, and stop at the first failure. */
+function inTurn(actions: readonly Action[]): Action[] {
+  return actions.map((action) => ({ ...action, lane: "ovn-northd" }));
+}
+
+/** Returns whether the real Southbound can have a quorum beside a discarded cluster. It then matters which instance gets its lock. */
+function isLockAtRisk({ site, staysStopped = [] }: PlanContext): boolean {
+  const discarded = new Set(staysStopped.map(({ member }) => member.name));
+  return discarded.size > 0 && discarded.size < majorityOf(site.members.length);
 }
 
 function effectsFor(members: readonly SiteMember[], type: `${"pause" | "resume" | "start"} northd`): StepEffect[] {
@@ -73,6 +83,8 @@ export function pauseSteps(
   beforeResume: readonly Action[] = [],
 ): Step[] {
   if (members.length === 0) return [];
+  // The other Northbound may still run during an undo, so the former holder must get the lock back before any standby is resumed.
+  const undo = [...beforeResume, ...actionsFor(context, members.toReversed(), "resume")];
   return [
     step({
       id: "pause",
@@ -84,7 +96,7 @@ export function pauseSteps(
         kind: "actions",
         title: "Resume ovn-northd",
         before: [],
-        actions: [...beforeResume, ...actionsFor(context, members, "resume")],
+        actions: isLockAtRisk(context) ? inTurn(undo) : undo,
         effects: effectsFor(members, "resume northd"),
       },
     }),

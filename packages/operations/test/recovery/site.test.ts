@@ -150,6 +150,8 @@ describe("a cluster that was born from wiped disks", () => {
   ] as const)("pauses each ovn-northd in turn, and the holder of the lock last: %j", (northd, order) => {
     const [pause] = plan(surveyOf((state) => state.cluster(OTHER, [3]), { ...rivals(), hosts: { northd } })).steps;
     expect(pause?.do).toMatchObject(order.map((at) => ({ at, verb: "pause", lane: "ovn-northd" })));
+    const resumed = order.toReversed().map((at) => ({ at, verb: "resume", lane: "ovn-northd" }));
+    expect(pause?.undo).toMatchObject({ actions: resumed });
   });
 
   it("keeps stopped controllers stopped while a person has to decide", () => {

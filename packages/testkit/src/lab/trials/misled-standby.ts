@@ -5,6 +5,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
+import { settle } from "../damage.ts";
+import { RECOVER } from "../interruptions.ts";
 import { type Lab, NETWORK, pauseMs } from "../lab.ts";
 import { askNorthd } from "../oracle/evidence.ts";
 import { wipeFirst } from "./keeper-northd.ts";
@@ -19,15 +21,42 @@ async function misleadStandby(lab: Lab): Promise<void> {
   await m1.boot();
   for (const command of ["nb-connection-status", "sb-connection-status"] as const)
     await waitFor(async () => (await askNorthd(m1, command)).startsWith("connected"), { what: command, pauseMs });
-  await lab.moreWrites(2, "other");
+  await settle(lab, [m1]);
   assert.match(await askNorthd(m1, "status"), /standby/, "ovn-northd on m1 does not wait for the real Southbound");
   for (const host of lab.members) await host.clearFilters();
-  // A command that is sent to all members at once then reaches m1 last.
-  writeFileSync(m1.path("root/.bashrc"), "sleep 0.3\n");
 }
 
-export const MISLED_STANDBY: Trial = {
-  about: "m1 is wiped and slow, and its standby ovn-northd has the empty Northbound and the real Southbound",
-  losesNoPacket: true,
-  damage: misleadStandby,
+/** Delays every ssh command on these members, so that a command that is sent to all at once reaches them last. */
+function slowDown(lab: Lab, ...names: readonly string[]): void {
+  for (const name of names) writeFileSync(lab.member(name).path("root/.bashrc"), "sleep 0.3\n");
+}
+
+export const MISLED_STANDBY_TRIALS: Readonly<Record<string, Trial>> = {
+  "misled-standby": {
+    about: "m1 is wiped and slow, and its standby ovn-northd has the empty Northbound and the real Southbound",
+    losesNoPacket: true,
+    async damage(lab) {
+      await misleadStandby(lab);
+      slowDown(lab, "m1");
+    },
+  },
+  "misled-standby-rollback": {
+    about: "the same with slow m2 and m3; a write to the empty Northbound makes recover roll back after the pause",
+    losesNoPacket: true,
+    async damage(lab) {
+      await lab.chassis.filter(`ip saddr ${NETWORK}.1 tcp sport 6641 drop`);
+      await misleadStandby(lab);
+      slowDown(lab, "m2", "m3");
+    },
+    async act(lab) {
+      const insert = { op: "insert", table: "Logical_Router", row: { name: "late" } };
+      const { code } = await lab.operator.ovnha(RECOVER, {
+        at: ({ title }) => title.startsWith("Pause ovn-northd"),
+        make: async () => void (await lab.server("m1", "nb").transact([insert])),
+      });
+      assert.equal(code, 3, "the recovery was not rolled back");
+      await lab.chassis.clearFilters();
+      await lab.operator.must(...RECOVER);
+    },
+  },
 };

@@ -16,7 +16,7 @@ import { KEEPER_NORTHD_TRIALS } from "./keeper-northd.ts";
 import { KEEPER_RESCUE } from "./keeper-rescue.ts";
 import { KEEPER_RESTORE } from "./keeper-restore.ts";
 import { KOLLA_TRIALS } from "./kolla.ts";
-import { MISLED_STANDBY } from "./misled-standby.ts";
+import { MISLED_STANDBY_TRIALS } from "./misled-standby.ts";
 import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { REPLACE_MASTERS } from "./replace-masters.ts";
 import { OFFSITE } from "./offsite.ts";
@@ -301,7 +301,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await lab.operator.must(...RECOVER);
     },
   },
-  "misled-standby": MISLED_STANDBY,
+  ...MISLED_STANDBY_TRIALS,
 };
 
 const UNDO = [...RECOVER, "--undo"];
