@@ -8,6 +8,8 @@ import { type CheckFacts, failing, type Installation, working } from "../../src/
 
 type Entry = RemoteCatalogue["entries"][number];
 type Change = {
+  /** The only member whose disk the keeper has seen. */
+  readonly seen?: string;
   readonly may?: string;
   readonly periodic?: Partial<Entry>;
   readonly stream?: Partial<Entry>;
@@ -18,6 +20,7 @@ type Change = {
 };
 
 const database = "OVN_Northbound";
+const DISK = { type: "ext4", sizeBytes: 1e9, isRoot: false };
 const nowMs = 1e12;
 const ago = (seconds: number): number => nowMs - seconds * 1_000;
 
@@ -53,6 +56,7 @@ function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<t
         change.decision === null
           ? undefined
           : { atMs: ago(5), state: "idle", text: "", actionsToday: 0, actionsPerDay: 6, ...change.decision },
+      volumes: Object.fromEntries([database, "OVN_Southbound"].map((name) => [`${name} ${change.seen ?? "m1"}`, DISK])),
       known: { [database]: { clusterId: "a" } },
       catalogue: { nowMs, entries, uploads },
     },
@@ -90,6 +94,7 @@ test.each<[string, Change, string, string, boolean | undefined]>([
   ["a date in the future", { stream: { endMs: ago(-600) } }, "unprotected", "continuous-backup", false],
   ["a failed upload", { upload: { error: "denied" } }, "unprotected", "offsite", true],
   ["no upload yet", { upload: { hasUploaded: false } }, "unknown", "offsite", true],
+  ["a member that the keeper has not seen yet", { seen: "m0" }, "unknown", "", undefined],
   ["a hung keeper", { decision: { atMs: ago(301) } }, "unprotected", "keeper", false],
   ["an alert", { decision: { state: "needs-person" } }, "unprotected", "keeper", false],
   ["rejected helper pods", { decision: { podRejection: "Denied." } }, "unprotected", "keeper", false],

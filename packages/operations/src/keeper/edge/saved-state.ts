@@ -33,7 +33,7 @@ export interface KeeperState {
   readonly setAside: readonly SetAsideWrites[];
 }
 
-const FILE = "keeper-recollection";
+export const KEEPER_STATE_FILE = "keeper-recollection";
 const EMPTY: KeeperState = { volumes: {}, observed: {}, rescued: {}, rejected: [], cleanedUp: [], setAside: [] };
 
 const volume = z.object({
@@ -51,7 +51,7 @@ const observedCluster = z.object({
 });
 const rescuedCopy = z.object({ clusterId: z.string(), index: z.number(), path: z.string() });
 const checkedCopy = rescuedCopy.extend({ database: z.string(), result: z.enum(["verified", "smaller", "damaged"]) });
-const schema = z.object({
+export const keeperStateSchema: z.ZodType<KeeperState> = z.object({
   version: z.literal(1),
   volumes: z.record(z.string(), volume),
   rebuilt: z.object({ id: z.string(), atMs: z.number() }).optional(),
@@ -84,13 +84,16 @@ export class SavedState {
     this.#latest = this.read().then(async (before) => {
       const state = { ...before, ...change(before) };
       if (this.#folder !== undefined && JSON.stringify(state) !== JSON.stringify(before))
-        await writeState(this.#folder, FILE, { ...state, version: 1 }).catch(() => {});
+        await writeState(this.#folder, KEEPER_STATE_FILE, { ...state, version: 1 }).catch(() => {});
       return state;
     });
     return this.#latest;
   }
 
   async #load(): Promise<KeeperState> {
-    return (this.#folder === undefined ? undefined : await readState(this.#folder, FILE, schema)) ?? EMPTY;
+    return (
+      (this.#folder === undefined ? undefined : await readState(this.#folder, KEEPER_STATE_FILE, keeperStateSchema)) ??
+      EMPTY
+    );
   }
 }

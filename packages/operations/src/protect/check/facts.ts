@@ -2,6 +2,7 @@
 import type { RemoteCatalogue } from "@ovnha/backup/internal";
 import type { KnownCluster, Site } from "@ovnha/cluster/core";
 import type { PastAction } from "../../keeper/types.ts";
+import type { Volumes } from "../../keeper/volumes.ts";
 import type { LastDecision } from "../../memory/formats.ts";
 import type { PartName, ProtectionPart } from "./types.ts";
 
@@ -30,6 +31,8 @@ export type ServiceFiles = {
   /** The absolute path of the keeper's saved state on that host. */
   readonly stateFolder: string;
   readonly decision: LastDecision | undefined;
+  /** The members' disks in the saved state. */
+  readonly volumes?: Volumes | undefined;
   /** The clusters in the saved state, by database. */
   readonly known: Readonly<Record<string, KnownCluster | undefined>>;
   readonly catalogue: RemoteCatalogue | Error | undefined;

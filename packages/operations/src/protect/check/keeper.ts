@@ -1,5 +1,5 @@
 /** Evaluates the keeper of one installation: whether it works, and whether it would restore a wiped site. */
-import { formatDuration } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, formatDuration, type SiteMember } from "@ovnha/cluster/core";
 import { isKeeperSilent } from "@ovnha/cluster/internal";
 import { ACTIONS } from "../../keeper/actions.ts";
 import { KEYS } from "../../keeper/attempts.ts";
@@ -60,7 +60,17 @@ export function repairOutlook(
 
   const doubts = [actions, denial].flatMap((read) => (read instanceof Error ? read.message : []));
   if (keeper?.state !== "working" || stream?.state !== "working") doubts.push("its services could not be verified");
+  const unseen = unseenMembers(files);
+  if (unseen.length > 0) doubts.push(`it has not seen the database files on ${unseen.join(", ")} yet`);
   return { wouldRestore: doubts.length === 0 ? true : undefined, reasons: doubts, isBlocked };
+}
+
+/** Returns the members whose empty disk the keeper could not tell from an unmounted one. A new member is among them until its next check. */
+function unseenMembers({ site, volumes }: ServiceFiles): string[] {
+  if (volumes === undefined) return [];
+  const isUnseen = ({ name, serves, relays = [] }: SiteMember): boolean =>
+    serves.some((key) => !relays.includes(key) && volumes[`${DATABASE_NAMES[key]} ${name}`] === undefined);
+  return site.members.filter(isUnseen).map(({ name }) => name);
 }
 
 function reachedLimits({ site, decision }: ServiceFiles, actions: CheckFacts["actions"]): string[] {

@@ -1,7 +1,9 @@
 /** Follows "Replace a master on plain hosts" in docs/operate/members.md until no original host is left, and then wipes the site. */
 import assert from "node:assert/strict";
 import { cpSync, writeFileSync } from "node:fs";
+import { waitFor } from "../../wait-for.ts";
 import type { Host } from "../host.ts";
+import type { Ran } from "../hub.ts";
 import type { Lab } from "../lab.ts";
 import { commandBlocks } from "../manual.ts";
 import type { Operator } from "../operator.ts";
@@ -55,9 +57,20 @@ async function runBlock(operator: Operator, name: (typeof BLOCKS)[number], host:
   for (const example of blocks[BLOCKS.indexOf(name)] ?? []) {
     const line = example.replace(/@m\d\b/g, `@${host.address}`).replace(/\bm\d\b/g, host.name);
     const [program = "", ...args] = line.split(" ");
-    if (program === "ovnha") await operator.must(...args, ...(ASKS_TO_CONFIRM.test(line) ? ["--yes"] : []));
+    if (line === "ovnha protect --check") await awaitProtection(operator);
+    else if (program === "ovnha") await operator.must(...args, ...(ASKS_TO_CONFIRM.test(line) ? ["--yes"] : []));
     else await operator.host.run(program, ...args);
   }
+}
+
+/** As the manual says, exit code 3 is normal until the keeper has examined the new member. */
+async function awaitProtection(operator: Operator): Promise<void> {
+  const check = async (): Promise<Ran | undefined> => {
+    const ran = await operator.ovnha(["protect", "--check"]);
+    return ran.code === 3 ? undefined : ran;
+  };
+  const { code, output } = await waitFor(check, { what: "the keeper", deadlineMs: 180_000, pauseMs: () => 5_000 });
+  assert.equal(code, 0, output);
 }
 
 /** Like Debian's packages, this starts standalone servers before the operator can prevent it. */

@@ -4,6 +4,7 @@ import { findRamFileSystem, readRemoteCatalogue } from "@ovnha/backup/internal";
 import { ClusterError, DATABASE_OF, type Site } from "@ovnha/cluster/core";
 import { parseSite } from "@ovnha/cluster/internal";
 import type { Runner } from "@ovnha/runner";
+import { KEEPER_STATE_FILE, keeperStateSchema } from "../../../keeper/edge/saved-state.ts";
 import { stateFolder } from "../../../memory/edge/state-files.ts";
 import { decisionSchema, knownSchema } from "../../../memory/formats.ts";
 import { parseText } from "../../../survey/small-files.ts";
@@ -17,7 +18,7 @@ const SCRAPE_MS = 30_000;
 export const SERVICE_FILES_SCRIPT: string = `set -e
 case $2 in /*) ;; *) cd ~root ;; esac
 cat "$1"; printf '\\0'
-for name in keeper ${DATABASE_OF.nb} ${DATABASE_OF.sb}; do
+for name in keeper ${KEEPER_STATE_FILE} ${DATABASE_OF.nb} ${DATABASE_OF.sb}; do
   [ ! -e "$2/$name.json" ] || cat "$2/$name.json"
   printf '\\0'
 done
@@ -59,7 +60,7 @@ async function read(
 ): Promise<ServiceFiles> {
   const args = ["-c", SERVICE_FILES_SCRIPT, "ovnha", siteFile ?? "/dev/null", state];
   const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs: READ_MS, signal });
-  const [siteText = "", decision = "", nb = "", sb = "", directory = "", seconds] = stdout.split("\0");
+  const [siteText = "", decision = "", saved = "", nb = "", sb = "", directory = "", seconds] = stdout.split("\0");
   if (exitCode !== 0 || seconds === undefined) throw new Error(stderr.trim() || "the answer is incomplete");
   const site = siteFile === undefined ? given : parseSite(siteText, siteFile);
   const catalogue =
@@ -73,6 +74,7 @@ async function read(
     site,
     stateFolder: posix.resolve(directory, state),
     decision: parseText(decision, decisionSchema),
+    volumes: parseText(saved, keeperStateSchema)?.volumes,
     known: { [DATABASE_OF.nb]: parseText(nb, knownSchema), [DATABASE_OF.sb]: parseText(sb, knownSchema) },
     catalogue,
   };
