@@ -4,7 +4,7 @@
  */
 import { waitFor } from "../../wait-for.ts";
 import { ELECTION_TIMER_MS } from "../content.ts";
-import { reinstall } from "../damage.ts";
+import { freeze, reinstall } from "../damage.ts";
 import { addLatePorts } from "../guests.ts";
 import { type Lab, pauseMs } from "../lab.ts";
 import { askNorthd } from "../oracle/evidence.ts";
@@ -19,15 +19,26 @@ async function shows(server: Server, pattern: RegExp): Promise<boolean> {
   return pattern.test(await server.control("cluster/status", server.database));
 }
 
+/** Lets either follower win. A leadership transfer always chooses the first peer in hash order, and so never reaches the last. */
+async function forceElection(lab: Lab, leader: Server): Promise<void> {
+  const followers = lab.servers(leader.key).filter(({ host }) => host !== leader.host);
+  const hasWinner = async (): Promise<boolean> =>
+    (await Promise.all(followers.map((server) => shows(server, /Role: leader/)))).includes(true);
+  await freeze(leader);
+  await waitFor(hasWinner, { what: "an election", pauseMs });
+  await leader.host.run("sh", "-c", `kill -CONT ${leader.pid()}`);
+  await waitFor(() => shows(leader, /Role: follower/), { what: "the old leader to step down", pauseMs });
+}
+
 /** Makes a server the leader, with a timer so long that it still leads when the lock changes hands. */
 async function makeLastingLeader(lab: Lab, server: Server): Promise<void> {
   const leads = async (): Promise<boolean> => {
     const leader = await lab.leader(server.key);
     if (leader?.host === server.host) return true;
-    await leader?.control("cluster/failure-test", "transfer-leadership");
+    if (leader !== undefined) await forceElection(lab, leader);
     return false;
   };
-  await waitFor(leads, { what: `${server.host.name} to lead`, pauseMs: () => 2_000 });
+  await waitFor(leads, { what: `${server.host.name} to lead`, deadlineMs: 180_000, pauseMs });
   for (const timerMs of [2 * ELECTION_TIMER_MS, 4 * ELECTION_TIMER_MS]) {
     await server.control("cluster/change-election-timer", server.database, String(timerMs));
     await waitFor(() => shows(server, new RegExp(`Election timer: ${timerMs}\n`)), { what: "the new timer", pauseMs });
