@@ -2,12 +2,19 @@
  * Steps for ovn-northd. It derives whichever Southbound it reaches from the Northbound that it saw last, and keeps those rows
  * while it is disconnected. So it is paused while Northbound changes hands.
  */
-import { DATABASE_NAMES, majorityOf, northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
+import {
+  DATABASE_NAMES,
+  type DatabaseKey,
+  majorityOf,
+  northdFolder,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { PlanRecord } from "../plan/record.ts";
 import { type Action, type Step, step } from "../plan/step.ts";
 import { hostFacts, type NorthdState, type RestoreFacts } from "../survey/facts.ts";
-import { type PlanContext, run } from "./context.ts";
+import { type PlanContext, run, serving } from "./context.ts";
 
 /** ovn-northd receives about this many bytes of Northbound in one millisecond. */
 const BYTES_PER_MS = 10_000;
@@ -64,10 +71,24 @@ function inTurn(actions: readonly Action[]): Action[] {
   return actions.map((action) => ({ ...action, lane: "ovn-northd" }));
 }
 
-/** Returns whether the real Southbound can have a quorum beside a discarded cluster. It then matters which instance gets its lock. */
+/** Returns whether the real Southbound can have a quorum beside a discarded Northbound. It then matters which instance gets its lock. */
 function isLockAtRisk({ site, staysStopped = [] }: PlanContext): boolean {
-  const discarded = new Set(staysStopped.map(({ member }) => member.name));
-  return discarded.size > 0 && discarded.size < majorityOf(site.members.length);
+  const countDiscarded = (key: DatabaseKey): number => staysStopped.filter((target) => target.key === key).length;
+  return countDiscarded("nb") > 0 && countDiscarded("sb") < majorityOf(serving(site, "sb").length);
+}
+
+/**
+ * Returns the undo of a pause while the other Northbound may still run. The former holder must get the lock back before any standby
+ * is resumed. A stopped instance stays stopped, because a new one would accept that Northbound.
+ */
+function resumeWithLock(context: PlanContext, members: readonly SiteMember[]): Action[] {
+  const stopped = members.filter((member) => northdFolder(context.site, member) === undefined);
+  const paused = members.filter((member) => !stopped.includes(member));
+  const text = `ovn-northd stays stopped on ${namesOf(stopped)}, because it could erase Southbound. Run \`ovnha recover\` to start it`;
+  return [
+    ...(stopped.length > 0 ? [{ kind: "tell", text } as const] : []),
+    ...actionsFor(context, paused.toReversed(), "resume"),
+  ];
 }
 
 function effectsFor(members: readonly SiteMember[], type: `${"pause" | "resume" | "start"} northd`): StepEffect[] {
@@ -83,8 +104,9 @@ export function pauseSteps(
   beforeResume: readonly Action[] = [],
 ): Step[] {
   if (members.length === 0) return [];
-  // The other Northbound may still run during an undo, so the former holder must get the lock back before any standby is resumed.
-  const undo = [...beforeResume, ...actionsFor(context, members.toReversed(), "resume")];
+  const undo = isLockAtRisk(context)
+    ? inTurn([...beforeResume, ...resumeWithLock(context, members)])
+    : [...beforeResume, ...actionsFor(context, members, "resume")];
   return [
     step({
       id: "pause",
@@ -96,7 +118,7 @@ export function pauseSteps(
         kind: "actions",
         title: "Resume ovn-northd",
         before: [],
-        actions: isLockAtRisk(context) ? inTurn(undo) : undo,
+        actions: undo,
         effects: effectsFor(members, "resume northd"),
       },
     }),

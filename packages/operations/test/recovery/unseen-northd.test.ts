@@ -33,6 +33,25 @@ describe("an ovn-northd that cannot be asked", () => {
     expect(startedBy(planTakeBack(site, surveyWith(interrupted), interrupted, true))).toEqual(["m1", "m2", "m3"]);
   });
 
+  it.each([
+    [["nb m3", "sb m3"], []],
+    [["nb m2", "nb m3"], []],
+    [
+      ["nb m2", "sb m2", "nb m3", "sb m3"],
+      ["m1", "m2", "m3"],
+    ],
+    [["sb m3"], ["m1", "m2", "m3"]],
+  ])("is not started by a rollback if it could erase a working Southbound: %j discarded", (discarded, started) => {
+    const staysStopped = site.members.flatMap((member) =>
+      (["nb", "sb"] as const)
+        .filter((key) => discarded.includes(`${key} ${member.name}`))
+        .map((key) => ({ member, key })),
+    );
+    const [pause] = pauseSteps({ ...contextOf(site, surveyWith().hosts, 1), staysStopped }, site.members);
+    const actions = pause?.undo.kind === "actions" ? pause.undo.actions : expect.fail("no undo");
+    expect(new Set(actions.flatMap((action) => (action.kind === "run" ? action.at : [])))).toEqual(new Set(started));
+  });
+
   it("ends the plan if it cannot be stopped, because it could erase Southbound", () => {
     const [pause] = pauseSteps(contextOf(site, surveyWith().hosts, 1), site.members);
     expect(pause?.do.map((action) => action.kind === "run" && action.mayFail !== true)).toEqual([true, true, true]);

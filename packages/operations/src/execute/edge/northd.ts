@@ -34,6 +34,14 @@ export async function switchNorthd(action: NorthdAction, context: Context): Prom
   throw new PlanError("REFUSED", `${text}, and could erase Southbound`, { remedy });
 }
 
+/** Returns the warning for a resume that was skipped. */
+export function notResumed(action: Action): string[] {
+  if (action.kind !== "northd") return [];
+  return [
+    `ovn-northd on ${action.at} was not resumed, because it could erase Southbound. Run \`ovnha recover\` to resume it`,
+  ];
+}
+
 function send({ at, folder }: NorthdAction, command: string, context: Context, limitS = BUSY_S): Promise<NorthdAnswer> {
   const { runner, signal } = context.tools(at);
   return callNorthd({ runner, folder, limitS, signal }, [command]);
