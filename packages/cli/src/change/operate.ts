@@ -193,7 +193,9 @@ function printResult(
       say(`The remaining steps were not run.\nWhat to do: ${remedy}`);
       const { workFolder } = plan;
       if (result.isTakenBack === true)
-        return say("The changes were undone, and the services that ovnha had stopped are running again.");
+        return say(
+          "The changes were undone. Unless a note says otherwise, the services that ovnha had stopped are running again.",
+        );
       if (workFolder === undefined) return;
       // The two are equal if the remedy does not advise resuming.
       const isResumeAdvised = result.remedy !== result.repair;

@@ -184,7 +184,9 @@ function printStopped(
   const step = plan.steps.find(({ id }) => id === result.step);
   say(`Stopped${step === undefined ? "" : ` at "${step.title}"`}: ${result.detail ?? result.reason}`);
   if (result.isTakenBack === true)
-    say("The changes were undone, and the services that ovnha had stopped are running again.");
+    say(
+      "The changes were undone. Unless a note says otherwise, the services that ovnha had stopped are running again.",
+    );
   if (isHalfDone(plan, result.state))
     say(
       "The rebuild is unfinished, but no files were lost. Running the recovery again, from any machine, will finish it.",
