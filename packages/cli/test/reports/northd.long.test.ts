@@ -1,7 +1,19 @@
 /** Public reports in which both clusters are healthy and ovn-northd does not translate Northbound. */
+import { observe } from "@ovnha/cluster";
+import { Examiner } from "@ovnha/operations";
 import { realOvs, waitFor } from "@ovnha/testkit";
+import type { Loopback } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";
-import { control, ctl, doctor, end, logs, startNorthd, startOvn } from "./support.ts";
+import { control, ctl, doctor, end, linesOf, logs, startNorthd, startOvn } from "./support.ts";
+
+/** While a leader is new, doctor only asks to be run again in half a minute. */
+async function untilLeadersAreOld(lab: Loopback): Promise<void> {
+  for (const key of ["nb", "sb"] as const) {
+    const isOld = async (): Promise<boolean> =>
+      Number(/Last Election won: (\d+) ms/.exec(await (await lab.leader(key)).status())?.[1]) >= 30_000;
+    await waitFor(isOld, { what: "a leader of half a minute", pauseMs: () => 1_000 });
+  }
+}
 
 describe.skipIf(realOvs() === "skip")("reports about ovn-northd", { timeout: 240_000 }, () => {
   // https://github.com/openshift/cluster-network-operator/pull/631
@@ -40,10 +52,7 @@ describe.skipIf(realOvs() === "skip")("reports about ovn-northd", { timeout: 240
     await waitFor(async () => (await lab.leader("nb")) !== before, { what: "another leader of Northbound" });
     await ctl(lab, "nb", "ls-add", "waiting");
 
-    // While the leader is new, doctor asks to be run again in half a minute.
-    const isNew = async (): Promise<boolean> =>
-      Number(/Last Election won: (\d+) ms/.exec(await (await lab.leader("nb")).status())?.[1]) < 30_000;
-    await waitFor(async () => !(await isNew()), { what: "a leader of half a minute", pauseMs: () => 1_000 });
+    await untilLeadersAreOld(lab);
     const { code, said } = await doctor(lab);
     expect(await ctl(lab, "sb", "list", "Datapath_Binding")).not.toContain("waiting");
     expect(code).not.toBe(0);
@@ -53,5 +62,21 @@ describe.skipIf(realOvs() === "skip")("reports about ovn-northd", { timeout: 240
     for (const name of lab.members) startNorthd(lab, name);
     await ctl(lab, "nb", "--wait=sb", "sync");
     expect((await doctor(lab)).said).not.toMatch(/northd-/);
+  });
+
+  test("ovn-northd is not blamed for an election that begins after the servers were observed", async () => {
+    const lab = await startOvn();
+    const { log } = startNorthd(lab, "m1");
+    await ctl(lab, "nb", "--wait=sb", "sync");
+    await untilLeadersAreOld(lab);
+    const observation = await observe(lab.site);
+
+    // Without Raft messages the election cannot end, so ovn-northd stays disconnected during the examination.
+    for (const server of lab.servers("nb")) await control(server, "cluster/failure-test", "stop-raft-rpc");
+    await logs(log, /disconnected from cluster/, linesOf(log, /disconnected from cluster/) + 1);
+
+    using examiner = new Examiner(lab.site, { depth: "glance" });
+    const { notices } = await examiner.judge(observation);
+    expect(notices.filter(({ code }) => code.startsWith("northd-"))).toEqual([]);
   });
 });

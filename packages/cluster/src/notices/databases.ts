@@ -1,5 +1,5 @@
 /** Whether the databases work. While they do not, what follows from that is not reported a second time. */
-import { statusOf } from "../observe/types.ts";
+import { type Observation, statusOf } from "../observe/types.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 import type { NoticeFacts } from "./types.ts";
@@ -42,6 +42,16 @@ export function hasUnaskedMembers(facts: Judged): boolean {
 export function leaderAgeMs({ observation }: Judged): number {
   const leaders = observation.databases.flatMap(({ members }) => members.map(statusOf));
   return Math.min(...leaders.flatMap((status) => (status?.role === "leader" ? (status.electionWon?.agoMs ?? []) : [])));
+}
+
+/** Returns whether each leader of Northbound and Southbound in `earlier` still leads in `later`, in the same term. */
+export function hasSameLeaders(earlier: Observation, later: Observation): boolean {
+  const leadersOf = ({ databases }: Observation): string[] =>
+    databases
+      .filter(({ database }) => database === DATABASE_OF.nb || database === DATABASE_OF.sb)
+      .flatMap(({ members }) => members.map(statusOf))
+      .flatMap((status) => (status?.role === "leader" ? `${status.name} ${status.term}` : []));
+  return leadersOf(earlier).every((leader) => leadersOf(later).includes(leader));
 }
 
 /** Returns whether a leader is so new that healthy clients may still be looking for it. */

@@ -1,10 +1,13 @@
 /** The table of what an examination reads besides the database servers. */
 import { setTimeout as pause } from "node:timers/promises";
+import { observe } from "@ovnha/cluster";
 import { DATABASE_OF, needsAnotherReading, type NoticeFacts, type ServiceReading } from "@ovnha/cluster/core";
 import {
   askChassis,
   askLimits,
   askReading,
+  hasNoWorker,
+  hasSameLeaders,
   kubeOvnClusterOf,
   type Reach,
   readCertificates,
@@ -182,17 +185,27 @@ const LOGS_MAX = 3;
 async function confirmed(
   context: SourceContext,
   judged: Judged,
-  readings: ServiceReading[],
+  readings: readonly ServiceReading[],
 ): Promise<ServiceReading[]> {
   const { reach } = context;
-  for (let more = 0; more < MORE_READINGS_MAX && needsAnotherReading(judged, readings); more++) {
+  const added: ServiceReading[] = [];
+  while (added.length < MORE_READINGS_MAX && needsAnotherReading(judged, [...readings, ...added])) {
     if (await context.isChanging) break;
     await pause(PAUSE_MS, undefined, { signal: reach.signal });
-    readings.push(await askReading(reach, judged.observation)(judged.observation));
+    added.push(await askReading(reach, judged.observation)(judged.observation));
   }
-  return readings
+  // An election disconnects a healthy ovn-northd for seconds, and the observation cannot show one that began after it.
+  const last = added.at(-1);
+  const isMisleading = last !== undefined && hasNoWorker(last) && (await hasLostLeader(reach, judged.observation));
+  return [...readings, ...(isMisleading ? [] : added)]
     .slice(-READINGS_MAX)
     .map((each, index, all) => (index < all.length - LOGS_MAX ? withoutLogs(each) : each));
+}
+
+/** Returns whether a leader of an earlier observation has stepped down since, even if it was elected again. */
+async function hasLostLeader({ site, signal }: Reach, earlier: Judged["observation"]): Promise<boolean> {
+  const now = await observe(site, { databases: ["nb", "sb"], extras: [], previous: earlier, signal });
+  return !hasSameLeaders(earlier, now);
 }
 
 function withoutLogs(reading: ServiceReading): ServiceReading {
