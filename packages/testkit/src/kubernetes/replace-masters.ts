@@ -57,12 +57,16 @@ export const NEW_FIRST_MASTER: Trial = {
   },
   async damage(lab) {
     const [first, second] = [new Replacement(lab, "master1", "master0"), new Replacement(lab, "master2", "master4")];
-    for (const name of ["master1", "master2"]) await lab.removeNode(name);
-    for (const each of [first, second]) await each.must("delete");
+    // The new nodes boot first. Kubernetes soon replaces the pods of deleted nodes, and an old pod on master0 would block it.
     for (const name of ["master0", "master4"]) await lab.addNode(name);
-    for (const each of [first, second]) await each.must("label");
+    for (const name of ["master1", "master2"]) await lab.removeNode(name);
+    await lab.until("no leader", async () => (await lab.server("master3", "nb").row())?.leader === false);
+    for (const each of [first, second]) await each.must("delete", "label");
+    // The rollout waits for its first pod. On any node but master0, that pod never becomes Ready, and nothing bootstraps.
+    await lab.kubectl("taint", "nodes", "master3", "master4", "lab:PreferNoSchedule");
     await helm(lab, "upgrade", "kube-ovn", "kubeovn/kube-ovn");
     await lab.until("master0 to bootstrap a cluster", async () => (await lab.server("master0", "nb").row())?.connected);
+    await lab.kubectl("taint", "nodes", "master3", "master4", "lab-");
   },
   async act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);
