@@ -2,6 +2,10 @@
  * Every trial ends with a healthy site. `npm run lab:kubernetes -- NAME` runs one, and prints what happens.
  * OVNHA_KUBERNETES_TRIALS names them, separated by commas, or is "all". Default: the founding story.
  */
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { inspect } from "node:util";
 import { afterAll, describe, expect, test } from "vitest";
 import { canKubernetes, Stage, TRIALS } from "../../src/kubernetes.ts";
 import { untimed } from "../../src/lab/outage-goal.ts";
@@ -16,7 +20,12 @@ describe.skipIf(!canKubernetes())("on a real Kubernetes", () => {
   for (const name of words.includes("all") ? Object.keys(TRIALS) : words)
     test(name, { timeout: TRIAL_MS }, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
-      const complaints = untimed(await stage.play(trial));
+      const complaints = untimed(await stage.play(trial).catch((error) => [inspect(error)]));
+      if (complaints.length > 0 && stage.lab !== undefined) {
+        const folder = mkdtempSync(join(tmpdir(), `kubernetes-${name}-`));
+        await stage.lab.copyTo(folder);
+        stage.lab.note(`logs and files: ${folder}`);
+      }
       expect(complaints, [...complaints, stage.lab?.transcript].join("\n")).toEqual([]);
     });
 });

@@ -1,4 +1,7 @@
 /** Cases of `npm run pairs`. OVNHA_PAIRS names them, separated by commas. Default: one pair, and one fault during a plan. */
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { caseOf } from "../../src/lab/pairs/cases.ts";
 import { runCase } from "../../src/lab/pairs/run-case.ts";
@@ -14,6 +17,11 @@ describe.skipIf(!canLab()).concurrent("case", () => {
       const one = caseOf(name) ?? expect.fail(`there is no case "${name}"`);
       await using lab = await startLab({ members: one.members });
       const { worse, short } = await runCase(lab, one);
+      if (worse.length + short.length > 0) {
+        const folder = mkdtempSync(join(tmpdir(), `pairs-${name}-`));
+        lab.copyTo(folder);
+        lab.note(`logs and disks: ${folder}`);
+      }
       const told = [...worse, ...short, lab.transcript, `To repeat it: npm run pairs -- ${one.name}`];
       expect({ worse, short }, told.join("\n")).toEqual(NO_COMPLAINT);
     });

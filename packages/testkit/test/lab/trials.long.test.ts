@@ -22,7 +22,7 @@ describe.skipIf(!canLab()).concurrent("trial", () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab({ hasTls: trial.hasTls });
       const { worse, short } = await runTrial(lab, trial);
-      if (worse.length > 0) {
+      if (worse.length + untimed(short).length > 0) {
         const folder = mkdtempSync(join(tmpdir(), `lab-${name}-`));
         lab.copyTo(folder);
         lab.note(`logs and disks: ${folder}`);
