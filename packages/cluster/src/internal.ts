@@ -5,7 +5,7 @@ export { leaderByRow } from "./findings/server-rows.ts";
 export { ownPortOf, portOf } from "./site/client-remote.ts";
 export { PodError } from "./control/tool-failure.ts";
 export { northdSample } from "./metrics/northd-sample.ts";
-export { canCommit, hasSameLeaders, ofOvn } from "./notices/databases.ts";
+export { canCommit, hasSteppedDown, ofOvn } from "./notices/databases.ts";
 export { hasNoWorker } from "./notices/readings.ts";
 export { findingWithoutSiteFile, withoutSiteFile } from "./verdict/site-file-advice.ts";
 export { diagnose } from "./notices/diagnose.ts";

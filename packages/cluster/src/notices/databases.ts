@@ -44,14 +44,18 @@ export function leaderAgeMs({ observation }: Judged): number {
   return Math.min(...leaders.flatMap((status) => (status?.role === "leader" ? (status.electionWon?.agoMs ?? []) : [])));
 }
 
-/** Returns whether each leader of Northbound and Southbound in `earlier` still leads in `later`, in the same term. */
-export function hasSameLeaders(earlier: Observation, later: Observation): boolean {
-  const leadersOf = ({ databases }: Observation): string[] =>
-    databases
-      .filter(({ database }) => database === DATABASE_OF.nb || database === DATABASE_OF.sb)
-      .flatMap(({ members }) => members.map(statusOf))
-      .flatMap((status) => (status?.role === "leader" ? `${status.name} ${status.term}` : []));
-  return leadersOf(earlier).every((leader) => leadersOf(later).includes(leader));
+/** Returns whether a leader of `earlier` reports another role or term in `later`. A missing answer is no such evidence. */
+export function hasSteppedDown(earlier: Observation, later: Observation): boolean {
+  return later.databases.some(({ database, members }) => {
+    const before = earlier.databases.find((each) => each.database === database)?.members ?? [];
+    return members.some((seen) => {
+      const old = before.find(({ member }) => member === seen.member);
+      const [past, present] = [old && statusOf(old), statusOf(seen)];
+      return (
+        past?.role === "leader" && present !== undefined && (present.role !== "leader" || present.term !== past.term)
+      );
+    });
+  });
 }
 
 /** Returns whether a leader is so new that healthy clients may still be looking for it. */

@@ -7,7 +7,7 @@ import {
   askLimits,
   askReading,
   hasNoWorker,
-  hasSameLeaders,
+  hasSteppedDown,
   kubeOvnClusterOf,
   type Reach,
   readCertificates,
@@ -202,10 +202,10 @@ async function confirmed(
     .map((each, index, all) => (index < all.length - LOGS_MAX ? withoutLogs(each) : each));
 }
 
-/** Returns whether a leader of an earlier observation has stepped down since, even if it was elected again. */
+/** Observes the servers again, and returns whether a leader has stepped down since `earlier`. */
 async function hasLostLeader({ site, signal }: Reach, earlier: Judged["observation"]): Promise<boolean> {
   const now = await observe(site, { databases: ["nb", "sb"], extras: [], previous: earlier, signal });
-  return !hasSameLeaders(earlier, now);
+  return hasSteppedDown(earlier, now);
 }
 
 function withoutLogs(reading: ServiceReading): ServiceReading {
