@@ -83,7 +83,8 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
   if (outcome === "refused") await removeRepeatedRecord(site, plan, survey);
   if (outcome === "done")
     return { outcome, text: result.notes.includes(KUBE_OVN_NOTE) ? `${text}. ${KUBE_OVN_NOTE}` : text };
-  return { outcome, text: `${text}: ${result.outcome === "stopped" ? result.reason : result.notes.join("; ")}` };
+  const details = result.outcome === "stopped" ? [result.reason, ...result.notes] : result.notes;
+  return { outcome, text: `${text}: ${details.join("; ")}` };
 }
 
 function outcomeOf({ action, plan }: ActingDecision, result: Result): KeeperResult["outcome"] {
