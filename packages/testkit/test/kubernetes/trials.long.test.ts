@@ -23,8 +23,9 @@ describe.skipIf(!canKubernetes())("on a real Kubernetes", () => {
       const complaints = untimed(await stage.play(trial).catch((error) => [inspect(error)]));
       if (complaints.length > 0 && stage.lab !== undefined) {
         const folder = mkdtempSync(join(tmpdir(), `kubernetes-${name}-`));
-        await stage.lab.copyTo(folder);
         stage.lab.note(`logs and files: ${folder}`);
+        // The last part of the copy needs the API server, which the trial may have left unreachable.
+        await stage.lab.copyTo(folder).catch((error) => complaints.push(`the copy is incomplete: ${error.message}`));
       }
       expect(complaints, [...complaints, stage.lab?.transcript].join("\n")).toEqual([]);
     });
