@@ -50,7 +50,7 @@ export interface PlanRecord {
   readonly successions: readonly Succession[];
   /** The Raft addresses of the servers that an undo starts again. */
   readonly ran: readonly string[];
-  /** The plan has paused ovn-northd, or stopped the controllers, and has not let them go on yet. */
+  /** The plan has paused ovn-northd, or stopped the controllers, and has not let them go on yet. An undone plan can have `isPaused`. */
   readonly isPaused: boolean;
   readonly isFrozen: boolean;
   readonly supersedes: readonly string[];
@@ -127,7 +127,7 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     stage: stageOf(state),
     successions,
     ran,
-    isPaused: (hasBegun(state, "pause") && !hasFinished(state, "resume")) || hasFinished(state, "await"),
+    isPaused: isNorthdPaused(plan, state),
     isFrozen: hasBegun(state, "freeze") && !hasFinished(state, "thaw"),
     supersedes,
     isPartial: plan.kind === "recovery" && !undoes && databasesOf(site).some((key) => !state.steps.has(`prove.${key}`)),
@@ -135,6 +135,14 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     undoes,
     accidental: state.undoing && hasMoved ? undefined : plan.accidental,
   };
+}
+
+function isNorthdPaused({ steps }: Plan, state: PlanState): boolean {
+  const undo = steps.find(({ id }) => id === "pause")?.undo;
+  // An undo resumes no instance if that could erase Southbound.
+  if (state.steps.get("pause") === "undone" && undo?.kind === "actions")
+    return !undo.actions.some(({ kind }) => kind === "northd" || kind === "run");
+  return (hasBegun(state, "pause") && !hasFinished(state, "resume")) || hasFinished(state, "await");
 }
 
 function stageOf(state: PlanState): PlanRecord["stage"] {
@@ -188,7 +196,10 @@ export function mergeRecords(copies: readonly PlanRecord[]): PlanRecord[] {
   const isTakenBack = ({ plan }: PlanRecord): boolean =>
     records.some(({ undoes, stage }) => undoes === plan && stage === "done");
   return records
-    .map((record): PlanRecord => (isTakenBack(record) ? { ...record, stage: "undone", accidental: undefined } : record))
+    .map(
+      (record): PlanRecord =>
+        isTakenBack(record) ? { ...record, stage: "undone", isPaused: false, accidental: undefined } : record,
+    )
     .sort((a, b) => Number(follows(b, a)) - Number(follows(a, b)) || b.atMs - a.atMs);
 }
 
@@ -209,8 +220,15 @@ export function unfinishedRecords(records: readonly PlanRecord[]): PlanRecord[] 
     (record) =>
       !hasEnded(record) &&
       (record.stage !== "prepared" || record.isPaused || record.isFrozen) &&
-      !records.some(
-        (later) => later.stage === "done" && later.isPartial !== true && later.supersedes.includes(record.plan),
-      ),
+      !isSuperseded(record, records),
   );
+}
+
+/** Returns the plans whose rollback has left ovn-northd paused or stopped, unless a later plan has ended that. */
+export function pausedRollbacks(records: readonly PlanRecord[]): PlanRecord[] {
+  return records.filter((record) => record.stage === "undone" && record.isPaused && !isSuperseded(record, records));
+}
+
+function isSuperseded({ plan }: PlanRecord, records: readonly PlanRecord[]): boolean {
+  return records.some((later) => later.stage === "done" && later.isPartial !== true && later.supersedes.includes(plan));
 }

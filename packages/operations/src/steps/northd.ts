@@ -14,7 +14,7 @@ import type { StepEffect } from "../plan/effect.ts";
 import type { PlanRecord } from "../plan/record.ts";
 import { type Action, type Step, step } from "../plan/step.ts";
 import { hostFacts, type NorthdState, type RestoreFacts } from "../survey/facts.ts";
-import { type PlanContext, run, serving } from "./context.ts";
+import { type PlanContext, run, serving, type Target } from "./context.ts";
 
 /** ovn-northd receives about this many bytes of Northbound in one millisecond. */
 const BYTES_PER_MS = 10_000;
@@ -28,9 +28,11 @@ const PAUSE_GROUPS: Partial<Record<NorthdState, number>> = { standby: 0, active:
  * Southbound within milliseconds. Standby instances therefore come first, then those that may hold the lock, and active ones last.
  * Within each group, the members of a discarded cluster come first, because their instances are the most likely to have read it.
  */
-export function pausable({ site, staysStopped = [] }: PlanContext, { northd, members }: RestoreFacts): SiteMember[] {
+export function pausable(context: PlanContext, { northd, members }: RestoreFacts): SiteMember[] {
+  const { site } = context;
   const group = ({ name }: SiteMember): number => PAUSE_GROUPS[northd?.[name] ?? "unknown"] ?? 1;
-  const rank = ({ name }: SiteMember): number => (staysStopped.some(({ member }) => member.name === name) ? 0 : 1);
+  const rank = ({ name }: SiteMember): number =>
+    discardedIn(context).some(({ member }) => member.name === name) ? 0 : 1;
   return site.members
     .filter((member) => {
       if (!members.some(({ name, reachable }) => name === member.name && reachable)) return false;
@@ -39,6 +41,10 @@ export function pausable({ site, staysStopped = [] }: PlanContext, { northd, mem
       return state !== undefined && state !== "stopped" && state !== "paused";
     })
     .sort((a, b) => group(a) - group(b) || rank(a) - rank(b));
+}
+
+function discardedIn({ discarded, staysStopped }: PlanContext): readonly Target[] {
+  return discarded ?? staysStopped ?? [];
 }
 
 /** The members whose ovn-northd one of these plans has stopped. Nothing else tells, because their instances cannot be asked. */
@@ -72,23 +78,21 @@ function inTurn(actions: readonly Action[]): Action[] {
 }
 
 /** Returns whether the real Southbound can have a quorum beside a discarded Northbound. It then matters which instance gets its lock. */
-function isLockAtRisk({ site, staysStopped = [] }: PlanContext): boolean {
-  const countDiscarded = (key: DatabaseKey): number => staysStopped.filter((target) => target.key === key).length;
-  return countDiscarded("nb") > 0 && countDiscarded("sb") < majorityOf(serving(site, "sb").length);
+function isLockAtRisk(context: PlanContext): boolean {
+  const countDiscarded = (key: DatabaseKey): number =>
+    discardedIn(context).filter((target) => target.key === key).length;
+  return countDiscarded("nb") > 0 && countDiscarded("sb") < majorityOf(serving(context.site, "sb").length);
 }
 
 /**
  * Returns the undo of a pause while the other Northbound may still run. The former holder must get the lock back before any standby
- * is resumed. A stopped instance stays stopped, because a new one would accept that Northbound.
+ * is resumed. A stopped instance would accept that Northbound after its start, and may have been the holder, so then none is resumed.
  */
 function resumeWithLock(context: PlanContext, members: readonly SiteMember[]): Action[] {
-  const stopped = members.filter((member) => northdFolder(context.site, member) === undefined);
-  const paused = members.filter((member) => !stopped.includes(member));
-  const text = `ovn-northd stays stopped on ${namesOf(stopped)}, because it could erase Southbound. Run \`ovnha recover\` to start it`;
-  return [
-    ...(stopped.length > 0 ? [{ kind: "tell", text } as const] : []),
-    ...actionsFor(context, paused.toReversed(), "resume"),
-  ];
+  if (members.every((member) => northdFolder(context.site, member) !== undefined))
+    return actionsFor(context, members.toReversed(), "resume");
+  const text = `ovn-northd stays stopped on ${namesOf(members)}, because it could erase Southbound. Run \`ovnha recover\` to start it`;
+  return [{ kind: "tell", text }];
 }
 
 function effectsFor(members: readonly SiteMember[], type: `${"pause" | "resume" | "start"} northd`): StepEffect[] {

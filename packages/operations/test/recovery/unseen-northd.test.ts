@@ -1,13 +1,15 @@
 /** On kolla and MicroOVN, a plan stops ovn-northd through its service, and cannot ask it afterwards. */
 import { describe, expect, it } from "vitest";
 import type { Plan } from "../../src/index.ts";
-import type { PlanRecord } from "../../src/plan/record.ts";
+import { initialState } from "../../src/plan/progress.ts";
+import { type PlanRecord, recordOf } from "../../src/plan/record.ts";
 import { planRecovery } from "../../src/planners/recover/plan.ts";
 import { planTakeBack } from "../../src/planners/recover/take-back.ts";
 import { contextOf } from "../../src/steps/context.ts";
 import { staleAfterUndo } from "../../src/steps/new-cluster.ts";
 import { pauseSteps } from "../../src/steps/northd.ts";
-import { NEXT, record, site as debian, surveyOf } from "./surveys.ts";
+import { NB, OTHER } from "../rehearse/states.ts";
+import { NEXT, record, rivals, site as debian, surveyOf } from "./surveys.ts";
 
 const site = { ...debian, profile: { ...debian.profile, northd: false } };
 const surveyWith = (...records: PlanRecord[]) =>
@@ -52,10 +54,49 @@ describe("an ovn-northd that cannot be asked", () => {
     expect(new Set(actions.flatMap((action) => (action.kind === "run" ? action.at : [])))).toEqual(new Set(started));
   });
 
+  it("is started by the recovery after such a rollback, even if the other Northbound is gone by then", () => {
+    const wiped = surveyOf((state) => state.cluster(OTHER, [3]), { ...rivals(), hosts: { northd: {} } });
+    const first = planRecovery(site, wiped);
+    const state = { ...initialState(first), steps: new Map([["pause", "undone"]]), closed: "undone" } as const;
+    const rolledBack = recordOf(first, site, state) ?? expect.fail("no record");
+    const after = (...records: PlanRecord[]) =>
+      planRecovery(
+        site,
+        surveyOf((state) => state, { hosts: { records, northd: {} } }),
+      );
+    const second = after(rolledBack);
+    expect(startedBy(second)).toEqual(["m1", "m2", "m3"]);
+    const finisher = record("done", { plan: second.id, supersedes: second.supersedes ?? [], successions: [] });
+    expect(after(finisher, rolledBack).isDone).toBe(true);
+  });
+
+  it("keeps a rollback from resuming the other instances, because it may have held the lock", () => {
+    const members = debian.members.map((member, index) =>
+      index === 0 ? { ...member, serves: ["sb"] as const } : member,
+    );
+    const staysStopped = members.slice(2).map((member) => ({ member, key: "nb" }) as const);
+    const [pause] = pauseSteps({ ...contextOf({ ...debian, members }, surveyWith().hosts, 1), staysStopped }, members);
+    expect(pause?.do.map(({ kind }) => kind)).toEqual(["run", "northd", "northd"]);
+    expect(pause?.undo).toMatchObject({ actions: [{ kind: "tell" }] });
+  });
+
   it("ends the plan if it cannot be stopped, because it could erase Southbound", () => {
     const [pause] = pauseSteps(contextOf(site, surveyWith().hosts, 1), site.members);
     expect(pause?.do.map((action) => action.kind === "run" && action.mayFail !== true)).toEqual([true, true, true]);
   });
+});
+
+it("a rollback resumes in turn beside an empty Northbound that shares its stop command with a working Southbound", () => {
+  const stop = [["systemctl", "stop", "ovn-central"]] as const;
+  const members = debian.members.map((member) => ({
+    ...member,
+    databases: { nb: { ...member.databases.nb, stop }, sb: { ...member.databases.sb, stop } },
+  }));
+  const survey = surveyOf((state) => (state.database === NB ? state.cluster(OTHER, [3]) : state), rivals());
+  const { steps } = planRecovery({ ...debian, members }, survey);
+  expect(steps.map(({ id }) => id)).not.toContain("stop-accidental");
+  const actions = ["m2", "m1", "m3"].map((at) => ({ at, lane: "ovn-northd" }));
+  expect(steps.find(({ id }) => id === "pause")?.undo).toMatchObject({ actions });
 });
 
 it("an undo on hosts names Neutron among the clients that refuse the old cluster", () => {

@@ -1,7 +1,7 @@
 /** What ovn-northd needs, once it is settled which Northbound is the real one. */
 import type { Site, SiteMember } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { unfinishedRecords } from "../../plan/record.ts";
+import { pausedRollbacks, unfinishedRecords } from "../../plan/record.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { stoppedBy } from "../../steps/northd.ts";
 import type { NorthdState } from "../../survey/facts.ts";
@@ -47,7 +47,7 @@ export function northdNeeds(
   const unfinished = unfinishedRecords(hosts.records ?? []);
   // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
   const seenPaused = hosts.records?.length || !runs ? inState("paused") : [];
-  const paused = [...seenPaused, ...stoppedBy(unfinished, site, hosts)];
+  const paused = [...seenPaused, ...stoppedBy([...unfinished, ...pausedRollbacks(hosts.records ?? [])], site, hosts)];
   // An interrupted rebuild may have started a member's servers, but not yet its ovn-northd.
   const startsAll = !runs || unfinished.some(({ kind, stage }) => kind === "recovery" && stage === "placed");
   // While Northbound does not answer, the site's commands for ovn-northd are what says that it belongs on the members.

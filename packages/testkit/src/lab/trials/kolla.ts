@@ -7,6 +7,7 @@ import type { Host } from "../host.ts";
 import { RECOVER } from "../interruptions.ts";
 import { type Lab, pauseMs, remotesOf } from "../lab.ts";
 import { DATABASES, KEYS } from "../server.ts";
+import { recoverUntilRollback } from "./misled-standby.ts";
 import type { Trial } from "./trial.ts";
 
 /** The volumes are on the disk that a host can lose. That is not Docker's usual place, so only the engine can name them. */
@@ -71,6 +72,17 @@ async function convert(lab: Lab, host: Host): Promise<void> {
   await host.run("systemctl", "start", ...UNITS);
 }
 
+async function convertAll(lab: Lab): Promise<void> {
+  // These rows are the only listeners.
+  for (const key of KEYS)
+    await lab
+      .member("m1")
+      .run(`ovn-${key}ctl`, "--no-leader-only", "set-connection", `ptcp:${DATABASES[key].clientPort}`);
+  await Promise.all(lab.members.map((host) => convert(lab, host)));
+  await lab.connected();
+  await lab.moreWrites();
+}
+
 /** Starts the unit until systemd refuses that, as after a crash loop. */
 async function useUpStarts(host: Host, name: string): Promise<void> {
   const restarts =
@@ -91,16 +103,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
   "kolla-founding": {
     about:
       "the founding story on kolla's layout; each empty member creates clusters of its own, and a unit has no starts left",
-    async setUp(lab) {
-      // These rows are the only listeners.
-      for (const key of KEYS)
-        await lab
-          .member("m1")
-          .run(`ovn-${key}ctl`, "--no-leader-only", "set-connection", `ptcp:${DATABASES[key].clientPort}`);
-      await Promise.all(lab.members.map((host) => convert(lab, host)));
-      await lab.connected();
-      await lab.moreWrites();
-    },
+    setUp: convertAll,
     async damage(lab) {
       assert.match(lab.operator.siteText, /^profile: kolla$/m);
       for (const host of [lab.member("m3"), lab.member("m2")]) {
@@ -114,6 +117,29 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       await recoverWithWrongPaths(lab);
       const ofWiped = await lab.operator.must("init", "--print", "--ssh", `root@${lab.member("m3").address}`);
       assert.match(ofWiped, /m3 lists only itself/);
+    },
+  },
+  "kolla-rollback": {
+    about:
+      "a rollback leaves ovn-northd stopped beside m3's empty Northbound; after m3 is shut down, recover starts it",
+    setUp: convertAll,
+    async damage(lab) {
+      const m3 = lab.member("m3");
+      await m3.wipe();
+      await m3.powerOn();
+      await settle(lab, [m3]);
+    },
+    async act(lab) {
+      const northdState = (): Promise<string> =>
+        lab.member("m1").run("systemctl", "show", "--value", "-p", "ActiveState", unitOf("ovn_northd"));
+      await recoverUntilRollback(lab, "m3");
+      assert.doesNotMatch(await northdState(), /^active/, "the rollback has started ovn-northd");
+      await lab.member("m3").powerOff();
+      await lab.operator.ovnha(RECOVER);
+      assert.match(await northdState(), /^active/, "the next recovery has not started ovn-northd");
+      await lab.member("m3").powerOn();
+      await settle(lab, [lab.member("m3")]);
+      await lab.operator.must(...RECOVER);
     },
   },
 };

@@ -31,6 +31,16 @@ function slowDown(lab: Lab, ...names: readonly string[]): void {
   for (const name of names) writeFileSync(lab.member(name).path("root/.bashrc"), "sleep 0.3\n");
 }
 
+/** Writes to the empty Northbound of `member` during the pause of ovn-northd, so that `recover` rolls back. */
+export async function recoverUntilRollback(lab: Lab, member: string): Promise<void> {
+  const insert = { op: "insert", table: "Logical_Router", row: { name: "late" } };
+  const { code } = await lab.operator.ovnha(RECOVER, {
+    at: ({ title }) => title.startsWith("Pause ovn-northd"),
+    make: async () => void (await lab.server(member, "nb").transact([insert])),
+  });
+  assert.equal(code, 3, "the recovery was not rolled back");
+}
+
 export const MISLED_STANDBY_TRIALS: Readonly<Record<string, Trial>> = {
   "misled-standby": {
     about: "m1 is wiped and slow, and its standby ovn-northd has the empty Northbound and the real Southbound",
@@ -49,12 +59,7 @@ export const MISLED_STANDBY_TRIALS: Readonly<Record<string, Trial>> = {
       slowDown(lab, "m2", "m3");
     },
     async act(lab) {
-      const insert = { op: "insert", table: "Logical_Router", row: { name: "late" } };
-      const { code } = await lab.operator.ovnha(RECOVER, {
-        at: ({ title }) => title.startsWith("Pause ovn-northd"),
-        make: async () => void (await lab.server("m1", "nb").transact([insert])),
-      });
-      assert.equal(code, 3, "the recovery was not rolled back");
+      await recoverUntilRollback(lab, "m1");
       await lab.chassis.clearFilters();
       await lab.operator.must(...RECOVER);
     },
