@@ -77,6 +77,9 @@ function renewPending(at: Cluster, workload: Workload): Command {
 const AWAIT_SCHEDULED =
   'nodes=$1; shift; tries=30; for node in $nodes; do until "$@" --field-selector="spec.nodeName=$node" | grep -q . || [ $((tries -= 1)) -le 0 ]; do sleep 1; done; done';
 
+/** Repeats a command until it prints nothing, and fails if it fails. The step's time limit ends the wait. */
+const AWAIT_EMPTY = 'while output=$("$@") || exit; [ -n "$output" ]; do sleep 1; done';
+
 /** The commands that stop and start the database pods. */
 export class CentralHolds {
   readonly #at: Cluster;
@@ -101,7 +104,14 @@ export class CentralHolds {
 
   /** A start script that waits for a quorum does not end at a signal. The usual 30 s of grace would only prolong the outage. */
   stopAll(nodes: readonly string[]): Command[] {
-    return [...this.#hold(nodes), this.#delete(undefined, true, "--grace-period=5")];
+    const waits = this.#central.kind === "Deployment";
+    const commands = [...this.#hold(nodes), this.#delete(undefined, waits, "--grace-period=5")];
+    if (waits) return commands;
+    // A StatefulSet reuses its pods' names, and kubectl 1.34 can then wait forever for the deletion of a new pod.
+    // See https://github.com/kubernetes/kubernetes/issues/135562.
+    const output = "--output=jsonpath={.items[*].metadata.deletionTimestamp}";
+    const listTerminating = kubectl(this.#at, "get", "pods", `--selector=${selectorOf(this.#central)}`, output);
+    return [...commands, ["sh", "-c", AWAIT_EMPTY, "ovnha", ...listTerminating]];
   }
 
   /** Default: on all nodes. */

@@ -1,4 +1,5 @@
 /** The pods of ovnha are found in the listing that the runners need anyway. */
+import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryFolder } from "@ovnha/testkit";
@@ -60,4 +61,21 @@ test("a stored hold with an earlier version's description is signed too", () => 
   };
   const [, signed = ""] = signHolds(["sh", JSON.stringify(stored)], "restore 0000aaaa", BY);
   expect(JSON.parse(signed)).toEqual({ ...stored, "ovnha/plan": "restore 0000aaaa", "ovnha/by": BY });
+});
+
+test.each([
+  ["echo 2027-01-01T00:00:00Z", 0, ["delete", "get", "get"]],
+  ["exit 7", 7, ["delete", "get"]],
+])("stopping a StatefulSet polls for terminating pods; the first poll does %s", (firstPoll, status, verbs) => {
+  const folder = temporaryFolder();
+  const [kubectl, calls] = [join(folder, "kubectl"), join(folder, "calls")];
+  const script = `#!/bin/sh\necho "$*" >>${calls}\nif [ "$(grep -c ^get ${calls})" = 1 ]; then ${firstPoll}; fi\n`;
+  writeFileSync(kubectl, script, { mode: 0o755 });
+  const commands = new CentralHolds({ kubectl }, { ...CENTRAL, kind: "StatefulSet" }).stopAll(["m1"]).slice(-2);
+
+  expect(commands.map(([program, ...args]) => spawnSync(program, args).status)).toEqual([0, status]);
+  const lines = readFileSync(calls, "utf8").trim().split("\n");
+  expect(lines.map((line) => line.split(" ")[0])).toEqual(verbs);
+  // kubectl's own wait can hang on a new pod with the same name.
+  expect(lines[0]).toContain("--wait=false");
 });
