@@ -1,7 +1,7 @@
 /** On kolla and MicroOVN, a plan stops ovn-northd through its service, and cannot ask it afterwards. */
 import { describe, expect, it } from "vitest";
 import type { Plan } from "../../src/index.ts";
-import { initialState } from "../../src/plan/progress.ts";
+import { initialState, type PlanState } from "../../src/plan/progress.ts";
 import { type PlanRecord, recordOf } from "../../src/plan/record.ts";
 import { planRecovery } from "../../src/planners/recover/plan.ts";
 import { planTakeBack } from "../../src/planners/recover/take-back.ts";
@@ -57,7 +57,7 @@ describe("an ovn-northd that cannot be asked", () => {
   it("is started by the recovery after such a rollback, even if the other Northbound is gone by then", () => {
     const wiped = surveyOf((state) => state.cluster(OTHER, [3]), { ...rivals(), hosts: { northd: {} } });
     const first = planRecovery(site, wiped);
-    const state = { ...initialState(first), steps: new Map([["pause", "undone"]]), closed: "undone" } as const;
+    const state: PlanState = { ...initialState(first), steps: new Map([["pause", "undone"]]), closed: "undone" };
     const rolledBack = recordOf(first, site, state) ?? expect.fail("no record");
     const after = (...records: PlanRecord[]) =>
       planRecovery(
