@@ -56,10 +56,13 @@ export function sampleHold(central: Workload, node: string): Manifest {
   return holdPod(HOLD, { node, name: "dry-run" }, central, [central], ONE_NODE);
 }
 
-/** `node`: only the pods there; "" means those without a node. */
+/** Returns the option that selects the pods on `node`. "" means those without a node, and undefined means all. */
+function onNode(node: string | undefined): string[] {
+  return node === undefined ? [] : [`--field-selector=spec.nodeName=${node}`];
+}
+
 function deletePods(at: Cluster, selector: string, node: string | undefined, ...options: readonly string[]): Command {
-  const where = node === undefined ? [] : [`--field-selector=spec.nodeName=${node}`];
-  return kubectl(at, "delete", "pod", `--selector=${selector}`, ...where, ...options);
+  return kubectl(at, "delete", "pod", `--selector=${selector}`, ...onNode(node), ...options);
 }
 
 /** A node that shuts down ends its pods. The scheduler ignores those, but their names would keep new holds from being created. */
@@ -94,7 +97,7 @@ export class CentralHolds {
   }
 
   stop(node: string): Command[] {
-    return [...this.#hold([node]), this.#delete(node, true)];
+    return [...this.#hold([node]), ...this.#deleteAndWait(node)];
   }
 
   /** The pod of a node that is off never ends, but its kubelet does not start it again once it is marked as deleted. */
@@ -104,14 +107,7 @@ export class CentralHolds {
 
   /** A start script that waits for a quorum does not end at a signal. The usual 30 s of grace would only prolong the outage. */
   stopAll(nodes: readonly string[]): Command[] {
-    const waits = this.#central.kind === "Deployment";
-    const commands = [...this.#hold(nodes), this.#delete(undefined, waits, "--grace-period=5")];
-    if (waits) return commands;
-    // A StatefulSet reuses its pods' names, and kubectl 1.34 can then wait forever for the deletion of a new pod.
-    // See https://github.com/kubernetes/kubernetes/issues/135562.
-    const output = "--output=jsonpath={.items[*].metadata.deletionTimestamp}";
-    const listTerminating = kubectl(this.#at, "get", "pods", `--selector=${selectorOf(this.#central)}`, output);
-    return [...commands, ["sh", "-c", AWAIT_EMPTY, "ovnha", ...listTerminating]];
+    return [...this.#hold(nodes), ...this.#deleteAndWait(undefined, "--grace-period=5")];
   }
 
   /** Default: on all nodes. */
@@ -146,6 +142,16 @@ export class CentralHolds {
 
   #delete(node: string | undefined, waits: boolean, ...options: readonly string[]): Command {
     return deletePods(this.#at, selectorOf(this.#central), node, `--wait=${waits}`, ...options);
+  }
+
+  #deleteAndWait(node: string | undefined, ...options: readonly string[]): Command[] {
+    if (this.#central.kind === "Deployment") return [this.#delete(node, true, ...options)];
+    // A StatefulSet reuses its pods' names, and kubectl 1.34 can then wait forever for the deletion of a new pod.
+    // See https://github.com/kubernetes/kubernetes/issues/135562.
+    const pods = [`--selector=${selectorOf(this.#central)}`, ...onNode(node)];
+    const output = "--output=jsonpath={.items[*].metadata.deletionTimestamp}";
+    const listTerminating = kubectl(this.#at, "get", "pods", ...pods, output);
+    return [this.#delete(node, false, ...options), ["sh", "-c", AWAIT_EMPTY, "ovnha", ...listTerminating]];
   }
 }
 

@@ -79,3 +79,11 @@ test.each([
   // kubectl's own wait can hang on a new pod with the same name.
   expect(lines[0]).toContain("--wait=false");
 });
+
+test("stopping one member of a StatefulSet polls for the terminating pod on its node", () => {
+  const commands = new CentralHolds({}, { ...CENTRAL, kind: "StatefulSet" }).stop("m1").slice(-2);
+  expect(commands).toEqual([
+    expect.arrayContaining(["delete", "--field-selector=spec.nodeName=m1", "--wait=false"]),
+    expect.arrayContaining(["sh", "get", "--field-selector=spec.nodeName=m1"]),
+  ]);
+});
