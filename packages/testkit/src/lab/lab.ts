@@ -1,5 +1,6 @@
 /** A site of OVN on hosts: members with sshd and Debian's units, two hypervisors with guests, and two operators' machines. */
-import { cpSync, existsSync, renameSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { S3Server } from "../s3.ts";
 import { startBucket } from "./bucket.ts";
@@ -185,6 +186,13 @@ export class Lab implements AsyncDisposable {
         if (existsSync(host.path(part)))
           cpSync(host.path(part), join(folder, host.name, part), { recursive: true, filter });
     writeFileSync(join(folder, "transcript.txt"), `${this.transcript}\n`);
+  }
+
+  /** Makes that copy in a new temporary directory, and returns a line that says where it is. */
+  saveLogs(name: string): string {
+    const folder = mkdtempSync(join(tmpdir(), `lab-${name}-`));
+    this.copyTo(folder);
+    return `logs and disks: ${folder}`;
   }
 
   async start(): Promise<void> {

@@ -1,7 +1,5 @@
 /** Cases of `npm run pairs`. OVNHA_PAIRS names them, separated by commas. Default: one pair, and one fault during a plan. */
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
 import { caseOf } from "../../src/lab/pairs/cases.ts";
 import { runCase } from "../../src/lab/pairs/run-case.ts";
@@ -16,12 +14,8 @@ describe.skipIf(!canLab()).concurrent("case", () => {
     test(name, { timeout: CASE_MS }, async () => {
       const one = caseOf(name) ?? expect.fail(`there is no case "${name}"`);
       await using lab = await startLab({ members: one.members });
-      const { worse, short } = await runCase(lab, one);
-      if (worse.length + short.length > 0) {
-        const folder = mkdtempSync(join(tmpdir(), `pairs-${name}-`));
-        lab.copyTo(folder);
-        lab.note(`logs and disks: ${folder}`);
-      }
+      const { worse, short } = await runCase(lab, one).catch((error) => ({ worse: [], short: [inspect(error)] }));
+      if (worse.length + short.length > 0) lab.note(lab.saveLogs(name));
       const told = [...worse, ...short, lab.transcript, `To repeat it: npm run pairs -- ${one.name}`];
       expect({ worse, short }, told.join("\n")).toEqual(NO_COMPLAINT);
     });

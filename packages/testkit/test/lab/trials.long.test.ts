@@ -2,9 +2,7 @@
  * Every trial ends with a working network. `npm run lab -- NAME` runs one, and prints what happens.
  * OVNHA_TRIALS names some of them, separated by commas.
  */
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
 import { untimed } from "../../src/lab/outage-goal.ts";
 import { runTrial } from "../../src/lab/trials/run-trial.ts";
@@ -21,12 +19,8 @@ describe.skipIf(!canLab()).concurrent("trial", () => {
     test.skipIf(TRIALS[name]?.needsS3 && realS3() === "skip")(name, { timeout: TRIAL_MS }, async () => {
       const trial = TRIALS[name] ?? expect.fail(`there is no trial "${name}"`);
       await using lab = await startLab({ hasTls: trial.hasTls });
-      const { worse, short } = await runTrial(lab, trial);
-      if (worse.length + untimed(short).length > 0) {
-        const folder = mkdtempSync(join(tmpdir(), `lab-${name}-`));
-        lab.copyTo(folder);
-        lab.note(`logs and disks: ${folder}`);
-      }
+      const { worse, short } = await runTrial(lab, trial).catch((error) => ({ worse: [], short: [inspect(error)] }));
+      if (worse.length + untimed(short).length > 0) lab.note(lab.saveLogs(name));
       expect({ worse, short: untimed(short) }, [...worse, ...short, lab.transcript].join("\n")).toEqual(NO_COMPLAINT);
     });
 });

@@ -1,7 +1,4 @@
 /** `npm run lab`: runs trials with the `ovnha` of this working tree. */
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type Lab, startLab } from "../lab.ts";
 import type { Verdict } from "../oracle/verdict.ts";
 import { exit, inParallel, needLab, readArguments, readCount } from "../script.ts";
@@ -66,11 +63,7 @@ await inParallel(chosen, parallel, async ({ name, trial }) => {
     ...short.map((text) => `  short: ${text}`),
   ];
   if (hasFailed) process.exitCode = 1;
-  if (hasFailed && values.logs) {
-    const folder = mkdtempSync(join(tmpdir(), `lab-${name}-`));
-    lab.copyTo(folder);
-    lines.push(`  logs and disks: ${folder}`);
-  }
+  if (hasFailed && values.logs) lines.push(`  ${lab.saveLogs(name)}`);
   if (keeps) lines.push(`  enter: ${lab.enterCommand} operator|colleague|chassis|chassis2|m1|m2|m3 [COMMAND...]`);
   else await lab[Symbol.asyncDispose]();
   summary.push(...lines);
