@@ -1,5 +1,5 @@
 /** Builds the plans that clean up after the keeper's own actions: a paused ovn-northd, and records of plans that did not finish. */
-import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
+import { openRecords, type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { NO_NORTHD_NEEDS, northdNeeds } from "../planners/recover/northd.ts";
 import { pictureOf } from "../planners/recover/picture.ts";
 import { resumeSteps } from "../steps/northd.ts";
@@ -43,7 +43,7 @@ function ownsPause(context: KeeperContext): boolean {
   const { actions, hosts, cleanedUp } = context.facts;
   const isOperators = ({ kind, plan }: PlanRecord): boolean =>
     kind !== "keeper" && !actions.some(({ id }) => id === plan);
-  if (unfinishedRecords(hosts.records ?? []).some(isOperators)) return false;
+  if (openRecords(hosts.records ?? []).some(isOperators)) return false;
   if (unfinishedKeeperPlans(context).some(({ isPaused }) => isPaused)) return true;
   const newestMs = (some: readonly PastAction[]): number => Math.min(...some.map(({ ageMs }) => ageMs));
   const unchecked = actions.filter(({ id = "" }) => cleanedUp?.includes(id) !== true);

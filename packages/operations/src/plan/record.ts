@@ -224,9 +224,12 @@ export function unfinishedRecords(records: readonly PlanRecord[]): PlanRecord[] 
   );
 }
 
-/** Returns the plans whose rollback has left ovn-northd paused or stopped, unless a later plan has ended that. */
-export function pausedRollbacks(records: readonly PlanRecord[]): PlanRecord[] {
-  return records.filter((record) => record.stage === "undone" && record.isPaused && !isSuperseded(record, records));
+/** Returns the plans that a recovery must finish: the unfinished ones, and those whose rollback has left ovn-northd stopped. */
+export function openRecords(records: readonly PlanRecord[]): PlanRecord[] {
+  const pausedRollbacks = records.filter(
+    (record) => record.stage === "undone" && record.isPaused && !isSuperseded(record, records),
+  );
+  return [...unfinishedRecords(records), ...pausedRollbacks];
 }
 
 function isSuperseded({ plan }: PlanRecord, records: readonly PlanRecord[]): boolean {

@@ -60,6 +60,8 @@ export interface Decision {
   readonly superseded?: readonly Server[];
   /** The ids of their clusters that wiped members have created. */
   readonly accidental?: readonly string[];
+  /** The servers that ovnha cannot inspect, and that may be running in another cluster. */
+  readonly unverified?: readonly Server[];
   /** Of Northbound: it is not settled which one is the real one, so nothing is done to Southbound or to ovn-northd. */
   readonly isOpen?: boolean;
   /** Of Southbound: it is left as it is, and ovn-northd paused, until the operator has resynchronized Northbound. */

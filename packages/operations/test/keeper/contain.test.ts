@@ -96,11 +96,15 @@ describe("contain", () => {
     expect(stepsOf(last((state) => state, { ...PAUSED, actions: [did("contain m1")] }))).toEqual(["resume"]);
     expect(last((state) => state, PAUSED).state).toBe("idle");
     const earlier = { ...did("contain m1"), ageMs: 1_000 };
-    const operators = { ...PAUSED.hosts, records: [record("prepared", { plan: "0000bbbb", isPaused: true })] };
+    const operators = (stage: "prepared" | "undone") => ({
+      ...PAUSED.hosts,
+      records: [record(stage, { plan: "0000bbbb", isPaused: true })],
+    });
     for (const more of [
       { ...PAUSED, actions: [earlier, did("resume ovn-northd")] },
       { ...PAUSED, actions: [{ ...earlier, ageMs: 60 * 86_400_000 }] },
-      { hosts: operators, actions: [earlier] },
+      { hosts: operators("prepared"), actions: [earlier] },
+      { hosts: operators("undone"), actions: [earlier] },
     ])
       expect(last((state) => state, more).state).toBe("idle");
   });

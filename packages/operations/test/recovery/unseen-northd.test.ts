@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import type { Plan } from "../../src/index.ts";
 import { initialState, type PlanState } from "../../src/plan/progress.ts";
 import { type PlanRecord, recordOf } from "../../src/plan/record.ts";
-import { planRecovery } from "../../src/planners/recover/plan.ts";
+import { planRecovery, type RecoveryOptions } from "../../src/planners/recover/plan.ts";
 import { planTakeBack } from "../../src/planners/recover/take-back.ts";
 import { contextOf } from "../../src/steps/context.ts";
 import { staleAfterUndo } from "../../src/steps/new-cluster.ts";
 import { pauseSteps } from "../../src/steps/northd.ts";
-import { NB, OTHER } from "../rehearse/states.ts";
-import { NEXT, record, rivals, site as debian, surveyOf } from "./surveys.ts";
+import { NB, OTHER, type State } from "../rehearse/states.ts";
+import { acts, NEXT, record, rivals, site as debian, surveyOf } from "./surveys.ts";
 
 const site = { ...debian, profile: { ...debian.profile, northd: false } };
 const surveyWith = (...records: PlanRecord[]) =>
@@ -66,6 +66,7 @@ describe("an ovn-northd that cannot be asked", () => {
       );
     const second = after(rolledBack);
     expect(startedBy(second)).toEqual(["m1", "m2", "m3"]);
+    expect(second.actions).toEqual([`resume ovn-northd; finish the operation ${first.id}`]);
     const finisher = record("done", { plan: second.id, supersedes: second.supersedes ?? [], successions: [] });
     expect(after(finisher, rolledBack).isDone).toBe(true);
   });
@@ -83,6 +84,45 @@ describe("an ovn-northd that cannot be asked", () => {
   it("ends the plan if it cannot be stopped, because it could erase Southbound", () => {
     const [pause] = pauseSteps(contextOf(site, surveyWith().hosts, 1), site.members);
     expect(pause?.do.map((action) => action.kind === "run" && action.mayFail !== true)).toEqual([true, true, true]);
+  });
+});
+
+describe.each([
+  ["stopped", site, {}],
+  ["paused", debian, { m1: "paused", m2: "paused" }],
+] as const)("an ovn-northd that an earlier plan has %s, while m3 is unreachable", (_, profile, northd) => {
+  const after = (stage: PlanRecord["stage"], change: (state: State) => State, options?: RecoveryOptions) => {
+    // A rollback that has only failed to resume an instance does not record that.
+    const records = [record(stage, { isPaused: profile === site || stage !== "undone", successions: [] })];
+    return planRecovery(profile, surveyOf(change, { hosts: { records, northd } }), options);
+  };
+  const wiped = (state: State) => state.cluster(OTHER, [3]).set(3, { isUnreachable: true });
+
+  it.each(["prepared", "stopped", "undone"] as const)(
+    "stays so after stage %s, until m3 is confirmed to be off",
+    (stage) => {
+      expect(after(stage, wiped).blockers).toMatchObject([{ code: "SECOND_CLUSTER", flags: ["--stopped", "m3"] }]);
+      const confirmed = after(stage, wiped, { stopped: ["m3"] });
+      expect([confirmed.blockers, acts(confirmed)]).toEqual([[], ["resume"]]);
+    },
+  );
+
+  it("is resumed if the leader is in contact with m3", () => {
+    const planned = after("stopped", (state) => state.set(3, { isUnreachable: true }));
+    expect([planned.blockers, acts(planned)]).toEqual([[], ["resume"]]);
+  });
+
+  it("is resumed if the earlier plan had already moved the files away", () => {
+    const planned = after("placed", wiped);
+    expect([planned.blockers, acts(planned)]).toEqual([[], ["resume"]]);
+  });
+
+  it("does not prevent the repair of one database", () => {
+    const records = [record("stopped", { isPaused: true, successions: [] })];
+    const survey = surveyOf((state) => wiped(state).with("dead", 2), { hosts: { records, northd, databases: ["nb"] } });
+    const planned = planRecovery(profile, survey);
+    expect([planned.blockers, acts(planned)]).toEqual([[], ["start.nb.m2"]]);
+    expect(recordOf(planned, profile, initialState(planned))?.isPartial).toBe(true);
   });
 });
 

@@ -112,6 +112,11 @@ describe("after an interrupted recovery", () => {
     expect(ids(planned(SB, () => WIPED, contained))).not.toContain("resume");
   });
 
+  test("a restore also ends a rollback that has left ovn-northd stopped", () => {
+    const rolledBack = { records: [record({ stage: "undone", isPaused: true })] };
+    expect(planned(SOURCE, (name) => running(name, CID), rolledBack).supersedes).toEqual(["aaaaaaaa"]);
+  });
+
   test("an instance that no plan has paused stays paused", () => {
     const plan = planned(SB, (name) => running(name, CID), { records: [], northd: { ...northd, n1: "active" } });
     expect(ids(plan)).not.toContain("resume");

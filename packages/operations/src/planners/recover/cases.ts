@@ -129,7 +129,9 @@ export const CASES: readonly RecoveryCase[] = [
     applies: ({ unfinished, decisions, context }) =>
       unfinished.length > 0 && decisions.filter(({ proved }) => proved).length === databasesOf(context.site).length,
     steps: () => [],
-    says: ({ unfinished, hosts }) =>
-      `finish the ${isAwaited(hosts.records) ? "" : "interrupted "}operation ${unfinished.join(", ")}`,
+    says({ unfinished, hosts: { records } }) {
+      const isRolledBack = records?.some(({ plan, stage }) => stage === "undone" && unfinished.includes(plan));
+      return `finish the ${isAwaited(records) || isRolledBack ? "" : "interrupted "}operation ${unfinished.join(", ")}`;
+    },
   },
 ];

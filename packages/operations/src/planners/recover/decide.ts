@@ -21,7 +21,7 @@ import { AWAITED, isAwaited, type StageOptions } from "../northbound-first.ts";
 import { askAboutUnlistedLeader, isVoting, keepCluster } from "./keep-cluster.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { chooseRepair } from "./member-repair.ts";
-import { comparisonOf, mayRival } from "./other-clusters.ts";
+import { comparisonOf, mayRival, unverifiedServers } from "./other-clusters.ts";
 import {
   avoidLeaderChecker,
   followsRebuild,
@@ -139,6 +139,7 @@ function decideDatabase(site: Site, situation: Situation, mustRebuild: boolean):
     works,
     timerMs,
     comparison,
+    unverified: unverifiedServers(situation),
     problems: [],
     losses: [],
     questions: [],

@@ -1,7 +1,8 @@
 /** What ovn-northd needs, once it is settled which Northbound is the real one. */
 import type { Site, SiteMember } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { pausedRollbacks, unfinishedRecords } from "../../plan/record.ts";
+import { openRecords, type PlanRecord, unfinishedRecords } from "../../plan/record.ts";
+import type { Step } from "../../plan/step.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { stoppedBy } from "../../steps/northd.ts";
 import type { NorthdState } from "../../survey/facts.ts";
@@ -47,7 +48,7 @@ export function northdNeeds(
   const unfinished = unfinishedRecords(hosts.records ?? []);
   // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
   const seenPaused = hosts.records?.length || !runs ? inState("paused") : [];
-  const paused = [...seenPaused, ...stoppedBy([...unfinished, ...pausedRollbacks(hosts.records ?? [])], site, hosts)];
+  const paused = [...seenPaused, ...stoppedBy(openRecords(hosts.records ?? []), site, hosts)];
   // An interrupted rebuild may have started a member's servers, but not yet its ovn-northd.
   const startsAll = !runs || unfinished.some(({ kind, stage }) => kind === "recovery" && stage === "placed");
   // While Northbound does not answer, the site's commands for ovn-northd are what says that it belongs on the members.
@@ -83,6 +84,43 @@ export function northdNeeds(
   ];
   const isDoubtful = !isUndone && notices?.every(({ code }) => code !== "northd-stale") === true;
   return { stopped, paused, deferred, isStale, isDoubtful, problems, questions };
+}
+
+/** A plan that has ended at one of these stages may not have stopped the Northbound for which it paused ovn-northd. */
+const EARLY_STAGES: readonly PlanRecord["stage"][] = ["prepared", "stopped", "undone"];
+
+/**
+ * Returns the blockers of steps that end an earlier plan's pause of ovn-northd while a member cannot be inspected. ovn-northd may
+ * still reach an empty Northbound on that member, even though ovnha cannot.
+ */
+export function resumeBlockers(
+  { hosts }: Survey,
+  decisions: readonly Decision[],
+  steps: readonly Step[],
+): PlanFinding[] {
+  const pause = earlyPause(hosts);
+  const resumes = steps.some(({ effects = [] }) =>
+    effects.some(({ type }) => type === "resume northd" || type === "start northd"),
+  );
+  if (pause === undefined || !resumes) return [];
+  return (decisions.find(({ key }) => key === "nb")?.unverified ?? []).map(({ name }) => ({
+    code: "SECOND_CLUSTER",
+    text:
+      `operation ${pause.plan} paused ovn-northd. Resuming it could erase Southbound, ` +
+      `because ${name} may be serving an empty Northbound`,
+    remedy:
+      `restore access to ${name}. Add --stopped ${name} only if it is powered off and will stay off. ` +
+      "Until then, you can repair one database at a time with --db",
+    flags: ["--stopped", name],
+  }));
+}
+
+/** Returns the plan that has left ovn-northd paused or stopped, if it ended at an early stage. */
+function earlyPause({ records = [], northd = {} }: Survey["hosts"]): PlanRecord | undefined {
+  const [last] = records;
+  // The record of a rollback does not show whether each instance could be resumed.
+  if (last?.stage === "undone" && Object.values(northd).includes("paused")) return last;
+  return openRecords(records).find(({ isPaused, stage }) => isPaused && EARLY_STAGES.includes(stage));
 }
 
 function isLargeRebuild({ rebuild }: Decision): boolean {

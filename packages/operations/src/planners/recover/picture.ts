@@ -1,6 +1,6 @@
 /** The site as the cases of a recovery see it: the decision for each database, and what follows from both together. */
 import { northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
-import { pausedRollbacks, unfinishedRecords } from "../../plan/record.ts";
+import { openRecords } from "../../plan/record.ts";
 import { alsoDown } from "../../plan/site.ts";
 import { NOTHING, type Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, type Target, targetText } from "../../steps/context.ts";
@@ -68,7 +68,7 @@ export function pictureOf(
     ),
   );
   const { connectMs = Math.ceil(60_000 + 10 * estimateMs(decisions)) } = more;
-  const records = [...unfinishedRecords(hosts.records ?? []), ...pausedRollbacks(hosts.records ?? [])];
+  const records = openRecords(hosts.records ?? []);
   const wasFrozen = more.isFrozen === true || records.some(({ isFrozen }) => isFrozen);
   const context = {
     ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs),

@@ -18,7 +18,7 @@ import { CASES } from "./cases.ts";
 import { asBackup, isBehindLastCommit } from "./continuous.ts";
 import { decide } from "./decide.ts";
 import { erasedSouth, uncheckedLosses } from "./lost-content.ts";
-import { northdNeeds } from "./northd.ts";
+import { northdNeeds, resumeBlockers } from "./northd.ts";
 import { otherDatabaseQuestions } from "./other-databases.ts";
 import { type Picture, pictureOf } from "./picture.ts";
 import { oncePerPod, startsBesideHold } from "./pods.ts";
@@ -100,7 +100,12 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   ];
   const lacksAccess = lacksHostAccess(site, own);
   const questions = lacksAccess ? [NEEDS_HOST_ACCESS] : withSiteFileHints(site, open);
-  const refusals = [...missingCommands(site, decisions), ...startsBesideHold(site, steps), ...picture.shared.blockers];
+  const refusals = [
+    ...missingCommands(site, decisions),
+    ...startsBesideHold(site, steps),
+    ...resumeBlockers(facts, decisions, steps),
+    ...picture.shared.blockers,
+  ];
   const restoresNorthbound = decisions.some((decision) => decision.key === "nb" && isFromBackup(decision));
   const unstaged = stageBlockers(site, hosts.records, options, { databases: only, restoresNorthbound });
   const plan = makePlan(observation, {

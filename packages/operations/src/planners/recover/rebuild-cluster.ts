@@ -16,20 +16,18 @@ import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
-import { isDeclaredStopped } from "../../survey/stopped.ts";
+import { isDeclaredStopped, isNamedStopped, mayBeStopped } from "../../survey/stopped.ts";
 import type { UnreadFile } from "../../survey/survey.ts";
 import { unknownServerIds } from "../../survey/unknown-servers.ts";
 import type { Decision } from "../../steps/decision.ts";
 
 export function rebuildCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
   const { options } = situation;
-  const stopped = options.stopped ?? [];
   const { source, lastIndex, highestIndex, restore } = chooseSource(situation);
   const isSpare = (server: Server): boolean =>
     server.state === "stopped" && server !== source && server.committed <= lastIndex;
   const isAway = ({ server }: MemberRepair): boolean =>
-    (stopped.includes(server.name) || isDeclaredStopped(stopped, server.address)) &&
-    (isSpare(server) || mayBeStopped(situation, server));
+    isNamedStopped(situation, server) && (isSpare(server) || mayBeStopped(situation, server));
   const isForeign = ({ question }: MemberRepair): boolean => question?.code === "NOT_THE_MEMBER";
   const present = given.filter((repair) => !isAway(repair) && !isForeign(repair));
   const repairs = present.map((repair) => guardNewerFile(situation, mustBeKnown(situation, repair), lastIndex));
@@ -40,7 +38,7 @@ export function rebuildCluster(situation: Situation, given: readonly MemberRepai
     ...(needed.length === 0 || options.accept?.includes("NEWER_FILE") === true ? [] : [askAboutUnread(needed)]),
     ...repairs.flatMap(({ question }) => question ?? []),
     ...strangers
-      .filter((line) => !isDeclaredStopped(stopped, line.address) || isHeard(situation, line))
+      .filter((line) => !isDeclaredStopped(options.stopped, line.address) || isHeard(situation, line))
       .map((line) => askAboutStranger(situation, line)),
   ];
   const foreign = given.filter(isForeign);
@@ -173,12 +171,6 @@ function laterBackup({ options, key, lineage, accidental }: Situation, own: Sour
   if (later === undefined) return [];
   const text = `the newest backup, ${later.path}, has a different cluster ID from ${own.path}`;
   return [{ code: "AMBIGUOUS", text, remedy: "choose the backup that holds your data, and run `ovnha restore FILE`" }];
-}
-
-/** The operator's word counts only where no observation contradicts it. */
-function mayBeStopped(situation: Situation, server: Server): boolean {
-  const isAlive = server.view.hasAnswered || idsAt(situation, server).some((line) => isHeard(situation, line));
-  return server.disk === undefined && !isAlive;
 }
 
 /** Every old server is stopped by the plan, and every log is compared. */

@@ -1,6 +1,6 @@
 /** What interrupted plans have left, and whether a restore ends their work. */
 import { DATABASE_KEYS, type DatabaseKey, type Site } from "@ovnha/cluster/core";
-import { type PlanRecord, unfinishedRecords } from "../../plan/record.ts";
+import { openRecords, type PlanRecord } from "../../plan/record.ts";
 import { hasQuorum, isWorking } from "../../plan/server.ts";
 import { serving } from "../../steps/context.ts";
 import type { RestoreFacts } from "../../survey/facts.ts";
@@ -18,7 +18,7 @@ export function finishedPlans(
   databases: readonly DatabaseKey[],
   findings: Findings,
 ): PlanRecord[] {
-  const records = unfinishedRecords(facts.records ?? []);
+  const records = openRecords(facts.records ?? []);
   const others = DATABASE_KEYS.filter((key) => !databases.includes(key) && serving(site, key).length > 0);
   if (others.every((key) => isSettled(site, facts, key, records))) return records;
   for (const { kind, plan, isPaused } of records)

@@ -3,7 +3,7 @@
  * instances release that lock.
  */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
 import { settle } from "../damage.ts";
 import { RECOVER } from "../interruptions.ts";
@@ -27,8 +27,8 @@ async function misleadStandby(lab: Lab): Promise<void> {
 }
 
 /** Delays every ssh command on these members, so that a command that is sent to all at once reaches them last. */
-function slowDown(lab: Lab, ...names: readonly string[]): void {
-  for (const name of names) writeFileSync(lab.member(name).path("root/.bashrc"), "sleep 0.3\n");
+export function slowDown(lab: Lab, ...names: readonly string[]): void {
+  for (const name of names) appendFileSync(lab.member(name).path("root/.bashrc"), "sleep 0.3\n");
 }
 
 /** Writes to the empty Northbound of `member` during the pause of ovn-northd, so that `recover` rolls back. */
