@@ -7,6 +7,9 @@ import { CNI_FOLDER } from "./manifests.ts";
 /** Kubernetes itself changes these. */
 const AUTOMATIC = /^(deployment\.kubernetes\.io|deprecated\.daemonset|node\.kubernetes\.io\/(not-ready|unreachable))/;
 
+/** Matches a Job that the backup's CronJob started on schedule, and its pods. Kubernetes keeps them as the CronJob's history. */
+const SCHEDULED_BACKUP = /^(jobs|pod) ovnha-backup-\d+(-\w+)?$/;
+
 function leavesOf(path: string, value: unknown): string[] {
   if (typeof value !== "object" || value === null) return value === undefined ? [] : [`${path} = ${value}`];
   return Object.entries(value).flatMap(([key, each]) => (AUTOMATIC.test(key) ? [] : leavesOf(`${path}.${key}`, each)));
@@ -42,5 +45,5 @@ export async function shapeOf(lab: KubernetesLab): Promise<string[]> {
     ...lab.nodes.flatMap((node) =>
       readdirSync(node.path(CNI_FOLDER)).map((file) => `CNI file ${file} on ${node.name}`),
     ),
-  ];
+  ].filter((fact) => !SCHEDULED_BACKUP.test(fact));
 }

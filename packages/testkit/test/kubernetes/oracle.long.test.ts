@@ -34,6 +34,20 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
     expect(await oracle.judge()).toEqual([]);
   });
 
+  test("a scheduled backup gets no complaint, but another Job of its CronJob does", async () => {
+    const oracle = await startOracle(lab);
+    oracle.before();
+    await lab.kubectl("create", "cronjob", "ovnha-backup", "--image=lab.invalid/pause:1", "--schedule=* * * * *");
+    await lab.until("a scheduled backup", async () => /ovnha-backup-/.test(await lab.kubectl("get", "pods")));
+    expect(await oracle.judge()).toEqual([]);
+
+    await lab.kubectl("create", "job", "--from=cronjob/ovnha-backup", "ovnha-backup-extra");
+    expect(await oracle.judge(TRANSLATION_MS)).toContainEqual(
+      expect.stringMatching(/^left behind: jobs ovnha-backup-extra/),
+    );
+    await lab.kubectl("delete", "job/ovnha-backup-extra", "cronjob/ovnha-backup", "--cascade=foreground");
+  });
+
   test("an operator reaches the API server and no node, and has neither ssh nor Open vSwitch", async () => {
     const { machine } = lab.operator;
     await machine.powerOn();
