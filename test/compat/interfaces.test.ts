@@ -29,7 +29,7 @@ beforeAll(async () => {
 }, 300_000);
 
 test("the releases are recorded", () => {
-  expect(releases()).toEqual(expect.arrayContaining(["07ecdb8", "cc7bc27", "dda4f55", "974982f"]));
+  expect(releases()).toEqual(expect.arrayContaining(["07ecdb8", "cc7bc27", "dda4f55", "974982f", "0abdb71"]));
 });
 
 describe.each(releases())("release %s", (release) => {
