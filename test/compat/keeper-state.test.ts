@@ -15,7 +15,7 @@ type StoredSite = { readonly site: Site; readonly directory: string; readonly st
 
 const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
 
-/** Unpacks the members' files. No server runs, and the keeper has no allowed actions. */
+/** Unpacks the members' files. No server runs, and the keeper has no allowed actions and no bucket. */
 function storedSite(release: string, archive = "members.tar.gz"): StoredSite {
   const directory = copyOfStored(release);
   // The age of a ledger entry is that of its file, so the files get the current time.
@@ -23,13 +23,14 @@ function storedSite(release: string, archive = "members.tar.gz"): StoredSite {
   const text = readFileSync(join(directory, "site.yaml"), "utf8")
     .replaceAll("/var/tmp/x", directory)
     .replaceAll("remote: tcp:127.0.0.1:", `remote: unix:${directory}/`)
+    .replace(/^offsite: .*/m, "")
     .replace(/may: \[.*\]/, "may: []");
   // The name of the state directory comes from the original path of the site file.
   const site = { ...parseSite(text, "site.yaml"), path: "/var/tmp/x/site.yaml" };
   return { site, directory, stateFolder: join(directory, "state/ovnha/f92a132c8774") };
 }
 
-test.each(["dda4f55", "974982f"])(
+test.each(["dda4f55", "974982f", "0abdb71"])(
   "the cluster IDs, last commits and last decision of %s are found",
   async (release) => {
     const { site, directory, stateFolder } = storedSite(release);
@@ -41,19 +42,24 @@ test.each(["dda4f55", "974982f"])(
   },
 );
 
-test("the observed clusters, set-aside writes and last rebuild of 974982f are kept", async () => {
-  const { site, stateFolder } = storedSite("974982f");
+test.each([
+  ["974982f", "45cc1054"],
+  ["0abdb71", "d4ed6da3"],
+])("the observed clusters, set-aside writes and last rebuild of %s are kept", async (release, id) => {
+  const { site, stateFolder } = storedSite(release);
   expect(await new SavedState(stateFolder).read()).toMatchObject(
     readJson(join(stateFolder, "keeper-recollection.json")),
   );
-  expect((await readLedger(site)).entries).toContainEqual(expect.objectContaining({ id: "45cc1054", outcome: "done" }));
+  expect((await readLedger(site)).entries).toContainEqual(expect.objectContaining({ id, outcome: "done" }));
 });
 
 test.each([
-  ["site", "members.tar.gz"],
-  ["accepted", "members-accepted.tar.gz"],
-] as const)("the %s record that 974982f left on the members is read", async (kind, archive) => {
-  const { site, directory } = storedSite("974982f", archive);
+  ["site", "974982f", "members.tar.gz"],
+  ["accepted", "974982f", "members-accepted.tar.gz"],
+  ["site", "0abdb71", "members.tar.gz"],
+  ["accepted", "0abdb71", "members-accepted.tar.gz"],
+] as const)("the %s record that %s left on the members is read", async (kind, release, archive) => {
+  const { site, directory } = storedSite(release, archive);
   const { databases } = await observe(site, { databases: ["nb"], extras: ["disk"] });
   const [disk] = databases.flatMap(({ members }) => members).map(diskOf);
   expect(disk?.identity?.[kind]).toMatchObject(readJson(join(directory, `lab/m1/.ovnha-${kind}.nb.db.json`)));

@@ -2,7 +2,9 @@
 import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { History } from "../../packages/backup/src/follow/edge/history.ts";
 import { listStreams } from "../../packages/backup/src/internal.ts";
+import { readClusterNotes } from "../../packages/backup/src/store/edge/cluster-notes.ts";
 import { readHistory } from "../../packages/cli/src/cluster/history.ts";
 import { memoryOf } from "../../packages/cli/src/site/memory.ts";
 import { run } from "../../packages/cli/test/support/terminal.ts";
@@ -26,6 +28,7 @@ async function answerOf(code: number, ...args: readonly string[]) {
 }
 
 describe.each([
+  { release: "0abdb71", count: 4, continuous: 4 },
   { release: "974982f", count: 2, continuous: 7 },
   { release: "dda4f55", count: 2 },
   { release: "cc7bc27", count: 4 },
@@ -62,7 +65,7 @@ describe.each([
   });
 });
 
-describe.each(["cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (release) => {
+describe.each(["0abdb71", "cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (release) => {
   test("the identity of a member shows that its files are gone", async () => {
     const folder = copyOfStored(release);
     const [site, identity, lib] = ["host.yaml", "identity.json", "lib"].map((name) => join(folder, name));
@@ -75,6 +78,60 @@ describe.each(["cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (release) => {
     });
     const { findings } = await answerOf(1, "backup", "check-dirs", "m1", "--site", site!, "--identity", identity!);
     for (const { sid } of readJson(identity!).files) expect(JSON.stringify(findings)).toContain(sid.slice(0, 4));
+  });
+});
+
+describe("further files of 0abdb71", () => {
+  test("the continuous backup keeps its states, shows a covered moment, and refuses one in a gap", async () => {
+    const backups = join(copyOfStored("0abdb71"), "backups");
+    const streams = await listStreams(backups);
+    expect(streams).toHaveLength(4);
+    for (const { path, state } of streams) expect(state).toMatchObject(readJson(`${path}.stream.json`));
+    const first = join(backups, "continuous/OVN_Northbound-20270102T051445.584Z.db");
+    const show = (time: string) => run("file", "show", first, "Logical_Switch", "--at", `2027-01-02T${time}Z`);
+    expect(await show("05:15:19")).toMatchObject({ code: 0, out: expect.stringContaining("blå") });
+    expect(await show("05:15:24")).toMatchObject({ code: 3 });
+  });
+
+  test("a writer without retention settings keeps the stored policy", async () => {
+    const backups = join(copyOfStored("0abdb71"), "backups");
+    const directory = join(backups, "continuous");
+    const { clusterId, ...policy } = readJson(directory, ".OVN_Northbound.retention.json");
+    const history = new History({ backups, directory, database: "OVN_Northbound", retention: {}, emit: () => {} });
+    const current = join(directory, "OVN_Northbound-20270102T053634.105Z.db");
+    await history.identify({ clusterId, globalRow: readJson(`${current}.stream.json`).globalRow });
+    // This stores the policy that the writer has chosen.
+    await history.prune(current);
+    expect(readJson(directory, ".OVN_Northbound.retention.json")).toMatchObject(policy);
+  });
+
+  test("the cluster list still names the unaccepted clusters", async () => {
+    const backups = join(copyOfStored("0abdb71"), "backups");
+    expect(await readClusterNotes(backups)).toMatchObject(readJson(backups, ".clusters.json").clusters);
+  });
+
+  test("a backup that may be empty keeps its warning", async () => {
+    const folder = join(copyOfStored("0abdb71"), "doubtful");
+    await answerOf(1, "backup", "verify", folder);
+    const { doubt } = readJson(folder, "OVN_Northbound-20270102T054336.974Z.db.gz.manifest.json");
+    const { backups } = await answerOf(0, "backup", "list", folder);
+    expect(backups.flatMap(({ manifest }: { manifest: { doubt?: unknown } }) => manifest.doubt ?? [])).toEqual([doubt]);
+  });
+
+  test("the restore from the bucket has finished", async () => {
+    const work = join(copyOfStored("0abdb71"), "work");
+    const { plan, events } = await answerOf(0, "restore", "--status", work);
+    expect(plan).toMatchObject(readJson(work, "plan.json").plan);
+    const lines = readFileSync(join(work, "journal.jsonl"), "utf8").trim().split("\n");
+    expect(events).toMatchObject(lines.map((line) => JSON.parse(line)));
+  });
+
+  test("the site file keeps its bucket, retention and restore limit", async () => {
+    expect(await readSite(join(copyOfStored("0abdb71"), "site.yaml"))).toMatchObject({
+      offsite: "s3://ovn/site",
+      retention: { sizeGiB: 2, days: 30 },
+      keeper: { restoreMaxLostEntries: 5 },
+    });
   });
 });
 
@@ -113,6 +170,7 @@ test("the backup archive of dda4f55 is listed and verified", async () => {
 });
 
 test.each([
+  ["0abdb71", "site.yaml"],
   ["974982f", "site.yaml"],
   ["dda4f55", "site.yaml"],
   ["cc7bc27", "site.yaml"],
@@ -188,6 +246,7 @@ test("the links to the simulator's page of cc7bc27 are read, and written again u
 });
 
 test.each([
+  ["0abdb71", "scenario.yaml", "run", 0, { verdict: { word: "brief" } }],
   ["cc7bc27", "plan.yaml", "run", 0, { traceHash: "0df7384ae8bf5356" }],
   ["cc7bc27", "shrunk.yaml", "replay", 2, { outcome: "same" }],
   ["07ecdb8", "plan.yaml", "run", 0, { verdict: { word: "brief" } }],
