@@ -1,8 +1,8 @@
-/** What the chart of 974982f installed works with today's image, and its values work with today's chart. */
+/** What the chart of an earlier version installed works with today's image, and its values work with today's chart. */
 import { execFileSync } from "node:child_process";
 import { copyFileSync, cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DEPLOY, objectsOf } from "../../packages/cli/test/deploy/files.ts";
 import { parseSite } from "../../packages/cluster/src/index.ts";
 import { parseChartDeployment } from "../../packages/cluster/src/internal.ts";
@@ -15,60 +15,77 @@ import { emptyFolder } from "./folders.ts";
 
 type Container = {
   readonly args?: string[];
-  readonly env?: { readonly name: string; readonly value: string }[];
+  readonly env?: { readonly name: string; readonly value?: string }[];
   readonly readinessProbe?: { readonly exec: { readonly command: string[] } };
 };
 
-const STORED = join(FIXTURES, "974982f/stored/chart");
 const HAS_HELM = process.platform === "linux" && isFetched();
-const installed = objectsOf(readFileSync(join(STORED, "manifests.yaml"), "utf8"));
-const site = parseSite(readFileSync(join(STORED, "site.yaml"), "utf8"), "site.yaml");
-const containers: Container[] = installed.flatMap(({ spec }) => {
-  const pod = (spec?.jobTemplate?.spec ?? spec)?.template?.spec;
-  return [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])];
-});
+const CHARTS = [
+  {
+    release: "974982f",
+    commands: ["init", "gate", "keep", "metrics", "take", "take", "rotate", "take", "rotate"],
+    settings: {},
+  },
+  {
+    release: "0abdb71",
+    commands: ["init", "take", "gate", "keep", "metrics", "take", "take", "rotate", "take", "rotate"],
+    settings: { offsite: "s3://ovn/site", retention: { days: 30, sizeGiB: 2 } },
+  },
+];
 
-function deploymentIn(objects: typeof installed) {
+function deploymentIn(objects: ReturnType<typeof objectsOf>) {
   return objects.find(({ kind, metadata }) => kind === "Deployment" && metadata.name === "ovnha");
 }
 
-test("every command line is accepted", async () => {
-  const lines = containers.map(({ args, readinessProbe }) => args ?? readinessProbe?.exec.command.slice(1));
-  const discovery = /ovnha (init .*?) >found/.exec(JSON.stringify(containers))?.[1]?.split(" ");
-  const reached = await commandsOf([discovery, ...lines].filter((line) => line !== undefined));
-  expect(reached).toEqual(["init", "gate", "keep", "metrics", "take", "take", "rotate", "take", "rotate"]);
-});
-
-test("the generated site file and the Deployment are understood", () => {
-  expect(site).toMatchObject({ members: { length: 3 }, backups: "/var/backups/ovn", keeper: { may: { length: 7 } } });
-  const deployment = deploymentIn(installed);
-  const created = { ...deployment, metadata: { ...deployment.metadata, uid: "from-the-api-server" } };
-  expect(parseChartDeployment(created)).toMatchObject({ hasContinuousBackup: true });
-});
-
-test("the environment variables keep their effects", async () => {
-  const effects = async (): Promise<object> => ({
-    mayTunnel: dialerOf(site) !== undefined,
-    expectsContinuous: await expectsContinuousBackup({ ...site, backups: emptyFolder() }, undefined),
+describe.each(CHARTS)("the chart of $release", ({ release, commands, settings }) => {
+  const stored = join(FIXTURES, release, "stored/chart");
+  const installed = objectsOf(readFileSync(join(stored, "manifests.yaml"), "utf8"));
+  const site = parseSite(readFileSync(join(stored, "site.yaml"), "utf8"), "site.yaml");
+  const containers: Container[] = installed.flatMap(({ spec }) => {
+    const pod = (spec?.jobTemplate?.spec ?? spec)?.template?.spec;
+    return [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])];
   });
-  expect(await effects()).toEqual({ mayTunnel: true, expectsContinuous: false });
-  onTestFinished(() => void vi.unstubAllEnvs());
-  for (const { name, value } of containers.flatMap(({ env = [] }) => env)) vi.stubEnv(name, value);
-  expect(await effects()).toEqual({ mayTunnel: false, expectsContinuous: true });
-});
 
-test.skipIf(!HAS_HELM)("an upgrade with --reuse-values keeps every object and volume", () => {
-  const chart = emptyFolder();
-  cpSync(join(DEPLOY, "chart"), chart, { recursive: true });
-  // With that flag, Helm ignores the new chart's defaults.
-  copyFileSync(join(STORED, "values.yaml"), join(chart, "values.yaml"));
-  const args = ["template", "ovnha", chart, "--namespace=kube-system", "--is-upgrade"];
-  const upgraded = objectsOf(execFileSync(join(fetchPrograms(), "bin/helm"), args, { encoding: "utf8" }));
-  const namesOf = (objects: typeof installed): string[] =>
-    objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
-  // The first backup runs only during an installation.
-  expect(namesOf(upgraded)).toEqual(expect.arrayContaining(namesOf(installed.filter(({ kind }) => kind !== "Job"))));
-  const [before, after] = [installed, upgraded].map((objects) => deploymentIn(objects).spec);
-  expect(after.selector).toEqual(before.selector);
-  expect(after.template.spec.volumes).toEqual(expect.arrayContaining(before.template.spec.volumes));
+  test("every command line is accepted", async () => {
+    const lines = containers.map(({ args, readinessProbe }) => args ?? readinessProbe?.exec.command.slice(1));
+    const discovery = /ovnha (init .*?) >found/.exec(JSON.stringify(containers))?.[1]?.split(" ");
+    const firstBackup = /! ovnha (backup .*?); then/.exec(JSON.stringify(containers))?.[1]?.split(" ");
+    const reached = await commandsOf([discovery, firstBackup, ...lines].filter((line) => line !== undefined));
+    expect(reached).toEqual(commands);
+  });
+
+  test("the generated site file and the Deployment are understood", () => {
+    expect(site).toMatchObject({ members: { length: 3 }, backups: "/var/backups/ovn", keeper: { may: { length: 7 } } });
+    expect(site).toMatchObject(settings);
+    const deployment = deploymentIn(installed);
+    const created = { ...deployment, metadata: { ...deployment.metadata, uid: "from-the-api-server" } };
+    expect(parseChartDeployment(created)).toMatchObject({ hasContinuousBackup: true });
+  });
+
+  test("the environment variables keep their effects", async () => {
+    const effects = async (): Promise<object> => ({
+      mayTunnel: dialerOf(site) !== undefined,
+      expectsContinuous: await expectsContinuousBackup({ ...site, backups: emptyFolder() }, undefined),
+    });
+    expect(await effects()).toEqual({ mayTunnel: true, expectsContinuous: false });
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const { name, value } of containers.flatMap(({ env = [] }) => env)) vi.stubEnv(name, value);
+    expect(await effects()).toEqual({ mayTunnel: false, expectsContinuous: true });
+  });
+
+  test.skipIf(!HAS_HELM)("an upgrade with --reuse-values keeps every object and volume", () => {
+    const chart = emptyFolder();
+    cpSync(join(DEPLOY, "chart"), chart, { recursive: true });
+    // With that flag, Helm ignores the new chart's defaults.
+    copyFileSync(join(stored, "values.yaml"), join(chart, "values.yaml"));
+    const args = ["template", "ovnha", chart, "--namespace=kube-system", "--is-upgrade"];
+    const upgraded = objectsOf(execFileSync(join(fetchPrograms(), "bin/helm"), args, { encoding: "utf8" }));
+    const namesOf = (objects: typeof installed): string[] =>
+      objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+    // The first backup runs only during an installation.
+    expect(namesOf(upgraded)).toEqual(expect.arrayContaining(namesOf(installed.filter(({ kind }) => kind !== "Job"))));
+    const [before, after] = [installed, upgraded].map((objects) => deploymentIn(objects).spec);
+    expect(after.selector).toEqual(before.selector);
+    expect(after.template.spec.volumes).toEqual(expect.arrayContaining(before.template.spec.volumes));
+  });
 });

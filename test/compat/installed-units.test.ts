@@ -59,24 +59,34 @@ function factsOf(directory: string, profile: string): InstallFacts {
 test.each([
   ["dda4f55", ["take", "rotate", "check-dirs", "keep", "metrics", "rehearse"]],
   ["974982f", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
+  ["0abdb71", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
 ])("every command line of %s is accepted", async (release, commands) => {
   expect(await commandsOf(commandLines(unitDirectory(release, "debian"), "ovnha-"))).toEqual(commands);
 });
 
-test("the backup unit of 974982f finds the site file through its environment", async () => {
-  const [units, directory] = [unitDirectory("974982f", "debian"), copyOfStored("974982f")];
+test.each([
+  ["974982f", "20261231T072032.533Z"],
+  ["0abdb71", "20270102T051709.603Z"],
+])("the backup unit of %s finds the site file through its environment", async (release, backupTime) => {
+  const [units, directory] = [unitDirectory(release, "debian"), copyOfStored(release)];
   const path = join(directory, "site.yaml");
-  writeFileSync(path, readFileSync(path, "utf8").replaceAll("/var/tmp/x", directory));
+  writeFileSync(
+    path,
+    readFileSync(path, "utf8")
+      .replaceAll("/var/tmp/x", directory)
+      .replace(/^offsite: .*/m, ""),
+  );
   const [, name = ""] = /^Environment=(\w+)=/m.exec(readFileSync(join(units, "ovnha-backup.service"), "utf8")) ?? [];
   const [, rotate = []] = commandLines(units, "ovnha-backup");
   const { code, out } = await runWith({ environment: { [name]: path } }, ...rotate, "--json");
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining("20261231T072032.533Z") });
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(backupTime) });
 });
 
 describe.each(
   ["debian", "rpm", "rpm-northd"].flatMap((profile) => [
     { release: "dda4f55", profile, refusalCode: 1 },
     { release: "974982f", profile, refusalCode: 78 },
+    { release: "0abdb71", profile, refusalCode: 78 },
   ]),
 )("the units of $release for $profile", ({ release, profile, refusalCode }) => {
   const units = unitDirectory(release, profile);
