@@ -4,41 +4,17 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { runWith } from "../../../packages/cli/test/support/terminal.ts";
+import { describe, expect, test } from "vitest";
 import { realOvs, waitFor } from "../../../packages/testkit/src/index.ts";
 import { releases } from "../baseline.ts";
-import { emptyFolder } from "../folders.ts";
-import { addSwitch, KEYS, MEMBERS, namesServed, namesStored, SERVERS, service, signalServers, tool } from "./lab.ts";
-import { layOut, readSnapshot, snapshotPath } from "./snapshot.ts";
+import { addSwitch, KEYS, MEMBERS, namesServed, namesStored, SERVERS, service, tool } from "./lab.ts";
+import { interrupted, ovnha, undo } from "./replay.ts";
+import { snapshotPath } from "./snapshot.ts";
 
 const LIMIT_MS = 180_000;
 const RECORDS = releases()
   .filter((release) => existsSync(snapshotPath(release, "restore-moved")))
   .flatMap((release) => ["moved", "started"].map((moment) => [release, moment] as const));
-
-async function interrupted(release: string, name: string): Promise<string> {
-  const snapshot = readSnapshot(snapshotPath(release, name));
-  const folder = emptyFolder();
-  onTestFinished(() => signalServers(folder, "SIGKILL"));
-  await layOut(snapshot, folder);
-  for (const server of snapshot.running) await service(folder, "start", server);
-  return folder;
-}
-
-async function ovnha(folder: string, ...args: readonly string[]): Promise<string> {
-  const environment = { XDG_STATE_HOME: join(folder, "state"), OVNHA_SITE: join(folder, "site.yaml") };
-  const { code, out, err } = await runWith({ environment }, ...args);
-  if (code !== 0) throw new Error(`ovnha ${args.join(" ")} ended with ${code}:\n${out}${err}`);
-  return out;
-}
-
-/** Once a new server has run, clients may have written to it, and the operator has to accept that loss. */
-async function undo(folder: string, moment: string, ...args: readonly string[]): Promise<void> {
-  const isRisky = moment === "started";
-  if (isRisky) await expect(ovnha(folder, ...args)).rejects.toThrow(/ended with 1:.*--accept lose-writes/s);
-  await ovnha(folder, ...args, ...(isRisky ? ["--accept", "lose-writes"] : []));
-}
 
 /** All members serve these rows as one cluster, and this machine knows that cluster as the valid one. */
 async function expectWorking(folder: string, names: readonly string[]): Promise<void> {

@@ -1,6 +1,6 @@
 /** Three members with both databases in one folder, on real servers. The recorder and the tests of its records share this. */
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { freePort, SCHEMAS } from "../../../packages/testkit/src/index.ts";
@@ -44,9 +44,9 @@ export function runningServers(folder: string): string[] {
   return SERVERS.filter((server) => existsSync(join(folder, `${server}.pid`)));
 }
 
-/** Sends a signal to each server of this lab. */
+/** Sends a signal to each server and each ovn-northd of this lab. */
 export function signalServers(folder: string, signal: NodeJS.Signals): void {
-  for (const server of runningServers(folder)) {
+  for (const server of [...SERVERS, ...MEMBERS.map((member) => `${member}/ovn-northd`)]) {
     try {
       const pid = Number.parseInt(readFileSync(join(folder, `${server}.pid`), "utf8"), 10);
       // The id of a server that was killed may belong to another process by now.
@@ -102,8 +102,17 @@ export async function namesStored(folder: string, member: string, key: Key): Pro
 
 const SCHEMA_FILES = { nb: SCHEMAS.northbound, sb: SCHEMAS.southbound };
 
+const NORTHD_RESETS = KEYS.map((key) => ({
+  who: "ovn-northd",
+  command: ["ovn-appctl", "-t", "ovn-northd", `${key}-cluster-state-reset`],
+  note: "for every instance on the members",
+  at: "members",
+}));
+
 /** Starts all servers, and writes `site.yaml`. */
-export async function makeCluster(folder: string): Promise<void> {
+export async function makeCluster(folder: string, { hasNorthd = false } = {}): Promise<void> {
+  // On a busy machine, a needless election could pass the Southbound lock to another ovn-northd.
+  const create = [...(hasNorthd ? ["--election-timer=3000"] : []), "create-cluster"];
   writeFileSync(join(folder, "service"), SERVICE);
   const members = [];
   const first: Record<string, string> = {};
@@ -116,7 +125,7 @@ export async function makeCluster(folder: string): Promise<void> {
       writeFileSync(schema, JSON.stringify(JSON.parse(readFileSync(SCHEMA_FILES[key], "utf8"))));
       writeFileSync(`${base}.remote`, `${remote}\n`);
       first[key] ??= address;
-      if (first[key] === address) await tool("ovsdb-tool", "create-cluster", `${base}.db`, schema, address);
+      if (first[key] === address) await tool("ovsdb-tool", ...create, `${base}.db`, schema, address);
       else await tool("ovsdb-tool", "join-cluster", `${base}.db`, DATABASES[key].name, address, first[key]);
       await service(folder, "start", `${name}/${key}`);
       await namesServed(folder, name, key);
@@ -128,6 +137,18 @@ export async function makeCluster(folder: string): Promise<void> {
   }
   for (const key of KEYS)
     await transact(folder, "m1", key, { op: "insert", table: `${key.toUpperCase()}_Global`, row: {} });
-  const site = { members, layout: { northd: false, clients: [] } };
+  const site = { members, layout: { northd: hasNorthd, clients: hasNorthd ? NORTHD_RESETS : [] } };
   writeFileSync(join(folder, "site.yaml"), JSON.stringify(site, undefined, 1), { mode: 0o600 });
+}
+
+/** Wipes m1 and starts it with new empty clusters, as the start script of a first member does. */
+export async function splitBrain(folder: string): Promise<void> {
+  for (const key of KEYS) {
+    const file = join(folder, "m1", `${key}.db`);
+    await service(folder, "stop", `m1/${key}`);
+    const address = await tool("ovsdb-tool", "db-local-address", file);
+    rmSync(file);
+    await tool("ovsdb-tool", "create-cluster", file, join(folder, `${key}.ovsschema`), address);
+    await service(folder, "start", `m1/${key}`);
+  }
 }

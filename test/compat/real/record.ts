@@ -2,12 +2,14 @@
  * Records restores and recoveries that a release began and could not finish. It needs Open vSwitch and OVN:
  * `node scripts/run.mjs tsx test/compat/real/record.ts 1.2.3 release/ovnha.mjs`
  */
+import { deepStrictEqual } from "node:assert";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { addSwitch, makeCluster, SERVERS, service, signalServers } from "./lab.ts";
+import { addSwitch, makeCluster, MEMBERS, SERVERS, service, signalServers, splitBrain } from "./lab.ts";
+import { addPort, pausedMembers, portBindings, startNorthd, stopNorthd } from "./northd.ts";
 import { snapshotPath, writeSnapshot } from "./snapshot.ts";
 
 const [, , release, program] = process.argv;
@@ -15,6 +17,8 @@ if (release === undefined || program === undefined) {
   console.error("Give the name of the release, and the path of its ovnha.mjs.");
   process.exit(64);
 }
+
+type Command = "restore" | "recover";
 
 /** The step after which ovnha is killed. */
 const MOMENTS = { moved: "move", started: "start" };
@@ -41,31 +45,65 @@ async function ovnha(folder: string, args: readonly string[], step?: string): Pr
   if (step === undefined ? code !== 0 : signal !== "SIGKILL") throw new Error(`ovnha ${args[0]} ended with ${code}`);
 }
 
-async function record(command: "restore" | "recover", moment: string, step: string): Promise<void> {
+/** Stores the files that `interrupt` leaves in a new lab. An existing record is kept. */
+async function record(name: string, interrupt: (folder: string) => Promise<void>): Promise<void> {
+  const path = snapshotPath(release!, name);
+  if (existsSync(path)) return;
   const folder = mkdtempSync(join(tmpdir(), "ovnha-record-"));
   try {
-    await makeCluster(folder);
-    await addSwitch(folder, "m1", "early", 1);
-    mkdirSync(join(folder, "backups"));
-    await ovnha(folder, ["backup", "take", "--into", join(folder, "backups")]);
-    await addSwitch(folder, "m1", "late", 2);
-    // This machine remembers the cluster from now on.
-    await ovnha(folder, ["status"]);
-    for (const server of SERVERS.toReversed()) await service(folder, "stop", server);
-    // For a recovery, only the first member keeps its files. It runs, without a quorum.
-    for (const server of command === "recover" ? SERVERS : []) {
-      if (server.startsWith("m1/")) await service(folder, "start", server);
-      else rmSync(join(folder, `${server}.db`));
-    }
-    const sources = command === "restore" ? [join(folder, "backups"), "--work", join(folder, "work")] : [];
-    await ovnha(folder, [command, ...sources, "--yes"], step);
+    await interrupt(folder);
     signalServers(folder, "SIGSTOP");
-    writeSnapshot(snapshotPath(release!, `${command}-${moment}`), folder);
+    writeSnapshot(path, folder);
   } finally {
     signalServers(folder, "SIGKILL");
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-for (const command of ["restore", "recover"] as const)
-  for (const [moment, step] of Object.entries(MOMENTS)) await record(command, moment, step);
+async function withoutNorthd(folder: string, command: Command, step: string): Promise<void> {
+  await makeCluster(folder);
+  await addSwitch(folder, "m1", "early", 1);
+  mkdirSync(join(folder, "backups"));
+  await ovnha(folder, ["backup", "take", "--into", join(folder, "backups")]);
+  await addSwitch(folder, "m1", "late", 2);
+  // This machine remembers the cluster from now on.
+  await ovnha(folder, ["status"]);
+  for (const server of SERVERS.toReversed()) await service(folder, "stop", server);
+  // For a recovery, only the first member keeps its files. It runs, without a quorum.
+  for (const server of command === "recover" ? SERVERS : []) {
+    if (server.startsWith("m1/")) await service(folder, "start", server);
+    else rmSync(join(folder, `${server}.db`));
+  }
+  const sources = command === "restore" ? [join(folder, "backups"), "--work", join(folder, "work")] : [];
+  await ovnha(folder, [command, ...sources, "--yes"], step);
+}
+
+/** Interrupts the restore of a healthy cluster, or the recovery of a split brain, while ovn-northd is paused. */
+async function withNorthd(folder: string, command: Command, step: string): Promise<void> {
+  const backups = join(folder, "backups");
+  await makeCluster(folder, { hasNorthd: true });
+  await startNorthd(folder, { isPaused: false, isSplit: false });
+  await addPort(folder, "early");
+  mkdirSync(backups);
+  await ovnha(folder, ["backup", "take", "--into", backups]);
+  await addPort(folder, "late");
+  await ovnha(folder, ["status"]);
+  writeFileSync(join(folder, "port-bindings.json"), JSON.stringify(await portBindings(folder, "m3")));
+  if (command === "recover") {
+    await stopNorthd(folder);
+    await splitBrain(folder);
+    await startNorthd(folder, { isPaused: false, isSplit: true });
+  }
+  const options = command === "restore" ? [backups, "--work", join(folder, "work"), "--accept", "still-alive"] : [];
+  await ovnha(folder, [command, ...options, "--yes"], step);
+  // A record has only files, so the tests assume this state.
+  deepStrictEqual(await pausedMembers(folder), MEMBERS);
+}
+
+for (const command of ["restore", "recover"] as const) {
+  for (const [moment, step] of Object.entries(MOMENTS))
+    await record(`${command}-${moment}`, (folder) => withoutNorthd(folder, command, step));
+  await record(`northd-${command}-paused`, (folder) => withNorthd(folder, command, "pause"));
+}
+for (const [moment, step] of Object.entries(MOMENTS))
+  await record(`northd-restore-${moment}`, (folder) => withNorthd(folder, "restore", step));

@@ -1,0 +1,60 @@
+/**
+ * An earlier version was killed while it had ovn-northd paused. Today's command must resume every instance without erasing Southbound.
+ * In each record, the backup has the port "early", and the cluster had "late" too.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { realOvs, waitFor } from "../../../packages/testkit/src/index.ts";
+import { MEMBERS } from "./lab.ts";
+import { addPort, pausedMembers, portBindings, startNorthd } from "./northd.ts";
+import { interrupted, ovnha, undo } from "./replay.ts";
+
+type Bindings = Readonly<Record<string, string | undefined>>;
+
+/** Returns a lab with paused instances, and the Port_Binding UUIDs from before the operation. */
+async function pausedLab(release: string, name: string): Promise<{ folder: string; bindings: Bindings }> {
+  const folder = await interrupted(release, `northd-${name}`);
+  await startNorthd(folder, { isPaused: true, isSplit: name.startsWith("recover") });
+  return { folder, bindings: JSON.parse(readFileSync(join(folder, "port-bindings.json"), "utf8")) };
+}
+
+/** Checks that no instance is paused, and that the bindings have kept their UUIDs after ovn-northd has processed a new port. */
+async function expectResumed(folder: string, bindings: Bindings, members: readonly string[] = MEMBERS): Promise<void> {
+  expect(await pausedMembers(folder)).toEqual([]);
+  await addPort(folder, "next");
+  for (const member of members) {
+    await waitFor(async () => "next" in (await portBindings(folder, member)), { what: `the new port on ${member}` });
+    expect(await portBindings(folder, member)).toEqual({ ...bindings, next: expect.any(String) });
+  }
+}
+
+describe.skipIf(realOvs() === "skip").each(["0abdb71"])("%s", { timeout: 240_000 }, (release) => {
+  describe("was killed in a split brain when it had paused", () => {
+    test.each(["recover", "recover --resume"])("%s", async (line) => {
+      const { folder, bindings } = await pausedLab(release, "recover-paused");
+      await ovnha(folder, ...line.split(" "), "--yes");
+      await expectResumed(folder, bindings);
+    });
+
+    test("recover --undo", async () => {
+      const { folder, bindings } = await pausedLab(release, "recover-paused");
+      await ovnha(folder, "recover", "--undo", "--yes");
+      await expectResumed(folder, bindings, ["m2", "m3"]);
+    });
+  });
+
+  describe.each(["paused", "moved", "started"])("was killed in a restore when it had %s", (moment) => {
+    test("restore --resume", async () => {
+      const { folder, bindings } = await pausedLab(release, `restore-${moment}`);
+      await ovnha(folder, "restore", "--resume", join(folder, "work"), "--yes");
+      await expectResumed(folder, { early: bindings["early"] });
+    });
+
+    test("restore --undo", async () => {
+      const { folder, bindings } = await pausedLab(release, `restore-${moment}`);
+      await undo(folder, moment, "restore", "--undo", join(folder, "work"), "--yes");
+      await expectResumed(folder, bindings);
+    });
+  });
+});
