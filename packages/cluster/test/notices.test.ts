@@ -11,11 +11,12 @@ import {
 } from "../src/core.ts";
 import { hasSteppedDown } from "../src/notices/databases.ts";
 import { NOTICES } from "../src/notices/notices.ts";
+import { logOf, NORTH } from "./two-databases.ts";
 
 const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;
 const REWRITTEN = { database: "d", table: "t", uuid: "u", column: "c", changes: 200, spanMs: 9_000, writers: [] };
 const DAY_MS = 86_400_000;
-const NORTH = { nbCfg: 5, sbCfg: 5, nbCfgMs: 1, sbCfgMs: 2, hadNorthd: true };
+const erased = () => ({ isFromOtherNorthbound: true, datapaths: { north: 3, south: 0 } });
 
 function factsOf(more: Partial<NoticeFacts>, cluster = new SampleCluster(3)): NoticeFacts {
   const one = cluster.observation();
@@ -30,11 +31,6 @@ function factsOf(more: Partial<NoticeFacts>, cluster = new SampleCluster(3)): No
 const WELL = factsOf({});
 
 const found = (facts: NoticeFacts): string[] => noticesOf(facts).map(({ severity, code }) => `${severity} ${code}`);
-
-function logOf(agoMs: number, ...messages: string[]): MemberClients["northdLog"] {
-  const lines = messages.map((message, index) => `${new Date(AT_MS - agoMs).toISOString()}|${index + 2}|${message}`);
-  return { path: "log", text: lines.join("\n"), hostMs: AT_MS };
-}
 
 /** Three readings, one each second. */
 function watched(
@@ -80,6 +76,7 @@ const masterNode = (number: number) => ({ name: `m${number}`, addresses: [`10.0.
 const MASTERS = { nodeIps: ["10.0.0.1", "10.0.0.2", "10.0.0.3"], labelled: undefined, clients: [] };
 
 const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
+  ["critical southbound-erased", watched(() => [ACTIVE], erased)],
   ["critical northd-down", watched(() => [{ state: "stopped" }, { state: "paused" }])],
   [
     "critical northd-stale",
@@ -237,8 +234,11 @@ test("every notice that reads a log has a rule for a pasted one", () => {
     return isRead;
   });
   const without = readers.filter(({ inLog }) => inLog === undefined).map(({ code, explains }) => ({ code, explains }));
-  // A paste has the finding that this notice explains.
-  expect(without).toEqual([{ code: "northd-stale", explains: ["clients-see-stale-data"] }]);
+  // A paste has the finding that northd-stale explains. No log shows an erasure.
+  expect(without).toEqual([
+    { code: "southbound-erased", explains: ["content-lost"] },
+    { code: "northd-stale", explains: ["clients-see-stale-data"] },
+  ]);
 });
 
 const INSTRUCTION =

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { AREAS, FINDINGS } from "../src/core.ts";
 import type { FindingDefinition } from "../src/findings/definition.ts";
 import { METRICS } from "../src/metrics.ts";
+import { lockSafeRemedy } from "../src/notices/erased.ts";
 import { NOTICES } from "../src/notices/notices.ts";
 import type { NoticeDefinition } from "../src/notices/types.ts";
 import { siteFilePage } from "./site/reference-page.ts";
@@ -42,7 +43,7 @@ function noticeEntry(notice: NoticeDefinition): string {
   const { remedy, command, alerts } = notice;
   const line = command.join(" ");
   return entry(notice, [
-    `**What to do**: ${remedy}`,
+    `**What to do**: ${lockSafeRemedy(notice)}`,
     ...(remedy.includes(line) || line === "ovnha doctor" ? [] : [`**Related command**: \`${line}\``]),
     ...(alerts === undefined ? [] : [`**Prometheus alert**: ${Object.keys(alerts).join(", ")}`]),
   ]);

@@ -30,8 +30,11 @@ function summaryOf(report: Report): string {
     .flatMap(({ finding, consequences }) => [finding, ...consequences])
     .filter((finding) => weightOf(finding) === health);
   const [first] = worst;
-  if (first !== undefined) return `${first.title} (${databaseList(worst.filter(({ code }) => code === first.code))})`;
-  const notice = shownNotices(report).find(({ severity }) => severity === health);
+  // Of all faults, only this one is known to have stopped workload traffic.
+  const erased = shownNotices(report).find(({ code }) => code === "southbound-erased");
+  if (first !== undefined && erased === undefined)
+    return `${first.title} (${databaseList(worst.filter(({ code }) => code === first.code))})`;
+  const notice = erased ?? shownNotices(report).find(({ severity }) => severity === health);
   return notice?.text.split(/\.(?: |$)/)[0] ?? "see the details below";
 }
 

@@ -55,9 +55,9 @@ export class OvnSite {
   }
 
   /** `source`: a schema, or a standalone file. */
-  async create(key: Key, source: string = SCHEMA_OF[key]): Promise<void> {
+  async create(key: Key, source: string = SCHEMA_OF[key], members: readonly string[] = this.names): Promise<void> {
     let first: string | undefined;
-    for (const name of this.names) {
+    for (const name of members) {
       const at = (end: string): string => this.at(name, `${key}.${end}`);
       const address = `tcp:127.0.0.1:${await freePort()}`;
       const cluster =

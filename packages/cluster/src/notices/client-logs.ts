@@ -45,9 +45,12 @@ export function refusalIn(log: ClientLog | undefined): Refusal | undefined {
 
 /** Returns the addresses to which the current process has connected. */
 export function connectedAddresses(log: ClientLog | undefined): string[] {
-  return linesOf(log, Number.POSITIVE_INFINITY).flatMap(
-    ({ text }) => /\|reconnect\|INFO\|(\S{1,300}): connected$/.exec(text)?.[1] ?? [],
-  );
+  return addressesIn(linesOf(log, Number.POSITIVE_INFINITY));
+}
+
+/** Returns the addresses of the successful connections in these lines. */
+export function addressesIn(lines: readonly Line[]): string[] {
+  return lines.flatMap(({ text }) => /\|reconnect\|INFO\|(\S{1,300}): connected$/.exec(text)?.[1] ?? []);
 }
 
 /** Returns whether the same follower has sent a client away twice within `withinMs`. It has then tried all its addresses. */

@@ -1,5 +1,7 @@
 /** Whether the databases work. While they do not, what follows from that is not reported a second time. */
-import { type Observation, statusOf } from "../observe/types.ts";
+import { isRelay } from "../observe/standalone.ts";
+import { type MemberObservation, type Observation, serverRowOf, statusOf } from "../observe/types.ts";
+import { isSameId } from "../quorum/view.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 import type { NoticeFacts } from "./types.ts";
@@ -61,4 +63,33 @@ export function hasSteppedDown(earlier: Observation, later: Observation): boolea
 /** Returns whether a leader is so new that healthy clients may still be looking for it. */
 export function hasNewLeader(facts: Judged): boolean {
   return leaderAgeMs(facts) < FIND_LEADER_MS;
+}
+
+/** Returns the observed servers of a database. */
+export function serversOf({ observation }: Judged, database: string): readonly MemberObservation[] {
+  return observation.databases.find((each) => each.database === database)?.members ?? [];
+}
+
+/** Returns whether a server is known to be in the cluster that the verdict is about. A standalone server only has to answer. */
+export function isInJudgedCluster({ verdict }: Judged, database: string, seen: MemberObservation): boolean {
+  const { clusterId, leader } = verdict.databases.find((each) => each.database === database) ?? {};
+  const [row, printed] = [serverRowOf(seen), statusOf(seen)?.clusterId];
+  if (clusterId === undefined) return row !== undefined;
+  const own = row?.cid ?? (typeof printed === "object" ? printed.uuid : undefined);
+  // The followers vouch for a leader that did not answer.
+  return own === undefined ? leader?.member === seen.member : isSameId(own, clusterId);
+}
+
+/** Returns the members of a database that are in another cluster, or did not report their cluster. */
+export function unverifiedServers(facts: Judged, database: string): MemberObservation[] {
+  return serversOf(facts, database).filter((seen) => !isRelay(seen) && !isInJudgedCluster(facts, database, seen));
+}
+
+/** Returns the observation without the unverified members. A wiped member's empty cluster can have the highest log index. */
+export function judgedServers(facts: Judged): Observation {
+  const databases = facts.observation.databases.map(({ database, members }) => {
+    const others = unverifiedServers(facts, database);
+    return { database, members: members.filter((seen) => !others.includes(seen)) };
+  });
+  return { ...facts.observation, databases };
 }

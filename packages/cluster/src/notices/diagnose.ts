@@ -18,8 +18,8 @@ const WORST_FIRST: readonly Health[] = ["unknown", "critical", "warning"];
 
 /** `isChanging`: an operation is under way. A remedy could work against it, such as a start during a restore. */
 export function diagnose(judged: Verdict, notices: readonly FoundNotice[], isChanging: boolean): Diagnosis {
-  const remedyOf = ({ code, remedy }: Finding): Remedy => {
-    const notice = notices.find(({ explains }) => explains?.includes(code));
+  const remedyOf = ({ code, database, remedy }: Finding): Remedy => {
+    const notice = notices.find((one) => one.explains?.includes(code) && (one.database ?? database) === database);
     if (!isChanging && notice === undefined) return remedy;
     const text = isChanging
       ? "An ovnha operation is in progress. Wait for it to finish."

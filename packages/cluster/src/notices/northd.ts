@@ -17,6 +17,7 @@ import {
   theftsIn,
 } from "./northd-log.ts";
 import { bothWork, canCommit, hasNewLeader, hasUnaskedMembers, leaderAgeMs } from "./databases.ts";
+import { southboundErased } from "./erased.ts";
 import {
   hasAdvanced,
   hasNoWorker,
@@ -148,7 +149,7 @@ const down: NoticeDefinition = {
     const text = `ovn-northd is not active on any member (${statesOf(members)}), ${NO_CHANGE}.${why}`;
     const isAllUp = facts.observation.databases.every((each) => each.members.every((seen) => serverRowOf(seen)));
     // In a pod, only the start script of the servers knows the options of ovn-northd.
-    return facts.isInPods === true && isAllUp && members.every(({ state }) => state === "stopped")
+    return facts.isInPods === true && isAllUp && bothWork(facts) && members.every(({ state }) => state === "stopped")
       ? {
           text,
           remedy: `Restart one member, so that its pod starts ovn-northd. ${ELSEWHERE}`,
@@ -380,6 +381,7 @@ const losesLock: NoticeDefinition = {
 
 /** Causes are before their consequences. Only the first of the worst ones is reported. */
 export const NORTHD_NOTICES: readonly NoticeDefinition[] = [
+  southboundErased,
   crashes,
   down,
   elsewhere,

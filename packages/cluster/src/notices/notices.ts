@@ -1,6 +1,7 @@
 /** The table of all notices, and their evaluation. */
 import { compareSeverity } from "../findings/types.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
+import { lockSafeRemedy } from "./erased.ts";
 import { GROWTH_NOTICES } from "./growth.ts";
 import { KUBERNETES_NOTICES } from "./kubernetes.ts";
 import { planUnfinished } from "./leftovers.ts";
@@ -47,7 +48,9 @@ function found(definitions: readonly NoticeDefinition[], facts: NoticeFacts): Fo
 
 /** Returns what is wrong around the databases, the worst first. Of the faults of ovn-northd, it returns only the cause. */
 export function noticesOf(facts: NoticeFacts): FoundNotice[] {
-  const northd = worstFirst(found(NORTHD_NOTICES, facts)).slice(0, 1);
+  const northd = worstFirst(found(NORTHD_NOTICES, facts))
+    .slice(0, 1)
+    .map((notice) => (notice.severity === "info" ? notice : { ...notice, remedy: lockSafeRemedy(notice, facts) }));
   const all = found(CHASSIS_NOTICES, facts);
   // A chassis that is blocked does not confirm changes, and waiting does not help it.
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;

@@ -1,6 +1,6 @@
 /** What several readings show together. One reading can catch a healthy ovn-northd between two connections or commits. */
 import { lastFailedCommit, transactionError } from "./client-logs.ts";
-import { bothWork, type Judged } from "./databases.ts";
+import { bothWork, canCommit, type Judged } from "./databases.ts";
 import type { MemberClients, ServiceReading } from "../observe/surroundings/types.ts";
 
 /** A state counts once it has lasted for this many readings, and for this time in ms. */
@@ -91,4 +91,9 @@ export function needsAnotherReading(facts: Judged, readings: readonly ServiceRea
   if (isOpen(waitingRun(readings)) && !hasAdvanced(readings.slice(-READINGS_LEAST))) return true;
   const error = transactionError(last.members.find(isWorking)?.northdLog, Number.POSITIVE_INFINITY);
   return error !== undefined && readings.length < READINGS_LEAST && keepsFailing(readings);
+}
+
+/** Returns whether the diagnosis depends on the number of switches and routers in each database. */
+export function needsDatapaths(facts: Judged, reading: ServiceReading): boolean {
+  return canCommit(facts) && reading.isFromOtherNorthbound === true;
 }

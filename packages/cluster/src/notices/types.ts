@@ -22,6 +22,7 @@ type NoticeCode =
   | "webhook-fail-closed"
   | "master-replacement"
   | "client-addresses-stale"
+  | "southbound-erased"
   | "northd-down"
   | "northd-elsewhere"
   | "northd-crashes"
@@ -86,7 +87,10 @@ export type Occurrence = { readonly text: string } & Partial<Advice> & Relations
 export type FoundNotice = { readonly code: NoticeCode; readonly text: string } & Advice & Relations;
 
 type Advice = Pick<NoticeDefinition, "severity" | "remedy" | "command">;
-type Relations = Pick<NoticeDefinition, "isRecoverable" | "explains" | "excludes">;
+type Relations = Pick<NoticeDefinition, "isRecoverable" | "explains" | "excludes"> & {
+  /** Limits `explains` to the findings of this database. */
+  readonly database?: string | undefined;
+};
 
 /** What plans have left, while no operation runs. */
 export type Leftovers = {

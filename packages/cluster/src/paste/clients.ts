@@ -1,5 +1,6 @@
 /** Tells which program wrote a log, and judges the log of a client by the rules of the live notices. */
 import { CHASSIS_NOTICES } from "../notices/chassis.ts";
+import { lockSafeRemedy } from "../notices/erased.ts";
 import { NORTHD_NOTICES } from "../notices/northd.ts";
 import type { Finding } from "../verdict/types.ts";
 import type { LogLine } from "./log-line.ts";
@@ -54,7 +55,7 @@ export function noticesAt(
       code,
       severity,
       text,
-      remedy: `First check that the current log still shows this problem. ${remedy}`,
+      remedy: `First check that the current log still shows this problem. ${lockSafeRemedy({ code, remedy })}`,
       command: typed,
     };
   });

@@ -21,3 +21,13 @@ export function globalRowOf(selected: unknown): ServiceReading["north"] {
   const hadNorthd = sb_cfg !== 0 || options?.[1].some(([key]) => NORTHD_OPTIONS.includes(key)) === true;
   return { nbCfg: nb_cfg, sbCfg: sb_cfg, nbCfgMs: nb_cfg_timestamp, sbCfgMs: sb_cfg_timestamp, hadNorthd };
 }
+
+/** ovn-northd generates these options at random for each new Northbound, and copies them to the Southbound that it writes. */
+const RANDOM_OPTIONS = ["svc_monitor_mac", "mac_prefix"];
+
+/** Takes the rows of NB_Global and SB_Global, and returns whether ovn-northd last wrote Southbound from another Northbound. */
+export function hasOtherOrigin(north: unknown, south: unknown): boolean {
+  const optionsOf = (selected: unknown) => new Map(row.safeParse(selected).data?.options?.[1]);
+  const [own, copied] = [optionsOf(north), optionsOf(south)];
+  return RANDOM_OPTIONS.some((key) => own.has(key) && copied.has(key) && own.get(key) !== copied.get(key));
+}

@@ -39,7 +39,14 @@ export type ServiceReading = {
     | undefined;
   /** `nb_cfg` of SB_Global. Northbound's `sb_cfg` can be ahead of it after a transaction has failed. */
   readonly southCfg?: number | undefined;
+  /** ovn-northd last wrote Southbound from another Northbound than this one. */
+  readonly isFromOtherNorthbound?: boolean | undefined;
+  /** Counted only if there is a sign that a database has lost its rows. */
+  readonly datapaths?: DatapathCounts | undefined;
 };
+
+/** Northbound's switches and enabled routers, and Southbound's datapaths. They are equal once ovn-northd has caught up. */
+export type DatapathCounts = { readonly north: number; readonly south: number };
 
 /** What changes slowly, and stops OVN when it runs out or does not fit. */
 export type SiteLimits = {

@@ -10,7 +10,7 @@ import type { Examination, ExamineOptions } from "./examination.ts";
 import { PacedProbes } from "./paced-probes.ts";
 import { compareContents, probeUntilFast, probeWrites } from "./probes.ts";
 import { Source } from "./source.ts";
-import { type SourceContext, type SourceDefinition, SOURCES } from "./sources.ts";
+import { mayBeErased, type SourceContext, type SourceDefinition, SOURCES } from "./sources.ts";
 import { forwarded, checkArguments } from "../../arguments.ts";
 import * as signatures from "../../signatures.ts";
 
@@ -103,13 +103,19 @@ export class Examiner implements Disposable {
     }
   }
 
-  /** Like {@link Examiner.examine}, for a sample that was just taken. It does not look for dominant tables or rewritten rows. */
+  /**
+   * Like {@link Examiner.examine}, for a sample that was just taken. It does not look for dominant tables or rewritten rows.
+   * Even at the depth `databases`, it reads ovn-northd if Southbound may have been erased, because a database fault causes that.
+   */
   async judge(observation: Observation): Promise<Examination> {
     await this.#updateMembers();
     const skipped = this.#definitions
       .filter(([, { isAdvisory }]) => isAdvisory)
       .map(([name]): [string, Finish] => [name, async () => undefined]);
-    return this.#finish(observation, await this.#context.memory.track(this.#history, observation), new Map(skipped));
+    const { memory, reach } = this.#context;
+    const tracked = await memory.track(this.#history, observation);
+    const needsNorthd = this.#options.depth === "databases" && (await mayBeErased(reach, { ...tracked, observation }));
+    return this.#finish(observation, tracked, new Map(skipped), needsNorthd ? [["northd", SOURCES.northd]] : undefined);
   }
 
   /**
@@ -164,12 +170,18 @@ export class Examiner implements Disposable {
     return this.#previous;
   }
 
-  async #finish(observation: Observation, tracked: Tracked, begun: ReadonlyMap<string, Finish>): Promise<Examination> {
+  async #finish(
+    observation: Observation,
+    tracked: Tracked,
+    begun: ReadonlyMap<string, Finish>,
+    definitions = this.#definitions,
+  ): Promise<Examination> {
     const { databases, probe, content, onProgress } = this.#options;
     const { site } = this.#context.reach;
     // No source may answer from an earlier examination.
     this.#sources.clear();
-    const read = await this.#read(observation, tracked, begun, ({ isSlow }) => PATIENCE_MS[isSlow ? "slow" : "usual"]);
+    const patienceOf = ({ isSlow }: SourceDefinition<unknown>): number => PATIENCE_MS[isSlow ? "slow" : "usual"];
+    const read = await this.#read(observation, tracked, begun, patienceOf, definitions);
     const probes = probe === true ? await probeUntilFast(site, databases) : [];
     if (content === true) onProgress?.("comparing the members' data");
     const contents = content === true ? await compareContents(site, databases) : [];
@@ -200,9 +212,10 @@ export class Examiner implements Disposable {
     { verdict }: Tracked,
     begun: ReadonlyMap<string, Finish>,
     patienceOf: (definition: SourceDefinition<unknown>) => number,
+    definitions = this.#definitions,
   ): Promise<Pick<Evidence, "values" | "sources">> {
     const sources: Record<string, boolean> = {};
-    const values = this.#definitions.map(async ([name, definition]) => {
+    const values = definitions.map(async ([name, definition]) => {
       const read = (): Promise<unknown> =>
         (begun.get(name) ?? definition.ask(this.#context, observation))({ observation, verdict });
       const { isUp, value } = await this.#source(name, definition).get(read, patienceOf(definition));

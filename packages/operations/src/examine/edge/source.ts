@@ -58,7 +58,7 @@ export class Source<T> {
 }
 
 /** Returns the result of `work`, or undefined after `limitMs`. */
-async function within<T>(limitMs: number, work: Promise<T>): Promise<T | undefined> {
+export async function within<T>(limitMs: number, work: Promise<T>): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<undefined>((resolve) => {
     timer = setTimeout(() => resolve(undefined), limitMs);

@@ -4,11 +4,15 @@ import { observe } from "@ovnha/cluster";
 import { DATABASE_OF, needsAnotherReading, type NoticeFacts, type ServiceReading } from "@ovnha/cluster/core";
 import {
   askChassis,
+  askGlobalRows,
   askLimits,
   askReading,
+  canCommit,
   hasNoWorker,
   hasSteppedDown,
+  judgedServers,
   kubeOvnClusterOf,
+  ofOvn,
   type Reach,
   readCertificates,
   readContested,
@@ -19,7 +23,9 @@ import { type OwnWork, readOwnWork } from "../../execute/lock/edge/leftovers.ts"
 import { lastDrill } from "../../memory/drill-record.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { readBackups } from "./backups.ts";
+import { withDatapaths } from "./datapaths.ts";
 import { recentObstacles } from "./obstacles.ts";
+import { within } from "./source.ts";
 
 type Judged = Pick<NoticeFacts, "observation" | "verdict">;
 
@@ -85,10 +91,10 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
     ask(context, before) {
       const finish = askReading(context.reach, before);
       return async (judged) => {
-        const first = finish(judged.observation);
+        const first = finish(judgedServers(judged));
         context.translatedMs = first.then(({ north }) => north?.sbCfgMs || undefined).catch(() => undefined);
         context.readings = await confirmed(context, judged, [...context.readings, await first]);
-        return context.readings;
+        return withDatapaths(context.reach, judged, context.readings);
       };
     },
   },
@@ -172,6 +178,16 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
   },
 };
 
+/** How long the repair of a database waits for the sign of an erased Southbound, in ms. */
+const ERASURE_MS = 2_000;
+
+/** Returns whether Southbound was last written from another Northbound. It asks only servers that have just answered. */
+export async function mayBeErased(reach: Reach, judged: Judged): Promise<boolean> {
+  if (ofOvn(judged).length < 2 || !canCommit(judged)) return false;
+  const rows = askGlobalRows(reach, judged.observation)(judgedServers(judged)).catch(() => undefined);
+  return (await within(ERASURE_MS, rows))?.isFromOtherNorthbound === true;
+}
+
 /** Between two readings of ovn-northd, in ms. */
 const PAUSE_MS = 1_000;
 /** A state that keeps changing is left to the next examination. */
@@ -192,7 +208,7 @@ async function confirmed(
   while (added.length < MORE_READINGS_MAX && needsAnotherReading(judged, [...readings, ...added])) {
     if (await context.isChanging) break;
     await pause(PAUSE_MS, undefined, { signal: reach.signal });
-    added.push(await askReading(reach, judged.observation)(judged.observation));
+    added.push(await askReading(reach, judged.observation)(judgedServers(judged)));
   }
   // An election disconnects a healthy ovn-northd for seconds, and the observation cannot show one that began after it.
   const last = added.at(-1);

@@ -2,26 +2,51 @@
 import { localRunner } from "@ovnha/runner";
 import { DATABASE_OF } from "../../../site/targets.ts";
 import type { Observation } from "../../types.ts";
-import { globalRowOf } from "../global-row.ts";
-import type { MemberClients, ServiceReading } from "../types.ts";
+import { globalRowOf, hasOtherOrigin } from "../global-row.ts";
+import type { DatapathCounts, MemberClients, ServiceReading } from "../types.ts";
 import { readClients } from "./northd.ts";
-import { type Asked, askRows, type Reach } from "./questions.ts";
+import { type Asked, askRows, type Reach, type Select } from "./questions.ts";
 
 /** A question that failed after this time, in ms, shows a host that keeps commands waiting. */
 const WAY_MS = 5_000;
 
 /** Begins one reading. `before`: as in {@link askRows}. */
 export function askReading(reach: Reach, before?: Observation): Asked<ServiceReading> {
-  const northRows = askRows(reach, DATABASE_OF.nb, [{ table: "NB_Global" }], before);
-  const southRows = askRows(reach, DATABASE_OF.sb, [{ table: "SB_Global", columns: ["nb_cfg"] }], before);
+  const globalRows = askGlobalRows(reach, before);
   const clients = askClients(reach, before);
   // Only an abort rejects it, after which the reading may never be finished.
   clients.catch(() => {});
   return async (observation) => {
-    const [north, south, members] = await Promise.all([northRows(observation), southRows(observation), clients]);
-    const southCfg = globalRowOf(south?.[0]?.[0])?.nbCfg;
-    return { atMs: Date.now(), members, north: globalRowOf(north?.[0]?.[0]), southCfg };
+    const [rows, members] = await Promise.all([globalRows(observation), clients]);
+    return { atMs: Date.now(), members, ...rows };
   };
+}
+
+/** Begins the part of a reading that needs only one row of each database. */
+export function askGlobalRows(reach: Reach, before?: Observation): Asked<Omit<ServiceReading, "atMs" | "members">> {
+  const asked = [
+    askRows(reach, DATABASE_OF.nb, [{ table: "NB_Global" }], before),
+    askRows(reach, DATABASE_OF.sb, [{ table: "SB_Global" }], before),
+  ];
+  return async (observation) => {
+    const [north, south] = await Promise.all(asked.map(async (finish) => (await finish(observation))?.[0]?.[0]));
+    const isFromOtherNorthbound = hasOtherOrigin(north, south);
+    return { north: globalRowOf(north), southCfg: globalRowOf(south)?.nbCfg, isFromOtherNorthbound };
+  };
+}
+
+/** Counts the switches and routers in both databases. These tables are small, and a select also works on a read-only listener. */
+export async function countDatapaths(reach: Reach, observation: Observation): Promise<DatapathCounts | undefined> {
+  const count = async (database: string, ...selects: Select[]): Promise<number | undefined> => {
+    const onlyIds = selects.map((select) => ({ ...select, columns: ["_uuid"] }));
+    const tables = await askRows(reach, database, onlyIds, observation)(observation);
+    return tables?.[0] && tables.reduce((sum, rows = []) => sum + rows.length, 0);
+  };
+  const [north, south] = await Promise.all([
+    count(DATABASE_OF.nb, { table: "Logical_Switch" }, { table: "Logical_Router", where: [["enabled", "!=", false]] }),
+    count(DATABASE_OF.sb, { table: "Datapath_Binding" }),
+  ]);
+  return north === undefined || south === undefined ? undefined : { north, south };
 }
 
 /** Returns no member if ovn-northd runs on none of them. */
