@@ -1,6 +1,7 @@
 /** `@ovnha/cluster/internal`: what the other packages of ovnha need. It is not for programs, and any release may change it. */
 export { endpointOf, hostInAddress, networkEndpoint } from "./address.ts";
 export { mayAccept } from "./findings/client-address.ts";
+export { refillAdvice } from "./findings/client-reset.ts";
 export { leaderByRow } from "./findings/server-rows.ts";
 export { ownPortOf, portOf } from "./site/client-remote.ts";
 export { PodError } from "./control/tool-failure.ts";

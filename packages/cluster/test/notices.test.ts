@@ -242,7 +242,7 @@ test("every notice that reads a log has a rule for a pasted one", () => {
 });
 
 const INSTRUCTION =
-  /(?:^|[.,] )(?:then )?(?:add|check|compare|convert|delete|enable|exempt|find|install|list|look up|raise|renew|reset|review|run|start|take|upgrade|otherwise copy) /i;
+  /(?:^|[.,] )(?:(?:only )?then )?(?:add|check|compare|convert|delete|enable|exempt|find|install|list|look up|raise|renew|reset|review|run|start|take|upgrade|otherwise copy) /i;
 
 test.each(FAULTS)("%s has an instruction as its remedy", (_name, more) => {
   for (const { severity, remedy } of noticesOf(factsOf(more)))

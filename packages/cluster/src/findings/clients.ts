@@ -6,6 +6,7 @@ import { advice, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Answer } from "../observe/types.ts";
 import { clientAddressRemedy, isClosedToClients } from "./client-address.ts";
+import { RESET_ANY_CLIENT, resetAdvice } from "./client-reset.ts";
 import { explainTlsError, MISSING_KEY, RELOAD_KEYS } from "./socket-errors.ts";
 
 const CLOSED = { severity: "critical", title: "no member listens at an address that clients can reach" } as const;
@@ -118,7 +119,7 @@ export const clientsSeeStaleData: FindingDefinition<"clients-see-stale-data"> = 
     "A client rejects a server whose Raft log index is lower than one that the client has already seen. This happens when a cluster is recreated and its index starts again from the beginning.",
   remedy: {
     kind: "repair",
-    text: "First verify that this cluster has the correct data. Only if it does, reset the clients' saved index with the ovn-appctl commands sb-cluster-state-reset and nb-cluster-state-reset. Do not restart the clients instead, because the ovn-northd service can also stop the databases on its host.",
+    text: `${resetAdvice(RESET_ANY_CLIENT)} Do not restart the clients instead, because the ovn-northd service can also stop the databases on its host.`,
   },
   sources: ["log"],
   sightings: 1,

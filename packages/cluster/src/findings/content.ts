@@ -2,6 +2,7 @@
 import { cutOf, isEmptied, sizeOf } from "../history/known.ts";
 import { diskOf } from "../observe/types.ts";
 import { isSameId, type MemberView } from "../quorum/view.ts";
+import { refillAdvice } from "./client-reset.ts";
 import { advice, type Context, type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
 import { clusterIdOf } from "./evidence.ts";
 import { inFile } from "./files-of.ts";
@@ -9,7 +10,7 @@ import { SKEW_MAX_MS } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 
 const CONFIRM =
-  "If the change was intended, confirm it with `ovnha doctor --accept content-lost`. Also update expected.clusterIds if the site file sets it. If you rebuilt the cluster, also reset the clients with the ovn-appctl command sb-cluster-state-reset or nb-cluster-state-reset.";
+  "If the change was intended, confirm it with `ovnha doctor --accept content-lost`. Also update expected.clusterIds if the site file sets it.";
 
 export const contentLost: FindingDefinition<"content-lost"> = {
   code: "content-lost",
@@ -20,7 +21,7 @@ export const contentLost: FindingDefinition<"content-lost"> = {
     "Either no member has the original cluster any more (for example, all disks were wiped), at least 90% of the rows are gone, or committed Raft log entries are missing. An empty cluster looks healthy, but makes OVN delete the virtual network.",
   remedy: {
     kind: "inspect",
-    text: `${TRAFFIC_AT_RISK} Check that these are the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\` to find the most recent database file or backup. ${CONFIRM}`,
+    text: `${TRAFFIC_AT_RISK} Check that these are the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\` to find the most recent database file or backup. ${refillAdvice()} ${CONFIRM}`,
   },
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,

@@ -1,9 +1,10 @@
 /** Why a change in Southbound does not reach the chassis. */
+import { insteadOfReset, resetAdvice } from "../findings/client-reset.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf, quoteOf, REPEATS_MS, transactionError } from "./client-logs.ts";
 import { bothWork, canCommit } from "./databases.ts";
 import type { NoticeDefinition, Occurrence } from "./types.ts";
-import type { ClientLog } from "../observe/surroundings/types.ts";
+import type { ClientLog, DatapathCounts } from "../observe/surroundings/types.ts";
 
 /** A client that is refused tries again within 8 s. In ms. */
 const RETRY_MS = 20_000;
@@ -42,17 +43,27 @@ const noListener: NoticeDefinition = {
 const MATCH_VERSIONS =
   "Because ovn-match-northd-version is set, ovn-controller applies no changes until its version matches ovn-northd. Upgrade whichever is older.";
 
-function complaintOf(who: string, log: ClientLog | undefined, followedMs: number): Occurrence | undefined {
+function staleAdvice(who: string, counts: DatapathCounts | undefined): Pick<NoticeDefinition, "remedy" | "command"> {
+  const cause = "ovn-controller is rejecting a rebuilt Southbound.";
+  const instead = insteadOfReset("chassis", counts);
+  if (instead !== undefined) return { remedy: `${cause} ${instead}`, command: ["ovnha", "doctor"] };
+  return {
+    remedy: `${cause} ${resetAdvice(`reset ${who}, and repeat on the other chassis in batches.`)}`,
+    command: ["ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset"],
+  };
+}
+
+function complaintOf(
+  who: string,
+  log: ClientLog | undefined,
+  followedMs: number,
+  counts?: DatapathCounts,
+): Occurrence | undefined {
   const current = (withinMs: number) => linesOf(log, withinMs).filter(({ atMs = 0 }) => atMs > followedMs);
   const start = `${who} logged`;
   const last = current(RETRY_MS).findLast(({ text }) => /: connected$|has stale data|Resetting /.test(text));
   if (last?.text.includes("has stale data") === true)
-    return {
-      text: `${start} ${quoteOf(last)}.`,
-      remedy: `ovn-controller is rejecting a rebuilt Southbound. First verify that Southbound contains the expected rows. Then reset the cluster state of ${who}, and repeat on the other chassis in batches.`,
-      command: ["ovn-appctl", "-t", "ovn-controller", "sb-cluster-state-reset"],
-      explains: ["clients-see-stale-data"],
-    };
+    return { text: `${start} ${quoteOf(last)}.`, ...staleAdvice(who, counts), explains: ["clients-see-stale-data"] };
   const command = ["tail", "-n", "50", log?.path ?? ""];
   const pinned = current(REPEATS_MS).findLast(({ text }) => text.includes("mismatch with northd version"));
   if (pinned !== undefined) return { text: `${start} ${quoteOf(pinned)}.`, remedy: MATCH_VERSIONS, command };
@@ -82,11 +93,12 @@ const controllerBlocked: NoticeDefinition = {
   command: ["ovnha", "doctor"],
   inLog: (who, log) => complaintOf(who, log, Number.NEGATIVE_INFINITY),
   check(facts) {
-    const members = bothWork(facts) ? (facts.readings?.at(-1)?.members ?? []) : [];
+    if (!bothWork(facts)) return undefined;
+    const { members = [], datapaths } = facts.readings?.at(-1) ?? {};
     // A line says nothing if every chassis has confirmed a change since.
     const followedMs = facts.chassis?.allFollowedMs ?? 0;
     return members.flatMap(
-      (one) => complaintOf(`ovn-controller on ${one.member}`, one.controllerLog, followedMs) ?? [],
+      (one) => complaintOf(`ovn-controller on ${one.member}`, one.controllerLog, followedMs, datapaths) ?? [],
     )[0];
   },
 };

@@ -1,5 +1,8 @@
 /** Puts the findings of the databases and the notices together. */
+import { insteadOfReset } from "../findings/client-reset.ts";
+import { advice } from "../findings/definition.ts";
 import type { Remedy } from "../findings/types.ts";
+import type { DatapathCounts } from "../observe/surroundings/types.ts";
 import { type FindingCause, groupByCause } from "../verdict/causes.ts";
 import type { Finding, Health, Verdict } from "../verdict/types.ts";
 import type { FoundNotice } from "./types.ts";
@@ -17,10 +20,16 @@ export type Diagnosis = {
 const WORST_FIRST: readonly Health[] = ["unknown", "critical", "warning"];
 
 /** `isChanging`: an operation is under way. A remedy could work against it, such as a start during a restore. */
-export function diagnose(judged: Verdict, notices: readonly FoundNotice[], isChanging: boolean): Diagnosis {
+export function diagnose(
+  judged: Verdict,
+  notices: readonly FoundNotice[],
+  isChanging: boolean,
+  counts?: DatapathCounts,
+): Diagnosis {
   const remedyOf = ({ code, database, remedy }: Finding): Remedy => {
     const notice = notices.find((one) => one.explains?.includes(code) && (one.database ?? database) === database);
-    if (!isChanging && notice === undefined) return remedy;
+    const instead = code === "clients-see-stale-data" ? insteadOfReset("chassis", counts) : undefined;
+    if (!isChanging && notice === undefined) return instead === undefined ? remedy : advice("inspect", instead);
     const text = isChanging
       ? "An ovnha operation is in progress. Wait for it to finish."
       : `Follow the remedy for ${notice?.code}.`;

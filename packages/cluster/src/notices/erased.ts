@@ -1,5 +1,6 @@
 /** An ovn-northd that has read an empty Northbound erases Southbound as soon as it gets the Southbound lock. */
-import type { DatapathCounts, MemberClients } from "../observe/surroundings/types.ts";
+import { lacksMostDatapaths } from "../findings/client-reset.ts";
+import type { MemberClients } from "../observe/surroundings/types.ts";
 import { diskOf } from "../observe/types.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf } from "./client-logs.ts";
@@ -31,11 +32,6 @@ export const southboundErased: NoticeDefinition = {
     return cause && { ...cause, text: `${loss} ${cause.text}`, database: DATABASE_OF.sb };
   },
 };
-
-/** Returns whether more than half of Northbound's switches and routers are missing from Southbound. */
-export function lacksMostDatapaths({ north, south }: DatapathCounts): boolean {
-  return south * 2 < north;
-}
 
 /** Describes the lock holder. Returns undefined if it reads the site's Northbound, and so is already recreating the rows. */
 function blameHolder(facts: Judged, members: readonly MemberClients[]): Occurrence | undefined {

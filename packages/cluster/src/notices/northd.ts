@@ -18,9 +18,9 @@ import {
 } from "./northd-log.ts";
 import { bothWork, canCommit, hasNewLeader, hasUnaskedMembers, leaderAgeMs } from "./databases.ts";
 import { southboundErased } from "./erased.ts";
+import { idleInstances, isStale, membersOf, namesOf, NO_CHANGE } from "./northd-instances.ts";
+import { northdStale } from "./northd-stale.ts";
 import {
-  hasAdvanced,
-  hasNoWorker,
   isBehind,
   isRunning,
   isWorking,
@@ -43,28 +43,17 @@ const SILENT_MINUTES = 5;
 const STEADY_MS = 30_000;
 
 const ELSEWHERE = 'If ovn-northd is meant to run on other hosts, add "layout: { northd: false }" to the site file.';
-const NO_CHANGE = "so changes do not reach Southbound";
 const DOCTOR = ["ovnha", "doctor"];
 
-const membersOf = ({ readings }: NoticeFacts): readonly MemberClients[] => readings?.at(-1)?.members ?? [];
-const namesOf = (members: readonly MemberClients[]): string => members.map(({ member }) => member).join(", ");
 const statesOf = (members: readonly MemberClients[]): string =>
   members.map(({ member, state }) => `${member}: ${state === "silent" ? "not responding" : state}`).join(", ");
 const readLog = (one: MemberClients): string[] => ["tail", "-n", "50", one.northdLog?.path ?? "ovn-northd.log"];
-
-/** Returns the instances that run, if it is confirmed that none of them works. */
-function idleInstances(facts: NoticeFacts): readonly MemberClients[] {
-  const run = bothWork(facts) ? lasting(facts.readings ?? [], hasNoWorker) : undefined;
-  return run === undefined || hasAdvanced(run.slice(-3)) ? [] : membersOf(facts).filter(isRunning);
-}
 
 /** Returns what a rule finds in the log of the first instance that runs and shows it. */
 function inRunning(facts: NoticeFacts, rule: typeof dropsIn): Occurrence | undefined {
   const running = bothWork(facts) ? membersOf(facts).filter(isRunning) : [];
   return running.flatMap(({ member, northdLog }) => rule(`ovn-northd on ${member}`, northdLog) ?? [])[0];
 }
-
-const isStale = (one: MemberClients): boolean => one.cutOff.length > 0 && refusalIn(one.northdLog)?.reason === "stale";
 
 function waitForLeader(text: string): Occurrence {
   const remedy = "The leader changed recently, and ovn-northd needs time to reconnect. Check again in 30 seconds.";
@@ -194,42 +183,6 @@ const hung: NoticeDefinition = {
     const others = silent.length > 1 ? " Then resume each other hung instance, using its own process ID." : "";
     const remedy = `The process was suspended by a signal. Resume it with the following command on ${member}.${others}`;
     return { text, remedy, command: ["kill", "-CONT", `${held.pid}`] };
-  },
-};
-
-const stale: NoticeDefinition = {
-  code: "northd-stale",
-  severity: "critical",
-  title: "ovn-northd is rejecting a rebuilt database as stale",
-  explanation:
-    "ovn-northd remembers a higher Raft log index than the rebuilt cluster has, so it treats every server as out of date. The severity drops to warning if only a standby instance is affected.",
-  remedy:
-    "Run `ovnha recover` to reset the log index that ovn-northd remembers (sb-cluster-state-reset, nb-cluster-state-reset). Each ovn-controller also needs sb-cluster-state-reset.",
-  command: ["ovnha", "recover"],
-  isRecoverable: true,
-  explains: ["clients-see-stale-data"],
-  check(facts) {
-    const members = membersOf(facts);
-    const refusing = members.filter(isStale);
-    const [first] = refusing;
-    if (first === undefined || !bothWork(facts)) return undefined;
-    const what = `ovn-northd on ${namesOf(refusing)} is rejecting ${first.cutOff.join(" and ")} as stale`;
-    if (first.cutOff.includes("Northbound") && facts.readings?.at(-1)?.north?.hadNorthd !== true)
-      return {
-        text: `${what}. ovn-northd has never processed this Northbound, which may be a newly bootstrapped empty database.`,
-        remedy:
-          "Do not reset or restart ovn-northd: it would erase Southbound. If Northbound has lost its data, restore it from a backup.",
-        command: ["ovnha", "backup", "list"],
-      };
-    if (idleInstances(facts).length > 0) return { text: `${what}. No ovn-northd instance is working, ${NO_CHANGE}.` };
-    if (!members.some(isWorking) || first.folder === undefined) return undefined;
-    const reset = `${first.cutOff[0] === "Northbound" ? "nb" : "sb"}-cluster-state-reset`;
-    return {
-      text: `${what}, so it cannot take over from the active instance.`,
-      severity: "warning",
-      remedy: `Reset ovn-northd's cluster state with the following command on ${first.member}.`,
-      command: ["env", `OVN_RUNDIR=${first.folder}`, "ovn-appctl", "-t", "ovn-northd", reset],
-    };
   },
 };
 
@@ -385,7 +338,7 @@ export const NORTHD_NOTICES: readonly NoticeDefinition[] = [
   crashes,
   down,
   elsewhere,
-  stale,
+  northdStale,
   hung,
   cutOff,
   standby,

@@ -1,6 +1,6 @@
 /** What several readings show together. One reading can catch a healthy ovn-northd between two connections or commits. */
-import { lastFailedCommit, transactionError } from "./client-logs.ts";
-import { bothWork, canCommit, type Judged } from "./databases.ts";
+import { lastFailedCommit, refusalIn, transactionError } from "./client-logs.ts";
+import { bothWork, canCommit, type Judged, ofOvn } from "./databases.ts";
 import type { MemberClients, ServiceReading } from "../observe/surroundings/types.ts";
 
 /** A state counts once it has lasted for this many readings, and for this time in ms. */
@@ -95,5 +95,9 @@ export function needsAnotherReading(facts: Judged, readings: readonly ServiceRea
 
 /** Returns whether the diagnosis depends on the number of switches and routers in each database. */
 export function needsDatapaths(facts: Judged, reading: ServiceReading): boolean {
-  return canCommit(facts) && reading.isFromOtherNorthbound === true;
+  const logs = reading.members.flatMap(({ northdLog, controllerLog }) => [northdLog, controllerLog]);
+  const mayAdviseReset =
+    logs.some((log) => refusalIn(log)?.reason === "stale") ||
+    ofOvn(facts).some(({ findings }) => findings.some(({ code }) => code === "clients-see-stale-data"));
+  return canCommit(facts) && (mayAdviseReset || reading.isFromOtherNorthbound === true);
 }

@@ -1,4 +1,5 @@
 /** Judges statuses and logs with {@link assess}, and takes back what only a live observation can claim. */
+import { RESET_ANY_CLIENT, resetAdvice } from "../findings/client-reset.ts";
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
 import type { Remedy, RemedyKind } from "../findings/types.ts";
@@ -113,8 +114,7 @@ const ABOUT_STRANGER =
   "Run `ss -tn` on the member to find the unknown peer's address. A peer with ID 0000 has not identified itself, and is often a client or health check that uses the Raft port by mistake. Any other ID belongs to a server that was rebuilt or removed, or is about to join.";
 const IF_JOIN_LASTS =
   "If cluster/status shows the same state a few minutes later, the join is stuck. In that case, paste the logs of the leader and the new server.";
-const ABOUT_STALE =
-  "The client has seen newer data than this server has, which is normal while a member catches up. If the client rejects all members as stale, the cluster was rebuilt or restored. In that case, first verify that the database has the expected rows, because a client that accepts an empty database removes its flows. Only then reset the client with `ovn-appctl -t ovn-controller sb-cluster-state-reset`. For ovn-northd, use -t ovn-northd with sb-cluster-state-reset or nb-cluster-state-reset.";
+const ABOUT_STALE = `The client has seen newer data than this server has, which is normal while a member catches up. If the client rejects all members as stale, the cluster was rebuilt or restored. In that case, ${lowered(resetAdvice(RESET_ANY_CLIENT))}`;
 const ABOUT_DISCONNECTED =
   "The server has no contact with a leader. Run cluster/status on all members to see whether the server is partitioned, is still joining, or the cluster has no quorum. Configure the clients with the addresses of all members.";
 

@@ -5,6 +5,7 @@ import { knowsLeader } from "../status/leader.ts";
 import type { LogLine } from "./log-line.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
 import { USE_CLIENT_PORT } from "../findings/client-address.ts";
+import { resetAdvice } from "../findings/client-reset.ts";
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
 import { explainClientError } from "./client-errors.ts";
@@ -45,8 +46,7 @@ const MEANINGS: readonly Meaning[] = [
   },
   {
     pattern: /: stale \(|: wrong-cluster \(/,
-    meaning:
-      "The server has older data or another cluster ID than the client expects. It may be catching up, or its cluster was recreated. Compare the cluster IDs of all members, and verify their data before you restart the client.",
+    meaning: `The server has older data or another cluster ID than the client expects. It may be catching up, or its cluster was recreated. Compare the cluster IDs of all members. ${resetAdvice("restart the client.")}`,
   },
   {
     pattern: /timeout expired, starting election/,

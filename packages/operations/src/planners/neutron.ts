@@ -1,5 +1,6 @@
 /** Neutron compares only its own SQL tables, so it does not notice that Northbound has gone back to earlier rows. */
-import type { Site } from "@ovnha/cluster/core";
+import type { DatabaseKey, Site } from "@ovnha/cluster/core";
+import { refillAdvice } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 
@@ -26,6 +27,19 @@ function syncRemedy(foreignRows: SourceFacts["foreignRows"]): string {
     'Take a backup, and copy the script from "A Northbound that Neutron shares" in docs/operate/undelete.md to a Neutron server. ' +
     `There, ${syncSteps("python3 sync-shared.py")}`
   );
+}
+
+const START_EMPTY =
+  "For the refill, let your platform create an empty Northbound. " +
+  "If Southbound has survived, keep every ovn-northd stopped until the refill is complete, or it will erase Southbound.";
+
+/** Returns the last sentences of a refusal that asks for a backup. Only Northbound has them, because ovn-northd refills Southbound. */
+export function withoutBackup(key: DatabaseKey, isRunning: boolean): string {
+  if (key !== "nb") return "";
+  const shared = "if other clients share Northbound, follow docs/operate/undelete.md instead";
+  const refill = refillAdvice(`${syncSteps("neutron-ovn-db-sync-util")} (${shared})`);
+  const start = isRunning ? "" : ` ${START_EMPTY}`;
+  return `. ${refill}${start} To keep the refilled databases, run \`ovnha doctor --accept content-lost\``;
 }
 
 /** For a Kube-OVN database that Neutron shares, if no Northbound backup was restored. */

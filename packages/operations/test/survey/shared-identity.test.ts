@@ -45,12 +45,12 @@ describe("a keeper's record", () => {
     expect(after(saved, { site: SITE }).clusterId).toBe(expected);
   });
 
-  test("ends the remedy for lost data with the location of the backups", () => {
+  test("adds the location of the backups to the remedy for lost data, before the refill", () => {
     const site = { ...SITE, backups: { host: "admin", directory: "/srv/ovn" } };
     const observation = withRecords(new State().with("wiped", 1, 2, 3), { site });
     const { blockers } = plan({ ...surveyOf((state) => state.with("wiped", 1, 2, 3)), observation });
     expect(blockers.find(({ code }) => code === "NO_FILE")?.remedy).toMatch(
-      /ovnha restore.*\/srv\/ovn on admin \(.*\)$/,
+      /ovnha restore.*\/srv\/ovn on admin \(.*no backup, refill.*keep every ovn-northd stopped/,
     );
   });
 
@@ -102,7 +102,7 @@ describe("recover", () => {
   ])("refuses a cluster that a plan has recorded as accidental, if it %s", (_how, change) => {
     const planned = plan(surveyOf(change, { ...rivals(), hosts }));
     expect([planned.steps, planned.isDone]).toEqual([[], false]);
-    expect(planned.blockers[0]?.remedy).toMatch(/^do not start or accept.*ovnha restore/);
+    expect(planned.blockers[0]?.remedy).toMatch(/^do not start or accept.*ovnha restore.*no backup, refill/);
     expect(plan(surveyOf(change, { ...rivals(), hosts, accepted: [OTHER] })).blockers).toEqual([]);
   });
 

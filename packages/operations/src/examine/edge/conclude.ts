@@ -45,7 +45,7 @@ export function conclude(
   });
   const last = readings?.at(-1);
   const surroundings = { ...samples, chassis, northd: last && northdSample(last, notices), probes, sources };
-  return { ...evidence, ...diagnose(verdict, notices, isChanging), notices, operations, surroundings };
+  return { ...evidence, ...diagnose(verdict, notices, isChanging, last?.datapaths), notices, operations, surroundings };
 }
 
 type Results = Pick<Examination, "verdict" | "notices">;

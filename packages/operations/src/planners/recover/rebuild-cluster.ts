@@ -5,6 +5,7 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
+import { withoutBackup } from "../neutron.ts";
 import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.ts";
 import { isDenied } from "./contradictions.ts";
 import { askAboutStranger } from "./keep-cluster.ts";
@@ -137,7 +138,11 @@ function noContent(situation: Situation): PlanFinding {
     text: "no member has a usable database file, and no backup of this cluster was found",
     remedy:
       (remedies.join(". ") || 'set "backups" in the site file to your backup directory, or run `ovnha restore FILE`') +
-      backupLocation(situation),
+      backupLocation(situation) +
+      withoutBackup(
+        key,
+        situation.servers.some(({ state }) => state === "answers"),
+      ),
   };
 }
 

@@ -6,6 +6,7 @@ import { recordedOwnCluster } from "../../survey/own-cluster.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { RowSample, UniqueRows } from "../../survey/survey.ts";
+import { withoutBackup } from "../neutron.ts";
 import { continuousBackupOf } from "./continuous.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import { timeText } from "./time-text.ts";
@@ -37,10 +38,14 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
         `which ends at ${timeText(continuous.takenMs)}`
       : "run `ovnha restore BACKUP` with the newest backup from before the loss. " +
         "Add --accept second-cluster only if the restore asks for it";
+  const hasBackup =
+    continuous !== undefined ||
+    options.backups?.some(({ cid, problems }) => cid === own && problems.length === 0) === true;
+  const alternatives = backupLocation(situation) + (hasBackup ? "" : withoutBackup(key, true));
   if (recordedOwnCluster(id, { ...situation, evidence: options }) !== undefined) {
     const remedy =
-      "do not start or accept this cluster, which was bootstrapped on wiped disks. " +
-      `To get your data back, ${restore}${backupLocation(situation)}`;
+      `do not start or accept this cluster, which was bootstrapped on wiped disks${hasBackup ? "" : ", unless you have no backup"}. ` +
+      `To get your data back, ${restore}${alternatives}`;
     return ask(server, "bootstrapped a new cluster after a disk wipe", "SECOND_CLUSTER", remedy, detail);
   }
   const accept =
@@ -54,7 +59,7 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
   const remedy =
     "if this cluster has your switches and ports, because Kube-OVN or Neutron has refilled it after a disk wipe " +
     `or because you restored it manually, keep it: ${accept}. ${copyBack}` +
-    `To return to the earlier data instead, and lose the rows that only this cluster has, ${restore}${backupLocation(situation)}`;
+    `To return to the earlier data instead, and lose the rows that only this cluster has, ${restore}${alternatives}`;
   return ask(server, "unexpected cluster ID", "SECOND_CLUSTER", remedy, detail);
 }
 
@@ -68,7 +73,7 @@ function uniqueRowsText(unique: UniqueRows | undefined): string {
   );
 }
 
-/** Returns the last sentence of a remedy, which says where the keeper has its backups. It is empty if no keeper has recorded that. */
+/** Returns a sentence for a remedy that says where the keeper has its backups. It is empty if no keeper has recorded that. */
 export function backupLocation({ siteRecord, servers }: Situation): string {
   const { backups } = siteRecord ?? {};
   if (backups === undefined) return "";
