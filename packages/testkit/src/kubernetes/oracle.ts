@@ -1,5 +1,6 @@
 /** Judges a site in Kubernetes. It speaks raw JSON-RPC, reads the API and the nodes' files, and uses no code of the product. */
 import { textOf } from "../processes.ts";
+import { type Bindings, bindingsOn, erasureOf } from "../lab/oracle/bindings.ts";
 import { configurationOf, recordsBelow, rowsOn } from "../lab/oracle/evidence.ts";
 import { DATABASES, KEYS, type Key } from "../lab/server.ts";
 import { waitFor } from "../wait-for.ts";
@@ -31,6 +32,7 @@ async function stableRowsOn(server: PodServer): Promise<string[]> {
 export class Oracle {
   readonly #lab: KubernetesLab;
   #rows: Readonly<Record<Key, readonly string[]>>;
+  readonly #bindings: Bindings;
   #shape: readonly string[];
   /** Every node has the same kinds of flows. */
   readonly #flows: readonly string[];
@@ -40,11 +42,13 @@ export class Oracle {
   constructor(
     lab: KubernetesLab,
     rows: Readonly<Record<Key, readonly string[]>>,
+    bindings: Bindings,
     shape: readonly string[],
     flows: readonly string[],
   ) {
     this.#lab = lab;
     this.#rows = rows;
+    this.#bindings = bindings;
     this.#shape = shape;
     this.#flows = flows;
   }
@@ -111,7 +115,9 @@ export class Oracle {
       const isMeant = (address: string, index: number): boolean =>
         this.#lab.nodes.some((node) => this.#lab.raftHost(node) === address) && configured.indexOf(address) === index;
       const on = this.#lab.servers(server.key).map(({ node }) => this.#lab.raftHost(node));
+      const erasure = server.key === "sb" ? erasureOf(this.#bindings, await bindingsOn(server)) : [];
       return [
+        ...about(server.title, erasure),
         ...about(`${server.title} lacks rows`, without(this.#rows[server.key], await stableRowsOn(server))),
         ...about(`${server.title} lacks acknowledged writes`, lost),
         ...about(`${server.title} lacks members`, without(on, configured)),
@@ -179,8 +185,9 @@ export class Oracle {
 /** Records the rows, the objects and the flows of a healthy site. */
 export async function startOracle(lab: KubernetesLab): Promise<Oracle> {
   const name = lab.nodes.at(-1)?.name ?? "";
+  const bindings = await bindingsOn(lab.server(name, "sb"));
   const [nb = [], sb = []] = await Promise.all(KEYS.map((key) => stableRowsOn(lab.server(name, key))));
-  const oracle = new Oracle(lab, { nb, sb }, await shapeOf(lab), await flowsOn(lab.node(name)));
+  const oracle = new Oracle(lab, { nb, sb }, bindings, await shapeOf(lab), await flowsOn(lab.node(name)));
   // An earlier trial may have restored a backup.
   oracle.forgive(lab.acknowledged());
   return oracle;

@@ -68,6 +68,24 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
     expect(worse.join("\n")).not.toContain('path "switch"');
   });
 
+  test("finds a short erasure of the bindings, but accepts one by the fault itself", async () => {
+    await using lab = await startLab();
+    using oracle = await startOracle(lab);
+    const erase = async (): Promise<void> => {
+      await lab
+        .server("m1", "sb")
+        .transact(["Multicast_Group", "Port_Binding"].map((table) => ({ op: "delete", table, where: [] })));
+      await lab.member("m1").run("ovn-nbctl", "--no-leader-only", "--wait=hv", "sync");
+    };
+    await erase();
+    await oracle.before();
+    expect(await oracle.judge("healthy", { isQuick: true }), lab.transcript).toEqual(NO_COMPLAINT);
+
+    await erase();
+    const { worse } = await oracle.judge("healthy", AT_ONCE);
+    expectFound(lab, worse, /(\d+) of \d+ Southbound bindings were erased, .*; \1 are back with new UUIDs/);
+  });
+
   test("passes a rebuild by hand that writes finished files with a higher index", async () => {
     await using lab = await startLab();
     using oracle = await startOracle(lab);

@@ -1,5 +1,6 @@
 /** The oracle's rules, and the cases of `npm run pairs`, without a lab. */
 import { describe, expect, test } from "vitest";
+import { type Bindings, erasureOf } from "../../src/lab/oracle/bindings.ts";
 import { lastSentIn, type PathState, pathOf } from "../../src/lab/oracle/packets.ts";
 import {
   type DatabaseState,
@@ -69,6 +70,23 @@ describe("the verdict", () => {
     const state = stateOf(network, database);
     expect(verdictOf(state, state, "healthy")).toEqual({ worse: [], short: [expect.stringContaining(text)] });
     expect(verdictOf(state, state, ["nb"])).toEqual(NO_COMPLAINT);
+  });
+});
+
+describe("a binding", () => {
+  const bindingsOf = (uuid: string): Bindings => new Map(uuid === "" ? [] : [["Port_Binding port", uuid]]);
+
+  test.each([
+    ["is kept", "a", "a", "a", 0],
+    ["is recreated", "a", "a", "b", 1],
+    ["is deleted", "a", "a", "", 1],
+    ["is deleted by the fault", "a", "", "b", 0],
+    ["is recreated by the fault", "a", "b", "b", 0],
+    ["is recreated by the fault, and again later", "a", "b", "c", 1],
+    ["returns from a backup", "a", "b", "a", 0],
+    ["may be newer than the backup", "", "a", "b", 0],
+  ])("%s", (_title, healthy, afterFault, now, complaints) => {
+    expect(erasureOf(bindingsOf(healthy), bindingsOf(now), bindingsOf(afterFault))).toHaveLength(complaints);
   });
 });
 

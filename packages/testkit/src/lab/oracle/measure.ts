@@ -7,6 +7,7 @@ import type { Host } from "../host.ts";
 import { type Lab, pauseMs, SITE } from "../lab.ts";
 import { textOf } from "../../processes.ts";
 import { KEYS, type Key, type Server } from "../server.ts";
+import { bindingsOn } from "./bindings.ts";
 import { configurationOf, fingerprintOf, flowsOn, recordsBelow, recordsIn, rowsOn, runsNorthd } from "./evidence.ts";
 import { lastSentIn, type PathState, pathOf } from "./packets.ts";
 import type { DatabaseState, NetworkState } from "./verdict.ts";
@@ -67,6 +68,7 @@ export async function measure(lab: Lab, rows: Rows): Promise<NetworkState> {
   const isFollowing = isTranslating && (await Promise.all(lab.hypervisors.map(follows))).every(Boolean);
   return {
     ...{ databases, acknowledged, kept, northds, isTranslating, isFollowing },
+    bindings: sb.serving[0] && (await bindingsOn(sb.serving[0])),
     wasReset: lab.hypervisors.some((host) =>
       /Resetting southbound/.test(textOf(host.path("log/ovn/ovn-controller.log"))),
     ),

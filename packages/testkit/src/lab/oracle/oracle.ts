@@ -3,6 +3,7 @@ import { pace } from "../../pace.ts";
 import { waitFor } from "../../wait-for.ts";
 import { type Lab, pauseMs } from "../lab.ts";
 import type { Server } from "../server.ts";
+import { type Bindings, bindingsOn, erasureOf } from "./bindings.ts";
 import { askNorthd, rowsOn } from "./evidence.ts";
 import { happens, measure, type Rows, those } from "./measure.ts";
 import { lostSince, type PathState } from "./packets.ts";
@@ -26,6 +27,7 @@ export type JudgeOptions = {
 export class Oracle implements Disposable {
   readonly #lab: Lab;
   readonly #rows: Rows;
+  readonly #bindings: Bindings;
   readonly #southboundIndex: number;
   readonly #healthyPaths: readonly PathState[];
   #before: NetworkState | undefined;
@@ -34,9 +36,10 @@ export class Oracle implements Disposable {
   #dip: string | undefined;
   #isSampling = false;
 
-  constructor(lab: Lab, rows: Rows, southboundIndex: number, healthyPaths: readonly PathState[]) {
+  constructor(lab: Lab, rows: Rows, bindings: Bindings, southboundIndex: number, healthyPaths: readonly PathState[]) {
     this.#lab = lab;
     this.#rows = rows;
+    this.#bindings = bindings;
     this.#southboundIndex = southboundIndex;
     this.#healthyPaths = healthyPaths;
   }
@@ -95,9 +98,11 @@ export class Oracle implements Disposable {
     for (;;) {
       const state = await this.#measure();
       const { worse, short } = verdictOf(this.#before, state, demand);
+      const erasure = state.bindings ? erasureOf(this.#bindings, state.bindings, this.#before.bindings) : [];
       if (worse.length + short.length === 0 || performance.now() >= endMs) {
         this.#lab.note(`oracle, ${when}: ${summaryOf(state, this.#healthyPaths)}`);
-        return { worse: this.#dip === undefined ? worse : [this.#dip, ...worse], short };
+        const dip = this.#dip === undefined ? [] : [this.#dip];
+        return { worse: [...erasure, ...dip, ...worse], short };
       }
       await pace(2_000);
     }
@@ -182,7 +187,7 @@ export async function startOracle(lab: Lab, replacesFlows = false): Promise<Orac
     const index = (await sb?.row())?.index;
     if (nb === undefined || sb === undefined || index === undefined) return undefined;
     const southRows = (await rowsOn(sb)).filter((row) => !replacesFlows || !row.startsWith("Logical_Flow "));
-    return new Oracle(lab, { nb: await rowsOn(nb), sb: southRows }, index, paths);
+    return new Oracle(lab, { nb: await rowsOn(nb), sb: southRows }, await bindingsOn(sb), index, paths);
   };
   return waitFor(record, { what: "the lab to be healthy", pauseMs });
 }

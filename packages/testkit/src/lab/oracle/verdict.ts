@@ -1,5 +1,6 @@
 /** Decides whether a network is worse than before, or not as good as it could be. */
 import type { Key } from "../server.ts";
+import type { Bindings } from "./bindings.ts";
 import { hasGap, lostSince, type PathState } from "./packets.ts";
 
 export type DatabaseState = {
@@ -25,6 +26,8 @@ export type NetworkState = {
   readonly acknowledged: readonly string[];
   /** Those of them that all serving members return. If Northbound does not work: those in any file or backup. */
   readonly kept: readonly string[];
+  /** Undefined if Southbound does not work. */
+  readonly bindings?: Bindings | undefined;
   /** The members on which ovn-northd runs and is not paused. */
   readonly northds: readonly string[];
   readonly isTranslating: boolean;
