@@ -125,7 +125,12 @@ async function probe(lab: Lab, key: Key): Promise<Probe> {
     // A server with a full disk returns rows that it has not stored.
     return JSON.stringify(rows).includes(`"${name}"`) && recordsIn(server.host.path(server.file)).includes(`"${name}"`);
   };
-  const serving = await those(servers, (server) => happens(() => has(server), server.isAwake() ? REPLICATION_MS : 0));
+  // The leader of another cluster never receives the probe.
+  const mayReceive = async (server: Server): Promise<boolean> =>
+    server.isAwake() && !((await server.row())?.leader && !(await lab.hasContent(server)));
+  const serving = await those(servers, async (server) =>
+    happens(() => has(server), (await mayReceive(server)) ? REPLICATION_MS : 0),
+  );
   return { key, name, sequence, serving };
 }
 
