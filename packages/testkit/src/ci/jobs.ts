@@ -51,7 +51,15 @@ const HOSTS: Suite = {
   file: "packages/testkit/test/lab/trials.long.test.ts",
   variable: "OVNHA_TRIALS",
   cases: Object.keys(HOST_TRIALS),
-  essential: ["protected-tls", "keeper-restores", "offsite", "first-wiped", "all-wiped", "colleague-undoes"],
+  essential: [
+    "protected-tls",
+    "keeper-restores",
+    "offsite",
+    "first-wiped",
+    "all-wiped",
+    "colleague-undoes",
+    "erase-outsider",
+  ],
 };
 const PAIRS: Suite = {
   name: "pairs",

@@ -5,7 +5,7 @@ import type { RawJson } from "../raw-client.ts";
 import { waitFor } from "../wait-for.ts";
 import { recordOf } from "./content.ts";
 import type { Host } from "./host.ts";
-import { type Lab, pauseMs } from "./lab.ts";
+import { type Lab, NETWORK, pauseMs } from "./lab.ts";
 import { textOf } from "../processes.ts";
 import { happens } from "./oracle/measure.ts";
 import { KEYS, type Server } from "./server.ts";
@@ -38,6 +38,24 @@ export async function loseQuorum(lab: Lab): Promise<void> {
   await reinstall(lab, "m2", "m3");
   await lab.member("m1").service("restart", "ovn-central");
   await waitFor(() => lab.server("m1", "sb").row(), { what: "m1 to answer", pauseMs });
+}
+
+/** Gives members new addresses, also in the start options and the site file. */
+export async function move(lab: Lab, names: readonly string[]): Promise<void> {
+  const hosts = names.map((name) => lab.member(name));
+  await Promise.all(hosts.map((host) => host.powerOff()));
+  for (const host of hosts) {
+    const address = `${NETWORK}.3${host.name.slice(1)}`;
+    lab.operator.replaceAddress(host.address, address);
+    await host.setAddress(address);
+  }
+  await lab.configure();
+  // ovn-northd reads the addresses only at its start. With the old ones, it cannot follow the leadership to a member that has moved.
+  // The stop command of Debian's unit would stop the databases too.
+  for (const host of lab.members.filter((other) => !hosts.includes(other)))
+    for (const verb of ["crash", "start"] as const) await host.service(verb, "ovn-northd");
+  await Promise.all(hosts.map((host) => host.boot()));
+  await settle(lab, hosts);
 }
 
 export async function freeze(server: Server): Promise<void> {

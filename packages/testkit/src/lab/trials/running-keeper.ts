@@ -11,12 +11,15 @@ const ALLOWED_ACTIONS = "[start, remove-ids, rejoin, hand-over, contain, rebuild
 const LIMIT_MS = 400_000;
 /** For the trials that do not measure the length of an outage. */
 export const SHORT_EVIDENCE_S = 15;
+/** The least that a site file allows. A keeper with this setting also checks every 2 s instead of every 10 s. */
+export const MINIMUM_EVIDENCE_S = 5;
 
 export class RunningKeeper {
   readonly #lab: Lab;
   readonly #operator: Operator;
   #reported = 0;
   #matched = 0;
+  #flags = "--json";
 
   constructor(lab: Lab, operator: Operator = lab.operator) {
     this.#lab = lab;
@@ -46,6 +49,7 @@ export class RunningKeeper {
 
   async install(evidenceSeconds: number): Promise<this> {
     const { chassis } = this.#lab;
+    if (evidenceSeconds === MINIMUM_EVIDENCE_S) this.#flags += " --interval 2s";
     await chassis.run("sh", "-c", `setsid --fork node ${SCRIPTS}/alertmanager.mjs </dev/null >/var/log/alerts 2>&1`);
     this.#operator.siteText += `keeper:
   may: ${ALLOWED_ACTIONS}
@@ -59,20 +63,37 @@ export class RunningKeeper {
 
   async start(): Promise<void> {
     await this.#operator.host.powerOn();
-    await this.#operator.host.run("sh", "-c", "setsid --fork ovnha keep --json </dev/null >>/var/log/keeper 2>&1");
+    await this.#operator.host.run(
+      "sh",
+      "-c",
+      `setsid --fork ovnha keep ${this.#flags} </dev/null >>/var/log/keeper 2>&1`,
+    );
+  }
+
+  /** Kills the keeper with all other processes of its machine. {@link says} then ignores the events so far. */
+  async kill(): Promise<void> {
+    await this.#operator.host.powerOff();
+    this.#matched = this.#reportEvents().length;
+    this.#lab.note("the keeper is killed");
   }
 
   /** Waits for a matching event after the one that the previous call returned. */
-  says(pattern: RegExp): Promise<string> {
+  says(pattern: RegExp, deadlineMs: number = LIMIT_MS): Promise<string> {
     const find = (): string | undefined => {
-      const { events } = this;
-      for (const event of events.slice(this.#reported)) this.#lab.note(`${this.#operator.host.name}: ${event}`);
-      this.#reported = events.length;
+      const events = this.#reportEvents();
       const found = events.findIndex((event, index) => index >= this.#matched && pattern.test(event));
       if (found >= 0) this.#matched = found + 1;
       return events[found];
     };
-    return waitFor(find, { what: `the keeper to say ${pattern}`, deadlineMs: LIMIT_MS, pauseMs });
+    return waitFor(find, { what: `the keeper to say ${pattern}`, deadlineMs, pauseMs });
+  }
+
+  /** Adds the new events to the transcript, and returns all events. */
+  #reportEvents(): string[] {
+    const { events } = this;
+    for (const event of events.slice(this.#reported)) this.#lab.note(`${this.#operator.host.name}: ${event}`);
+    this.#reported = events.length;
+    return events;
   }
 }
 

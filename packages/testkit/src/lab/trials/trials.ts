@@ -4,14 +4,16 @@ import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "../../wait-for.ts";
 import { markerOf } from "../content.ts";
-import { freeze, loseQuorum, plantEntry, reinstall, settle } from "../damage.ts";
+import { freeze, loseQuorum, move, plantEntry, reinstall, settle } from "../damage.ts";
 import { INTERRUPTIONS, RECOVER, recoverInterrupted, STEP_TITLES } from "../interruptions.ts";
 import { type Lab, NETWORK, pauseMs } from "../lab.ts";
 import type { Operator } from "../operator.ts";
 import { KEYS } from "../server.ts";
 import { ADVICE_TRIALS } from "./advice.ts";
 import { DISK_GUARD_TRIALS } from "./disk-guard.ts";
+import { ERASE_TRIALS } from "./erase.ts";
 import { KEEPER_TRIALS } from "./keeper.ts";
+import { KEEPER_ERASE_TRIALS } from "./keeper-erase.ts";
 import { KEEPER_NORTHD_TRIALS } from "./keeper-northd.ts";
 import { KEEPER_RESCUE } from "./keeper-rescue.ts";
 import { KEEPER_RESTORE } from "./keeper-restore.ts";
@@ -302,6 +304,8 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   ...MISLED_STANDBY_TRIALS,
+  ...ERASE_TRIALS,
+  ...KEEPER_ERASE_TRIALS,
 };
 
 const UNDO = [...RECOVER, "--undo"];
@@ -350,23 +354,6 @@ async function dieAfterMove(lab: Lab, args: readonly string[]): Promise<void> {
   });
   if (!isInterrupted) throw new Error(`ovnha ${args[0]} never moved the old files`);
   await end(host, lab);
-}
-
-async function move(lab: Lab, names: readonly string[]): Promise<void> {
-  const hosts = names.map((name) => lab.member(name));
-  await Promise.all(hosts.map((host) => host.powerOff()));
-  for (const host of hosts) {
-    const address = `${NETWORK}.3${host.name.slice(1)}`;
-    lab.operator.replaceAddress(host.address, address);
-    await host.setAddress(address);
-  }
-  await lab.configure();
-  // ovn-northd reads the addresses only at its start. With the old ones, it cannot follow the leadership to a member that has moved.
-  // The stop command of Debian's unit would stop the databases too.
-  for (const host of lab.members.filter((other) => !hosts.includes(other)))
-    for (const verb of ["crash", "start"] as const) await host.service(verb, "ovn-northd");
-  await Promise.all(hosts.map((host) => host.boot()));
-  await settle(lab, hosts);
 }
 
 function mistypeTarget(operator: Operator): void {

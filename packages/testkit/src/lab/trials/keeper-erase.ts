@@ -1,0 +1,128 @@
+/** Trials in which the keeper must keep the Southbound lock from an ovn-northd that has read an empty Northbound. */
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { waitFor } from "../../wait-for.ts";
+import { reinstall } from "../damage.ts";
+import { RECOVER } from "../interruptions.ts";
+import { type Lab, writeStartOptions } from "../lab.ts";
+import { LockThief } from "../lock-thief.ts";
+import { askNorthd, runsNorthd } from "../oracle/evidence.ts";
+import { happens } from "../oracle/measure.ts";
+import { slowDown } from "./misled-standby.ts";
+import { keeperTrial, MINIMUM_EVIDENCE_S, type RunningKeeper } from "./running-keeper.ts";
+import {
+  clearFilters,
+  hasEmptyNorthbound,
+  MISLED,
+  pauseNorthd,
+  refuseStops,
+  restartNorthd,
+  setRouteToFirst,
+  splitBrain,
+} from "./split-brain.ts";
+import type { Trial } from "./trial.ts";
+
+/** Enough for ssh to notice a silent host, and far less than an operation would wait for the host to return. */
+const GIVE_UP_MS = 90_000;
+const REPORT_MS = 90_000;
+const REPAIR_MS = 180_000;
+/** A keeper that wants to resume an instance begins within this time of its first report. */
+const RESUME_MS = 2_000 * MINIMUM_EVIDENCE_S;
+
+/** Starts the keeper, and drops its packets to m1 from its first step on. Returns whether it then ends the action in time. */
+async function silenceDuringContainment(lab: Lab, keeper: RunningKeeper): Promise<boolean> {
+  // A stop command that is faster than the packet filter must have no effect either.
+  const allowStops = await refuseStops(lab);
+  await keeper.start();
+  await waitFor(() => keeper.events.some((event) => event.startsWith("step:")), {
+    what: "the keeper's first step",
+    pauseMs: () => 10,
+  });
+  await lab.member("m1").filter(`ip saddr ${lab.operator.host.address} drop`);
+  await keeper.says(/^step:/);
+  lab.note("m1 drops the keeper's packets");
+  const result = await keeper.says(/^(failed|refused):/, GIVE_UP_MS).catch(() => undefined);
+  await keeper.kill();
+  await setRouteToFirst(lab, "cut");
+  await clearFilters(lab);
+  await allowStops();
+  assert(hasEmptyNorthbound(lab), "the empty Northbound stopped before m1 went silent");
+  return result !== undefined;
+}
+
+/** Pauses every instance, as the containment of an earlier version does, and restarts the keeper. */
+async function mustKeepPause(lab: Lab, keeper: RunningKeeper): Promise<void> {
+  await keeper.kill();
+  // m3 holds the lock, and comes last.
+  for (const host of lab.members) await pauseNorthd(host);
+  lab.note("every ovn-northd is paused");
+  const earlier = keeper.alerts.length;
+  const hasAlerted = (): boolean => keeper.alerts.slice(earlier).some((alert) => alert.includes("northd"));
+  const isResumed = (): Promise<boolean> => runsNorthd(lab.member("m2"));
+  await keeper.start();
+  await keeper.says(/^(needs-person|done|failed):/, REPORT_MS);
+  await happens(isResumed, RESUME_MS);
+  await happens(() => hasAlerted() || isResumed(), REPORT_MS);
+  await keeper.kill();
+  assert(!(await isResumed()), "the keeper resumed the ovn-northd on m2, which reads the empty Northbound");
+  assert(hasAlerted(), "no alert mentions the paused ovn-northd");
+}
+
+export const KEEPER_ERASE_TRIALS: Readonly<Record<string, Trial>> = {
+  "erase-resumed": keeperTrial(
+    "a standby on m2 reads the empty Northbound, and m1 goes silent during containment; a restarted keeper does not resume it",
+    MINIMUM_EVIDENCE_S,
+    async (lab, keeper) => {
+      await keeper.kill();
+      await splitBrain(lab);
+      await restartNorthd(lab, lab.member("m2"), MISLED);
+    },
+    async (lab, keeper) => {
+      const hasGivenUp = await silenceDuringContainment(lab, keeper);
+      if (!hasGivenUp) lab.note("the keeper was still waiting for m1");
+      // If both instances are resumed together, m2 gets the lock.
+      slowDown(lab, "m3");
+      await keeper.start();
+      await keeper.says(/^(needs-person|done|failed):/, REPORT_MS);
+      await mustKeepPause(lab, keeper);
+      rmSync(lab.member("m3").path("root/.bashrc"));
+      await setRouteToFirst(lab, "restored");
+      await lab.operator.must(...RECOVER);
+      assert(hasGivenUp, `the containment waited more than ${GIVE_UP_MS / 1_000} s for the silent m1`);
+    },
+  ),
+  "erase-outsider": keeperTrial(
+    "a standby outside the members reads the empty Northbound, and a leader checker steals the lock; the keeper repairs m1",
+    MINIMUM_EVIDENCE_S,
+    async (lab, keeper) => {
+      await keeper.kill();
+      const [outsider] = await Promise.all([lab.addHost("outsider"), splitBrain(lab)]);
+      writeStartOptions(outsider, lab.members);
+      // This puts the outsider first in the lock's queue.
+      await pauseNorthd(lab.member("m2"));
+      await restartNorthd(lab, outsider, MISLED);
+      await askNorthd(lab.member("m2"), "resume");
+    },
+    async (lab, keeper) => {
+      await using _thief = new LockThief(lab);
+      await keeper.start();
+      await keeper.says(/^done: .*replace m1/, REPAIR_MS);
+      await keeper.says(/^idle/, REPAIR_MS);
+    },
+  ),
+  "keeper-lock-thief": keeperTrial(
+    "m1 and m2 form empty clusters, and a leader checker steals the lock; the keeper stops them, and rebuilds",
+    MINIMUM_EVIDENCE_S,
+    async (lab, keeper) => {
+      await keeper.kill();
+      await reinstall(lab, "m1", "m2");
+    },
+    async (lab, keeper) => {
+      await using thief = new LockThief(lab);
+      await keeper.start();
+      for (const event of [/^done: .*stop the newly bootstrapped/, /^done: .*rebuild/, /^idle/])
+        await keeper.says(event, REPAIR_MS);
+      assert(thief.thefts > 0, "the leader checker never stole the lock");
+    },
+  ),
+};
