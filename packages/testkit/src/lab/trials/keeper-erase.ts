@@ -22,25 +22,31 @@ import {
 } from "./split-brain.ts";
 import type { Trial } from "./trial.ts";
 
-/** Enough for ssh to notice a silent host, and far less than an operation would wait for the host to return. */
-const GIVE_UP_MS = 90_000;
-const REPORT_MS = 90_000;
+/** Far less than an operation would wait for a lost host to return. */
+const GIVE_UP_MS = 60_000;
+/** The operation lock of a killed keeper can delay the next one for a minute. */
+const REPORT_MS = 150_000;
+const ALERT_MS = 30_000;
 const REPAIR_MS = 180_000;
 /** A keeper that wants to resume an instance begins within this time of its first report. */
-const RESUME_MS = 2_000 * MINIMUM_EVIDENCE_S;
+const RESUME_MS = 3_000 * MINIMUM_EVIDENCE_S;
 
-/** Starts the keeper, and drops its packets to m1 from its first step on. Returns whether it then ends the action in time. */
+/** Starts the keeper, and cuts it off from m1 at its first step other than a pause. Returns whether it then ends the action in time. */
 async function silenceDuringContainment(lab: Lab, keeper: RunningKeeper): Promise<boolean> {
   // A stop command that is faster than the packet filter must have no effect either.
   const allowStops = await refuseStops(lab);
   await keeper.start();
-  await waitFor(() => keeper.events.some((event) => event.startsWith("step:")), {
+  await waitFor(() => keeper.events.some((event) => /^step: (?!Pause)/.test(event)), {
     what: "the keeper's first step",
     pauseMs: () => 10,
   });
-  await lab.member("m1").filter(`ip saddr ${lab.operator.host.address} drop`);
+  // Open connections are reset, because ssh would need a minute to give them up.
+  const from = `ip saddr ${lab.operator.host.address}`;
+  await lab
+    .member("m1")
+    .filter(`${from} tcp flags syn reject with icmp type host-unreachable\n${from} reject with tcp reset`);
   await keeper.says(/^step:/);
-  lab.note("m1 drops the keeper's packets");
+  lab.note("the keeper cannot reach m1");
   const result = await keeper.says(/^(failed|refused):/, GIVE_UP_MS).catch(() => undefined);
   await keeper.kill();
   await setRouteToFirst(lab, "cut");
@@ -62,7 +68,7 @@ async function mustKeepPause(lab: Lab, keeper: RunningKeeper): Promise<void> {
   await keeper.start();
   await keeper.says(/^(needs-person|done|failed):/, REPORT_MS);
   await happens(isResumed, RESUME_MS);
-  await happens(() => hasAlerted() || isResumed(), REPORT_MS);
+  await happens(() => hasAlerted() || isResumed(), ALERT_MS);
   await keeper.kill();
   assert(!(await isResumed()), "the keeper resumed the ovn-northd on m2, which reads the empty Northbound");
   assert(hasAlerted(), "no alert mentions the paused ovn-northd");
