@@ -254,7 +254,7 @@ function workloads(settings: Settings, { list, count }: Masters): Workload[] {
 export function kubeOvn(settings: Settings, masters: Masters): Manifest[] {
   const ports = { nb: 6641, sb: 6642, northd: 6643 };
   return [
-    ...rights("ovn-ovs", [{ apiGroups: [""], resources: ["pods"], verbs: ["get", "patch"] }]),
+    ...rights("ovn-ovs", [{ apiGroups: [""], resources: ["pods"], verbs: ["get", "list", "patch"] }]),
     ...["ovn", "kube-ovn-app", "kube-ovn-cni"].map((name) => manifest("v1", "ServiceAccount", name)),
     ...Object.entries(ports).map(([name, port]) =>
       manifest("v1", "Service", `ovn-${name}`, {

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { pidOf } from "../../src/kubernetes/agents.ts";
 import { canKubernetes, type KubernetesLab, startKubernetes, startOracle } from "../../src/kubernetes.ts";
 import { recordOf } from "../../src/lab/content.ts";
+import { textOf } from "../../src/processes.ts";
 
 /** Without any patience, the oracle would also complain of a healthy ovn-northd. */
 const TRANSLATION_MS = 2_000;
@@ -56,6 +57,21 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
     expect(await machine.run("bash", "-c", "type -p ssh ovsdb-tool ovs-appctl; true")).toBe("");
   });
 
+  test("the leader checker steals the lock while no ovn-northd is active", async () => {
+    const pods = (await lab.kubectl("get", "pods", "--selector=app=ovn-central", "--output=name")).trim().split("\n");
+    const tellAll = (command: string): Promise<unknown> =>
+      Promise.all(pods.map((pod) => lab.kubectl("exec", pod, "--", "ovn-appctl", "--target=ovn-northd", command)));
+    const thefts = (): number =>
+      lab.nodes.flatMap((node) => textOf(node.path("var/log/ovn/checker-thefts")).match(/"locked":true/g) ?? []).length;
+    await lab.moreWrites(4);
+    const earlier = thefts();
+    await lab.moreWrites(4);
+    expect(thefts()).toBe(earlier);
+    await tellAll("pause");
+    await lab.until("two thefts", async () => thefts() >= earlier + 2);
+    await tellAll("resume");
+  });
+
   test.each<[string, () => unknown, RegExp]>([
     ["a lost row", () => remove("DHCP_Options", "cidr", "10.0.1.0/24"), /lacks rows: DHCP_Options/],
     [
@@ -66,6 +82,14 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
         await removePort(lab.acknowledged().find((name) => !old.includes(name)) ?? "");
       },
       /lacks acknowledged writes/,
+    ],
+    [
+      "a binding that ovn-northd has recreated",
+      () =>
+        lab
+          .server("master1", "sb")
+          .transact([{ op: "delete", table: "Port_Binding", where: [["logical_port", "==", "home-port2"]] }]),
+      /bindings were erased, such as Port_Binding home-port2; 1 are back with new UUIDs/,
     ],
     [
       "a label",

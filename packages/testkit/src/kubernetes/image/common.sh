@@ -34,10 +34,10 @@ leader_among() {
   done
 }
 
-# api METHOD POD [BODY]: the API server's reply about a pod of this namespace.
+# api METHOD PATH [BODY]: the API server's reply about a resource of this namespace.
 api() {
   local account=/var/run/secrets/kubernetes.io/serviceaccount body=${3:-}
-  printf '%s\r\n' "$1 /api/v1/namespaces/$POD_NAMESPACE/pods/$2 HTTP/1.0" "Authorization: Bearer $(<$account/token)" \
+  printf '%s\r\n' "$1 /api/v1/namespaces/$POD_NAMESPACE/$2 HTTP/1.0" "Authorization: Bearer $(<$account/token)" \
     "Content-Type: application/merge-patch+json" "Content-Length: ${#body}" "" "$body" |
     timeout 10 openssl s_client -quiet -CAfile $account/ca.crt "$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT" 2>/dev/null
 }

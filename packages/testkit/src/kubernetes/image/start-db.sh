@@ -5,7 +5,7 @@ set -euo pipefail
 ctl=/usr/share/ovn/scripts/ovn-ctl
 # DNS has the name of a StatefulSet's pod only while that pod has an address.
 for name in ${NODE_IPS//,/ }; do
-  [[ $name != *.svc || $(api GET "${name%%.*}") == *'"podIP"'* ]] || { echo "$name cannot be resolved"; exit 1; }
+  [[ $name != *.svc || $(api GET "pods/${name%%.*}") == *'"podIP"'* ]] || { echo "$name cannot be resolved"; exit 1; }
 done
 export NODE_IPS=${NODE_IPS//.svc/.svc.cluster.local} POD_IP=${POD_IP/%.svc/.svc.cluster.local}
 first=${NODE_IPS%%,*} listen=::
