@@ -23,7 +23,6 @@ import {
 } from "./split-brain.ts";
 import type { Trial } from "./trial.ts";
 
-const READING_STEP = /^(Wait|Verify|Check)/;
 /** The code, and m2 on the same line or one of the next two. */
 const NAMES_ERASER = /m2\b.*southbound-erased|southbound-erased(.*\n){0,2}.*\bm2\b/;
 const TRAFFIC_MS = 30_000;
@@ -39,13 +38,10 @@ async function mustNotStartNorthd(lab: Lab, when: string): Promise<void> {
   );
 }
 
-async function killAfterFirstChange({ operator }: Lab): Promise<void> {
-  let firstChange = Number.POSITIVE_INFINITY;
+/** At this moment, any earlier step has taken effect, but the empty Northbound still runs. */
+async function killAtStop({ operator }: Lab): Promise<void> {
   const { isInterrupted } = await operator.ovnha(RECOVER, {
-    at({ title, number }) {
-      if (!READING_STEP.test(title)) firstChange = Math.min(firstChange, number);
-      return number > firstChange;
-    },
+    at: ({ title }) => title.startsWith("Stop the conflicting cluster"),
     make: () => operator.kill(),
   });
   assert(isInterrupted, "recover ended before it could be killed");
@@ -90,13 +86,13 @@ export const ERASE_TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   "erase-abandoned": {
-    about:
-      "recover is killed after its first change, and ovn-northd on the wiped m1 restarts with the empty Northbound",
+    about: "recover is killed as it begins the stop, and ovn-northd on the wiped m1 restarts with the empty Northbound",
     losesNoPacket: true,
     damage: splitBrain,
     async act(lab) {
-      await killAfterFirstChange(lab);
+      await killAtStop(lab);
       if (hasEmptyNorthbound(lab)) await restartNorthd(lab, lab.member("m1"), MISLED);
+      else lab.note("the empty Northbound had already stopped");
       const { isSuccess, command } = readReply(await lab.operator.ovnha([...RECOVER, "--resume"]));
       if (isSuccess) return;
       assert(command !== undefined, "recover --resume failed, and recommended no command");
