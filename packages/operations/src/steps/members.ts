@@ -153,8 +153,9 @@ export function stillDispensable(decision: Decision, server: Server): Check[] {
   // The plan names the loss of all rows that follow, however many they become. It names no loss for an empty Northbound.
   const mayGrow = (other: Server): boolean =>
     accidental.includes(other.clusterId ?? "") && (key === "sb" || !empty.includes(other));
-  // A member without a cluster may join the one that is given up.
-  const growing = (server.clusterId === undefined ? servers : [server]).find(mayGrow)?.clusterId;
+  // A member without a cluster may join the one that is given up. An ID that a joining server has only heard is lost at its restart.
+  const hasNoCluster = (server.isJoining ? file?.clusterId : server.clusterId) === undefined;
+  const growing = (hasNoCluster ? servers : [server]).find(mayGrow)?.clusterId;
   if (growing === undefined && empty.includes(server))
     return [{ kind: "no rows", at: member, database: key, path: server.member.databases[key].file }];
   if (disk === undefined) return [];
