@@ -21,7 +21,7 @@ export {
   readSource,
   surveyRestore,
 } from "./checked/index.ts";
-export type { Result } from "./execute/edge/execute.ts";
+export type { Result } from "./execute/edge/result.ts";
 export type { ExecuteOptions, Progress } from "./execute/edge/run.ts";
 export type { FreshBackup } from "./execute/edge/context.ts";
 export type { Operation } from "./plan/edge/work-folder.ts";

@@ -20,10 +20,10 @@ async function pausedLab(release: string, name: string): Promise<{ folder: strin
 }
 
 /** Checks that no instance is paused, and that the bindings have kept their UUIDs after ovn-northd has processed a new port. */
-async function expectResumed(folder: string, bindings: Bindings, members: readonly string[] = MEMBERS): Promise<void> {
+async function expectResumed(folder: string, bindings: Bindings): Promise<void> {
   expect(await pausedMembers(folder)).toEqual([]);
   await addPort(folder, "next");
-  for (const member of members) {
+  for (const member of MEMBERS) {
     await waitFor(async () => "next" in (await portBindings(folder, member)), { what: `the new port on ${member}` });
     expect(await portBindings(folder, member)).toEqual({ ...bindings, next: expect.any(String) });
   }
@@ -37,10 +37,12 @@ describe.skipIf(realOvs() === "skip").each(["0abdb71"])("%s", { timeout: 240_000
       await expectResumed(folder, bindings);
     });
 
-    test("recover --undo", async () => {
+    test("recover --undo leaves only the instance paused that reads the empty Northbound", async () => {
       const { folder, bindings } = await pausedLab(release, "recover-paused");
-      await ovnha(folder, "recover", "--undo", "--yes");
-      await expectResumed(folder, bindings, ["m2", "m3"]);
+      await expect(ovnha(folder, "recover", "--undo", "--yes")).rejects.toThrow(/ended with 1:.*Undone/s);
+      expect(await pausedMembers(folder)).toEqual(["m1"]);
+      await ovnha(folder, "recover", "--yes");
+      await expectResumed(folder, bindings);
     });
   });
 

@@ -130,7 +130,7 @@ function outageOf({ environment }: Terminal): number | undefined {
 export function exitOf(result: Result, { signal, onOutcome }: Terminal): number {
   onOutcome?.(result.outcome === "stopped" && result.isTakenBack === true ? "taken-back" : result.outcome);
   if (result.outcome === "declined") return EXIT.warning;
-  if (result.outcome !== "stopped") return EXIT.good;
+  if (result.outcome !== "stopped") return result.shortfalls === undefined ? EXIT.good : EXIT.warning;
   return signal.aborted ? EXIT.interrupted : EXIT.unknown;
 }
 
@@ -169,6 +169,12 @@ export function resultJson(plan: Plan, { state, ...result }: Result): object {
   return { ...result, steps };
 }
 
+/** Prints what is wrong although the steps may all have run. */
+export function printShortfalls(terminal: Terminal, { shortfalls = [] }: Result, flags: SiteFlags): void {
+  for (const { text, remedy } of shortfalls)
+    print(terminal, completeCommands(`Problem: ${text}\n  → ${remedy}\n`, flags));
+}
+
 function printResult(
   terminal: Terminal,
   plan: Plan,
@@ -178,9 +184,10 @@ function printResult(
 ): void {
   const say = (text: string): void => print(terminal, `${completeCommands(text, flags)}\n`);
   for (const note of result.notes) say(note);
+  printShortfalls(terminal, result, flags);
   switch (result.outcome) {
     case "done":
-      printDone(terminal, plan, result.canUndo, site, flags);
+      printDone(terminal, plan, result, site, flags);
       return printNeutronSync(terminal, plan.warnings);
     case "undone":
       return say("Undone: the previous database files are back in place.");
@@ -219,10 +226,16 @@ function undoCommand(workFolder: string, canUndo: CanUndo): string {
   return `ovnha restore --undo ${quoted(workFolder)}${canUndo === "lose writes" ? " --accept lose-writes" : ""}`;
 }
 
-function printDone(terminal: Terminal, plan: Plan, canUndo: CanUndo, site: Site, flags: SiteFlags): void {
+function printDone(
+  terminal: Terminal,
+  plan: Plan,
+  { canUndo, shortfalls }: Result & { readonly canUndo: CanUndo },
+  site: Site,
+  flags: SiteFlags,
+): void {
   const { clients = [], members = [], workFolder, id, kind } = plan;
   const say = (text: string): void => print(terminal, `${text}\n`);
-  say("Done.");
+  say(shortfalls === undefined ? "Done." : "All steps have run, but see the problem above.");
   if (kind === "leave")
     say(
       `If the member has now left all databases, disable its database services${site.path === undefined ? "" : ", and remove it from the site file"}.`,

@@ -11,13 +11,16 @@ import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
-import { printStatusCommand, type Stopped } from "./operate.ts";
+import { printShortfalls, printStatusCommand, type Stopped } from "./operate.ts";
 import type { RecoveryFlags } from "./recover-facts.ts";
 import type { StageFlags } from "./restore-parts.ts";
 import { count, duration, print } from "../terminal/text.ts";
 import { printNeutronSync } from "./neutron.ts";
 
 type Examined = Pick<Examination, "causes" | "notices">;
+
+/** The warnings that say how a plan could still let ovn-northd cut off traffic. */
+const RISKS: readonly PlanFinding["code"][] = ["NEEDS_FENCE", "NORTHBOUND_UNVERIFIED", "NORTHD_ELSEWHERE"];
 
 const REJECTED_CAUSE = "pods-rejected: the API server rejects the helper pods needed for the repair (details below)";
 
@@ -62,6 +65,10 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
   if (blockers.length > 0) return;
   say("Plan", actions);
   say("Loses", losses.length > 0 ? losses : ["nothing"]);
+  say(
+    "Risk",
+    plan.warnings.flatMap(({ code, text }) => (RISKS.includes(code) ? text : [])),
+  );
   if (questions.length > 0) say("Leaves", [`${count(questions.length, "problem")} for you to fix, listed at the end`]);
   say("Takes", [`about ${duration(Math.ceil(plan.estimatedMs / 10_000 || 1) * 10_000)}; ${rehearsalText(plan)}`]);
 }
@@ -145,8 +152,10 @@ export function printEnd(
 ): void {
   const say = (text: string): void => print(terminal, `${completeCommands(text, flags)}\n`);
   for (const note of result.notes) say(note);
+  printShortfalls(terminal, result, flags);
   if (result.outcome === "undone" || (result.outcome === "done" && plan.undoes !== undefined)) {
     say("Undone. Servers that the recovery started with their existing database files were left running.");
+    if (plan.undoes !== undefined && plan.questions.length > 0) return printQuestions(terminal, plan.questions, flags);
     return printStatusCommand(terminal, flags);
   }
   if (result.outcome === "stopped") return printStopped(terminal, plan, result, flags, causes);
@@ -156,7 +165,7 @@ export function printEnd(
     say(
       "A rebuilt cluster has a new cluster ID. Update expected.clusterIds in the site file with the IDs from `ovnha status`.",
     );
-  if (plan.questions.length === 0) say("Recovered.");
+  if (plan.questions.length === 0 && result.shortfalls === undefined) say("Recovered.");
   printNeutronSync(terminal, plan.warnings);
   if (plan.rebuilt.length > 0 && plan.questions.every(({ code }) => code === "LEFT_OUT"))
     terminal.out(

@@ -12,7 +12,7 @@ export function refillAdvice(neutronSteps: string = NEUTRON_GUIDE): string {
 }
 
 export const RESET_PRECONDITION =
-  "First verify that the database has all your switches and ports, because a client that accepts an empty database removes the network's flows. If they are missing, restore a backup, or refill Northbound from Kube-OVN or Neutron.";
+  "Check first that the database has all your switches and ports, because a client that accepts an empty database removes the network's flows. If they are missing, restore a backup, or refill Northbound from Kube-OVN or Neutron.";
 
 /** Returns an instruction to reset clients, such as "reset …", preceded by its precondition. */
 export function resetAdvice(instruction: string): string {

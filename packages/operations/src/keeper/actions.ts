@@ -8,12 +8,7 @@ import {
   votersHaveLastCommit,
 } from "./preconditions/absent-hosts.ts";
 import { knownClusterKept, noMaintenance, planIsAutomatic, podsAdmitted } from "./preconditions/common.ts";
-import {
-  noInterruptedRebuild,
-  northdNotPaused,
-  pauseIsVisible,
-  stopsOtherNorthbound,
-} from "./preconditions/containment.ts";
+import { noInterruptedRebuild, northdNotPaused, stopsOtherNorthbound } from "./preconditions/containment.ts";
 import type { Precondition } from "./preconditions/precondition.ts";
 import {
   filesIntact,
@@ -67,8 +62,10 @@ export interface ActionRule {
   readonly replacesCluster?: boolean;
   /** ovn-northd may still be paused after a success, so the keeper surveys the hosts until it has seen it running. */
   readonly mayLeavePause?: boolean;
-  /** The plan's steps leave a note instead of failing, so a note means that the attempt must be repeated. */
-  readonly failsWithNotes?: boolean;
+  /** It has no other purpose than to get ovn-northd running, so it is repeated until the instances run. */
+  readonly needsNorthd?: boolean;
+  /** Whether a step waits for a host that stops answering. An urgent action fails at once instead, so that the keeper can alert. */
+  readonly waitsForHosts: boolean;
   /** The damage that continues while the action is prevented. If set, the keeper alerts without waiting for `evidenceSeconds`. */
   readonly danger?: string;
 }
@@ -83,6 +80,7 @@ const IMMEDIATE = {
   retry: UNTIL_DONE,
   isQueued: false,
   changesOwnCluster: false,
+  waitsForHosts: false,
   needsHosts: true,
 } as const;
 
@@ -92,6 +90,7 @@ const REPAIR = {
   retry: ONCE_A_DAY,
   isQueued: true,
   changesOwnCluster: true,
+  waitsForHosts: true,
   needsHosts: true,
 } as const;
 
@@ -103,16 +102,9 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     ...IMMEDIATE,
     description:
-      "Pauses ovn-northd, and stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. If an ovn-northd does not respond, the new cluster's Northbound servers are stopped first, if necessary without any pause.",
+      "Stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. Northbound is stopped first, so [ovn-northd needs no pause](../design/northd.md).",
     allowedBy: ["contain"],
-    preconditions: [
-      ...ALWAYS,
-      liveMembersVisible,
-      noInterruptedRebuild,
-      stopsOtherNorthbound,
-      pauseIsVisible,
-      planIsAutomatic,
-    ],
+    preconditions: [...ALWAYS, liveMembersVisible, noInterruptedRebuild, stopsOtherNorthbound, planIsAutomatic],
     ledgerKey: KEYS.contain,
     dailyLimit: "counted",
     mayLeavePause: true,
@@ -121,11 +113,14 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   resume: {
     ...IMMEDIATE,
     description:
-      "Resumes an ovn-northd that a keeper has paused, once the original Northbound cluster is working and no other cluster is running.",
+      "Resumes an ovn-northd that a keeper has paused, once the original Northbound cluster is working and the instance cannot read another one.",
     allowedBy: ["contain", "rejoin", "start"],
-    preconditions: [...ALWAYS, liveMembersVisible, noInterruptedRebuild],
+    preconditions: [...ALWAYS, noInterruptedRebuild, planIsAutomatic],
     ledgerKey: KEYS.resume,
-    failsWithNotes: true,
+    silenceSecondsMax: 0,
+    needsNorthd: true,
+    mayLeavePause: true,
+    danger: "ovn-northd is paused",
   },
   "close-records": {
     ...IMMEDIATE,
@@ -201,6 +196,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       noSideEffect,
     ],
     ledgerKey: "start",
+    mayLeavePause: true,
   },
   "remove-ids": {
     ...REPAIR,
@@ -229,6 +225,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
     allowedBy: ["rejoin"],
     preconditions: MEMBERSHIP_CHANGE,
     ledgerKey: "rejoin",
+    mayLeavePause: true,
   },
   "hand-over": {
     ...REPAIR,

@@ -6,6 +6,7 @@ import { chooseContext } from "./choose-context.ts";
 import type { KeeperContext } from "./context.ts";
 import { collectEvidence, isConfirmed, type KeeperEvidence } from "./evidence.ts";
 import { limitsOf, mayDo } from "./limits.ts";
+import { describeLeftPause } from "./northd.ts";
 import { adviceFor, findProblem, type Problem } from "./problem.ts";
 import { propose } from "./propose.ts";
 import type { Candidate, KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
@@ -67,11 +68,14 @@ function findNeeds(context: KeeperContext): Needs {
   const repairs = passed.filter(isRepair);
   const refused = checked.filter(({ candidate }) => !passed.some(({ action }) => action === candidate.action));
   const { refusal } = refused.find(({ candidate }) => isRepair(candidate)) ?? refused[0] ?? {};
-  const [danger] = refused.flatMap((one) => dangerOf(context, one.candidate, one.refusal));
+  const problem = repairs.length > 0 ? undefined : findProblem(context, refusal);
+  const [danger = leftPause(context, passed, problem)] = refused.flatMap((one) =>
+    dangerOf(context, one.candidate, one.refusal),
+  );
   return {
     urgent: passed.filter((candidate) => !isRepair(candidate)),
     repairs,
-    problem: repairs.length > 0 ? undefined : findProblem(context, refusal),
+    problem,
     danger,
   };
 }
@@ -81,6 +85,18 @@ function dangerOf(context: KeeperContext, { action }: Candidate, refusal: Refusa
   const { danger } = ACTIONS[action];
   if (danger === undefined || refusal === undefined) return [];
   return [{ code: refusal.code, text: `${danger}, but ${refusal.text}`, ...adviceFor(context) }];
+}
+
+/** Returns the alert for a paused ovn-northd that the keeper is not about to resume. That is an outage, so it needs no evidence time. */
+function leftPause(
+  context: KeeperContext,
+  passed: readonly Candidate[],
+  problem: Problem | undefined,
+): Problem | undefined {
+  const text = passed.some(({ action }) => ACTIONS[action].needsNorthd) ? undefined : describeLeftPause(context);
+  if (text === undefined) return undefined;
+  if (problem === undefined) return { code: "plan-unfinished", text, nextCommand: "recover" };
+  return { ...problem, text: [...new Set([text, problem.text])].join("; ") };
 }
 
 /** A round has one decision. Acting comes before alerting, and alerting before waiting. */

@@ -18,7 +18,7 @@ export function proposeRetiredRemovals(context: KeeperContext): Candidate[] {
     const title = `[${decisions.map(({ key }) => key).join(", ")}] remove the voter of the retired master ${host}`;
     const blockers = kicks.flatMap((kick) => kick.blockers);
     // The simulation allows only a plan of this kind to remove a member for good.
-    const plan = { ...keeperPlan(context, decisions, title, steps), kind: "kick", blockers } as const;
+    const plan = { ...keeperPlan(context, decisions, title, { steps }), kind: "kick", blockers } as const;
     return { action: "remove-retired", key: `remove-retired ${host}`, plan, decisions };
   });
 }

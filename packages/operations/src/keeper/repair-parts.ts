@@ -1,5 +1,4 @@
 /** Splits a recovery that keeps the cluster into repairs that `keeper.may` can allow one by one. */
-import { DATABASE_KEYS } from "@ovnha/cluster/core";
 import type { ClusterRepair, Decision, Renewal } from "../steps/decision.ts";
 import type { Server } from "../survey/server.ts";
 import type { Candidate } from "./types.ts";
@@ -48,24 +47,9 @@ export function repairParts(decisions: readonly Decision[]): RepairPart[] {
 type Picker = (repair: ClusterRepair, decision: Decision) => Partial<ClusterRepair>;
 
 function part(action: RepairPart["action"], all: readonly Decision[], pick: Picker): RepairPart[] {
-  const wanted = partOf(all, pick);
-  const decisions =
-    withPause(all, wanted) ?? partOf(all, (repair, decision) => (decision.key === "sb" ? {} : pick(repair, decision)));
+  const decisions = partOf(all, pick);
   const items = [...new Set(decisions.flatMap(({ repair }) => (repair ? itemsOf(repair) : [])))];
   return items.length === 0 ? [] : [{ action, key: `${action} ${items.sort().join(", ")}`, decisions }];
-}
-
-/**
- * ovn-northd may have the rows of a Northbound that is given up, and would erase Southbound with them. A plan that gives that
- * Northbound up pauses it. Returns undefined if the part must leave Southbound alone, because no pause could end safely.
- */
-function withPause(all: readonly Decision[], part: readonly Decision[]): readonly Decision[] | undefined {
-  const givenUp = all.find(({ key }) => key === "nb")?.givenUp ?? [];
-  const [north, south] = DATABASE_KEYS.map((key) => part.find((decision) => decision.key === key));
-  const startsSouth = south?.repair !== undefined && itemsOf({ ...south.repair, ghosts: [] }).length > 0;
-  if (givenUp.length === 0 || !startsSouth || north?.givenUp?.length) return part;
-  if (north?.proved === undefined || givenUp.some(({ state }) => state !== "stopped")) return undefined;
-  return part.map((decision) => (decision === north ? { ...north, givenUp } : decision));
 }
 
 function partOf(all: readonly Decision[], pick: Picker): Decision[] {

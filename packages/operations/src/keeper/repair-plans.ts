@@ -1,9 +1,9 @@
 /** Builds the plans for repairs that keep the cluster. They consist of the steps of `ovnha recover`, with the same checks. */
+import type { NorthdPlan } from "../northd/plan.ts";
+import { northdSituation } from "../northd/state.ts";
 import { makePlan, type Plan } from "../plan/plan.ts";
-import type { Step } from "../plan/step.ts";
-import { NO_NORTHD_NEEDS } from "../planners/recover/northd.ts";
 import { pictureOf } from "../planners/recover/picture.ts";
-import { clusterFields, missingCommands, stepsOf } from "../planners/recover/plan.ts";
+import { clusterFields, missingCommands, planRepair } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
@@ -19,14 +19,17 @@ export function keeperPlan(
   { facts }: KeeperContext,
   decisions: readonly Decision[],
   title: string,
-  steps: readonly Step[],
+  { steps, blockers = [], warnings = [], fields }: Pick<NorthdPlan, "steps"> & Partial<NorthdPlan>,
 ): Plan {
   const plan = makePlan(facts.observation, {
     kind: "keeper",
     title,
     databases: decisions.map(({ database }) => database),
     ...clusterFields(decisions),
+    ...fields,
     steps,
+    blockers,
+    warnings,
   });
   return { ...plan, id: facts.hosts.id, workFolder: facts.hosts.workFolder };
 }
@@ -35,17 +38,19 @@ export function keeperPlan(
 export function proposeRepair(context: KeeperContext, part: RepairPart): Candidate {
   const { site, facts } = context;
   const { decisions } = part;
-  const northd = { ...NO_NORTHD_NEEDS, stopped: northdToStart(context, decisions) };
+  const situation = northdSituation(site, facts, decisions);
   // Without the records, the plan does not try to finish an interrupted rebuild.
-  const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions, { northd });
-  const steps = stepsOf(picture);
+  const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions);
+  const repair = planRepair(picture, situation, { start: northdToStart(context, situation, decisions) });
+  const { steps } = repair;
   const changed = decisions.filter(({ database }) =>
     steps.some(({ effects }) => effects?.some((one) => one.database === database && !one.type.endsWith("northd"))),
   );
   const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
   const proof = proofSteps(site, { members, databasesOnly: true });
-  const plan = keeperPlan(context, decisions, summarize(decisions).actions.join("; "), [...steps, ...proof]);
-  return { ...part, plan: { ...plan, blockers: missingCommands(site, decisions) } };
+  const blockers = [...missingCommands(site, decisions), ...repair.blockers];
+  const title = summarize(decisions).actions.join("; ");
+  return { ...part, plan: keeperPlan(context, decisions, title, { ...repair, steps: [...steps, ...proof], blockers }) };
 }
 
 /** Proposes a leadership transfer for each database whose only fault is a slow disk on its leader. */
@@ -63,7 +68,7 @@ export function proposeHandOvers(context: KeeperContext): Candidate[] {
       return [];
     if (handOverBlockers(site, database, leader).length > 0) return [];
     const title = `[${key}] transfer leadership away from ${leader}, which has a slow disk`;
-    const plan = keeperPlan(context, decisions, title, [handOverStep(site, database, leader)]);
+    const plan = keeperPlan(context, decisions, title, { steps: [handOverStep(site, database, leader)] });
     return [{ action: "hand-over", key: `hand-over ${key} ${leader}`, plan, decisions }];
   });
 }

@@ -11,7 +11,7 @@ export type StepEffect = { readonly database: string; readonly member: string } 
    * index is above all earlier ones. Without `members`, the cluster has one member, and its log begins again.
    */
   | { readonly type: "create"; readonly from?: string; readonly members?: readonly string[] }
-  /** About the member's ovn-northd; `database` is Northbound. A resume waits until the instance is connected to Northbound. */
+  /** About the member's ovn-northd; `database` is Northbound. */
   | { readonly type: "pause northd" | "resume northd" | "start northd" | "reset northd" }
   /** The member is asked to remove a server, by its whole id or the beginning of it. */
   | { readonly type: "kick"; readonly serverId: string }

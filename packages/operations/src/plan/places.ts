@@ -49,3 +49,8 @@ export function asideFolder(name: string, databaseFile: string): string {
   const folder = folderOf(databaseFile);
   return `${folder === "/" ? "" : folder}/${name}`;
 }
+
+/** The fact that names the step which could not start or resume a member's ovn-northd. It is empty after a success. */
+export function notActivated(member: string): FactRef {
+  return { fact: `northd not activated on ${member}` };
+}

@@ -39,6 +39,8 @@ export interface Plan {
   readonly supersedes?: readonly string[];
   /** The id of the plan that it takes back, from what the members remember of it. */
   readonly undoes?: string;
+  /** The members whose ovn-northd it leaves paused, because resuming could erase Southbound. */
+  readonly leftPaused?: readonly string[];
   /** Nothing is left to do: the cluster is already in the state that the plan leads to. */
   readonly isDone: boolean;
   /** Reasons why the plan must not be executed. Empty: it may be. */
@@ -129,6 +131,12 @@ export type PlanCode =
   | "ALSO_DOWN"
   | "LEFT_OUT"
   | "AFTER_JOIN"
+  | "NEEDS_FENCE"
+  | "NORTHD_ELSEWHERE"
+  | "NORTHBOUND_UNVERIFIED"
+  // What a plan leaves wrong with ovn-northd and Southbound.
+  | "NORTHD_DOWN"
+  | "SOUTHBOUND_ERASED"
   // Of restores.
   | "SOURCE_UNVERIFIED"
   | "SOURCE_DAMAGED"

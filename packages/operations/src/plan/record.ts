@@ -6,9 +6,10 @@
  */
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, HERE, type Site } from "@ovnha/cluster/core";
 import { z } from "zod";
-import { provedCluster } from "./places.ts";
+import { notActivated, provedCluster } from "./places.ts";
 import type { Plan } from "./plan.ts";
 import { hasBegun, hasFinished, type PlanState } from "./progress.ts";
+import type { Action } from "./step.ts";
 
 /** The beginning of the file's name; the id of the plan follows. Start scripts change the mode of entries without a dot. */
 export const RECORD_PREFIX = ".ovnha-plan.";
@@ -53,6 +54,10 @@ export interface PlanRecord {
   /** The plan has paused ovn-northd, or stopped the controllers, and has not let them go on yet. An undone plan can have `isPaused`. */
   readonly isPaused: boolean;
   readonly isFrozen: boolean;
+  /** With `isPaused`: the members whose ovn-northd that is. Records of earlier releases lack it, and mean all members. */
+  readonly paused?: readonly string[] | undefined;
+  /** An undo would start a discarded Northbound beside the site's Southbound. */
+  readonly isUndoUnsafe?: boolean | undefined;
   readonly supersedes: readonly string[];
   /** It leaves a database as it is, so the work of the plans that it supersedes is not over with it. */
   readonly isPartial?: boolean | undefined;
@@ -98,6 +103,8 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
   ran: z.array(z.string()),
   isPaused: z.boolean(),
   isFrozen: z.boolean(),
+  paused: z.array(z.string()).optional(),
+  isUndoUnsafe: z.boolean().optional(),
   supersedes: z.array(id),
   isPartial: z.boolean().optional(),
   awaitsResync: z.boolean().optional(),
@@ -109,7 +116,8 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
 export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord | undefined {
   const { supersedes = [], undoes, steps } = plan;
   const successions = DATABASE_KEYS.flatMap((key) => successionOf(plan, key, state.facts) ?? []);
-  if (successions.length + supersedes.length === 0 && !state.steps.has("pause")) return undefined;
+  const paused = pausedMembers(plan, site, state);
+  if (successions.length + supersedes.length + paused.length === 0 && !state.steps.has("pause")) return undefined;
   const restarts = steps.flatMap(({ phase, undo }) =>
     phase === "stop" && undo.kind === "actions" ? (undo.effects ?? []) : [],
   );
@@ -127,7 +135,9 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     stage: stageOf(state),
     successions,
     ran,
-    isPaused: isNorthdPaused(plan, state),
+    isPaused: paused.length > 0,
+    ...(paused.length > 0 && { paused }),
+    ...(steps.some(({ id, undo }) => id === "stop" && undo.kind === "impossible") && { isUndoUnsafe: true }),
     isFrozen: hasBegun(state, "freeze") && !hasFinished(state, "thaw"),
     supersedes,
     isPartial: plan.kind === "recovery" && !undoes && databasesOf(site).some((key) => !state.steps.has(`prove.${key}`)),
@@ -137,19 +147,28 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
   };
 }
 
-function isNorthdPaused({ steps }: Plan, state: PlanState): boolean {
-  const undo = steps.find(({ id }) => id === "pause")?.undo;
-  // An undo resumes no instance if that could erase Southbound.
-  if (state.steps.get("pause") === "undone" && undo?.kind === "actions")
-    return !undo.actions.some(({ kind }) => kind === "northd" || kind === "run");
-  return (hasBegun(state, "pause") && !hasFinished(state, "resume")) || hasFinished(state, "await");
+/** Returns the members whose ovn-northd the plan has paused, has taken over paused, or has failed to start or resume. */
+function pausedMembers({ steps, leftPaused = [] }: Plan, site: Site, state: PlanState): string[] {
+  const [pause, resume] = ["pause", "resume"].map((id) => steps.find((step) => step.id === id));
+  const undo = state.steps.get("pause") === "undone" && pause?.undo.kind === "actions" ? pause.undo.actions : [];
+  const resumes = [...undo, ...((hasFinished(state, "resume") && resume?.do) || [])];
+  const pauses = state.steps.get("pause") === "waiting" ? [] : (pause?.do ?? []);
+  const isPaused = (name: string): boolean => {
+    const isAt = (action: Action): boolean => "at" in action && action.at === name;
+    if (hasFinished(state, "await") || (state.closed === "done" && leftPaused.includes(name))) return true;
+    if (!state.undoing && state.facts.get(notActivated(name).fact)) return true;
+    return pauses.some(isAt) && !resumes.some(isAt);
+  };
+  return site.members.map(({ name }) => name).filter(isPaused);
 }
 
 function stageOf(state: PlanState): PlanRecord["stage"] {
   if (state.closed !== undefined) return state.closed;
   if (hasBegun(state, "place")) return "placed";
   if (hasBegun(state, "move")) return "moved";
-  return hasBegun(state, "stop") || hasBegun(state, "stop-accidental") ? "stopped" : "prepared";
+  return (["stop", "stop-northbound", "stop-accidental"] as const).some((id) => hasBegun(state, id))
+    ? "stopped"
+    : "prepared";
 }
 
 /** A record is read as one line of limited length. */
@@ -224,12 +243,16 @@ export function unfinishedRecords(records: readonly PlanRecord[]): PlanRecord[] 
   );
 }
 
-/** Returns the plans that a recovery must finish: the unfinished ones, and those whose rollback has left ovn-northd stopped. */
+/** Returns the plans that have left ovn-northd paused, unless a later plan has taken over that pause. */
+export function pausingRecords(records: readonly PlanRecord[]): PlanRecord[] {
+  return records.filter((record) => record.isPaused && !isSuperseded(record, records));
+}
+
+/** Returns the plans that a recovery must finish: the unfinished ones, and those that have ended with ovn-northd paused. */
 export function openRecords(records: readonly PlanRecord[]): PlanRecord[] {
-  const pausedRollbacks = records.filter(
-    (record) => record.stage === "undone" && record.isPaused && !isSuperseded(record, records),
-  );
-  return [...unfinishedRecords(records), ...pausedRollbacks];
+  // Earlier releases did not record the end of a pause that a finished plan had left.
+  const paused = pausingRecords(records).filter(({ stage, paused }) => stage !== "done" || paused !== undefined);
+  return [...new Set([...unfinishedRecords(records), ...paused])];
 }
 
 function isSuperseded({ plan }: PlanRecord, records: readonly PlanRecord[]): boolean {

@@ -127,6 +127,13 @@ export function stepLines(style: Style, number: number, step: Step, options: Ste
   if (brief === true) return lines;
   for (const text of new Set(step.before.map(checkText))) lines.push(style.detail("needs", text));
   for (const text of options.lines ?? step.do.map(actionText)) lines.push(style.detail("", text, true));
+  if (step.fence?.length)
+    lines.push(
+      style.detail(
+        "note",
+        `meanwhile, ovnha holds the ovn_northd lock on the Southbound servers of ${step.fence.join(", ")}`,
+      ),
+    );
   if (step.note !== undefined) lines.push(style.detail("note", step.note));
   for (const check of step.after) lines.push(style.detail("until", checkText(check)));
   if (step.undo.kind === "actions") lines.push(style.detail("undo", step.undo.title));

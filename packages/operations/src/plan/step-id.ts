@@ -5,6 +5,7 @@ import type { DatabaseKey } from "@ovnha/cluster/core";
 export type SiteStepId =
   | "preflight"
   | "pause"
+  | "stop-northbound"
   | "stop-accidental"
   | "scale"
   | "send"

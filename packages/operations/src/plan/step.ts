@@ -32,8 +32,8 @@ export type Action = { readonly lane?: string } & (
       readonly commands: readonly Command[];
     }
   /**
-   * Pauses or resumes the ovn-northd whose control socket is in `folder`. A paused instance keeps the rows that it had, so it is
-   * resumed only after it has been connected to Northbound for `settleMs`. A failure is a note.
+   * Pauses or resumes the ovn-northd whose control socket is in `folder`. A resume waits while the instance is connected
+   * with the wrong rows. `settleMs` extends that wait by the time that it takes to load Northbound. A failed resume is a note.
    */
   | {
       readonly kind: "northd";
@@ -312,6 +312,8 @@ export interface Step {
    * keeps its supervisor from starting it. Default: skip it only if an earlier process has begun it.
    */
   readonly ifDone?: "skip" | "act";
+  /** During the step, ovnha holds the `ovn_northd` lock on these members' Southbound servers, so that no ovn-northd writes there. */
+  readonly fence?: readonly string[];
   /** Changes something outside of the work folder. */
   readonly acts: boolean;
   /** Takes something away: a member, a file, or a running server. */

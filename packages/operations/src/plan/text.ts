@@ -68,7 +68,9 @@ export function actionText(action: Action): string {
       return line(
         action.at,
         ["ovn-appctl", "-t", "ovn-northd", action.verb],
-        action.verb === "resume" ? "only when nb-connection-status says connected" : "pause standby instances first",
+        action.verb === "resume"
+          ? "only when memory/show has the cells of the site's Northbound"
+          : "pause standby instances first",
       );
     case "create-cluster": {
       if (action.finished !== undefined)

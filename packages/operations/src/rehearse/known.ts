@@ -16,6 +16,7 @@ import {
 } from "@ovnha/cluster/core";
 import type { LoadedFile, LoadedMember } from "@ovnha/simulator/core";
 import { isStopped } from "../survey/conditions.ts";
+import type { RestoreFacts } from "../survey/facts.ts";
 import { isDeclaredStopped } from "../survey/stopped.ts";
 import type { Plan } from "../plan/plan.ts";
 import { keyOfDatabase, memberOf } from "../plan/site.ts";
@@ -46,7 +47,7 @@ export interface KnownDatabase {
   readonly created?: string | undefined;
 }
 
-export interface Knowledge {
+export interface Knowledge extends Pick<RestoreFacts, "northdCaches" | "northboundProbes"> {
   /** What earlier observations showed. */
   readonly history?: History | undefined;
   /** Losses that the operator accepts: `SECOND_CLUSTER`, `NEWER_FILE`. */
@@ -59,6 +60,8 @@ export interface Knowledge {
   readonly northd?:
     | Readonly<Record<string, "active" | "standby" | "cut off" | "silent" | "paused" | "stopped" | "unknown">>
     | undefined;
+  /** An ovn-northd has already erased Southbound, so no change of the lock holder can make that worse. */
+  readonly isSouthboundErased?: boolean | undefined;
   /** By cluster id, the number of rows that clients have stored. Of a cluster that has no file left: those of its backup. */
   readonly rows?: Readonly<Partial<Record<DatabaseKey, Readonly<Record<string, number>> | undefined>>> | undefined;
 }

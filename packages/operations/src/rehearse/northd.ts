@@ -1,35 +1,36 @@
-/**
- * ovn-northd on all members. An instance keeps the rows of the Northbound that it reached last, also while it is disconnected,
- * and makes whichever Southbound it reaches match them. No observation shows what an instance holds, so every possibility is
- * followed, except those in which Southbound is erased without the plan.
- */
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+/** Applies a plan to the models of ovn-northd, and reports whether one of them erases Southbound. */
+import { DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
-import type { Step } from "../plan/step.ts";
+import type { Action } from "../plan/step.ts";
 import type { Knowledge, KnownDatabase } from "./known.ts";
+import { type ModelInstance, NEW_PROCESS, type Northbound, type NorthdModel, type Served } from "./northd-model.ts";
+import { HIDDEN, initialModels } from "./northd-suspects.ts";
 import type { Stage } from "./stage.ts";
 
-/** One thing that may be true of an instance. */
-interface Possibility {
-  readonly isPaused: boolean;
-  /** The Northbound whose rows it has, and whether it is still connected to that. */
-  readonly holds: string | undefined;
-  readonly isConnected: boolean;
-  /** It refuses a Northbound with a lower log index. */
-  readonly index: number;
-  readonly southbound: string | undefined;
-}
+const FENCE = "ovnha's fence";
+const LEADER_CHECKER = "Kube-OVN's leader checker";
+const ENDS_LEADERSHIP: readonly StepEffect["type"][] = ["stop", "restart", "leave", "hand over"];
 
-const FRESH: Possibility = { isPaused: false, holds: undefined, isConnected: false, index: 0, southbound: undefined };
-
-/** Returns both databases if ovn-northd is known and there can be a second Northbound, and otherwise none. */
-export function besideNorthd(all: readonly KnownDatabase[], { northd = {} }: Knowledge): KnownDatabase[] {
+/** Returns both databases if ovn-northd was surveyed and there can be a second Northbound, and otherwise none. */
+export function besideNorthd(all: readonly KnownDatabase[], knowledge: Knowledge): KnownDatabase[] {
   const [nb, sb] = [DATABASE_NAMES.nb, DATABASE_NAMES.sb].map((name) => all.find(({ seen }) => seen.database === name));
-  if (Object.keys(northd).length === 0 || nb === undefined || sb === undefined) return [];
+  if (knowledge.northd === undefined || knowledge.isSouthboundErased || nb === undefined || sb === undefined) return [];
   const ids = nb.members.flatMap(({ file, afterStop }) => [file?.clusterId, (afterStop ?? { file }).file?.clusterId]);
   const id = nb.clusterId ?? ids[0];
-  return nb.givesUp.length === 0 && ids.every((each) => id !== undefined && each?.startsWith(id)) ? [] : [nb, sb];
+  const isOneCluster = nb.givesUp.length === 0 && ids.every((each) => id !== undefined && each?.startsWith(id));
+  const isMisled = Object.values(knowledge.northdCaches ?? {}).includes("other");
+  return isOneCluster && !isMisled && hiddenNorthbound(nb, knowledge) === "none" ? [] : [nb, sb];
+}
+
+/** Returns whether a member that ovnha cannot reach serves another Northbound to the instances. */
+function hiddenNorthbound({ members }: KnownDatabase, { northboundProbes }: Knowledge): "served" | "possible" | "none" {
+  if (northboundProbes === undefined) return "none";
+  if (Object.values(northboundProbes).includes("other")) return "served";
+  const isUnverified = members.some(
+    ({ name, mayRun, isOutside }) => mayRun && !isOutside && !(name in northboundProbes),
+  );
+  return isUnverified ? "possible" : "none";
 }
 
 /** Returns what a plan shows about ovn-northd, by the first thing that it does to each instance. Undefined if it touches none. */
@@ -59,101 +60,143 @@ export class Northd {
   readonly #knowledge: Knowledge;
   /** The platform runs ovn-northd beside the servers, and ends it with them. */
   readonly #isInPod: boolean;
-  /** By member. One that is missing is stopped, or not known. */
-  readonly #instances = new Map<string, readonly Possibility[]>();
-  /** Members of which nothing is known. No plan can pause these, so they count only once a step addresses them. */
-  readonly #unknown = new Set<string>();
-  readonly #servedAtFirst: readonly string[];
-  /** Southbounds that an undo only leaves as open to ovn-northd as they were before the plan. */
-  #excused: readonly string[] = [];
+  /** Whether the plan must also be safe if ovnha dies, and the fence with it. */
+  readonly #mayDie: boolean;
+  readonly #hidden: ReturnType<typeof hiddenNorthbound>;
+  readonly #models: readonly NorthdModel[];
+  /** The models in which the plan has started, resumed or reset the suspect. Only these meet a Northbound that is merely possible. */
+  readonly #activated = new Set<NorthdModel>();
+  /** How many leaders each Southbound cluster has lost. */
+  readonly #elections = new Map<string, number>();
+  #fenced: readonly string[] = [];
+  #actions: readonly Action[] = [];
 
-  constructor(site: Site, plan: Plan, stages: readonly Stage[], knowledge: Knowledge) {
+  /** `isBegun`: the plan is resumed or undone, so it is too late to ask for a safer one. */
+  constructor(site: Site, plan: Plan, stages: readonly Stage[], knowledge: Knowledge, isBegun: boolean) {
     const known = besideNorthd(
       stages.map((stage) => stage.known),
       knowledge,
     );
-    [this.#nb, this.#sb] = known.map((one) => stages.find((stage) => stage.known === one));
+    const [nb, sb] = known.map((one) => stages.find((stage) => stage.known === one));
+    this.#nb = nb;
+    this.#sb = sb;
     this.#plan = plan;
     this.#knowledge = knowledge;
     this.#isInPod = site.profile.control === "together";
-    this.#servedAtFirst = served(this.#sb);
-    for (const { name } of this.#nb === undefined ? [] : site.members) {
-      const state = knowledge.northd?.[name];
-      if (state === "unknown") this.#unknown.add(name);
-      else if (state !== "stopped") this.#instances.set(name, this.#atFirst(state === "paused"));
-    }
+    this.#mayDie = !isBegun && !plan.warnings.some(({ code }) => code === "NEEDS_FENCE");
+    this.#hidden = nb === undefined ? "none" : hiddenNorthbound(nb.known, knowledge);
+    this.#models = nb === undefined ? [] : initialModels(site, knowledge, this.#served(), this.#everServed(nb));
   }
 
-  #atFirst(isPaused: boolean): Possibility[] {
-    const nb = this.#nb;
-    const ids = [...(nb?.members.map(({ file }) => file?.clusterId) ?? []), ...(nb?.known.givesUp ?? []), realOf(nb)];
-    return this.#reconnected(
-      [...new Set(ids)].map((holds) => ({ ...FRESH, isPaused, holds, index: this.#indexOf(holds) })),
-    ).filter((one) => !this.#erases(one));
+  #everServed(nb: Stage): Northbound[] {
+    const ids = new Set([...nb.members.map(({ file }) => file?.clusterId), ...nb.known.givesUp, realOf(nb)]);
+    const seen = [...ids].filter((id) => id !== undefined).map((id) => this.#northbound(id));
+    if (seen.every(({ isWrong }) => isWrong)) seen.push({ id: "lost", index: LONG_LOG, isWrong: false });
+    return this.#hidden === "none" ? seen : [...seen, HIDDEN];
   }
 
-  apply({ type, member, database }: StepEffect): void {
-    if (database !== this.#nb?.database) return;
-    const wasUnknown = type === "reset northd" && this.#unknown.delete(member);
-    const now = wasUnknown ? this.#atFirst(false) : this.#instances.get(member);
-    const change = (how: (one: Possibility) => Partial<Possibility>): void => {
-      if (now !== undefined)
-        this.#instances.set(
-          member,
-          now.map((one) => ({ ...one, ...how(one) })),
-        );
-    };
-    if (type === "pause northd") change(() => ({ isPaused: true }));
-    // The action waits for a connection, and leaves the instance paused without one.
-    else if (type === "resume northd") change((one) => ({ isPaused: one.isPaused && !one.isConnected }));
-    else if (type === "reset northd") change(() => ({ index: 0, isConnected: false, southbound: undefined }));
-    else if (type === "start northd" || (type === "start" && this.#isInPod))
-      this.#instances.set(member, now ?? [FRESH]);
-    else if ((type === "stop" || type === "restart") && this.#isInPod) this.#instances.delete(member);
+  /** Begins a step or its undo. `fenced`: the members whose Southbound servers are fenced meanwhile. */
+  begin(actions: readonly Action[], fenced: readonly string[]): void {
+    this.#actions = actions;
+    this.#fenced = fenced;
   }
 
-  /** `begun`: the steps that ran before this rehearsal. A Southbound that they have started for good was not open before. */
-  beginUndo(begun: readonly Step[]): void {
-    const sb = this.#sb;
-    const starts = begun.filter(({ effects }) =>
-      effects?.some(({ type, database }) => type === "start" && database === sb?.database),
-    );
-    const isLeftRunning = starts.some(({ undo }) => undo.kind !== "actions");
-    const before = begun.length === 0 ? this.#servedAtFirst : isLeftRunning ? [] : [realOf(sb)];
-    this.#excused = before.filter((id) => id !== undefined && id !== sb?.created) as string[];
+  /**
+   * Applies effects before the servers get them. The commands of one step run side by side, so this takes the worst order: instances
+   * end, the discarded Southbound stops, and the real one holds an election, all while every Northbound is still served.
+   */
+  apply(effects: readonly StepEffect[], where: string): void {
+    if (this.#models.length === 0) return;
+    const ended = effects.flatMap(({ type, database, member }) => {
+      const node = database === this.#sb?.database ? this.#sb.machine(member)?.active?.node : undefined;
+      return node?.role === "leader" && ENDS_LEADERSHIP.includes(type) ? node.cid : [];
+    });
+    for (const id of ended) this.#elections.set(id, (this.#elections.get(id) ?? 0) + 1);
+    for (const effect of effects.filter(({ database }) => database === DATABASE_NAMES.nb))
+      for (const model of this.#models) this.#change(model, effect);
+    this.look(where);
   }
 
-  /** Lets each instance connect to what is served now. Returns the harm, if there is one. */
+  #change(model: NorthdModel, { type, member }: StepEffect): void {
+    const instance = model.instances.find(({ name }) => name === member);
+    if (instance === undefined) return;
+    const isStopped = instance.mode === "stopped";
+    const usesService = this.#actions.some((action) => action.kind === "run" && action.at === member);
+    if (instance.isUnlucky && ["start northd", "resume northd", "reset northd"].includes(type))
+      this.#activated.add(model);
+    if (type === "pause northd") instance.mode = usesService || isStopped ? "stopped" : "paused";
+    else if (type === "reset northd") instance.minIndex = 0;
+    else if (type === "resume northd" && !usesService) this.#resume(model, instance);
+    else if (type === "start northd" || type === "resume northd" || (type === "start" && this.#isInPod)) {
+      if (isStopped) Object.assign(instance, NEW_PROCESS);
+    } else if ((type === "stop" || type === "restart") && this.#isInPod) instance.mode = "stopped";
+  }
+
+  /** The action `northd` resumes behind a fence of its own, and skips an instance that is still connected to the wrong rows. */
+  #resume(model: NorthdModel, instance: ModelInstance): void {
+    const isGuarded = this.#actions.some(({ kind }) => kind === "northd");
+    const isMisled = instance.cache?.isWrong === true && instance.connection !== "closed";
+    if (instance.mode !== "paused" || (isGuarded && isMisled)) return;
+    instance.mode = "running";
+    if (!isGuarded) return;
+    const served = this.#served();
+    for (const { server } of served.leaders) model.steal(server, FENCE);
+    model.run(served);
+  }
+
+  /** Lets each instance react to what is served now. Returns the harm, if there is one. */
   look(where: string): string | undefined {
-    for (const [member, before] of this.#instances) {
-      // Southbound may be there a moment before Northbound.
-      const early = before.flatMap((one) => this.#withSouthbound(one));
-      const after = this.#reconnected(early);
-      this.#instances.set(member, after);
-      const bad = [...early, ...after].find((one) => this.#erases(one));
-      if (bad !== undefined)
-        this.harm ??= `during ${where}, ovn-northd on ${member} could erase ${DATABASE_NAMES.sb} by syncing it from ${DATABASE_NAMES.nb} cluster ${bad.holds?.slice(0, 4)}, which has fewer rows`;
+    if (this.#models.length === 0) return undefined;
+    const certain = this.#served();
+    const possible =
+      this.#hidden === "possible" ? { ...certain, northbounds: [...certain.northbounds, HIDDEN] } : certain;
+    const fenced = served(this.#sb)
+      .filter((id) => this.#isFenced(id))
+      .map((id) => this.#leaderOf(id));
+    for (const model of this.#models) {
+      const now = this.#activated.has(model) ? possible : certain;
+      model.unlock(FENCE);
+      const abandoned = this.#mayDie && fenced.length > 0 ? model.copy() : undefined;
+      // The checker steals the lock because no instance is active, and the fence steals it back before the checker leaves.
+      for (const server of fenced) for (const thief of [FENCE, LEADER_CHECKER, FENCE]) model.steal(server, thief);
+      model.unlock(LEADER_CHECKER);
+      model.run(now);
+      abandoned?.run(now);
+      this.harm ??= harmIn(model, `during ${where}`) ?? harmIn(abandoned, `if ovnha is killed during ${where}`);
     }
     return this.harm;
   }
 
-  #reconnected(possibilities: readonly Possibility[]): Possibility[] {
-    const all = possibilities.flatMap((one) => this.#withNorthbound(one)).flatMap((one) => this.#withSouthbound(one));
-    return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+  /** The fence has a hole if a server that it does not cover is leading. */
+  #isFenced(id: string): boolean {
+    const sb = this.#sb;
+    if (sb === undefined || this.#fenced.length === 0) return false;
+    const leaders = sb.world.machines.filter(({ active }) => active?.node.cid === id && active.node.role === "leader");
+    return leaders.every(({ member }) => this.#fenced.includes(member.name));
   }
 
-  #withNorthbound(one: Possibility): Possibility[] {
-    const ids = served(this.#nb);
-    if (one.isConnected && ids.includes(one.holds ?? "")) return [one];
-    const accepted = ids.filter((id) => this.#indexOf(id) >= one.index);
-    if (accepted.length === 0) return [{ ...one, isConnected: false }];
-    return accepted.map((holds) => ({ ...one, holds, isConnected: true, index: this.#indexOf(holds) }));
+  #served(): Served {
+    const sb = this.#sb;
+    const visible = served(this.#nb).map((id) => this.#northbound(id));
+    const isReal = (id: string): boolean =>
+      id === sb?.created || (id === realOf(sb) && !this.#isAccidental(id) && this.#knowledge.rows?.sb?.[id] !== 0);
+    return {
+      northbounds: this.#hidden === "served" ? [...visible, HIDDEN] : visible,
+      leaders: served(sb).map((id) => ({ server: this.#leaderOf(id), isReal: isReal(id) })),
+    };
   }
 
-  #withSouthbound(one: Possibility): Possibility[] {
-    const ids = served(this.#sb);
-    if (ids.includes(one.southbound ?? "")) return [one];
-    return (ids.length === 0 ? [undefined] : ids).map((southbound) => ({ ...one, southbound }));
+  #leaderOf(id: string): string {
+    return `${id} ${this.#elections.get(id) ?? 0}`;
+  }
+
+  #northbound(id: string): Northbound {
+    return { id, index: this.#indexOf(id), isWrong: this.#isAccidental(id) || this.#isEmptier(id) };
+  }
+
+  /** A restore calls the members' only cluster their own, even if it was bootstrapped on wiped disks. */
+  #isAccidental(id: string): boolean {
+    return this.#plan.accidental?.includes(id) === true;
   }
 
   /** The real log index: simulated logs are short. */
@@ -164,12 +207,6 @@ export class Northd {
     const indexes = nb.members.flatMap(({ file }) => (file?.clusterId === id ? [file.log?.lastIndex ?? 1] : []));
     // The site's cluster had a long log, also if no file of it is left.
     return indexes.length === 0 && id === realOf(nb) ? LONG_LOG : Math.max(1, ...indexes);
-  }
-
-  #erases({ isPaused, holds, southbound }: Possibility): boolean {
-    if (isPaused || holds === undefined || southbound === undefined || this.#excused.includes(southbound)) return false;
-    const isReal = southbound === realOf(this.#sb) && this.#knowledge.rows?.sb?.[southbound] !== 0;
-    return (isReal || southbound === this.#sb?.created) && this.#isEmptier(holds);
   }
 
   #isEmptier(id: string): boolean {
@@ -192,12 +229,28 @@ export class Northd {
 /** Above the index of a cluster that was born by accident, and below that of finished files. */
 const LONG_LOG = 2 ** 32;
 
+/** Returns the clusters that the instances can use. A majority that is only assumed to run behind a partition is out of their reach too. */
 function served(stage: Stage | undefined): string[] {
-  return stage?.world.withMajority() ?? [];
+  const isPartitioned = (id: string): boolean => {
+    const hidden =
+      stage?.members.filter((one) => one.mayRun && one.process === "running" && one.file?.clusterId === id) ?? [];
+    return hidden.some(({ file }) => hidden.length >= majorityOf(Object.keys(file?.log?.servers ?? {}).length));
+  };
+  return stage?.world.withMajority().filter((id) => !isPartitioned(id)) ?? [];
 }
 
 /** The id of the site's own cluster, also if no member has a file of it. */
 function realOf(stage: Stage | undefined): string | undefined {
   const [expected, own] = [stage?.known.clusterId, stage?.clusters.own];
   return expected === undefined || own?.startsWith(expected) === true ? own : expected;
+}
+
+function harmIn(model: NorthdModel | undefined, when: string): string | undefined {
+  if (model?.erasedBy === undefined) return undefined;
+  const { name, northbound } = model.erasedBy;
+  const source =
+    northbound === HIDDEN.id
+      ? `an empty ${DATABASE_NAMES.nb} on an unreachable member`
+      : `${DATABASE_NAMES.nb} cluster ${northbound.slice(0, 4)}, which has fewer rows`;
+  return `${when}, ovn-northd on ${name} could erase ${DATABASE_NAMES.sb} by syncing it from ${source}`;
 }

@@ -95,7 +95,7 @@ function blockerOf({ kind }: Plan, { harm, assumed, course, isNorthd }: Variatio
     code: "REHEARSAL",
     text: `a simulation of this plan shows that ${harm} (simulated run ${count}${how === "" ? "" : `: ${how}`})`,
     remedy: isNorthd
-      ? "pause ovn-northd on all members (ovn-appctl -t ovn-northd pause), then run the command again. Do not stop its service, which can also stop the databases"
+      ? "restore access to every member, stop each Northbound server that is not part of your cluster, and run `ovnha recover`. Until then, do not pause or restart ovn-northd, because a standby that has read the wrong Northbound could take over"
       : assumed.length > 0
         ? "restore access to the members that are not responding. If you cannot, stop them, and confirm that with `ovnha recover --stopped MEMBER`"
         : kind === "recovery"

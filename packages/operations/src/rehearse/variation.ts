@@ -1,6 +1,7 @@
 /** Runs a plan once on simulated servers. The result depends only on the plan, on what is known, and on a number. */
 import type { Site } from "@ovnha/cluster/core";
 import { drawsOf } from "@ovnha/simulator/core";
+import { fencedDuring } from "../northd/fence.ts";
 import { hasServed, initialState, nextMove, type PlanState } from "../plan/progress.ts";
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
@@ -94,7 +95,7 @@ class Trial {
     const own = known.map((database) => new Stage(database, draw));
     this.#stages = [...own, ...beside.map((database) => new Stage(database, draw))];
     this.#before = own.map((stage) => [stage, standingOf(stage, ROUNDS.before)]);
-    this.#northd = new Northd(site, plan, this.#stages, knowledge);
+    this.#northd = new Northd(site, plan, this.#stages, knowledge, task.state !== undefined);
     this.#checker = new Checker(site, this.#stages, plan.databases);
     this.#guarded = this.#before.flatMap(([stage, { working }]) => {
       const { own = "" } = stage.clusters;
@@ -121,6 +122,7 @@ class Trial {
       this.#course.push(`the plan is undone after step ${this.#begun}`);
       this.#undo(plan.steps.slice(0, this.#begun));
     }
+    this.#northd.begin([], []);
     this.#checker.pass(this.#roundMs());
     this.#harm ??= this.#northd.look("the final phase");
     for (const [stage, before] of this.#before) this.#harm ??= this.#judge({ plan, stage, before, undo, isUndoAsked });
@@ -151,6 +153,7 @@ class Trial {
     if (!isDone && !checker.wait(step.before, step.patienceMs ?? PATIENCE_MS)) return false;
     this.#begun = this.#plan.steps.indexOf(step) + 1;
     if (isDone) return true;
+    this.#northd.begin(step.do, fencedDuring(this.#plan, this.#site, step));
     const { effects = [], waitMs, repeatMs = waitMs } = step;
     for (let waitedMs = 0; ; waitedMs += repeatMs) {
       if (waitedMs === 0 || checker.wait(step.before, 0)) this.#apply(effects, `step ${this.#begun}`);
@@ -164,7 +167,6 @@ class Trial {
   #undo(begun: readonly Step[]): Step | undefined {
     let stoppedAt: Step | undefined;
     this.#harm ??= this.#northd.look(`step ${this.#begun}`);
-    this.#northd.beginUndo(this.#task.state === undefined ? [] : begun);
     // Clients use a cluster as soon as it works again, so a quorum that the plan has brought back must stay.
     // Where one command stops all servers, the undo of a rebuild cannot spare the other database.
     const isShared = this.#site.profile.control === "together" && stopsAll(this.#plan);
@@ -176,6 +178,7 @@ class Trial {
         stoppedAt = step;
         break;
       }
+      this.#northd.begin(undo.actions, []);
       this.#apply(
         (undo.effects ?? []).filter((effect) => !this.#happensAnyway(effect)),
         "the undo",
@@ -200,9 +203,13 @@ class Trial {
     // Clients write all the time.
     for (const { world } of this.#stages) for (const id of world.withMajority()) world.write(id, 0);
     this.#harm ??= this.#northd.look(where);
+    this.#northd.apply(
+      effects.filter(({ type }) => type !== "start"),
+      where,
+    );
     const apply = (effect: StepEffect): void => {
       this.#stages.find(({ database }) => database === effect.database)?.apply(effect);
-      this.#northd.apply(effect);
+      if (effect.type === "start") this.#northd.apply([effect], where);
     };
     // A file that joins needs the id of a cluster that the same step creates.
     for (const effect of effects) if (effect.type !== "start" && effect.type !== "join") apply(effect);

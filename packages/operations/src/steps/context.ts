@@ -28,8 +28,6 @@ export interface PlanContext {
   readonly connectMs: number;
   /** Servers of clusters that are given up. The undo of an ordinary stop does not start them again. */
   readonly staysStopped?: readonly Target[];
-  /** All running servers of such clusters, including those that the plan cannot stop separately. Default: `staysStopped`. */
-  readonly discarded?: readonly Target[];
   /** Servers that were running in the last observation. It is newer than `members`, and a container can start in between. */
   readonly seenRunning?: readonly Target[];
 }

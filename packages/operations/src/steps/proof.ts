@@ -1,12 +1,9 @@
 /** The last steps of a recovery: they show that the databases, ovn-northd and the network work again. */
 import {
-  type ClientReset,
   DATABASE_KEYS,
   DATABASE_NAMES,
   type DatabaseKey,
   folderOf,
-  HERE,
-  northdFolder,
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
@@ -16,7 +13,6 @@ import { isInDatabasePod } from "../plan/site.ts";
 import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
 import type { StepId } from "../plan/step-id.ts";
 import type { Target } from "./context.ts";
-import { startStandbyStep } from "./northd.ts";
 import { hasRoom } from "./servers.ts";
 import { commandText } from "../plan/text.ts";
 
@@ -29,8 +25,8 @@ export interface ProofOptions {
   readonly counted?: Readonly<Partial<Record<DatabaseKey, FactRef>>>;
   /** How long a member of a new cluster may take to read its file and hear the leader, in ms. */
   readonly connectMs?: number;
-  /** The members whose ovn-northd starts once another instance has translated a change. */
-  readonly standbys?: readonly SiteMember[] | undefined;
+  /** The steps that wait until ovn-northd has translated a change. */
+  readonly afterProof?: readonly Step[];
 }
 
 /** For members that catch up, and for ovn-northd, which reconnects after up to 8 s and then computes everything again. */
@@ -69,10 +65,10 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
     ...ofDatabases,
     ...refillSteps(site, present),
     ...(nb === undefined || sb === undefined
-      ? []
+      ? (options.afterProof ?? [])
       : [
           proving("northd", "ovn-northd updates Southbound", { type: "northd", nb, sb }, waitMs, northdRemedy(site)),
-          ...(options.standbys?.length ? [startStandbyStep(options.standbys)] : []),
+          ...(options.afterProof ?? []),
           ...networkSteps(site, present),
         ]),
     ...room,
@@ -111,65 +107,10 @@ function last(id: StepId, title: string, actions: readonly Action[], acts: boole
 
 function northdRemedy({ profile }: Site): string {
   if (profile.northd === true)
-    return "the databases are working, so do not change them. Run `ovnha recover` to start or reset ovn-northd";
+    return "the database servers are working, so do not change them. Run `ovnha doctor` to find out what is wrong with ovn-northd";
   const resets = profile.clients.filter(({ who }) => who === "ovn-northd").map(({ command }) => commandText(command));
   const cure = resets.length === 0 ? `restart it. ${RESTART_NORTHD}` : `reset every instance (${resets.join("; ")})`;
-  return `the databases are working, so do not change them. If ovn-northd is not running, start it. Otherwise, ${cure}`;
-}
-
-/**
- * Makes clients forget the log index that they have seen. Only a cluster that was made without finished files needs this.
- * `runs`: the resets that the site can reach are run. The others are always left to the operator.
- */
-export function resetSteps(site: Site, members: readonly string[], runs: boolean): Step[] {
-  const { clients } = site.profile;
-  const reached = clients.filter(({ at }) => runs && at !== undefined);
-  const present = site.members.filter(({ name }) => members.includes(name));
-  return [...runResets(site, reached, present), ...tellSteps(clients.filter((client) => !reached.includes(client)))];
-}
-
-/** Returns the actions that make the ovn-northd of these members forget the log indexes that it has seen. */
-export function northdResets(site: Site, members: readonly SiteMember[]): Action[] {
-  const clients = site.profile.clients.filter(({ who, at }) => who === "ovn-northd" && at !== undefined);
-  return runResets(site, clients, members).flatMap((step) => step.do);
-}
-
-function runResets(site: Site, clients: readonly ClientReset[], present: readonly SiteMember[]): Step[] {
-  const groups = new Map(clients.map(({ who, at }) => [`${at} ${who}`, { who, at }]));
-  const actions = [...groups.values()].flatMap(({ who, at }): Action[] => {
-    const commands = clients.filter((client) => client.who === who && client.at === at).map(({ command }) => command);
-    if (at === "here") return [{ kind: "reset", who, places: [HERE], commands }];
-    const folderAt = (member: SiteMember): string | undefined =>
-      who === "ovn-northd" ? ownFolder(site, member) : undefined;
-    return [...new Set(present.map(folderAt))].map((folder) => ({
-      kind: "reset",
-      who,
-      places: present.filter((member) => folderAt(member) === folder).map(({ name }) => name),
-      commands:
-        folder === undefined ? commands : commands.map((command) => ["env", `OVN_RUNDIR=${folder}`, ...command]),
-    }));
-  });
-  const effects = clients.some(({ who }) => who === "ovn-northd")
-    ? present.map(({ name }) => ({ type: "reset northd", database: DATABASE_NAMES.nb, member: name }) as const)
-    : [];
-  return actions.length === 0 ? [] : [{ ...last("reset", `Reset ${namesOf(clients)}`, actions, true), effects }];
-}
-
-/** Returns the folder of a member's ovn-northd if it is not the usual one, in which ovn-appctl looks. */
-function ownFolder(site: Site, member: SiteMember): string | undefined {
-  const folder = northdFolder(site, member);
-  return folder === folderOf(site.profile.databases.nb.controlSocket) ? undefined : folder;
-}
-
-function tellSteps(clients: readonly ClientReset[]): Step[] {
-  const actions = clients.map(
-    ({ who, command, note }): Action => ({ kind: "tell", text: `Reset ${who} (${note}):\n  ${commandText(command)}` }),
-  );
-  return actions.length === 0 ? [] : [last("clients", `Reset ${namesOf(clients)}`, actions, false)];
-}
-
-function namesOf(clients: readonly ClientReset[]): string {
-  return [...new Set(clients.map(({ who }) => who))].join(" and ");
+  return `the databases are working, so do not change them. First make sure that no member serves an empty Northbound. Then, if ovn-northd is not running, start it. Otherwise, ${cure}`;
 }
 
 function refillSteps({ profile }: Site, present: readonly SiteMember[]): Step[] {

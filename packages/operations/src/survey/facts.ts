@@ -195,6 +195,16 @@ export interface RestoreFacts {
   readonly records?: readonly PlanRecord[] | undefined;
   /** By member. Empty if ovn-northd does not run on the members. */
   readonly northd?: Readonly<Record<string, NorthdState>> | undefined;
+  /**
+   * Which Northbound each member's ovn-northd has cached, judged by its size. `other`: the instance is connected, but has far fewer
+   * rows than the site's cluster. A member is missing if that is unknown.
+   */
+  readonly northdCaches?: Readonly<Record<string, "own" | "other">> | undefined;
+  /**
+   * What the other hosts find at the Northbound client port of each member that ovnha cannot inspect. `other`: a server that is not
+   * known to be in the site's cluster. A member is missing if it could not be probed.
+   */
+  readonly northboundProbes?: Readonly<Record<string, "own" | "other" | "nothing">> | undefined;
   /** Free bytes of the work folder's file system. */
   readonly workFreeBytes: number;
   /** As {@link MemberDatabaseFacts.disk}. */

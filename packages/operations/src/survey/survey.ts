@@ -78,7 +78,10 @@ export type HandMadeFile = { readonly database: DatabaseKey; readonly path: stri
 
 /** What is known beside the observation. Any part can be missing; the decision is then more careful. */
 export type Evidence = JudgeOptions &
-  Pick<Survey, "rows" | "clusters" | "uniqueRows" | "backups" | "handMade" | "setAside" | "unread" | "accepted"> & {
+  Pick<
+    Survey,
+    "rows" | "clusters" | "uniqueRows" | "backups" | "handMade" | "setAside" | "unread" | "accepted" | "notices"
+  > & {
     readonly hosts?: (Pick<RestoreFacts, "members" | "records"> & Partial<Pick<RestoreFacts, "sources">>) | undefined;
     /** Members that are meant to join, and so are never taken for stopped relays. */
     readonly joining?: readonly string[] | undefined;

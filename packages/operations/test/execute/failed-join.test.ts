@@ -80,6 +80,7 @@ function scene(changes: Partial<World> = {}, isShared = false) {
     context: { host, tools: host },
     watcher: { ready, missing: async () => undefined },
     state: () => ({ steps: new Map([[JOIN.id, "done"]]), attempts: new Map() }),
+    northd: { beforeStep: async () => {} },
     record: async () => {},
     isLocked: async () => true,
     checkLinks: async () => {},

@@ -193,9 +193,9 @@ class SimulatedKeeper {
     if (reachableIn(seen).length < majorityOf(site.members.length)) return;
     witness.begins(key);
     record(seen, "begun");
-    const { replacesCluster = false } = ACTIONS[action];
+    const { replacesCluster = false, waitsForHosts } = ACTIONS[action];
     const execution = new Execution(plan, { site, hosts, history, onStep }, seen);
-    const outcome = yield* execution.run(replacesCluster);
+    const outcome = yield* execution.run(replacesCluster, waitsForHosts);
     witness.acting = undefined;
     const entry = record(execution.seen, outcome);
     if (replacesCluster && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];

@@ -10,12 +10,12 @@ const northboundStopped = (state: State) =>
   state.database === NB ? firstAlone(state).with("dead", 1) : firstAlone(state);
 
 describe("contain", () => {
-  test("acts at the first sighting, moves no file, and leaves ovn-northd paused while Northbound is down", () => {
-    expect(stepsOf(decisions(founding, rivals())[0]!)).toEqual(["pause", "stop-accidental"]);
+  test("acts at the first sighting, moves no file, and pauses nothing", () => {
+    expect(stepsOf(decisions(founding, rivals())[0]!)).toEqual(["stop-accidental"]);
   });
 
-  test("resumes ovn-northd at once if the real Northbound works", () => {
-    expect(stepsOf(decisions(firstAlone, rivals())[0]!)).toEqual(["pause", "stop-accidental", "resume"]);
+  test("stops Northbound first if the real Southbound works", () => {
+    expect(stepsOf(decisions(firstAlone, rivals())[0]!)).toEqual(["stop-northbound", "stop-accidental"]);
   });
 
   test.each([
@@ -45,7 +45,7 @@ describe("contain", () => {
     expect(first(fault, rivals()).state).toBe("waiting");
     const decision = decisions(fault, rivals())[2]!;
     if (!("plan" in decision)) expect.fail(decision.text);
-    expect(stepsOf(decision)).toEqual(["pause", "stop-accidental"]);
+    expect(stepsOf(decision)).toEqual(["stop-accidental"]);
     const survey = surveyOf(fault, { history: seen(), ...rivals() });
     const simulated = await rehearseInSurvey(decision.plan, site, survey, { budgetMs: Infinity, variationsMax: 4 });
     expect(simulated.blockers).toEqual([]);
@@ -95,18 +95,44 @@ describe("contain", () => {
   test("ends its own pause when the real cluster is back, and no other pause", () => {
     expect(stepsOf(last((state) => state, { ...PAUSED, actions: [did("contain m1")] }))).toEqual(["resume"]);
     expect(last((state) => state, PAUSED).state).toBe("idle");
-    const earlier = { ...did("contain m1"), ageMs: 1_000 };
-    const operators = (stage: "prepared" | "undone") => ({
-      ...PAUSED.hosts,
-      records: [record(stage, { plan: "0000bbbb", isPaused: true })],
+    const resumed = record("done", { plan: "0000bbbb", kind: "keeper", supersedes: ["0000aaaa"], successions: [] });
+    const hosts = { ...PAUSED.hosts, records: [resumed, ...PAUSED.hosts.records] };
+    expect(last((state) => state, { hosts, actions: [did("contain m1")] }).state).toBe("idle");
+  });
+
+  test.each(["prepared", "undone"] as const)(
+    "alerts before the evidence time if an operator's %s plan has left a pause",
+    (stage) => {
+      const hosts = {
+        ...PAUSED.hosts,
+        records: [record(stage, { plan: "0000bbbb", isPaused: true, successions: [] })],
+      };
+      const [, , third] = decisions((state) => state, {
+        hosts,
+        actions: [did("contain m1")],
+        limits: { evidenceSeconds: 300 },
+      });
+      expect(third).toMatchObject({ state: "needs-person", code: "plan-unfinished" });
+    },
+  );
+
+  test("resumes only the instances with the site's rows while a silent host serves another Northbound, and then alerts", () => {
+    const silent = (state: State) => firstAlone(state).set(1, { isUnreachable: true });
+    const known = { northboundProbes: { m1: "other" }, northdCaches: { m2: "other", m3: "own" } } as const;
+    const given = {
+      hosts: { ...PAUSED.hosts, ...known },
+      actions: [did("contain m1")],
+      limits: { evidenceSeconds: 300 },
+    };
+    expect(first(silent, given)).toMatchObject({
+      state: "acting",
+      plan: { steps: [{ do: [{ at: "m3" }] }], leftPaused: ["m2"] },
     });
-    for (const more of [
-      { ...PAUSED, actions: [earlier, did("resume ovn-northd")] },
-      { ...PAUSED, actions: [{ ...earlier, ageMs: 60 * 86_400_000 }] },
-      { hosts: operators("prepared"), actions: [earlier] },
-      { hosts: operators("undone"), actions: [earlier] },
-    ])
-      expect(last((state) => state, more).state).toBe("idle");
+    const [, , third] = decisions(silent, {
+      ...given,
+      hosts: { ...given.hosts, northd: { m2: "paused", m3: "active" } },
+    });
+    expect(third).toMatchObject({ state: "needs-person", code: "plan-is-automatic" });
   });
 
   test("owns a pause until a survey has shown that it ended, and no longer", () => {
@@ -127,54 +153,9 @@ describe("contain", () => {
   });
 });
 
-describe("an ovn-northd that does not respond", () => {
+test.each([firstAlone, founding])("an ovn-northd that does not respond does not change a containment (%#)", (fault) => {
   const busy = { ...rivals(), hosts: { northd: { m1: "standby", m2: "standby", m3: "silent" } } } as const;
-  const planOf = (fault: (state: State) => State, given: Case) => {
-    const decision = first(fault, given);
-    return "plan" in decision ? decision.plan : expect.fail(decision.text);
-  };
-
-  test.each([firstAlone, founding])(
-    "does not keep the other Northbound running, and that is safe (%#)",
-    async (fault) => {
-      const plan = planOf(fault, busy);
-      const effects = plan.steps.flatMap(({ effects = [] }) => effects);
-      expect(effects.filter(({ type }) => type === "pause northd").map(({ member }) => member)).toEqual(["m1", "m2"]);
-      expect(new Set(effects.filter(({ type }) => type === "stop").map(({ database }) => database))).toEqual(
-        new Set([NB]),
-      );
-      const survey = surveyOf(fault, { history: seen(), ...busy });
-      const simulated = await rehearseInSurvey(plan, site, survey, { budgetMs: Infinity, variationsMax: 4 });
-      expect(simulated.blockers).toEqual([]);
-    },
-  );
-
-  test("nor does a pause that keeps failing for another reason", () => {
-    const actions = [
-      did("contain m1", "refused"),
-      { ...did("contain m1 (Northbound only)", "refused"), ageMs: 20_000 },
-    ];
-    expect(stepsOf(first(firstAlone, { ...rivals(), actions }))).toEqual(["stop-accidental"]);
-  });
-
-  test.each([
-    [[], ["pause northd m1", "pause northd m2", "stop m1", "resume northd m2"]],
-    [[did("contain m1", "refused")], ["pause northd m1", "stop m1"]],
-  ])("the instance beside the other Southbound stays paused (%#)", (actions, expected) => {
-    const effects = planOf(firstAlone, { ...busy, actions }).steps.flatMap(({ effects = [] }) => effects);
-    expect(effects.map(({ type, member }) => `${type} ${member}`)).toEqual(expected);
-  });
-
-  test("must be paused before the other Southbound stops, and before the active instance is", () => {
-    const hosts = { northd: { m1: "standby", m2: "active", m3: "silent" } } as const;
-    const [pause] = planOf(northboundStopped, { ...busy, hosts }).steps;
-    expect(pause?.do).toMatchObject(["m1", "m3", "m2"].map((at) => ({ at, verb: "pause", lane: "ovn-northd" })));
-  });
-
-  test.each(["active", "cut off"] as const)("does not get the lock of an instance that is %s", (m2) => {
-    const { steps } = planOf(firstAlone, { ...busy, hosts: { northd: { m1: "silent", m2, m3: "standby" } } });
-    expect(steps.find(({ id }) => id === "pause")?.do).toMatchObject([{ at: "m3" }]);
-  });
+  expect(first(fault, busy)).toEqual(first(fault, rivals()));
 });
 
 describe("after a failed action", () => {

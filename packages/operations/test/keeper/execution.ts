@@ -51,12 +51,12 @@ export class Execution {
     return this.#seen;
   }
 
-  *run(takesBack: boolean): Work<"done" | "failed" | "refused"> {
+  *run(takesBack: boolean, waitsForHosts: boolean): Work<"done" | "failed" | "refused"> {
     const { steps } = this.#plan;
     for (const step of steps) {
       let isDone = yield* this.#forward(step);
       if (!isDone && takesBack && hasOnlyStopped(this.#state)) return (yield* this.#undo()) ? "refused" : "failed";
-      if (!isDone && (yield* this.#outlast())) isDone = yield* this.#forward(step);
+      if (!isDone && waitsForHosts && (yield* this.#outlast())) isDone = yield* this.#forward(step);
       if (isDone) continue;
       return hasChangedCluster(this.#plan, this.#state) ? "failed" : "refused";
     }

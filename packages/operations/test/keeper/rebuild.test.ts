@@ -15,6 +15,7 @@ import {
   idsOf,
   LAST,
   last,
+  PAUSED,
   onDisks,
   seen,
   stepsOf,
@@ -64,7 +65,10 @@ describe("while a host is dead", () => {
   });
 
   test("the keeper ends its own pause of ovn-northd", () => {
-    const paused = { hosts: { northd: { m1: "paused", m2: "paused" } }, actions: [did("contain m1")] } as const;
+    const paused = {
+      hosts: { ...PAUSED.hosts, northboundProbes: { m3: "nothing" } },
+      actions: [did("contain m1")],
+    } as const;
     expect(last((state) => state.with("unreachable", 3), paused)).toMatchObject({ state: "acting", action: "resume" });
   });
 });

@@ -9,7 +9,7 @@ import {
 } from "../../src/core.ts";
 import { learnVolumes } from "../../src/keeper/volumes.ts";
 import type { Survey } from "../../src/survey/survey.ts";
-import { type More, site, surveyOf } from "../recovery/surveys.ts";
+import { type More, record, site, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER, SB, type State } from "../rehearse/states.ts";
 
 /** The simulated logs end here. */
@@ -98,7 +98,13 @@ export const stepsOf = (decision: KeeperDecision) => ("plan" in decision ? idsOf
 export const twoWiped = (state: State) => state.with("wiped", 1, 2);
 export const founding = (state: State) => state.cluster(OTHER, [1, 2]);
 export const firstAlone = (state: State) => state.cluster(OTHER, [1]).set(2, { leads: true });
-export const PAUSED = { hosts: { northd: { m1: "paused", m2: "paused", m3: "paused" } } } as const;
+/** A containment of version 0.4.0 has ended with every ovn-northd paused. */
+export const PAUSED = {
+  hosts: {
+    northd: { m1: "paused", m2: "paused", m3: "paused" },
+    records: [record("done", { kind: "keeper", isPaused: true, successions: [] })],
+  },
+} as const;
 export const did = (key: string, outcome: PastAction["outcome"] = "done", id = "0000aaaa") => ({
   id,
   key,

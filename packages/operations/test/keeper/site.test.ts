@@ -1,4 +1,4 @@
-/** While a Northbound is given up, the keeper touches Southbound only with ovn-northd paused. */
+/** The keeper starts Southbound only once a discarded Northbound has stopped. */
 import { EMPTY_DATABASE, type Site } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
 import { contextOf } from "../../src/keeper/make-context.ts";
@@ -27,20 +27,19 @@ const down = (): State => new State(3, SB).with("power cut", 1);
 test.each<[string, (state: State) => State]>([
   ["both databases are down", (state) => state.with("dead", 1, 2, 3)],
   ["the real Northbound works", (state) => state.with("dead", 1)],
-])("it pauses ovn-northd while it starts Southbound if %s", async (_what, north) => {
+])("it starts Southbound without a pause if %s", async (_what, north) => {
   const { survey, proposals } = proposed(north, down());
   const { plan } = proposals.find(({ action }) => action === "start")!;
   const ids = plan.steps.filter(({ acts }) => acts).map(({ id }) => id);
-  expect([ids[0], ids.at(-1)]).toEqual(["pause", "resume"]);
+  expect(ids.filter((id) => !id.startsWith("start.nb."))).toEqual(["start.sb.m1", "start.sb.m2", "start.sb.m3"]);
   const rehearsed = await rehearseInSurvey(plan, site, survey, { budgetMs: Infinity, variationsMax: 6 });
   expect(rehearsed).toMatchObject({ blockers: [], rehearsal: { variations: 6 } });
 });
 
 test("it leaves Southbound down while the other Northbound runs", () => {
-  expect(proposed((state) => state, down()).proposals.map(({ key }) => key)).toEqual(["rejoin m1"]);
-});
-
-test("it renews no member of Southbound until the real Northbound works", () => {
-  const { proposals } = proposed((state) => state.with("dead", 1, 2, 3), new State(3, SB).with("wiped", 1));
-  expect(proposals.map(({ action }) => action)).toEqual(["start"]);
+  const { proposals } = proposed((state) => state, down());
+  expect(proposals.map(({ action, plan }) => [action, plan.blockers[0]?.code])).toEqual([
+    ["rejoin", undefined],
+    ["start", "SECOND_CLUSTER"],
+  ]);
 });

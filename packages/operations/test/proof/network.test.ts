@@ -5,7 +5,8 @@ import { parseSite } from "@ovnha/cluster";
 import { localRunner, type Runner, type RunResult } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, it } from "vitest";
-import { type ProofOptions, proofSteps, resetSteps } from "../../src/steps/proof.ts";
+import { type ProofOptions, proofSteps } from "../../src/steps/proof.ts";
+import { resetSteps } from "../../src/northd/resets.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
 const ALL = ["a", "b"];
@@ -21,7 +22,9 @@ function scene(
     "site.yaml",
   );
   const steps = [
-    ...resetSteps(site, ALL, resetClients),
+    ...(["ovn-northd", "others"] as const).flatMap((whom) =>
+      resetSteps(site, { members: ALL, runs: resetClients }, whom),
+    ),
     ...proofSteps(site, { members: { nb: ALL, sb: ALL }, ...options }),
   ];
   const run = (id: string, answer: Partial<RunResult> = {}) => {

@@ -25,7 +25,8 @@ import type { Context } from "../../src/execute/edge/context.ts";
 import { northdProof } from "../../src/execute/proof/edge/databases.ts";
 import { serverRef } from "../../src/plan/server.ts";
 import { placesOf } from "../../src/survey/edge/places.ts";
-import { proofSteps, resetSteps } from "../../src/steps/proof.ts";
+import { proofSteps } from "../../src/steps/proof.ts";
+import { resetSteps } from "../../src/northd/resets.ts";
 import { hasty, runSteps } from "../support/proof.ts";
 
 const isBare = realOvs() === "skip";
@@ -150,10 +151,13 @@ describe.sequential("the proof", { timeout: 120_000 }, () => {
         what: "ovn-northd to refuse the new cluster",
         deadlineMs: 60_000,
       });
-      const steps = [...resetSteps(site, usual.members.nb, true), ...proofSteps(site, usual)];
+      const steps = [
+        ...resetSteps(site, { members: usual.members.nb, runs: true }, "ovn-northd"),
+        ...proofSteps(site, usual),
+      ];
       expect(await runSteps(site, hasty(steps, "prove.northd", 200), { workFolder: inside("work") })).toMatchObject({
         reason: expect.stringContaining("ovn-northd is not processing"),
-        remedy: expect.stringMatching(/reset ovn-northd\n.* resume the operation$/),
+        remedy: expect.stringMatching(/ovnha doctor.*\n.* resume the operation$/),
         canUndo: false,
       });
       expect((await runSteps(site, steps)).notes.filter((note) => note.startsWith("ovn-northd"))).toEqual([

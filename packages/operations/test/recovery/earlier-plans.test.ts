@@ -114,8 +114,8 @@ describe("after an interrupted rebuild", () => {
     const records = [record("placed", { isPaused: true, isFrozen: true })];
     const northd = { m1: "paused", m2: "active", m3: "standby" } as const;
     expect(acts(plan(surveyOf((state) => state.cluster(NEXT, [1, 2, 3]), { hosts: { records, northd } })))).toEqual([
-      "resume",
       "thaw",
+      "resume",
     ]);
   });
 });

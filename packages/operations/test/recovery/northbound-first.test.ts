@@ -44,7 +44,7 @@ describe("the first stage", () => {
     const effects = planned.steps.flatMap((step) => step.effects ?? []);
     expect([planned.blockers, planned.rebuilt, codes(planned.questions)]).toEqual([[], [NB], ["NOT_RESYNCHRONIZED"]]);
     expect(effects.filter(({ database, type }) => database === SB || type === "resume northd")).toEqual([]);
-    expect(acts(planned)[0]).toBe("pause");
+    expect(acts(planned).slice(0, 2)).toEqual(["stop-accidental", "pause"]);
     expect(planned.losses.join()).not.toContain("newer ports");
     expect(await harmOf(planned, allWiped)).toBe("none in 12");
     const done = recordOf(planned, site, { ...initialState(planned), closed: "done" });

@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
 import { recordOf } from "../../src/plan/record.ts";
-import { hasOnlyPaused } from "../../src/plan/unfinished.ts";
 import type { MemberFacts, NorthdState } from "../../src/survey/facts.ts";
 import { addressOf, CLUSTER, hostsOf, NB, OTHER, observed, SB, State } from "../rehearse/states.ts";
 import {
@@ -29,15 +28,15 @@ describe("a cluster that was born from wiped disks", () => {
     ["two members, whose id this machine has learned", [1, 2], OTHER],
     ["all members", [1, 2, 3], CLUSTER],
     ["all members, whose id this machine has learned", [1, 2, 3], OTHER],
-  ])("on %s is given up without a flag, with ovn-northd paused", async (_what, members, known) => {
+  ])("on %s is given up without a flag, and without a pause of ovn-northd", async (_what, members, known) => {
     const history = known === undefined ? undefined : remembers(known);
     const backups = members.length === 3 ? spares({}) : [];
     const survey = surveyOf((state) => state.cluster(OTHER, members), { ...rivals(), history, backups });
     const planned = plan(survey);
     expect([planned.blockers, planned.questions]).toEqual([[], []]);
     expect(planned.clusterIds).toEqual({ [NB]: CLUSTER, [SB]: CLUSTER });
-    expect(acts(planned).slice(0, 2)).toEqual(["pause", "stop-accidental"]);
-    if (members.length > 1) expect(acts(planned).slice(-2)).toEqual(["start", "resume"]);
+    expect(acts(planned)[0]).toBe(members.length === 1 ? "stop-northbound" : "stop-accidental");
+    expect(acts(planned)).not.toContain("pause");
     expect(planned.losses[0]).toContain("Address_Set stray");
     expect(planned.comparison).toHaveLength(5);
     expect(await harmOf(planned, survey)).toBe("none in 12");
@@ -130,28 +129,6 @@ describe("a cluster that was born from wiped disks", () => {
     const prepared = recordOf(planned, site, initialState(planned));
     const again = plan({ ...survey, hosts: { ...survey.hosts, records: prepared && [prepared] } });
     expect([planned.rebuilt, again.rebuilt]).toEqual([[NB, SB], []]);
-  });
-
-  it("is undone at once if it gets no further than the pause", () => {
-    const planned = plan(surveyOf((state) => state.cluster(OTHER, [1]), rivals()));
-    const after = (...ids: string[]): boolean => {
-      const begun = initialState(planned);
-      const steps = new Map([...begun.steps, ...ids.map((id) => [id, "done"] as const)]);
-      return hasOnlyPaused(planned, { ...begun, steps });
-    };
-    expect([after(), after("pause"), after("pause", "stop-accidental")]).toEqual([false, true, false]);
-  });
-
-  it.each([
-    [{ m1: "active", m2: "standby", m3: "standby" }, ["m3", "m2", "m1"]],
-    [{ m1: "active", m2: "standby", m3: "unknown" }, ["m2", "m3", "m1"]],
-    [{ m1: "silent", m2: "standby", m3: "active" }, ["m2", "m1", "m3"]],
-    [{ m1: "cut off", m2: "standby", m3: "cut off" }, ["m2", "m3", "m1"]],
-  ] as const)("pauses each ovn-northd in turn, and the holder of the lock last: %j", (northd, order) => {
-    const [pause] = plan(surveyOf((state) => state.cluster(OTHER, [3]), { ...rivals(), hosts: { northd } })).steps;
-    expect(pause?.do).toMatchObject(order.map((at) => ({ at, verb: "pause", lane: "ovn-northd" })));
-    const resumed = order.toReversed().map((at) => ({ at, verb: "resume", lane: "ovn-northd" }));
-    expect(pause?.undo).toMatchObject({ actions: resumed });
   });
 
   it("keeps stopped controllers stopped while a person has to decide", () => {

@@ -5,10 +5,11 @@ import type { RehearsePlanOptions } from "../../src/rehearse/edge/rehearse-plan.
 import { ALL, act, BOTH, majority, type Part, planOf, rebuild } from "./parts.ts";
 import { CLUSTER, NB, observed, OTHER, outcomeOf, SB, siteOf, State } from "./states.ts";
 
-const ERASES = /ovn-northd on m. could erase OVN_Southbound .* OVN_Northbound cluster a0c8/;
+const ERASES = /ovn-northd on .* could erase OVN_Southbound .* OVN_Northbound cluster a0c8/;
 const givesUp = { [NB]: [OTHER], [SB]: [OTHER] };
 const counted = { [CLUSTER]: 200, [OTHER]: 1 };
-const all = (state: "active" | "stopped" | "unknown") => ({ m1: state, m2: state, m3: state });
+const RUNNING = { m1: "standby", m2: "standby", m3: "active" } as const;
+const all = (state: "paused" | "stopped") => ({ m1: state, m2: state, m3: state });
 const pause = act("pause northd", [NB], ALL, "resume northd");
 const resume = act("resume northd", [NB], ALL, "pause northd");
 
@@ -17,7 +18,7 @@ type More = RehearsePlanOptions & { readonly plan?: Partial<Plan>; readonly isSh
 function outcome(stateOf: (database: string) => State, parts: readonly Part[], { plan, isShared, ...more }: More = {}) {
   const seen = observed(...BOTH.map(stateOf));
   const site = { ...siteOf(3, isShared), expected: { clusterIds: { [NB]: CLUSTER, [SB]: CLUSTER } } };
-  const known = { northd: all("active"), rows: { nb: counted, sb: counted }, variationsMax: 16 };
+  const known = { northd: RUNNING, rows: { nb: counted, sb: counted }, variationsMax: 16 };
   return outcomeOf(planOf(seen, parts, plan), site, seen, { ...known, ...more });
 }
 
@@ -35,55 +36,80 @@ describe("the first member was wiped and has its own clusters, and the others ar
     expect(await outcome(state, onlySouthbound, { plan })).toMatch(ERASES);
   });
 
-  it("passes that if no instance is known to run, or the other Northbound is not emptier", async () => {
-    for (const northd of [undefined, {}, all("stopped"), all("unknown")])
-      expect(await outcome(state, onlySouthbound, { plan, northd })).toBe("passed");
+  it("assumes an instance elsewhere, even if none runs on the members", async () => {
+    expect(await outcome(state, onlySouthbound, { plan, northd: all("stopped") })).toMatch(
+      /a host that ovnha cannot see/,
+    );
+  });
+
+  it("passes that if ovn-northd was not surveyed, or the other Northbound is not emptier", async () => {
+    expect(await outcome(state, onlySouthbound, { plan, northd: undefined })).toBe("passed");
     expect(await outcome(state, onlySouthbound, { plan, rows: { nb: { ...counted, [OTHER]: 200 } } })).toBe("passed");
   });
 
-  it("refuses to start or resume an instance while the emptier one is served", async () => {
-    const started = [...onlySouthbound, act("start northd", [NB], [2])];
-    expect(await outcome(state, started, { plan, northd: all("stopped") })).toMatch(
-      /during step 3.* on m2 could erase/,
-    );
-    expect(await outcome(state, [pause, ...onlySouthbound, resume], { plan })).toMatch(ERASES);
-  });
-
-  it("knows that an instance keeps its rows when the emptier Northbound is stopped", async () => {
+  it("knows that only a paused instance still trusts the rows of a stopped Northbound", async () => {
     const parts = [act("stop", BOTH, [1]), start(SB), start(NB)];
-    expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(ERASES);
-    expect(await outcome(state, [pause, ...parts, resume], { plan: { givesUp } })).toBe("passed");
-    const forgotten = act("pause northd", [NB], [1, 2], "resume northd");
-    expect(await outcome(state, [forgotten, ...parts, resume], { plan: { givesUp } })).toMatch(/on m3 could erase/);
-  });
-
-  it("simulates the instances that the plan pauses, if the caller knows nothing of them", async () => {
-    const parts = [act("stop", BOTH, [1]), start(SB), start(NB)];
-    const blind = { plan: { givesUp }, northd: undefined, rows: undefined };
-    expect(await outcome(state, [pause, ...parts, resume], blind)).toBe("passed");
-    expect(await outcome(state, [...parts, pause, resume], blind)).toMatch(ERASES);
+    expect(await outcome(state, parts, { plan: { givesUp } })).toBe("passed");
+    for (const northd of [RUNNING, undefined])
+      expect(await outcome(state, [pause, ...parts, resume], { plan: { givesUp }, northd })).toMatch(
+        /during step 5.* could erase/,
+      );
   });
 
   it("refuses an undo that brings the emptier Northbound back to a Southbound that the plan has started", async () => {
-    const parts = [pause, act("stop", BOTH, [1], "start"), start(SB), start(NB), resume];
+    const parts = [act("stop", BOTH, [1], "start"), start(SB), start(NB)];
     expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(/during the undo.* could erase/);
   });
 });
 
 describe("the first member was wiped and has its own clusters, and the others work", () => {
   const state = (database: string) => new State(3, database).cluster(OTHER, [1]);
+  const plan = { givesUp };
+  const stop = act("stop", BOTH, [1]);
 
-  it("refuses to stop the Southbound that keeps an instance away from the real one", async () => {
-    expect(await outcome(state, [act("stop", [SB], [1])], { plan: { givesUp } })).toMatch(ERASES);
-    expect(await outcome(state, [pause, act("stop", BOTH, [1], "start"), resume], { plan: { givesUp } })).toBe(
-      "passed",
-    );
+  it("refuses to stop the other Southbound first, unless a good instance holds the lock", async () => {
+    const northd = { m1: "active", m2: "stopped", m3: "stopped" } as const;
+    expect(await outcome(state, [stop], { plan, northd })).toMatch(ERASES);
+    expect(await outcome(state, [act("stop", [NB], [1]), stop], { plan, northd })).toBe("passed");
+    expect(await outcome(state, [stop], { plan, northdCaches: { m3: "own" } })).toBe("passed");
   });
 
-  it("does not blame a plan for what can happen without it, but for a reset", async () => {
+  it("refuses to pause the lock holder, because an instance elsewhere may be next", async () => {
+    expect(await outcome(state, [pause, stop], { plan })).toMatch(/that during step 1, .* cannot see could erase/);
+  });
+
+  it("refuses that behind a fence too, unless the plan states that it must not be interrupted", async () => {
+    const parts = [act("pause northd", [NB], ALL), stop].map((part) => ({ ...part, fence: ["m1", "m2", "m3"] }));
+    expect(await outcome(state, parts, { plan })).toMatch(/if ovnha is killed during step 1, .* could erase/);
+    const warned = { plan: { ...plan, warnings: [{ code: "NEEDS_FENCE", text: "" }] } } as const;
+    expect(await outcome(state, parts, warned)).toBe("passed");
+    expect(
+      await outcome(
+        state,
+        parts.map((part) => ({ ...part, fence: ["m1"] })),
+        warned,
+      ),
+    ).toMatch(ERASES);
+  });
+
+  it("refuses a Southbound election, but not the restart of a follower", async () => {
     const onlyNorthbound = (database: string) => (database === NB ? state(NB) : new State(3, SB));
-    expect(await outcome(onlyNorthbound, [act("stop", [SB], [3]), act("start", [SB], [3])])).toBe("passed");
-    expect(await outcome(onlyNorthbound, [act("reset northd", [NB], ALL)])).toMatch(ERASES);
+    const restart = (n: number) => [act("stop", [SB], [n]), act("start", [SB], [n])];
+    expect(await outcome(onlyNorthbound, restart(3))).toBe("passed");
+    expect(await outcome(onlyNorthbound, restart(1))).toMatch(ERASES);
+  });
+
+  it.each([
+    ["start northd", "stopped"],
+    ["resume northd", "paused"],
+  ] as const)("refuses to %s while that member is silent, unless it is known to be down", async (type, before) => {
+    const silent = (database: string) => state(database).set(1, { isUnreachable: true });
+    const run = (more: More) =>
+      outcome(silent, [act(type, [NB], [2, 3])], { northd: all(before), northboundProbes: {}, ...more });
+    expect(await run({})).toMatch(/on m2 could erase .* on an unreachable member/);
+    expect(await run({ northboundProbes: { m1: "other" }, stopped: ["m1"] })).toMatch(/could erase/);
+    expect(await run({ northboundProbes: { m1: "nothing" } })).toBe("passed");
+    expect(await run({ stopped: ["m1"] })).toBe("passed");
   });
 });
 
@@ -95,14 +121,8 @@ describe.each([
   const steps = [act("stop", BOTH, wiped, "start"), ...rebuild(BOTH, from, from === undefined ? [] : [3])];
   const plan = { givesUp };
 
-  it("passes a rebuild with a pause, and its undo", async () => {
-    expect(await outcome(state, [pause, ...steps, resume], { plan })).toBe("passed");
-    expect(await outcome(state, [pause, ...steps, resume, act("reset northd", [NB], ALL)], { plan })).toBe("passed");
-  });
-
-  it("refuses it without the pause, unless the instances end with their pods", async () => {
-    expect(await outcome(state, steps, { plan })).toMatch(ERASES);
-    expect(await outcome(state, steps, { plan, isShared: true })).toBe("passed");
+  it.each([false, true])("passes a rebuild and its undo (in pods: %s)", async (isShared) => {
+    expect(await outcome(state, [...steps, act("reset northd", [NB], ALL)], { plan, isShared })).toBe("passed");
   });
 
   it("refuses a new Southbound beside the emptier Northbound", async () => {

@@ -1,4 +1,4 @@
-/** A plan dies while it has stopped an ovn-northd that cannot be asked, as on kolla. A colleague has only the site file. */
+/** A --northbound-first restore dies while it has stopped an ovn-northd that cannot be asked, as on kolla. A colleague has only the site file. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, waitFor } from "@ovnha/testkit";
@@ -30,6 +30,7 @@ test.skipIf(realOvs() === "skip")(
       "backups",
       "--work",
       work,
+      "--northbound-first",
       "--yes",
       "--accept",
       "still-alive",
@@ -55,9 +56,9 @@ test.skipIf(realOvs() === "skip")(
 
     for (const command of [["status"], ["doctor", "--samples", "1"]])
       expect(await shown(...command)).toMatch(
-        /critical plan-unfinished: .*"restore [0-9a-f]{8}" from \S+, started by "\S+@.* stopped ovn-northd.* Command: ovnha recover --site .* exit 2$/,
+        /critical plan-unfinished: .*"restore [0-9a-f]{8}" from \S+, started by "\S+@.* stopped ovn-northd.*: ovnha recover --site .* exit 2$/,
       );
-    expect(await shown("recover", "--yes")).toMatch(/exit 0$/);
+    expect(await shown("recover", "--resynchronized", "--yes")).toMatch(/exit 0$/);
     expect(existsSync(stopped)).toBe(false);
     expect(await shown("status")).toMatch(/exit 0$/);
   },

@@ -178,7 +178,7 @@ function newPlan(
 function owesReset({ plan, state }: LastRecovery): boolean {
   const isPlaced = plan.rebuilt.length === 0 || hasFinished(state, "place");
   const isOwed = plan.steps.some(
-    ({ id, phase }) => phase === "prove" && ["reset", "clients"].includes(id) && state.steps.get(id) === "waiting",
+    ({ id, phase }) => phase === "prove" && /^(reset|clients)(\.2)?$/.test(id) && state.steps.get(id) === "waiting",
   );
   return isPlaced && !state.undoing && isOwed;
 }

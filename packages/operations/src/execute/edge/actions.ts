@@ -16,7 +16,7 @@ import { ioError } from "@ovnha/backup";
 import { compareBackup, convertSource, makeJoining, makeMemberFiles } from "./content.ts";
 import type { Context } from "./context.ts";
 import { isThere } from "./local.ts";
-import { notResumed, switchNorthd } from "./northd.ts";
+import { switchNorthd } from "./northd.ts";
 import { runCommand } from "./command.ts";
 
 /** What an action leaves for the journal. */
@@ -81,9 +81,6 @@ export async function performAll(actions: readonly Action[], context: Context): 
     const outcome = batch.length > 0 ? await changeFiles(batch, context) : await perform(next, context);
     outcomes.push(outcome);
     at += Math.max(1, batch.length);
-    // The later instances of ovn-northd would take the Southbound lock from one that was not resumed.
-    if (next.kind === "northd" && outcome.warnings?.length)
-      return joined([...outcomes, { ...NOTHING, warnings: actions.slice(at).flatMap(notResumed) }]);
   }
   return joined(outcomes);
 }
@@ -123,7 +120,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "reset":
       return { facts: {}, notes: await resetClient(action, context) };
     case "northd":
-      return { facts: {}, notes: [], warnings: await switchNorthd(action, context) };
+      return { facts: {}, notes: await switchNorthd(action, context) };
     case "refill":
       return { facts: {}, notes: await refill(action, context) };
     case "tell":

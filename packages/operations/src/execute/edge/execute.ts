@@ -29,46 +29,20 @@ import { awaitWrites, undoneStop } from "./after-undo.ts";
 import { tidyCopies } from "./unused-copies.ts";
 import { ClientWatch } from "./client-watch.ts";
 import type { Context } from "./context.ts";
-import { type Withdrawn, WithdrawnError } from "./failed-join.ts";
+import { WithdrawnError } from "./failed-join.ts";
 import { AliveError, back, forward } from "./forward.ts";
 import { Links, OUTAGE_MS } from "./links.ts";
 import { leftBehind } from "../../plan/left-behind.ts";
 import { openJournal } from "./journal-file.ts";
 import { neutronNotes } from "./neutron-note.ts";
+import { NorthdWatch } from "./northd-watch.ts";
 import { checkOldFiles } from "./old-files.ts";
 import { placesOf } from "../../survey/edge/places.ts";
+import type { CanUndo, Result } from "./result.ts";
 import type { ExecuteOptions, Run } from "./run.ts";
 import { Watcher } from "./watcher.ts";
 import { planHash, readJournal } from "../../plan/edge/work-folder.ts";
 import { JournalWriteError, OutdatedPlanError, UnusablePlanError, withNextStep, withoutTitle } from "../step-errors.ts";
-
-export type Result = { readonly state: PlanState; readonly notes: readonly string[] } & (
-  | { readonly outcome: "done" | "undone"; readonly canUndo: CanUndo }
-  /** The operator did not agree to this step. Nothing after it was begun. */
-  | { readonly outcome: "declined"; readonly step: string }
-  /** This step failed, and nothing after it was begun. */
-  | {
-      readonly outcome: "stopped";
-      readonly step: string;
-      readonly reason: string;
-      /** `reason` without the title of the step. */
-      readonly detail?: string;
-      readonly remedy: string;
-      /** `remedy` without the advice to resume, for a caller that makes a new plan. Absent if no repair is known. */
-      readonly repair?: string | undefined;
-      /** A member's data has changed since the plan was made, so a new plan may succeed without any repair. */
-      readonly isOutdated?: boolean;
-      readonly canResume: boolean;
-      readonly canUndo: CanUndo;
-      /** The plan was undone at once, see `ExecuteOptions.takesBack`. */
-      readonly isTakenBack?: boolean;
-      /** These servers died while they joined. They were stopped, and their new ids were removed again. */
-      readonly withdrawn?: Withdrawn;
-    }
-);
-
-/** Whether the plan can be taken back; "lose writes": only without what clients have written since. */
-export type CanUndo = boolean | "lose writes";
 
 /**
  * Executes a plan from where its journal ends: the beginning, or the point at which an earlier process was interrupted.
@@ -110,6 +84,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     if (options.undo !== "lose writes") throw wouldLoseWrites(plan);
   }
 
+  await using northd = new NorthdWatch(plan, options);
   const notes: string[] = [];
   const hasGate = plan.steps.some(({ before }) => before.some(({ kind }) => kind === "gate"));
   let previous: Observation | undefined;
@@ -188,6 +163,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     options,
     context,
     watcher,
+    northd,
     record,
     state: () => state,
     startsOf: options.observe === undefined ? (step) => restartedServers(places, step) : undefined,
@@ -200,7 +176,9 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
         );
     },
     notes,
-    earlierResume: plan.steps.find(({ id }) => id === "resume" && state.steps.get(id) === "done"),
+    earlierActivations: plan.steps.filter(
+      ({ id }) => ["resume", "start-northd"].includes(id) && state.steps.get(id) === "done",
+    ),
     confirmed: [],
     placed: new Set(),
     failedStarts: [],
@@ -212,7 +190,9 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     await members.refuseOvertaken(state);
   };
   try {
-    return await moveOn(run, { direction, workFolder, links, clients, afterOutage });
+    const result = await moveOn(run, { direction, workFolder, links, clients, afterOutage });
+    const shortfalls = await northd.shortfalls(state);
+    return shortfalls.length === 0 ? result : { ...result, shortfalls };
   } catch (error) {
     for (const text of leftBehind(plan, site, state)) onNote(text);
     throw error;

@@ -1,8 +1,11 @@
 /** One step of a plan, done or taken back. */
 import { PlanError } from "../../plan/error.ts";
 import { type Action, type Check, isObserved, PATIENCE_MS, type Step } from "../../plan/step.ts";
+import type { Facts } from "../../plan/journal.ts";
+import { notActivated } from "../../plan/places.ts";
 import { attemptOf, openSteps } from "../../plan/progress.ts";
 import { moveLines, type Outcome, performAll, sideBySide } from "./actions.ts";
+import { activateNorthd, activatesNorthd } from "./activate-northd.ts";
 import { firstFailure, requireAll } from "./checks.ts";
 import type { Context } from "./context.ts";
 import { JoinWatch } from "./failed-join.ts";
@@ -45,6 +48,7 @@ export async function forward(
     options.onProgress?.({ type: "done", step, how: "found", notes: [] });
     return { step, isDeclined: false };
   }
+  await run.northd.beforeStep(step);
   await checkBefore(step, run);
   // A server that could not be asked looks like one that is down.
   await run.checkLinks(step);
@@ -58,22 +62,32 @@ export async function forward(
   // A step that is refused was not begun, so an undo has nothing to take back.
   await record({ type: "begun", step: step.id, attempt });
   if (step.phase === "verify" && attempt > 1) await startAgain(run);
-  // ovn-northd is still paused if a closed client port kept it from reading Northbound then.
-  if (step.id === "prove.northd" && run.earlierResume !== undefined) await beside(run.earlierResume, run);
+  const facts = step.id === "prove.northd" ? await activateAgain(run) : {};
+  const withFacts: Run["record"] = (event) =>
+    record(event.type === "done" ? { ...event, facts: { ...facts, ...event.facts } } : event);
   const joins = new JoinWatch(step, run);
-  await act(step, attempt, run, () => joins.look()).catch(async (error: Error) => {
+  await act(step, attempt, { ...run, record: withFacts }, () => joins.look()).catch(async (error: Error) => {
     throw await joins.explain(error, (extra) => beside(extra, run));
   });
+  run.northd.afterStep(step);
   return { step, isDeclined: false };
 }
 
-/** Does a step that the plan does not have, so that the journal cannot record it. */
-async function beside(step: Step, run: Run): Promise<void> {
+/** Gives the instances of ovn-northd another chance that an earlier process could not resume or start. Returns the new facts. */
+async function activateAgain(run: Run): Promise<Facts> {
+  const facts = {};
+  for (const step of run.earlierActivations)
+    await beside(step, run, async (event) => void Object.assign(facts, event.type === "done" ? event.facts : {}));
+  return facts;
+}
+
+/** Does a step that the journal cannot record, because the plan does not have it at this point. */
+async function beside(step: Step, run: Run, record: Run["record"] = async () => {}): Promise<void> {
   run.options.onProgress?.({ type: "note", text: step.title });
   if (step.before.some(isObserved)) await ready([step], run);
   await checkBefore(step, { ...run, confirmed: [] });
   await checkLock(step, run);
-  await act(step, 1, { ...run, record: async () => {} });
+  await act(step, 1, { ...run, record });
 }
 
 /** The start of a new cluster is done once a majority works. A resume gives the other servers another chance. */
@@ -161,7 +175,9 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   const actions = attempt > 1 ? await withoutMade(step.do, context) : step.do;
   const before = await run.startsOf?.(step);
   const elect = firstElections(run.plan, step, context);
-  const outcome = await electWhile(sideBySide(actions, perform), elect);
+  const outcome = activatesNorthd(step, "forward")
+    ? await activateNorthd(step, actions, run, perform)
+    : await electWhile(sideBySide(actions, perform), elect);
   const { facts, warnings = [] } = outcome;
   const notes = [...moveLines(outcome), ...outcome.notes];
   // Without a proof or a condition after it, nothing else shows that a command which may fail was lost on its way.
@@ -226,8 +242,17 @@ export async function back(step: Step, attempt: number, run: Run): Promise<void>
     const unmet = await waitUntil(step.undo.before, step, run, onWaiting);
     if (unmet !== undefined) throw refused(unmet);
     const own = step.undo.actions.filter(({ kind }) => kind !== "by hand");
-    const outcome = await sideBySide(own, (actions) => performAll(actions, context));
+    const perform = (actions: readonly Action[]): Promise<Outcome> => performAll(actions, context);
+    const resumes = activatesNorthd(step, "undo");
+    // Two fences would keep stealing the lock from each other.
+    if (resumes) await run.northd.releaseFence();
+    const outcome = await (resumes ? activateNorthd(step, own, run, perform) : sideBySide(own, perform));
     await run.checkLinks(step);
+    // Only the members' record shows that a service is still stopped, so the undo stays open.
+    if (own.some((action) => action.kind === "run" && outcome.facts[notActivated(action.at).fact]))
+      throw new PlanError("REFUSED", outcome.notes.join("; "), {
+        remedy: "to repair the site instead, run `ovnha recover`",
+      });
     const news = [...outcome.notes, ...(outcome.warnings ?? [])];
     notes = [...moveLines(outcome), ...news];
     run.notes.push(...news);

@@ -13,7 +13,7 @@ import type { Survey } from "../../survey/survey.ts";
 export function rehearseInSurvey<P extends Plan>(
   plan: P,
   site: Site,
-  { observation, history, rows, hosts, backups }: Survey,
+  { observation, history, rows, hosts, backups, notices = [] }: Survey,
   options: RehearsePlanOptions = {},
 ): Promise<P> {
   const expected = { ...site.expected, clusterIds: { ...site.expected?.clusterIds, ...plan.clusterIds } };
@@ -21,9 +21,15 @@ export function rehearseInSurvey<P extends Plan>(
     DATABASE_NAMES[key],
     hosts.members.map(({ name }) => name).filter((name) => hostFacts(hosts, name, key)?.lock === "free"),
   ]);
-  const known = { history, rows, northd: hosts.northd, unlocked: Object.fromEntries(unlocked) };
+  const isSouthboundErased = notices.some(({ code }) => code === "southbound-erased");
+  const { northd, northdCaches, northboundProbes = {} } = hosts;
+  const known = { history, rows, northd, northdCaches, northboundProbes, unlocked: Object.fromEntries(unlocked) };
   const actions = plan.steps.flatMap((step) => step.do);
   const joining = actions.flatMap((action) => (action.kind === "join-cluster" ? [action.member] : []));
   const relays = findRelays(site, observation, { history, hosts, backups, joining });
-  return rehearsePlan(plan, { ...site, expected }, markRelays(observation, relays), { ...options, ...known });
+  return rehearsePlan(plan, { ...site, expected }, markRelays(observation, relays), {
+    ...options,
+    ...known,
+    isSouthboundErased,
+  });
 }

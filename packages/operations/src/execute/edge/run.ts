@@ -6,6 +6,7 @@ import type { JournalEvent } from "../../plan/journal.ts";
 import type { PlanState } from "../../plan/progress.ts";
 import type { Context, FreshBackup } from "./context.ts";
 import type { Runners } from "../../survey/edge/places.ts";
+import type { NorthdWatch } from "./northd-watch.ts";
 import type { Watcher } from "./watcher.ts";
 
 /** What happens, when it happens. */
@@ -83,6 +84,7 @@ export interface Run {
   readonly options: ExecuteOptions;
   readonly context: Context;
   readonly watcher: Watcher;
+  readonly northd: NorthdWatch;
   readonly record: (event: JournalEvent) => Promise<void>;
   readonly state: () => PlanState;
   /** Returns one text for each running server that the step restarts. It changes with each start. */
@@ -92,8 +94,8 @@ export interface Run {
   /** Throws if an outage may have kept a question or a command of this attempt from arriving. */
   readonly checkLinks: (step: Step) => Promise<void>;
   readonly notes: string[];
-  /** The step that resumes ovn-northd, if an earlier process has run it. */
-  readonly earlierResume?: Step | undefined;
+  /** The steps that resume or start ovn-northd, if an earlier process has run them. */
+  readonly earlierActivations: readonly Step[];
   /** Conditions that held at the end of the step before. */
   readonly confirmed: Check[];
   /** The places and paths to which this process has moved files. */

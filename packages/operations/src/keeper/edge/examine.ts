@@ -11,6 +11,7 @@ import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { surveyForRepair } from "../../planners/recover/edge/survey-recovery.ts";
 import { outlineRecovery } from "../../planners/recover/plan.ts";
 import { surveyHosts } from "../../survey/edge/hosts.ts";
+import { withNorthbounds } from "../../survey/edge/northbounds.ts";
 import { OffsiteBackups } from "../../survey/edge/offsite-backups.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { SearchedSite } from "../../survey/edge/site-backups.ts";
@@ -97,7 +98,9 @@ export class KeeperExaminer {
       : { rows: await this.#files.countSplit(facts) };
     const complete = { ...facts, ...counted, hosts: facts.hosts };
     if (Object.keys(complete.rows ?? {}).length === 0 && !complete.backups?.length) this.#files = undefined;
-    return complete;
+    if (facts.hosts === undefined) return complete;
+    // This needs the files, which show which cluster is the site's own.
+    return withNorthbounds(placesOf(site, undefined, signal), { ...complete, hosts });
   }
 
   /** Reads everything again just before an action. `isUrgent`: one sample is enough, because the action rests on files alone. */

@@ -2,10 +2,10 @@
 import { rm } from "node:fs/promises";
 import type { Site } from "@ovnha/cluster/core";
 import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
-import { execute, type Result } from "../../execute/edge/execute.ts";
+import { execute } from "../../execute/edge/execute.ts";
+import type { Result } from "../../execute/edge/result.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import type { Plan } from "../../plan/plan.ts";
-import { unfinishedRecords } from "../../plan/record.ts";
 import { KUBE_OVN_NOTE } from "../../planners/neutron.ts";
 import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
@@ -52,7 +52,7 @@ export async function executeAction(execution: Execution): Promise<KeeperResult>
 
 async function runPlan({ site, decision, survey, state, signal, onProgress }: Execution): Promise<KeeperResult> {
   const { plan, key, text } = decision;
-  const { replacesCluster = false } = ACTIONS[decision.action];
+  const { replacesCluster = false, waitsForHosts } = ACTIONS[decision.action];
   const { actions, history } = survey;
   const record = (outcome: Entry["outcome"]): Promise<void> =>
     writeLedger(site, { id: plan.id, key, outcome }, actions);
@@ -68,10 +68,12 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
   };
   // The next round reports a closed client address. Waiting for a member that has just failed would delay its repair.
   const options = { site, history, signal, onProgress, confirm, takesBack: replacesCluster, checksClients: false };
-  const result = await execute(plan, options).catch((error: unknown) => {
-    if (isRecorded || signal?.aborted === true) throw error;
-    return { outcome: "not begun", reason: (error as Error).message } as const;
-  });
+  const result = await execute(plan, { ...options, outageMs: waitsForHosts ? undefined : 0 }).catch(
+    (error: unknown) => {
+      if (isRecorded || signal?.aborted === true) throw error;
+      return { outcome: "not begun", reason: (error as Error).message } as const;
+    },
+  );
   if (result.outcome === "not begun") return { outcome: "refused", text: `${text}: ${result.reason}` };
   if (result.outcome === "declined")
     return { outcome: "refused", text: `${text}: skipped, because another keeper may have already acted` };
@@ -81,25 +83,32 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
   // If this write fails, the entry stays `begun`, which counts toward the limits too.
   await record(outcome).catch(() => {});
   if (outcome === "refused") await removeRepeatedRecord(site, plan, survey);
+  const shortfalls = (result.shortfalls ?? []).map((shortfall) => shortfall.text);
   if (outcome === "done")
-    return { outcome, text: result.notes.includes(KUBE_OVN_NOTE) ? `${text}. ${KUBE_OVN_NOTE}` : text };
+    return {
+      outcome,
+      text: [text, ...shortfalls, ...result.notes.filter((note) => note === KUBE_OVN_NOTE)].join(". "),
+    };
   const details = result.outcome === "stopped" ? [result.reason, ...result.notes] : result.notes;
-  return { outcome, text: `${text}: ${details.join("; ")}` };
+  return { outcome, text: `${text}: ${[...details, ...shortfalls].join("; ")}` };
 }
 
 function outcomeOf({ action, plan }: ActingDecision, result: Result): KeeperResult["outcome"] {
   if (result.outcome === "stopped")
     return !result.isTakenBack && hasChangedCluster(plan, result.state) ? "failed" : "refused";
-  return ACTIONS[action].failsWithNotes === true && result.notes.length > 0 ? "refused" : "done";
+  return ACTIONS[action].needsNorthd === true && result.shortfalls?.some(({ code }) => code === "NORTHD_DOWN")
+    ? "refused"
+    : "done";
 }
 
-/** An action can fail at the pause for days. The record of its first attempt says all that those of the retries would. */
+/** An action can be refused for days. The record of its first attempt says all that those of the retries would. */
 async function removeRepeatedRecord(site: Site, plan: Plan, { hosts }: Survey): Promise<void> {
-  const isRepeated = unfinishedRecords(hosts.records ?? []).some(
-    ({ kind, isPaused, accidental = [] }) =>
-      kind === "keeper" && isPaused && (plan.accidental ?? []).every((id) => accidental.includes(id)),
+  const isRepeated = (hosts.records ?? []).some(
+    ({ kind, accidental = [] }) => kind === "keeper" && (plan.accidental ?? []).every((id) => accidental.includes(id)),
   );
-  if (isRepeated && plan.kind === "keeper") await removeRecord(placesOf(site, undefined, undefined), plan.id);
+  const pauses = plan.steps.some(({ id }) => id === "pause");
+  if (isRepeated && !pauses && plan.kind === "keeper")
+    await removeRecord(placesOf(site, undefined, undefined), plan.id);
 }
 
 /** Saves the rebuild for the daily limit. A verified cluster counts as observed, in case the next rounds cannot reach it. */

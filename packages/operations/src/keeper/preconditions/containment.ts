@@ -1,8 +1,8 @@
 /** Preconditions for stopping a newly bootstrapped cluster, and for resuming ovn-northd afterwards. */
-import { DATABASE_NAMES, northdFolder } from "@ovnha/cluster/core";
-import { northdNeeds } from "../../planners/recover/northd.ts";
+import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { pausingRecords } from "../../plan/record.ts";
+import { instancesOf } from "../../northd/state.ts";
 import { runningDiscarded } from "../containment.ts";
-import { isUnresponsive } from "../northd.ts";
 import { serverEffects } from "./common.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 
@@ -28,27 +28,14 @@ export const stopsOtherNorthbound: Precondition = {
 
 export const northdNotPaused: Precondition<unknown> = {
   code: "northd-not-paused",
-  rule: "Every running ovn-northd responds and is not paused. Until then, the unfinished operation is the only record that ovn-northd must be resumed.",
-  violations: (context) =>
-    aboutMembers(
-      [
-        ...context.site.members.filter(({ name }) => isUnresponsive(context, name)),
-        ...northdNeeds(context.site, context.facts, context.recovery).paused,
-      ],
-      (names) => `ovn-northd on ${names} may still be paused`,
-    ),
-};
-
-export const pauseIsVisible: Precondition = {
-  code: "pause-is-visible",
-  rule: "An ovn-northd that stays paused after the plan has a control socket. Without one, nothing would show later that it must be resumed.",
-  violations({ site }, { plan: { steps } }) {
-    if (steps.some(({ id }) => id === "resume")) return [];
-    const paused = steps.find(({ id }) => id === "pause")?.effects?.map(({ member }) => member) ?? [];
+  rule: "If an operation has paused ovn-northd, every instance responds and is no longer paused. Until then, that operation is the only record that ovn-northd must be resumed.",
+  violations({ site, facts: { hosts } }) {
+    if (pausingRecords(hosts.records ?? []).length === 0) return [];
     return aboutMembers(
-      site.members.filter((member) => paused.includes(member.name) && northdFolder(site, member) === undefined),
-      (names) =>
-        `the keeper will not pause ovn-northd on ${names}, because it knows no control socket to resume it through`,
+      instancesOf(site, hosts).filter(
+        ({ state, folder }) => state === "paused" || (folder !== undefined && ["silent", "unknown"].includes(state)),
+      ),
+      (names) => `ovn-northd on ${names} may still be paused`,
     );
   },
 };

@@ -1,13 +1,11 @@
 /**
  * What `recover` can repair, in the order in which it does so: danger first, then service, then tolerance of the next fault.
- * A plan consists of the steps of every case that applies, and ends with the proofs.
+ * A plan consists of the steps of every case that applies, and ends with the proofs. `northd/plan.ts` adds the steps for ovn-northd.
  */
 import { databasesOf } from "@ovnha/cluster/core";
 import type { Step } from "../../plan/step.ts";
 import { electionStep, removeStep, renewSteps } from "../../steps/members.ts";
 import { thawStep } from "../../steps/new-cluster.ts";
-import { pauseSteps, resumeSteps, startNorthdStep } from "../../steps/northd.ts";
-import { resetSteps } from "../../steps/proof.ts";
 import { namesOf } from "../../survey/server.ts";
 import { AWAIT_STEP, isAwaited } from "../northbound-first.ts";
 import { type Picture, rebuildOf, renewalsOf, startsOf, stopAccidental } from "./picture.ts";
@@ -27,28 +25,7 @@ const rebuild = (isLate: boolean): RecoveryCase => ({
   steps: rebuildOf,
 });
 
-const resume = (isLate: boolean): RecoveryCase => ({
-  name: isLate ? "ovn-northd is paused, and only now the real Northbound is alone" : "ovn-northd is paused",
-  applies: ({ pause, northd, resumesLate, decisions }) =>
-    pause.length + northd.paused.length > 0 && resumesLate === isLate && !decisions.some(({ isHeld }) => isHeld),
-  steps: ({ context, pause, northd }) => resumeSteps(context, [...pause, ...northd.paused]),
-  says: () => "resume ovn-northd",
-});
-
-/** A needless reset costs ovn-northd nothing, but that of the chassis may restart them. */
-function resets({ context: { site }, decisions, northd, resetsClients }: Picture): Step[] {
-  const clients = site.profile.clients.filter(({ who }) => northd.isDoubtful !== true || who === "ovn-northd");
-  const members = decisions.flatMap(({ proved = [] }) => proved);
-  return resetSteps({ ...site, profile: { ...site.profile, clients } }, members, resetsClients);
-}
-
 export const CASES: readonly RecoveryCase[] = [
-  {
-    name: "ovn-northd may have the rows of another Northbound",
-    applies: ({ pause }) => pause.length > 0,
-    steps: ({ context, pause }) => pauseSteps(context, pause),
-    says: () => "pause ovn-northd",
-  },
   {
     name: "a cluster that is given up still serves clients",
     applies: ({ accidental }) => accidental.length > 0,
@@ -76,14 +53,6 @@ export const CASES: readonly RecoveryCase[] = [
       ),
   },
   {
-    name: "clients refuse the cluster, because they have seen a higher log index",
-    applies: (picture) => picture.northd.isStale && (picture.northd.isDoubtful !== true || resets(picture).length > 0),
-    steps: resets,
-    says: ({ resetsClients }) =>
-      resetsClients ? "reset the clients that reject the cluster as stale" : "print how to reset the clients",
-  },
-  resume(false),
-  {
     name: "the cluster lists ids that no machine has",
     applies: ({ decisions }) => decisions.some(({ repair }) => repair?.ghosts.length),
     steps: ({ context, decisions }) =>
@@ -102,21 +71,12 @@ export const CASES: readonly RecoveryCase[] = [
     steps: ({ context, held }) => [releaseStep(context, held)],
     says: ({ held }) => `let Kubernetes start database pods on ${namesOf(held)}`,
   },
-  resume(true),
   {
     name: "an earlier plan has left the controllers stopped",
     applies: ({ isFrozen, decisions }) =>
       isFrozen && decisions.every(({ rebuild, isOpen }) => !rebuild && isOpen !== true),
     steps: ({ context }) => [thawStep(context)],
     says: () => "start the controllers again",
-  },
-  {
-    name: "ovn-northd is stopped",
-    applies: ({ northd }) => northd.stopped.length > 0,
-    steps: ({ northd: { stopped, deferred = [] } }) => [
-      startNorthdStep(stopped.filter((one) => !deferred.includes(one))),
-    ],
-    says: ({ northd }) => `start ovn-northd on ${namesOf(northd.stopped)}`,
   },
   {
     name: "Northbound is restored first",
@@ -130,8 +90,10 @@ export const CASES: readonly RecoveryCase[] = [
       unfinished.length > 0 && decisions.filter(({ proved }) => proved).length === databasesOf(context.site).length,
     steps: () => [],
     says({ unfinished, hosts: { records } }) {
-      const isRolledBack = records?.some(({ plan, stage }) => stage === "undone" && unfinished.includes(plan));
-      return `finish the ${isAwaited(records) || isRolledBack ? "" : "interrupted "}operation ${unfinished.join(", ")}`;
+      const hasEnded = records?.some(
+        ({ plan, stage }) => ["done", "undone"].includes(stage) && unfinished.includes(plan),
+      );
+      return `finish the ${isAwaited(records) || hasEnded ? "" : "interrupted "}operation ${unfinished.join(", ")}`;
     },
   },
 ];

@@ -14,6 +14,7 @@ import type { Decision, Question } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { memberTimers, restoredTimerMs } from "../../survey/election-timer.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
+import { unverifiedServers } from "../../survey/northbounds.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import { isHeard, isInconsistent, type Situation, situationsOf } from "../../survey/situation.ts";
 import type { Evidence } from "../../survey/survey.ts";
@@ -21,7 +22,7 @@ import { AWAITED, isAwaited, type StageOptions } from "../northbound-first.ts";
 import { askAboutUnlistedLeader, isVoting, keepCluster } from "./keep-cluster.ts";
 import { guardOldRows, lostContent } from "./lost-content.ts";
 import { chooseRepair } from "./member-repair.ts";
-import { comparisonOf, mayRival, unverifiedServers } from "./other-clusters.ts";
+import { comparisonOf, mayRival } from "./other-clusters.ts";
 import {
   avoidLeaderChecker,
   followsRebuild,

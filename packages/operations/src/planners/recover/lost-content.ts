@@ -11,6 +11,8 @@ import type { Situation } from "../../survey/situation.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
 export function lostContent({ judged, options, key, database, clusterId = "" }: Situation): PlanFinding[] {
+  // ovn-northd recreates these rows as soon as the lock holder reads the site's Northbound.
+  if (key === "sb" && options.notices?.some(({ code }) => code === "southbound-erased")) return [];
   const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
   if (finding !== undefined) {
     const evidence = finding.evidence.map(({ member, text }) => (member === undefined ? text : `${member}: ${text}`));

@@ -2,8 +2,7 @@
 import { plural } from "../../plan/plural.ts";
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
 import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
-import { idsAt, isHeard, type Situation } from "../../survey/situation.ts";
-import { isNamedStopped, mayBeStopped } from "../../survey/stopped.ts";
+import type { Situation } from "../../survey/situation.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import { askAboutReplacement, hasSetAsideFile } from "./replaced-cluster.ts";
 import { timeText } from "./time-text.ts";
@@ -128,14 +127,6 @@ export function mayRival(
 ): boolean {
   if (question?.code !== "SECOND_CLUSTER") return false;
   return leader === undefined || judgeOther(server, servers, listed, options.rows?.[key] ?? {}) !== "ended";
-}
-
-/** Returns the servers that ovnha cannot inspect, and that are not known to be in the site's cluster or to be stopped. */
-export function unverifiedServers(situation: Situation): Server[] {
-  const isInCluster = (server: Server): boolean =>
-    server.clusterId === situation.clusterId || idsAt(situation, server).some((line) => isHeard(situation, line));
-  const isOff = (server: Server): boolean => isNamedStopped(situation, server) && mayBeStopped(situation, server);
-  return situation.servers.filter((server) => server.state === "unknown" && !isInCluster(server) && !isOff(server));
 }
 
 /** Returns a table of the clusters, if there are several with known rows. The site's own is first. */

@@ -1,16 +1,14 @@
 /** The site as the cases of a recovery see it: the decision for each database, and what follows from both together. */
-import { northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
+import type { Site, SiteMember } from "@ovnha/cluster/core";
 import { openRecords } from "../../plan/record.ts";
 import { alsoDown } from "../../plan/site.ts";
-import { NOTHING, type Step } from "../../plan/step.ts";
+import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, type Target, targetText } from "../../steps/context.ts";
 import type { Decision } from "../../steps/decision.ts";
 import { electionMs, type MemberRenewal, stillDispensable, wakeStep } from "../../steps/members.ts";
-import { pausable } from "../../steps/northd.ts";
 import { stopStep } from "../../steps/servers.ts";
 import type { RestoreFacts } from "../../survey/facts.ts";
 import type { Server } from "../../survey/server.ts";
-import type { NorthdNeeds } from "./northd.ts";
 import { isRebuilt, rebuildSteps } from "./rebuild-steps.ts";
 import { type SharedStop, sharedStop, withSharedEffects } from "./shared-stop.ts";
 import { estimateMs } from "./summary.ts";
@@ -21,13 +19,8 @@ export interface Picture {
   readonly context: PlanContext;
   readonly hosts: RestoreFacts;
   readonly decisions: readonly Decision[];
-  readonly northd: NorthdNeeds;
-  /** The instances of ovn-northd that are paused while another Northbound is given up. */
-  readonly pause: readonly SiteMember[];
   /** Northbound is restored first, and ovn-northd stays paused. */
   readonly isFirstStage: boolean;
-  /** The other Northbound runs until its member is renewed, or the real one comes back late. */
-  readonly resumesLate: boolean;
   /** The running servers of clusters that are given up, as far as they can be stopped alone. */
   readonly accidental: readonly Accidental[];
   readonly shared: SharedStop;
@@ -36,15 +29,12 @@ export interface Picture {
   readonly isFrozen: boolean;
   /** The members that are to work at the end, and whose pods an earlier plan keeps away. */
   readonly held: readonly SiteMember[];
-  readonly resetsClients: boolean;
 }
 
 export interface Circumstances {
-  readonly northd: NorthdNeeds;
   readonly unfinished?: readonly string[] | undefined;
   readonly isFrozen?: boolean | undefined;
   readonly held?: readonly string[] | undefined;
-  readonly resetsClients?: boolean | undefined;
   /** How long a member may take to be connected after its start, in ms. Default: by the sizes of the files. */
   readonly connectMs?: number | undefined;
 }
@@ -53,7 +43,7 @@ export function pictureOf(
   site: Site,
   hosts: RestoreFacts,
   decisions: readonly Decision[],
-  more: Circumstances,
+  more: Circumstances = {},
 ): Picture {
   // Such a platform ends every server and every ovn-northd with the one command of the rebuild.
   const stopsAll = site.profile.control === "together" && decisions.some(isRebuilt);
@@ -73,24 +63,17 @@ export function pictureOf(
   const context = {
     ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs),
     staysStopped: accidental,
-    discarded: running,
     seenRunning: decisions.flatMap(runningServers),
   };
   const north = decisions.find(({ key }) => key === "nb");
   const shared = sharedStop(site, decisions);
   const isHeld = decisions.some((decision) => decision.isHeld);
   const isFirstStage = north?.rebuild !== undefined && isHeld;
-  // An instance that has started during the wait is no longer paused.
-  const pauses = (member: SiteMember): boolean =>
-    isFirstStage || (north?.givenUp?.length ?? 0) > 0 || (isHeld && northdFolder(site, member) !== undefined);
   return {
     context,
     hosts,
     decisions,
-    northd: more.northd,
-    pause: stopsAll ? [] : pausable(context, hosts).filter(pauses),
     isFirstStage,
-    resumesLate: shared.key !== undefined || running.some((one) => one.key === "nb" && !accidental.includes(one)),
     accidental,
     shared,
     unfinished: [...new Set([...records.map(({ plan }) => plan), ...(more.unfinished ?? [])])],
@@ -100,7 +83,6 @@ export function pictureOf(
         more.held?.includes(name) === true &&
         serves.every((key) => decisions.find((one) => one.key === key)?.proved?.includes(name) === true),
     ),
-    resetsClients: more.resetsClients === true,
   };
 }
 
@@ -122,15 +104,10 @@ function withScaledThaw(site: Site): Site {
 export function stopAccidental({ context, accidental, decisions }: Picture): Step {
   const before = accidental.flatMap(({ decision, server }) => stillDispensable(decision, server));
   const stop = stopStep({ ...context, staysStopped: [] }, "stop-accidental", accidental, before);
-  // From the other Northbound, ovn-northd would erase the real Southbound. So an undo starts it only if there is none.
-  const endangers = decisions.some(
-    ({ key, servers, clusterId }) => key === "sb" && servers.some((server) => server.clusterId === clusterId),
-  );
   return {
     ...stop,
     title: `Stop the conflicting cluster: ${targetText(accidental)}`,
     patienceMs: Math.max(...decisions.map(electionMs)),
-    undo: endangers && accidental.some(({ key }) => key === "nb") ? NOTHING : stop.undo,
   };
 }
 

@@ -1,7 +1,11 @@
 /** One plan for both databases, ovn-northd, and all their faults. */
 import type { Observation, Site } from "@ovnha/cluster/core";
+import { recoveryNeeds } from "../../northd/needs.ts";
+import { type NorthdIntent, type NorthdPlan, planNorthd } from "../../northd/plan.ts";
+import { type NorthdSituation, northdSituation } from "../../northd/state.ts";
 import { rowsIn } from "../../plan/places.ts";
 import { makePlan, type Plan, type PlanFinding } from "../../plan/plan.ts";
+import { unfinishedRecords } from "../../plan/record.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import { hasOnlyAddresses, NEEDS_HOST_ACCESS, withSiteFileHints } from "../../plan/site-file-advice.ts";
 import type { Step } from "../../plan/step.ts";
@@ -18,7 +22,6 @@ import { CASES } from "./cases.ts";
 import { asBackup, isBehindLastCommit } from "./continuous.ts";
 import { decide } from "./decide.ts";
 import { erasedSouth, uncheckedLosses } from "./lost-content.ts";
-import { northdNeeds, resumeBlockers } from "./northd.ts";
 import { otherDatabaseQuestions } from "./other-databases.ts";
 import { type Picture, pictureOf } from "./picture.ts";
 import { oncePerPod, startsBesideHold } from "./pods.ts";
@@ -73,20 +76,22 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const { observation, hosts } = facts;
   const only = hosts.databases.length === 0 ? undefined : hosts.databases;
   const decisions = decide(site, observation, { ...facts, ...options }, only);
-  const needs = northdNeeds(site, facts, decisions);
-  const isSettled = decisions.every(({ proved, isOpen, rebuild }) => proved && isOpen !== true && !rebuild);
+  const situation = northdSituation(site, facts, decisions);
+  const needs = recoveryNeeds(situation, facts, decisions, options);
   const picture = pictureOf(site, hosts, decisions, {
-    northd: options.hasStaleClients === true && isSettled ? { ...needs, isStale: true, isDoubtful: false } : needs,
     unfinished: options.unfinished,
     isFrozen: options.thaw === true || site.platform?.isFrozen,
     held: site.platform?.held,
-    resetsClients: options.resetClients,
   });
   const cases = CASES.filter((one) => one.applies(picture));
   const own = summarize(decisions);
-  const isIdle = cases.length + own.actions.length === 0;
+  const repair = planRepair(picture, situation, needs);
+  // A plan without steps only closes records. That is pointless if they are open for a pause that it cannot end.
+  const isInterrupted = unfinishedRecords(hosts.records ?? []).length + (options.unfinished?.length ?? 0) > 0;
+  const closesRecords = cases.length > 0 && (isInterrupted || repair.fields.leftPaused === undefined);
+  const isIdle = repair.steps.length + own.actions.length === 0 && !closesRecords;
   const outages = clientOutagesOf(decisions);
-  const steps = isIdle ? [] : [...stepsOf(picture), ...proofsOf(picture)];
+  const steps = isIdle ? [] : [...repair.steps, ...proofsOf(picture, repair)];
   // Only a step that starts a server can reopen the client ports.
   const mayReopen = steps.some(({ effects = [] }) =>
     effects.some(({ type }) => type === "start" || type === "restart"),
@@ -95,6 +100,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const open = [
     ...own.questions,
     ...(mayReopen ? [] : outages),
+    ...repair.questions,
     ...(isIdle ? needs.questions : []),
     ...otherDatabaseQuestions(site, facts),
   ];
@@ -103,7 +109,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const refusals = [
     ...missingCommands(site, decisions),
     ...startsBesideHold(site, steps),
-    ...resumeBlockers(facts, decisions, steps),
+    ...repair.blockers,
     ...picture.shared.blockers,
   ];
   const restoresNorthbound = decisions.some((decision) => decision.key === "nb" && isFromBackup(decision));
@@ -114,6 +120,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     title: `Recover ${decisions.map(({ database }) => database).join(" and ")}`,
     databases: decisions.map(({ database }) => database),
     ...clusterFields(decisions),
+    ...repair.fields,
     ...(picture.unfinished.length === 0 ? {} : { supersedes: picture.unfinished }),
     isDone: isIdle && questions.length === 0,
     blockers: isIdle ? questions : withSiteFileHints(site, unstaged.length > 0 ? unstaged : refusals),
@@ -121,18 +128,18 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   });
   const sources = decisions.flatMap(({ rebuild }) => (rebuild && "kind" in rebuild.source ? [rebuild.source] : []));
   const firstOfDatabase = cases.findIndex(({ says }) => says === undefined);
-  const line = (some: typeof cases): string[] =>
-    [some.flatMap(({ says }) => says?.(picture) ?? []).join("; ")].filter(Boolean);
+  const said = (some: typeof cases): string[] => (isIdle ? [] : some.flatMap(({ says }) => says?.(picture) ?? []));
+  const line = (...parts: readonly string[]): string[] => [parts.join("; ")].filter(Boolean);
   return {
     ...plan,
     ...own,
     problems: lacksAccess ? [] : [...own.problems, ...erasedSouth(facts, decisions), ...needs.problems],
     actions: [
-      ...line(cases.slice(0, Math.max(0, firstOfDatabase))),
+      ...line(...said(cases.slice(0, Math.max(0, firstOfDatabase))), ...repair.summary.before),
       ...own.actions,
       ...keptSettingsWarnings(sources).map(({ text }) => text),
       ...picture.shared.actions,
-      ...line(cases.slice(Math.max(0, firstOfDatabase))),
+      ...line(...repair.summary.after, ...said(cases.slice(Math.max(0, firstOfDatabase)))),
     ],
     losses: [...own.losses, ...trafficLoss(site, facts, decisions)],
     questions: isIdle || unstaged.length === 0 ? questions : [],
@@ -140,6 +147,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     warnings: [
       ...(isIdle ? uncheckedLosses(facts) : []),
       ...own.warnings,
+      ...repair.warnings,
       ...(mayReopen ? outages : []),
       ...keptSettingsWarnings(sources),
       ...timerWarnings(site, { ...hosts, timers: decisions.flatMap(memberTimers) }, sources),
@@ -168,19 +176,21 @@ function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decis
   return [first.key === "nb" ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
 }
 
-/** Returns the steps of all cases that apply. */
-export function stepsOf(picture: Picture): Step[] {
-  return oncePerPod(CASES.filter((one) => one.applies(picture)).flatMap((one) => one.steps(picture)));
+/** Returns the steps of all cases that apply, together with those for ovn-northd. */
+export function planRepair(picture: Picture, situation: NorthdSituation, intent?: NorthdIntent): NorthdPlan {
+  const steps = oncePerPod(CASES.filter((one) => one.applies(picture)).flatMap((one) => one.steps(picture)));
+  return planNorthd(picture.context, situation, steps, intent);
 }
 
-function proofsOf({ context, decisions, northd }: Picture): Step[] {
+function proofsOf({ context, decisions }: Picture, { afterProof, staysDown }: NorthdPlan): Step[] {
   return proofSteps(context.site, {
     members: Object.fromEntries(decisions.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
     counted: Object.fromEntries(
       decisions.filter(isRebuilt).map(({ key }) => [key, rowsIn(standaloneFile(context, key))]),
     ),
     connectMs: context.connectMs,
-    standbys: northd.deferred,
+    afterProof,
+    databasesOnly: staysDown,
   });
 }
 

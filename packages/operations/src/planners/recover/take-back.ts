@@ -1,5 +1,8 @@
 /** Takes back a rebuild or a restore from what the members remember of it, on a machine that does not have its journal. */
-import { baseName, DATABASE_NAMES, folderOf, type Site } from "@ovnha/cluster/core";
+import { baseName, DATABASE_NAMES, type DatabaseKey, folderOf, type Site } from "@ovnha/cluster/core";
+import { pausedBy } from "../../northd/needs.ts";
+import { planNorthd, undoBlockers } from "../../northd/plan.ts";
+import { northdSituation } from "../../northd/state.ts";
 import { makePlan, type PlanFinding } from "../../plan/plan.ts";
 import type { PlanRecord } from "../../plan/record.ts";
 import { type Action, type Step, step } from "../../plan/step.ts";
@@ -15,10 +18,9 @@ import {
 } from "../../steps/context.ts";
 import { moveStep } from "../../steps/files.ts";
 import { controlAll, freezeStep, staleAfterUndo, stopAllStep, thawStep } from "../../steps/new-cluster.ts";
-import { pausable, pauseSteps, resumeSteps, stoppedBy } from "../../steps/northd.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { isSameAddress } from "../../survey/server.ts";
-import { situationsOf } from "../../survey/situation.ts";
+import { type Situation, situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import type { RecoveryPlan } from "./plan.ts";
 
@@ -45,10 +47,7 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     .filter((target) => hasOld(target) || (!changed.includes(target) && clusterOf(target) !== undefined))
     .filter(({ member, key }) => record.ran.some((address) => isSameAddress(address, member.addresses[key])));
   const freezes = site.profile.freeze.length > 0;
-  const paused = site.members.filter(({ name }) => record.isPaused && hosts.northd?.[name] === "paused");
-  const pause = changed.length === 0 ? [] : pausable(context, hosts);
   const exchange = [
-    ...pauseSteps(context, pause),
     ...(freezes ? [freezeStep(context, [])] : []),
     stopAllStep(context, changed, []),
     moveStep(context, "move", changed),
@@ -56,7 +55,16 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
   ];
   // A member may have failed to store the last stage.
   const isPlaced = record.stage === "placed" || record.stage === "done" || all.some(hasNew);
+  const situation = northdSituation(site, survey, [], (key, id) => keptClusters(record, servers, key).includes(id));
+  const change = [
+    ...(changed.length === 0 ? [] : exchange),
+    ...startAgain(context, ran, isPlaced),
+    ...(freezes ? [thawStep(context)] : []),
+  ];
+  const northd = planNorthd(context, situation, change, { resume: pausedBy(situation, [record]) });
   const blockers = [
+    ...undoBlockers(site, record),
+    ...northd.blockers,
     ...refusals(survey, record, created.length > 0),
     ...(isPlaced && returned.length === 0 && changed.length > 0
       ? [NOTHING_OLD]
@@ -73,13 +81,9 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     supersedes: [record.plan],
     undoes: record.plan,
     blockers,
-    steps: [
-      ...(changed.length === 0 ? [] : exchange),
-      ...startAgain(context, ran, isPlaced),
-      ...resumeSteps(context, [...pause, ...paused, ...stoppedBy([record], site, hosts)]),
-      ...(freezes ? [thawStep(context)] : []),
-      // The simulator has no model of the files that another plan has set aside.
-    ].map(({ effects: _effects, ...rest }) => rest),
+    ...northd.fields,
+    // The simulator has no model of the files that another plan has set aside.
+    steps: northd.steps.map(({ effects: _effects, ...rest }) => rest),
   });
   return {
     ...plan,
@@ -93,9 +97,19 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
     ],
     losses: isPlaced ? ["all writes to the new cluster (its database files are kept)"] : [],
     estimatedMs: 10_000,
-    questions: [],
-    warnings: [],
+    questions: northd.questions,
+    warnings: northd.warnings,
   };
+}
+
+/** Returns the clusters of a database that were the site's own before the plan, and after it. */
+function keptClusters(
+  { successions }: PlanRecord,
+  situations: readonly Situation[],
+  key: DatabaseKey,
+): (string | undefined)[] {
+  const { from = [], to, source } = successions.find(({ database }) => database === key) ?? {};
+  return source === undefined ? [to ?? situations.find((one) => one.key === key)?.clusterId] : [from[0], to];
 }
 
 function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: boolean): PlanFinding[] {
@@ -153,12 +167,13 @@ function returnStep(targets: readonly Target[], oldFolder: (target: Target) => s
 }
 
 function startAgain(context: PlanContext, targets: readonly Target[], isPlaced: boolean): Step[] {
-  const { actions } = controlAll(context, targets, "start", true);
+  const { actions, effects } = controlAll(context, targets, "start", true);
   const start = step({
     id: "start",
     phase: "start",
     title: `Start ${targetText(targets)} with the old database files`,
     do: actions,
+    effects,
   });
   const tell = staleAfterUndo(context);
   const clients = step({ id: "clients", phase: "after", title: "Reset the clients", do: tell, acts: false });

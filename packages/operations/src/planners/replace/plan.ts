@@ -1,6 +1,13 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
-import { DATABASE_NAMES, type Observation, type Site, type SiteMember, layoutOf } from "@ovnha/cluster/core";
+import {
+  DATABASE_NAMES,
+  type DatabaseKey,
+  type Observation,
+  type Site,
+  type SiteMember,
+  layoutOf,
+} from "@ovnha/cluster/core";
 import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
 import { withSiteFileHints } from "../../plan/site-file-advice.ts";
@@ -14,9 +21,9 @@ import { newFileAddress } from "../../survey/protocol.ts";
 import { findRelays, markRelays, withoutRelays } from "../../survey/relays.ts";
 import { type Situation, situationsOf } from "../../survey/situation.ts";
 import { Findings, judgeMembers, refusalOfPlatform } from "../findings.ts";
-import { NO_NORTHD_NEEDS } from "../recover/northd.ts";
+import { northdSituation } from "../../northd/state.ts";
 import { pictureOf } from "../recover/picture.ts";
-import { clusterFields, stepsOf } from "../recover/plan.ts";
+import { clusterFields, planRepair } from "../recover/plan.ts";
 import type { ReplaceOptions } from "../restore/options.ts";
 import { tasksAfterJoin } from "./after-join.ts";
 import { checkJoined, checkNeighbour, decideRenewal } from "./renewal.ts";
@@ -120,7 +127,12 @@ function planForMember(
   });
   const beside = stoppedWith([target], databases);
   for (const situation of situations) if (beside.includes(situation.key)) checkNeighbour(situation, name, findings);
-  const picture = pictureOf(site, { ...facts, records: [] }, decisions, { northd: NO_NORTHD_NEEDS, connectMs });
+  const picture = pictureOf(site, { ...facts, records: [] }, decisions, { connectMs });
+  const isOwn = (key: DatabaseKey, id: string): boolean =>
+    situations.every((one) => one.key !== key || one.clusterId === id);
+  const repair = planRepair(picture, northdSituation(site, { hosts: facts }, decisions, isOwn));
+  findings.blockers.push(...repair.blockers);
+  findings.warnings.push(...repair.warnings, ...repair.questions);
   const { context } = picture;
   if (decisions.some(({ repair }) => repair?.renewals.some(({ ids }) => ids.length > 0)))
     findings.warn(
@@ -139,6 +151,7 @@ function planForMember(
     title: `${options.isNew === true ? `Add ${name} to` : `Replace ${name} in`} ${databases.map((key) => DATABASE_NAMES[key]).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...clusterFields(decisions),
+    ...repair.fields,
     isDone: false,
     blockers: withSiteFileHints(site, findings.blockers),
     warnings: [...withSiteFileHints(site, findings.warnings), ...remaining],
@@ -147,7 +160,7 @@ function planForMember(
         databases.map((key) => ({ member: target, key })),
         diskNeeds(site, facts, databases, workFolder, name),
       ),
-      ...stepsOf(picture),
+      ...repair.steps,
       // Other members of the site may be down, or may not have joined yet.
       ...decisions.map(({ key, clusterId, proved = [] }) =>
         togetherStep(

@@ -24,7 +24,7 @@ export function finishedPlans(
   for (const { kind, plan, isPaused } of records)
     findings.warn(
       "NOT_HEALTHY",
-      `an earlier operation (${kind} ${plan}) was interrupted, ` +
+      `an earlier operation (${kind} ${plan}) is unfinished, ` +
         `and this restore does not finish it${isPaused ? ", so ovn-northd stays paused" : ""}`,
       "after the restore, run `ovnha recover`",
     );

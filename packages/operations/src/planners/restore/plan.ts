@@ -1,5 +1,8 @@
 /** The restore of a whole cluster: every member gets a file of a new cluster with the rows of the source. */
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { restoreNeeds } from "../../northd/needs.ts";
+import { type NorthdPlan, planNorthd } from "../../northd/plan.ts";
+import { type NorthdSituation, northdSituation } from "../../northd/state.ts";
 import { rowsIn } from "../../plan/places.ts";
 import { PLAN_VERSION, type Plan, type PlanFinding, type RestorePlan } from "../../plan/plan.ts";
 import { withSiteFileHints } from "../../plan/site-file-advice.ts";
@@ -9,8 +12,7 @@ import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, serving, type Target } from "../../steps/context.ts";
 import { type Exchange, newClusterSteps, thawStep } from "../../steps/new-cluster.ts";
 import { type NewCluster, standaloneFile } from "../../steps/new-files.ts";
-import { pausable, pauseSteps, resumeSteps, startNorthdStep, stoppedBy } from "../../steps/northd.ts";
-import { northdResets, proofSteps } from "../../steps/proof.ts";
+import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, clientsStep, togetherStep } from "../../steps/servers.ts";
 import { restoredTimerMs, timerWarnings } from "../../survey/election-timer.ts";
 import { hadFiles, hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
@@ -122,7 +124,12 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
   const isFinished = site.profile.form === "cluster";
   if (first !== undefined) judgeVersions(facts, first.name, !isFinished, findings);
   const exchange = { clusters, cleared, freezes: options.freeze !== false, beforeStop };
-  const steps = restoreSteps(context, facts, exchange, finished);
+  const isOwn = (key: DatabaseKey, cluster: string): boolean =>
+    ![facts.accidental, replaced.givesUp?.[DATABASE_NAMES[key]]].some((ids) => ids?.includes(cluster));
+  const situation = northdSituation(site, { hosts: facts }, [], isOwn);
+  const { steps, ...northd } = restoreSteps(context, facts, exchange, { situation, finished, isFirstStage });
+  findings.blockers.push(...northd.blockers);
+  findings.warnings.push(...northd.warnings, ...northd.questions);
   const traffic = isFirstStage ? [] : [restored.includes("nb") ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
   return {
     format: "ovnha-plan",
@@ -135,6 +142,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
       `${plural(site.members.length, "member")} from ${facts.sources.map(({ path }) => path).join(" and ")}`,
     databases: databases.map((key) => DATABASE_NAMES[key]),
     ...replaced,
+    ...northd.fields,
     ...(accidental.length > 0 && { accidental }),
     ...(isFirstStage && { next: secondStage(surveyed, findings) }),
     ...(finished.length === 0 ? {} : { supersedes: finished.map(({ plan }) => plan) }),
@@ -191,8 +199,8 @@ function isInStage(key: DatabaseKey, { northboundFirst, resynchronized }: StageO
   return northboundFirst === true ? key === "nb" : resynchronized !== true || key === "sb";
 }
 
-/** These steps would let ovn-northd translate, or prove that it does. */
-const SECOND_STAGE = /^(resume|start-northd|refill|prove\.(sb|northd|ping|pods.*))$/;
+/** These steps need a working ovn-northd. */
+const SECOND_STAGE = /^(refill|prove\.(sb|northd|ping|pods.*))$/;
 
 function firstStage(steps: readonly Step[]): Step[] {
   const own = steps.filter(({ id }) => !SECOND_STAGE.test(id));
@@ -250,39 +258,34 @@ function otherNorthbound({ members }: Site, facts: RestoreFacts, { givesUp }: Pi
   });
 }
 
+interface Circumstances {
+  readonly situation: NorthdSituation;
+  /** The earlier plans that this one finishes. */
+  readonly finished: readonly PlanRecord[];
+  readonly isFirstStage: boolean;
+}
+
 function restoreSteps(
   context: PlanContext,
   facts: RestoreFacts,
   exchange: Omit<Exchange, "lost">,
-  finished: readonly PlanRecord[],
-): Step[] {
+  { situation, finished, isFirstStage }: Circumstances,
+): NorthdPlan {
   const { clusters, cleared, freezes } = exchange;
   const { site, ids } = context;
   const { profile } = site;
   const restored = clusters.map(({ source }) => source.database);
   const databases = [...restored, ...cleared];
   const isFinished = profile.form === "cluster";
-  // An instance keeps the rows of the former Northbound, and would write them to the restored Southbound.
-  const pause = restored.includes("nb") && profile.control === "each" ? pausable(context, facts) : [];
-  const states = Object.values(facts.northd ?? {});
-  // A keeper's containment finishes with ovn-northd paused. A restore of both databases leaves no other cluster, so it ends that pause.
-  const containments =
-    databases.length === DATABASE_KEYS.length ? (facts.records ?? []).filter(({ kind }) => kind === "keeper") : [];
-  const wasPaused = [...finished, ...containments].some(({ isPaused }) => isPaused) && profile.control === "each";
-  const resume = site.members.filter(
-    (member) => pause.includes(member) || (wasPaused && facts.northd?.[member.name] === "paused"),
-  );
   const isWhole = databases.length === DATABASE_KEYS.length || finished.length > 0;
-  const isDown = isWhole && states.every((state) => state === "stopped");
-  const stopped = site.members.filter(
-    ({ name, northd }) => isDown && facts.northd?.[name] !== undefined && northd !== undefined,
-  );
+  const needs = restoreNeeds(situation, { isFirstStage, isWhole, restoresNorthbound: restored.includes("nb") });
   // Kube-OVN starts both databases and ovn-northd in each pod, whatever was running before the restore.
   const startsNorthd = ["kube-ovn", "kube-ovn-hcp"].includes(profile.name) && profile.northd !== false;
-  const hadNorthd = states.some(
-    (state) => ["active", "standby", "cut off"].includes(state) || (wasPaused && state === "paused"),
-  );
-  const hasNorthd = startsNorthd || (isFinished && (stopped.length > 0 || hadNorthd));
+  const running = situation.instances.filter(({ state }) => ["active", "standby", "cut off"].includes(state));
+  const hasNorthd =
+    startsNorthd ||
+    (isFinished &&
+      [running, needs.resume, needs.start].some((some) => some?.some(({ folder }) => folder !== undefined)));
   const willServe = (name: string, key: DatabaseKey): boolean => {
     const { server, file } = hostFacts(facts, name, key) ?? {};
     return server === undefined ? startsNorthd && file !== undefined : hasNorthd && server.connected === true;
@@ -299,21 +302,24 @@ function restoreSteps(
   const isRollback = clusters.every(
     ({ source: { database, cid } }) => isOneCluster(database) && clustersOnHosts(facts, database)[0] === cid,
   );
-  const onceReady = pauseSteps(context, pause, isRollback ? northdResets(site, pause) : []);
   const resetsOnUndo = site.platform !== undefined && DATABASE_KEYS.every(isOneCluster);
-  return [
-    ...newClusterSteps(context, facts, { ...exchange, lost, resetsOnUndo, onceReady }),
+  const change = [
+    ...newClusterSteps(context, facts, { ...exchange, lost, resetsOnUndo }),
     ...(!freezes && finished.some(({ isFrozen }) => isFrozen) ? [thawStep(context)] : []),
-    ...resumeSteps(context, [...resume, ...stoppedBy(finished, site, facts)]),
     ...databases.map((key) => togetherStep(context, key, isFinished ? ids.cid(key) : undefined)),
     backupStep(context, databases, Object.fromEntries(restored.map((key) => [key, standaloneFile(context, key)]))),
-    ...(stopped.length === 0 ? [] : [startNorthdStep(stopped)]),
+  ];
+  const resetsNorthd = isRollback && restored.includes("nb") && profile.control === "each";
+  const northd = planNorthd(context, situation, change, { ...needs, resetsOnUndo: resetsNorthd });
+  const steps = [
+    ...northd.steps,
     ...(isFinished || profile.clients.length === 0 ? [] : [clientsStep(profile.clients.length)]),
     ...proofSteps(site, {
       members: Object.fromEntries(DATABASE_KEYS.map((key) => [key, connected(key)])),
       counted: Object.fromEntries(restored.map((key) => [key, rowsIn(standaloneFile(context, key))])),
-      databasesOnly: !hasNorthd,
+      databasesOnly: !hasNorthd || northd.staysDown,
       connectMs: context.connectMs,
     }),
   ];
+  return { ...northd, steps };
 }

@@ -23,6 +23,7 @@ import { withSharedIdentity } from "../shared-identity.ts";
 import { type Situation, situationsOf } from "../situation.ts";
 import type { Survey } from "../survey.ts";
 import { type SurveyOptions, surveyHosts } from "./hosts.ts";
+import { withNorthbounds } from "./northbounds.ts";
 import { globalRowIn, readNorthd } from "./northd.ts";
 import { type Places, placesOf } from "./places.ts";
 import { callServer } from "./servers.ts";
@@ -72,7 +73,9 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
     history = withoutOutdatedClusters(history, observation, hosts);
     history = withSharedIdentity(history, observation, hosts.records, accepted);
     const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
-    return number >= (samplesFor?.(survey) ?? 1) ? withRestoreFacts(site, survey) : undefined;
+    return number >= (samplesFor?.(survey) ?? 1)
+      ? withRestoreFacts(site, await withNorthbounds(places, survey))
+      : undefined;
   };
   for (let number = 1; ; number++) {
     const isWhole = samplesFor === undefined || number % SAMPLES_LEAST === 0;

@@ -1,0 +1,2 @@
+/** The same property with more sites. */
+import "./never-erases.test.ts";
