@@ -24,6 +24,7 @@ import { RESCUE } from "./rescue.ts";
 import { RIGHTS } from "./rights.ts";
 import { RUNBOOK } from "./runbook.ts";
 import { inOrder, siteText, writeSite } from "./site-file.ts";
+import { KEEPER_FENCES } from "./split-brain.ts";
 import { STOP_HOOK } from "./stop-hook.ts";
 import type { Trial } from "./trial.ts";
 import { VARIANTS, type Variant } from "./variants.ts";
@@ -179,6 +180,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...DEPLOYED,
   ...CHART,
   "keeper-rescues": RESCUE,
+  "keeper-fences": KEEPER_FENCES,
   "keeper-restores": KEEPER_RESTORES,
   "keeper-reboots-first": KEEPER_REBOOTS_FIRST,
   "replace-masters": REPLACE_MASTERS,

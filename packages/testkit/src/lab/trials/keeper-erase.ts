@@ -1,6 +1,6 @@
 /** Trials in which the keeper must keep the Southbound lock from an ovn-northd that has read an empty Northbound. */
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
 import { reinstall } from "../damage.ts";
 import { RECOVER } from "../interruptions.ts";
@@ -56,14 +56,30 @@ async function silenceDuringContainment(lab: Lab, keeper: RunningKeeper): Promis
   return result !== undefined;
 }
 
+/** What version 0.4.0 stores on the members if its keeper is killed during a containment. */
+const INTERRUPTED_CONTAINMENT = {
+  version: 1,
+  plan: "0000aaaa",
+  kind: "keeper",
+  stage: "stopped",
+  successions: [],
+  ran: [],
+  isPaused: true,
+  isFrozen: false,
+  supersedes: [],
+};
+
 /** Pauses every instance, as the containment of an earlier version does, and restarts the keeper. */
 async function mustKeepPause(lab: Lab, keeper: RunningKeeper): Promise<void> {
   await keeper.kill();
   // m3 holds the lock, and comes last.
   for (const host of lab.members) await pauseNorthd(host);
+  const record = JSON.stringify({ ...INTERRUPTED_CONTAINMENT, atMs: Date.now() });
+  for (const host of lab.members)
+    writeFileSync(host.path(`var/lib/ovn/.ovnha-plan.${INTERRUPTED_CONTAINMENT.plan}`), `${record}\n`);
   lab.note("every ovn-northd is paused");
   const earlier = keeper.alerts.length;
-  const hasAlerted = (): boolean => keeper.alerts.slice(earlier).some((alert) => alert.includes("northd"));
+  const hasAlerted = (): boolean => keeper.alerts.slice(earlier).some((alert) => /ovn-northd.*paused/.test(alert));
   const isResumed = (): Promise<boolean> => runsNorthd(lab.member("m2"));
   await keeper.start();
   await keeper.says(/^(needs-person|done|failed):/, REPORT_MS);
@@ -71,6 +87,7 @@ async function mustKeepPause(lab: Lab, keeper: RunningKeeper): Promise<void> {
   await happens(() => hasAlerted() || isResumed(), ALERT_MS);
   await keeper.kill();
   assert(!(await isResumed()), "the keeper resumed the ovn-northd on m2, which reads the empty Northbound");
+  assert(await runsNorthd(lab.member("m3")), "the keeper did not resume the ovn-northd on m3, which has the real rows");
   assert(hasAlerted(), "no alert mentions the paused ovn-northd");
 }
 

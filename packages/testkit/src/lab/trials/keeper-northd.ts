@@ -66,11 +66,11 @@ export const KEEPER_NORTHD_TRIALS: Readonly<Record<string, Trial>> = {
     async (lab, keeper) => {
       await keeper.start();
       await mustContain(lab, keeper);
-      // Stopping the other Southbound needs the pause, which fails until the frozen instance continues.
-      for (let attempt = 0; attempt < 3; attempt++) await keeper.says(/^refused: .*stop the newly bootstrapped/);
-      await keeper.says(/^needs-person: .*failed 3 times/);
-      // A second active instance, on the other Southbound, would keep marking the ports in Northbound as down.
-      assert.match(await askNorthd(lab.member("m1"), "status"), /paused/, "ovn-northd on m1 was resumed too early");
+      assert.equal(
+        lab.server("m1", "sb").pid(),
+        undefined,
+        "the frozen instance has kept the empty Southbound running",
+      );
       for (const host of lab.members.slice(1)) await signalNorthd(host, "CONT");
       await mustReportSetAside(lab, keeper, await keeper.says(/^done: .*nb.*replace m1/));
       await keeper.says(/^idle/);

@@ -89,7 +89,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
         await host.mountDisk();
         await host.boot();
       }
-      await keeper.says(/done: resume/);
+      await keeper.says(/^idle/);
       neverRebuilt(keeper);
     },
   ),

@@ -7,7 +7,7 @@ import type { Host } from "../host.ts";
 import { RECOVER } from "../interruptions.ts";
 import { type Lab, pauseMs, remotesOf } from "../lab.ts";
 import { DATABASES, KEYS } from "../server.ts";
-import { recoverUntilRollback, slowDown } from "./misled-standby.ts";
+import { recoverAndUndo } from "./misled-standby.ts";
 import type { Trial } from "./trial.ts";
 
 /** The volumes are on the disk that a host can lose. That is not Docker's usual place, so only the engine can name them. */
@@ -120,36 +120,21 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   "kolla-rollback": {
-    about:
-      "a rollback leaves ovn-northd stopped beside m3's empty Northbound; recover starts it only once m3 is confirmed off",
+    about: "the recovery of the wiped m3 is undone and repeated, and never stops the ovn-northd containers",
     setUp: convertAll,
     async damage(lab) {
       const m3 = lab.member("m3");
       await m3.wipe();
       await m3.powerOn();
       await settle(lab, [m3]);
-      // The write that causes the rollback must arrive before the pause has ended.
-      slowDown(lab, "m1");
     },
     async act(lab) {
-      const m3 = lab.member("m3");
-      const northdState = (): Promise<string> =>
-        lab.member("m1").run("systemctl", "show", "--value", "-p", "ActiveState", unitOf("ovn_northd"));
-      await recoverUntilRollback(lab, "m3");
-      assert.doesNotMatch(await northdState(), /^active/, "the rollback has started ovn-northd");
-      // With this listener, a new ovn-northd can choose the wrong Northbound.
-      await m3.run("ovn-nbctl", "set-connection", `ptcp:${DATABASES.nb.clientPort}`);
-      await m3.filter(`ip saddr ${lab.operator.host.address} reject`);
-      const refused = await lab.operator.ovnha(RECOVER);
-      assert.doesNotMatch(await northdState(), /^active/, "a recovery has started ovn-northd while m3 may be running");
-      assert.match(refused.output, /--stopped m3/);
-      await m3.powerOff();
-      await lab.operator.ovnha([...RECOVER, "--stopped", "m3"]);
-      assert.match(await northdState(), /^active/, "the next recovery has not started ovn-northd");
-      await m3.powerOn();
-      await m3.clearFilters();
-      await settle(lab, [m3]);
+      const northdPid = (): Promise<string> =>
+        lab.member("m1").run("systemctl", "show", "--value", "-p", "MainPID", unitOf("ovn_northd"));
+      const before = await northdPid();
+      await recoverAndUndo(lab, "m3");
       await lab.operator.must(...RECOVER);
+      assert.equal(await northdPid(), before, "ovn-northd was stopped or restarted");
     },
   },
 };

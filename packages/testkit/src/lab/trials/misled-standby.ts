@@ -31,14 +31,17 @@ export function slowDown(lab: Lab, ...names: readonly string[]): void {
   for (const name of names) appendFileSync(lab.member(name).path("root/.bashrc"), "sleep 0.3\n");
 }
 
-/** Writes to the empty Northbound of `member` during the pause of ovn-northd, so that `recover` rolls back. */
-export async function recoverUntilRollback(lab: Lab, member: string): Promise<void> {
+/** Writes to the empty Northbound of `member` just before it is stopped, so that `recover` gives up. Then undoes the recovery. */
+export async function recoverAndUndo(lab: Lab, member: string): Promise<void> {
+  // The write must arrive before the stop command.
+  slowDown(lab, member);
   const insert = { op: "insert", table: "Logical_Router", row: { name: "late" } };
   const { code } = await lab.operator.ovnha(RECOVER, {
-    at: ({ title }) => title.startsWith("Pause ovn-northd"),
+    at: ({ title }) => title.startsWith("Stop the conflicting cluster"),
     make: async () => void (await lab.server(member, "nb").transact([insert])),
   });
-  assert.equal(code, 3, "the recovery was not rolled back");
+  assert.equal(code, 3, "the recovery did not notice the write");
+  await lab.operator.must(...RECOVER, "--undo");
 }
 
 export const MISLED_STANDBY_TRIALS: Readonly<Record<string, Trial>> = {
@@ -51,15 +54,14 @@ export const MISLED_STANDBY_TRIALS: Readonly<Record<string, Trial>> = {
     },
   },
   "misled-standby-rollback": {
-    about: "the same with slow m2 and m3; a write to the empty Northbound makes recover roll back after the pause",
+    about: "the same; a late write to the empty Northbound stops recover, which is undone and repeated",
     losesNoPacket: true,
     async damage(lab) {
       await lab.chassis.filter(`ip saddr ${NETWORK}.1 tcp sport 6641 drop`);
       await misleadStandby(lab);
-      slowDown(lab, "m2", "m3");
     },
     async act(lab) {
-      await recoverUntilRollback(lab, "m1");
+      await recoverAndUndo(lab, "m1");
       await lab.chassis.clearFilters();
       await lab.operator.must(...RECOVER);
     },
