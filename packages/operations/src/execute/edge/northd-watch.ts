@@ -1,5 +1,5 @@
 /** Fences the steps of one execution, and finds out at its end what has really happened to ovn-northd and to Southbound. */
-import { DATABASE_NAMES, northdFolder, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, northdFolder, type Observation, type Site } from "@ovnha/cluster/core";
 import { callNorthd } from "@ovnha/cluster/internal";
 import { z } from "zod";
 import { fencedDuring } from "../../northd/fence.ts";
@@ -27,6 +27,7 @@ const bindingsReply = z.tuple(
 interface WatchOptions {
   readonly site: Site;
   readonly runners?: Runners | undefined;
+  readonly observe?: (() => Promise<Observation>) | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly undo?: boolean | "lose writes" | undefined;
 }
@@ -37,11 +38,14 @@ export class NorthdWatch implements AsyncDisposable {
   readonly #places: Places;
   readonly #ended = new AbortController();
   readonly #watchesBindings: boolean;
+  /** A caller that supplies its own observations expects no queries from a maintenance plan. */
+  readonly #asksNorthbound: boolean;
   #before: Promise<Bindings | undefined> | undefined;
   #fence: Fence | undefined;
 
-  constructor(plan: Plan, { site, runners, signal, undo }: WatchOptions) {
+  constructor(plan: Plan, { site, runners, observe, signal, undo }: WatchOptions) {
     this.#plan = plan;
+    this.#asksNorthbound = observe === undefined;
     this.#places = placesOf(site, runners, AbortSignal.any([this.#ended.signal, ...(signal ? [signal] : [])]));
     const concernsNorthd = plan.steps.some(
       ({ id }) => id === "prove.northd" || id === "resume" || id === "start-northd",
@@ -53,7 +57,7 @@ export class NorthdWatch implements AsyncDisposable {
 
   /** Raises the fence if a step needs it. It stays up from one fenced step to the next, and while a failed step waits to be repeated. */
   async beforeStep(step: Step): Promise<void> {
-    if (movesLockBlindly(this.#plan, step)) await this.#refuseSplitBrain();
+    if (this.#asksNorthbound && movesLockBlindly(this.#plan, step)) await this.#refuseSplitBrain();
     const members = fencedDuring(this.#plan, this.#places.site, step);
     if (members.length === 0) return this.releaseFence();
     this.#fence ??= new Fence(this.#places, members);
@@ -82,11 +86,10 @@ export class NorthdWatch implements AsyncDisposable {
 
   async #refuseSplitBrain(): Promise<void> {
     const { site, tools, tls } = this.#places;
-    const servers = await Promise.all(
-      serving(site, "nb").map((member) =>
-        askServer(tools(member.name), serverRef(member, "nb"), tls).catch(() => undefined),
-      ),
+    const answers = await Promise.allSettled(
+      serving(site, "nb").map(async (member) => askServer(tools(member.name), serverRef(member, "nb"), tls)),
     );
+    const servers = answers.map((answer) => (answer.status === "fulfilled" ? answer.value : undefined));
     if (new Set(servers.filter(isWorking).map(({ cid }) => cid)).size <= 1) return;
     throw new PlanError(
       "REFUSED",
