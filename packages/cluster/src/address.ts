@@ -39,3 +39,14 @@ export function endpointOf(address: string): Endpoint | undefined {
     return undefined;
   }
 }
+
+/** Returns whether two Raft addresses have the same host and port. `tcp:` and `ssl:` cannot be two servers on one port. */
+export function isSameAddress(a: string | undefined, b: string | undefined): boolean {
+  const endpoint = (address: string): string => comparable(address).replace(/^ssl:/, "tcp:");
+  return a !== undefined && b !== undefined && (a === b || endpoint(a) === endpoint(b));
+}
+
+/** Returns whether two lists of Raft addresses have a server in common. */
+export function sharesAddress(some: readonly string[], others: readonly string[]): boolean {
+  return some.some((address) => others.some((other) => isSameAddress(address, other)));
+}

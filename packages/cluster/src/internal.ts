@@ -33,7 +33,7 @@ export { readRewrittenRows, readTableSizes } from "./observe/surroundings/edge/g
 export { askLimits, askServer } from "./observe/surroundings/edge/limits.ts";
 export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundings/edge/northd.ts";
 export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";
-export { askGlobalRows, askReading, countDatapaths } from "./observe/surroundings/edge/translation.ts";
+export { askGlobalRows, askReading, countDatapaths, readGlobalRowId } from "./observe/surroundings/edge/translation.ts";
 export { globalRowOf } from "./observe/surroundings/global-row.ts";
 export { findLogErrors, type LogErrors } from "./paste/server-logs.ts";
 export { clientRemotesOf } from "./reach/edge/access.ts";
@@ -72,3 +72,6 @@ export { type KubernetesEvent, publishEvent } from "./reach/kubernetes/edge/even
 export { type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
 export { waitingMasters } from "./site/masters.ts";
 export { worstHealth } from "./verdict/types.ts";
+export { isSameAddress, sharesAddress } from "./address.ts";
+export { ACCEPT_REINSTALLATION, doubtText } from "./notices/identity.ts";
+export type { ClusterDoubt } from "./notices/types.ts";

@@ -81,6 +81,7 @@ export const examine: CallSignature = {
       content: { kinds: ["boolean", "undefined"] },
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       depth: { kinds: ["string", "undefined"], choices: ["databases", "full", "glance"] },
+      env: { kinds: ["object", "undefined"] },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
       memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
       onProgress: { kinds: ["function", "undefined"] },
@@ -144,10 +145,11 @@ export const gate: CallSignature = {
 };
 
 export const isSiteCluster: CallSignature = {
-  name: "isSiteCluster", usage: "isSiteCluster(site, clusterId, signal?)", isAsync: true, error, parameters: [
+  name: "isSiteCluster", usage: "isSiteCluster(site, clusterId, signal?, memory?)", isAsync: true, error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "clusterId", kinds: ["string"] },
     { name: "signal", kinds: ["object", "undefined"], required: ["aborted"] },
+    { name: "memory", kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
   ],
 };
 
@@ -210,6 +212,7 @@ export const newExaminer: CallSignature = {
       content: { kinds: ["boolean", "undefined"] },
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       depth: { kinds: ["string", "undefined"], choices: ["databases", "full", "glance"] },
+      env: { kinds: ["object", "undefined"] },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
       memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
       onProgress: { kinds: ["function", "undefined"] },
@@ -427,7 +430,7 @@ export const planUndelete: CallSignature = {
   name: "planUndelete", usage: "planUndelete(site, { row, table, … })", isAsync: true, safety: ["atMs"], error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "request", kinds: ["object"], required: ["row", "table"], options: {
-      accept: { kinds: ["array", "undefined"], items: { kinds: ["string"], choices: ["ADDRESS_TAKEN", "CONFLICT", "MISSING_TARGET"] } },
+      accept: { kinds: ["array", "undefined"], items: { kinds: ["string"], choices: ["ADDRESS_TAKEN", "CONFLICT", "MISSING_TARGET", "SOURCE_CLUSTER"] } },
       accepted: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       atMs: { kinds: ["number", "undefined"] },
       from: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },

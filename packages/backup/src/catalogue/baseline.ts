@@ -27,11 +27,6 @@ export function previousOf<T extends Described>(backup: Described, verified: rea
   return newest(same) ?? byIndex[0] ?? newest(others);
 }
 
-/** Returns whether any of the verified backups comes from this cluster, which settles a doubt about the cluster. */
-export function hasCluster(verified: readonly Described[], clusterId: string | undefined): boolean {
-  return verified.some(({ cluster }) => cluster?.cid === clusterId);
-}
-
 /** Returns the last election timer that was recorded for a cluster. `entries` has the most recent backup first. */
 export function lastElectionTimerMs(entries: readonly CatalogueEntry[], clusterId: string): number | undefined {
   return entries.find((entry) => entry.clusterId === clusterId && entry.electionTimerMs !== undefined)?.electionTimerMs;

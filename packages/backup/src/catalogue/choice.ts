@@ -4,6 +4,7 @@ import { type Manifest, mayBeOld } from "../store/manifest.ts";
 import { backupOfCompanion } from "../store/names.ts";
 import { searchOrder } from "./coverage.ts";
 import type { ContinuousEntry } from "./entry.ts";
+import type { SiteCatalogue } from "./site-catalogue.ts";
 
 /**
  * `newest`: one of each database, from the newest whole set. `certain`: the same, but a time of modification never decides,
@@ -20,6 +21,8 @@ export type Choice = {
   readonly mayBeOld: readonly string[];
   /** The latest backups of data from which `paths` do not descend. The chosen ones may then be of a bootstrapped cluster. */
   readonly unrelated?: readonly string[];
+  /** Newer backups that do not have the site's data, each as its path and the reason. */
+  readonly foreign?: readonly string[];
   /** Files without a manifest that were not chosen. */
   readonly leftOut: readonly FoundDatabase[];
   /** Files without a manifest among which only a person can choose. */
@@ -36,6 +39,27 @@ type Found = {
 };
 
 export const NOTHING: Choice = { paths: [], passedOver: [], mayBeOld: [], leftOut: [], undecided: [] };
+
+/** Like {@link choose}, but passes over the backups that are not the site's. `catalogues` has one for each database. */
+export function chooseOwn(
+  found: Found,
+  catalogues: readonly SiteCatalogue[],
+  wanted: Wanted,
+  isNamed: boolean,
+  atMs?: number,
+): Choice {
+  const reasons = new Map(catalogues.flatMap((catalogue) => [...catalogue.excluded()]));
+  const isOwn = ({ path }: { readonly path: string }): boolean => !reasons.has(path);
+  const own = { ...found, backups: found.backups.filter(isOwn), continuous: found.continuous?.filter(isOwn) ?? [] };
+  const choice = choose(own, wanted, isNamed, atMs);
+  const skipped = choose(found, wanted, isNamed, atMs).paths.filter((path) => reasons.has(path));
+  const isLatest = wanted === "certain" && atMs === undefined;
+  return {
+    ...choice,
+    foreign: skipped.map((path) => `${path}: ${reasons.get(path)}`),
+    unrelated: isLatest ? catalogues.flatMap((catalogue) => catalogue.unrelatedTo(choice.paths)?.path ?? []) : [],
+  };
+}
 
 /** The lists have the newest first. `isNamed`: the operator has named the place, and so accepts files without a manifest. */
 export function choose(found: Found, wanted: Wanted, isNamed: boolean, atMs?: number): Choice {

@@ -1,13 +1,14 @@
 /** The one record that describes a backup of any kind. Every rule of the catalogue works on these records. */
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { type Manifest, mayBeOld } from "../store/manifest.ts";
-import type { VerifiedMark } from "../store/mark.ts";
+import type { IdentityLabel } from "../store/label.ts";
+import { parseMark, type VerifiedMark } from "../store/mark.ts";
 import type { StreamState } from "../store/stream-state.ts";
 import { type Period, withoutPeriods } from "./periods.ts";
 
 /** How far a backup can be relied on. */
 export type BackupTrust =
-  /** It has passed verification. A continuous file counts as verified, because its writer has identified the cluster. */
+  /** It has passed verification. A continuous file counts as verified if its writer has identified the cluster. */
   | "verified"
   /** It has passed verification, but was read from a relay, a standby or a disconnected member. */
   | "stale"
@@ -58,6 +59,13 @@ export type MarkedBackup = {
 /** A file of the continuous backup, with its state. */
 export type ListedStream = { readonly path: string; readonly state: StreamState };
 
+/** Interprets the text of a backup's mark. It counts if it reports damage, or was made for exactly this file. */
+export function markedBackup(path: string, manifest: Manifest, markText: string | undefined): Required<MarkedBackup> {
+  const mark = parseMark(markText ?? "");
+  if (mark?.level === "damaged") return { path, manifest, verified: undefined, damagedAt: mark.verifiedAt };
+  return { path, manifest, verified: mark?.sha256 === manifest.file.sha256 ? mark : undefined, damagedAt: undefined };
+}
+
 /** Describes a periodic or emergency backup. */
 export function manifestEntry(backup: MarkedBackup): ManifestEntry {
   const { path, manifest } = backup;
@@ -98,7 +106,7 @@ export function continuousEntry({ path, state }: ListedStream): ContinuousEntry 
     endMs: currentMs,
     covered: withoutPeriods([{ fromMs: startMs, toMs: currentMs }], gaps),
     electionTimerMs,
-    trust: "verified",
+    trust: state.doubt === undefined ? "verified" : "doubtful",
     state,
   };
 }
@@ -133,4 +141,9 @@ export function isContinuous(entry: CatalogueEntry): entry is ContinuousEntry {
 /** Returns whether a backup has passed verification, whether or not its source was up to date. */
 export function isVerified({ trust }: CatalogueEntry): boolean {
   return trust === "verified" || trust === "stale";
+}
+
+/** Returns what a backup says about the identity of its cluster. */
+export function labelOf({ manifest, state }: CatalogueEntry): IdentityLabel {
+  return manifest ?? state ?? {};
 }

@@ -3,7 +3,7 @@
  * database after all disks were wiped, or from a file that lost most of its records.
  */
 import { isLearnedTable } from "@ovnha/cluster/core";
-import { type Described, hasCluster, previousOf } from "./baseline.ts";
+import { type Described, previousOf } from "./baseline.ts";
 import { rowCount } from "../counts.ts";
 import type { Manifest } from "../store/manifest.ts";
 
@@ -16,14 +16,20 @@ type Loss = { readonly table?: string; readonly message: string };
 
 /** Returns the reasons not to mark an undamaged backup as verified, given the verified backups in its directory. */
 export function findLosses(manifest: Manifest, verified: readonly Manifest[]): Loss[] {
-  const { file, cluster, doubt } = manifest;
+  const { file, doubt } = manifest;
   // A backup with a mark was compared before it got the mark.
   if (verified.some((other) => other.file.name === file.name)) return [];
   const previous = previousOf(manifest, verified);
   return [
-    ...(doubt === undefined || hasCluster(verified, cluster?.cid) ? [] : [{ message: doubt }]),
+    ...(doubt === undefined || verified.some((other) => settlesDoubt(other, manifest)) ? [] : [{ message: doubt }]),
     ...(previous === undefined ? [] : lossesSince(previous, manifest)),
   ];
+}
+
+/** A verified backup confirms its cluster, unless the doubt arose later and no operator has accepted the cluster. */
+function settlesDoubt(verified: Manifest, doubted: Manifest): boolean {
+  if (verified.cluster?.cid !== doubted.cluster?.cid) return false;
+  return verified.doubt !== undefined || Date.parse(verified.createdAt) >= Date.parse(doubted.createdAt);
 }
 
 /** Returns one sentence for each large loss since `previous`. */

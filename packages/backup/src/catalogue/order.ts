@@ -66,6 +66,15 @@ function wasRolledBack(
   });
 }
 
+type Position = { readonly cid?: string | undefined; readonly index?: number | undefined; readonly takenMs: number };
+
+/** Returns whether restoring `chosen` would discard changes that `other` has. After a rollback, each has some. */
+export function hasLaterChanges(other: Position, chosen: Position): boolean {
+  const isLater = other.takenMs > chosen.takenMs;
+  if (other.cid !== chosen.cid || other.index === undefined || chosen.index === undefined) return isLater;
+  return other.index > chosen.index || (other.index < chosen.index && isLater);
+}
+
 /** Groups backups by database and cluster, and keeps their order. */
 export function byCluster<Entry extends CatalogueEntry>(entries: readonly Entry[]): Entry[][] {
   const keyOf = ({ database, clusterId }: Entry): string => lineageOf({ database, cid: clusterId, createdMs: 0 });

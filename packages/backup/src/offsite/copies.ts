@@ -1,11 +1,9 @@
 /** Local copies of a bucket: where they are stored, and which of the bucket's problems matter to a restore. */
 import type { CatalogueEntry } from "../catalogue/entry.ts";
 import { REBUILT_INDEX_MIN } from "../catalogue/identity.ts";
+import { BUCKET_COPIES } from "../store/names.ts";
 import { parseBucketAddress } from "./address.ts";
 import type { BucketProblem } from "./bucket.ts";
-
-/** `s3://BUCKET/KEY` is copied to `BUCKET/KEY` in a directory of this name, so a copy's path shows its address. */
-export const BUCKET_COPIES = "s3-copies";
 
 /** Returns the path below `parent` to which an address is copied. @throws BackupError `ARGUMENT` */
 export function copyPathOf(address: string, parent: string): string {

@@ -1,7 +1,6 @@
 /** Lists the backups of another host with one command. */
-import { type CatalogueEntry, continuousEntry, manifestEntry } from "../catalogue/entry.ts";
+import { type CatalogueEntry, continuousEntry, manifestEntry, markedBackup } from "../catalogue/entry.ts";
 import { parseManifest } from "../store/manifest.ts";
-import { parseMark } from "../store/mark.ts";
 import { COMPANION_SUFFIXES, MANIFEST_SUFFIX, manifestName, streamStateName } from "../store/names.ts";
 import { parseStreamState, STREAM_DIRECTORY } from "../store/stream-state.ts";
 
@@ -55,10 +54,7 @@ function parseEntry([path = "", ...texts]: readonly string[]): RemoteEntry {
   const companions = COMPANION_SUFFIXES.flatMap((suffix, at) => (texts[at] ? { suffix, text: texts[at] } : []));
   if (manifestText !== "" || path.split("/").at(-2) !== STREAM_DIRECTORY) {
     const manifest = parseManifest(manifestText, manifestName(path));
-    const mark = parseMark(markText);
-    const verified = mark?.level === "damaged" ? undefined : mark;
-    const damagedAt = mark?.level === "damaged" ? mark.verifiedAt : undefined;
-    return { ...manifestEntry({ path, manifest, verified, damagedAt }), bytes, companions };
+    return { ...manifestEntry(markedBackup(path, manifest, markText)), bytes, companions };
   }
   const state = parseStreamState(stateText);
   if (state === undefined) throw new Error(`${streamStateName(path)} is not a valid state file`);

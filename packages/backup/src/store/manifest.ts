@@ -1,6 +1,7 @@
 /** The manifest beside a backup: what was copied, from where, and the hash that detects changes. */
 import { z } from "zod";
 import { BackupError } from "../error.ts";
+import { type IdentityLabel, LABEL_SHAPE } from "./label.ts";
 
 /** Increased when an older program would misread a manifest. */
 export const FORMAT_VERSION = 1;
@@ -55,7 +56,7 @@ export type BackupCluster = {
 };
 
 /** Describes a backup, so that a program can check it. */
-export type Manifest = {
+export type Manifest = IdentityLabel & {
   readonly format: "ovnha-backup";
   readonly formatVersion: 1;
   /** ISO 8601, UTC: when the rows were read. */
@@ -86,8 +87,6 @@ export type Manifest = {
   readonly nbCfg?: number | undefined;
   /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
   readonly globalRow?: string | undefined;
-  /** Why the cluster may not be the site's own. Such a backup is marked as verified only if the operator accepts the loss. */
-  readonly doubt?: string | undefined;
 };
 
 const uuid = z.string().regex(/^[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}$/, "must be a UUID");
@@ -140,7 +139,7 @@ const manifestSchema: z.ZodType<Manifest> = z.object({
   set: z.object({ id: z.string().min(1), databases: z.array(z.string()).min(1) }),
   nbCfg: z.number().int().optional(),
   globalRow: z.string().optional(),
-  doubt: z.string().optional(),
+  ...LABEL_SHAPE,
 });
 
 /**

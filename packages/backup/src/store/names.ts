@@ -68,3 +68,11 @@ export function isPartialName(name: string): boolean {
 export function isBucketAddress(text: string): boolean {
   return /^s3:\//i.test(text);
 }
+
+/** `s3://BUCKET/KEY` is copied to `BUCKET/KEY` in a directory of this name, so a copy's path shows its address. */
+export const BUCKET_COPIES = "s3-copies";
+
+/** Returns whether a path is in a bucket, or in the local copy of one. */
+export function isFromBucket(path: string): boolean {
+  return isBucketAddress(path) || path.includes(`/${BUCKET_COPIES}/`);
+}

@@ -1,5 +1,6 @@
 /** The state file beside each file of a continuous backup: which cluster it follows, and how far it reaches. */
 import { z } from "zod";
+import { type IdentityLabel, LABEL_SHAPE } from "./label.ts";
 
 /** The subdirectory of the backup directory that holds the continuous backup. */
 export const STREAM_DIRECTORY = "continuous";
@@ -7,7 +8,7 @@ export const STREAM_DIRECTORY = "continuous";
 /** A period in which changes were not recorded as they happened. Both times are in ms since 1970. */
 export type StreamGap = { readonly fromMs: number; readonly toMs: number };
 
-export type StreamState = {
+export type StreamState = IdentityLabel & {
   readonly format: "ovnha-stream";
   readonly formatVersion: 1;
   readonly database: string;
@@ -54,6 +55,7 @@ const stateSchema: z.ZodType<StreamState> = z.object({
   snapshotBytes: count,
   syncedBytes: count,
   gaps: z.array(z.object({ fromMs: time, toMs: time })),
+  ...LABEL_SHAPE,
 });
 
 /** Parses a state file. Returns undefined for any other text; the database file is then an ordinary standalone file. */

@@ -1,7 +1,7 @@
 /** What a command says about the choice of its backups. */
 import { chooseBackups } from "@ovnha/backup";
 import type { Choice, Wanted } from "@ovnha/backup/core";
-import { findSite, readSite } from "@ovnha/cluster";
+import { findSite, readSite, type Site } from "@ovnha/cluster";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { completeCommand } from "../report/advice.ts";
 import type { SiteFlags } from "../site/options.ts";
@@ -49,14 +49,24 @@ export async function chosenBackups(
 /** Like {@link chosenBackups}, for known places. `isNamed`: the operator has named them, and so accepts files without a manifest. */
 export async function chooseIn(
   places: readonly string[],
-  { wanted, isNamed, atMs }: { readonly wanted: Wanted; readonly isNamed: boolean; readonly atMs?: number | undefined },
+  {
+    wanted,
+    isNamed,
+    atMs,
+    site,
+  }: {
+    readonly wanted: Wanted;
+    readonly isNamed: boolean;
+    readonly atMs?: number | undefined;
+    readonly site?: Site | undefined;
+  },
   terminal: Terminal,
   flags: SiteFlags,
 ): Promise<Choice> {
-  const choice = await chooseBackups(places, { wanted, isNamed, atMs, signal: terminal.signal });
+  const choice = await chooseBackups(places, { wanted, isNamed, atMs, site, signal: terminal.signal });
   const { paths, passedOver, mayBeOld, leftOut, undecided } = choice;
   const say = (text: string): void => terminal.err(`ovnha: ${text}\n`);
-  for (const newer of passedOver) say(`skipping a newer backup: ${newer}`);
+  for (const newer of [...passedOver, ...(choice.foreign ?? [])]) say(`skipping a newer backup: ${newer}`);
   for (const path of wanted === "certain" ? mayBeOld : [])
     say(
       `${path} was taken from a standby, a relay or a disconnected member, so an earlier backup may have newer data. Continuing with this backup. To use another one, find it with \`ovnha backup list\` and pass its path`,

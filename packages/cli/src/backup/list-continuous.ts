@@ -21,6 +21,7 @@ export function printContinuous(terminal: Terminal, directory: string, streams: 
     }
     out(`  ${size(state.syncedBytes)}, cluster ${state.clusterId.slice(0, 8)}, log index ${state.index}\n`);
     out(`  covers ${dateText(state.startMs)} to ${dateText(state.currentMs)}\n`);
+    if (state.doubt !== undefined) print(terminal, `  warning: ${state.doubt}\n`);
     const siblings = streams.filter((other) => other.database === database);
     for (const { fromMs, toMs } of uncoveredPeriods(state.gaps, siblings))
       out(`  gap    ${dateText(fromMs)} to ${dateText(toMs)} (${duration(toMs - fromMs)})\n`);

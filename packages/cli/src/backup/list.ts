@@ -2,7 +2,7 @@
 import { relative } from "node:path";
 import { type FoundBackups, listBucket, searchBackups } from "@ovnha/backup";
 import { totalRows } from "@ovnha/backup/core";
-import { continuousFiles, isBucketAddress } from "@ovnha/backup/internal";
+import { isContinuous, isBucketAddress } from "@ovnha/backup/internal";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -53,7 +53,9 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         size(manifest.file.bytes),
         manifest.cluster?.cid.slice(0, 8) ?? "-",
         String(manifest.cluster?.index ?? "-"),
-        damagedAt === undefined ? (verified?.level ?? "no") : "DAMAGED",
+        damagedAt === undefined
+          ? (verified?.level ?? (manifest.doubt === undefined ? "no" : "MAY BE EMPTY"))
+          : "DAMAGED",
         isBucket ? path : relative(folder, path),
       ]);
       if (rows.length > 0) {
@@ -83,7 +85,7 @@ async function searchBucket(address: string, terminal: Terminal): Promise<FoundB
   const { bucket } = await openAddress(address, terminal);
   const { entries, backups, problems } = await listBucket(bucket, { signal: terminal.signal });
   const isWanted = ({ path }: { readonly path: string }): boolean => !relative(address, path).startsWith("..");
-  const continuous = continuousFiles(entries.filter(isWanted), Date.now());
+  const continuous = entries.filter(isContinuous).filter(isWanted);
   return {
     backups: backups.filter(isWanted),
     broken: problems.filter(isWanted).map(({ path, message }) => ({ path, problem: message })),

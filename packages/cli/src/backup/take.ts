@@ -14,7 +14,7 @@ import { databaseName } from "@ovnha/cluster/core";
 import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
 import type { CommandContext } from "../command.ts";
-import { completeCommands } from "../report/advice.ts";
+import { completeCommand, completeCommands } from "../report/advice.ts";
 import { addSiteOptions } from "../site/options.ts";
 import { bytes } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -69,7 +69,7 @@ async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOpti
   return {
     ...sources,
     optionalDatabases: isSelected ? [] : ["ic-nb", "ic-sb"].map(databaseName),
-    isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, signal),
+    isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, terminal),
     // The folder of the site file has been there before; if it is missing, so is its disk.
     createFolder: flags.into !== undefined && terminal.isDeprecated !== true,
     gzip: flags.gzip,
@@ -91,7 +91,7 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   const aside = { ...terminal, out: terminal.err };
   const options = await optionsOf(flags, aside);
   const taken = await takeArchive(output, forwarded(options));
-  printTaken(aside, { ...taken, warnings: taken.warnings.map((text) => completeCommands(text, flags)) });
+  printTaken(aside, { ...taken, warnings: taken.warnings.map((text) => completeCommands(text, flags)) }, flags);
   return exitOf(taken, taken.backups.filter(isDoubtful), options, flags);
 }
 
@@ -106,12 +106,17 @@ function isDoubtful({ manifest }: TakenBackup): boolean {
   return manifest.doubt !== undefined;
 }
 
+/** Returns whether a backup is intact, and lacks its mark only because its cluster could not be identified. */
+function isOnlyUnconfirmed({ manifest, problems }: VerifyReport): boolean {
+  return manifest?.identity === "unknown" && problems.length === 1 && problems[0]?.code === "LOSS";
+}
+
 async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
   const { accept = [] } = flags;
   const { signal } = terminal;
   const options = await optionsOf(flags, terminal);
   await requireDisk(options.into, terminal);
-  const taken = await takeBackup(options);
+  const taken = await takeBackup({ ...options, env: terminal.environment });
   terminal.progress.setWork?.("verifying the backups");
   const reports: VerifyReport[] = [];
   const acceptLoss = accept.includes("rows-lost");
@@ -130,11 +135,13 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
     const problems = reports.flatMap((report) => (report.ok ? [] : report.problems));
     printJson(terminal, { set: taken.id, backups, skipped: taken.skipped, warnings, problems, offsite });
   } else {
-    printTaken(terminal, { ...taken, warnings }, reports);
+    printTaken(terminal, { ...taken, warnings }, flags, reports);
     if (offsite !== undefined && offsite.error === undefined)
       print(terminal, `Uploaded ${count(offsite.uploaded.length, "backup")} to ${offsite.address}.\n`);
   }
-  const unverified = taken.backups.filter((_backup, index) => reports[index]?.ok !== true);
+  const isBucketExcused = offsite?.error !== undefined && accept.includes("not-uploaded");
+  const failed = reports.filter((report) => !report.ok && !(isBucketExcused && isOnlyUnconfirmed(report)));
+  const unverified = taken.backups.filter(({ path }) => failed.some((report) => report.path === path));
   const code = exitOf(taken, unverified, options, flags);
   const hasUploadFailed = offsite?.error !== undefined && !accept.includes("not-uploaded");
   return code === EXIT.good && hasUploadFailed ? EXIT.warning : code;
@@ -148,7 +155,12 @@ function conclusionOf(backups: number, reports: readonly VerifyReport[], warning
 }
 
 /** Without reports, all backups are known to be whole. */
-function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports: readonly VerifyReport[] = []): void {
+function printTaken(
+  terminal: Terminal,
+  { backups, warnings }: TakenSet,
+  flags: TakeFlags,
+  reports: readonly VerifyReport[] = [],
+): void {
   const rows = backups.map(({ path, manifest }, index) => {
     const report = reports[index];
     return [
@@ -167,6 +179,10 @@ function printTaken(terminal: Terminal, { backups, warnings }: TakenSet, reports
     // A doubt is already among the warnings.
     const problems = report.problems.filter(({ message }) => message !== report.manifest?.doubt);
     if (!report.ok) for (const { message } of problems) terminal.err(`problem: ${message}\n`);
-    printLossRemedy({ out: terminal.err }, report);
+    if (report.manifest?.doubt === undefined) printLossRemedy({ out: terminal.err }, report);
   }
+  if (backups.some(({ manifest }) => manifest.doubt !== undefined && manifest.identity !== "unknown"))
+    terminal.err(
+      `If you reinstalled OVN on purpose, accept the new cluster:\n  ${completeCommand("ovnha doctor --accept content-lost", flags)}\n`,
+    );
 }

@@ -37,7 +37,7 @@ export async function upload(
   try {
     const bucket = openBucket(address, { env });
     const { uploaded } = await uploadBackups(bucket, { from, signal });
-    if (adopts) await adoptBackups(bucket, { from, signal });
+    if (adopts) await adoptBackups(bucket, { from, site, signal });
     return { address, uploaded };
   } catch (error) {
     if (!(error instanceof BackupError) || signal.aborted) throw error;

@@ -46,6 +46,7 @@ export function freshBackup(workFolder: string, site: Site): FreshBackup {
       tls: tlsOf(site),
       site,
       into,
+      isSiteCluster: async () => true,
       signal,
     });
     // The operator has chosen these rows, however few they are.

@@ -102,7 +102,8 @@ type Found = Partial<Choice> & { readonly site: Site; readonly searched?: Site }
 async function findBackups(given: readonly string[], flags: Flags, inputs: Inputs): Promise<Found> {
   const { terminal } = inputs;
   if (given.length > 0) {
-    const choice = await chooseIn(given, { wanted: "certain", isNamed: true, atMs: flags.at }, terminal, flags);
+    const site = await namedSite(flags, terminal);
+    const choice = await chooseIn(given, { wanted: "certain", isNamed: true, atMs: flags.at, site }, terminal, flags);
     return { ...choice, site: await siteFor(choice.paths, flags, terminal) };
   }
   const site = (await namedSite(flags, terminal)) ?? (await orKubeOvn(noBackupFolder(), terminal)).site;
@@ -114,7 +115,11 @@ async function findBackups(given: readonly string[], flags: Flags, inputs: Input
       : { configuredBackups: local.backups, ...local, backups: await inputs.download(address) };
   const { backups } = searched;
   if (backups === undefined) throw noBackupFolder();
-  return { ...(await chooseIn([backups], { wanted: "certain", isNamed: false }, terminal, flags)), site, searched };
+  return {
+    ...(await chooseIn([backups], { wanted: "certain", isNamed: false, site }, terminal, flags)),
+    site,
+    searched,
+  };
 }
 
 /** Refuses to fall back to older data without the operator's consent. */

@@ -1,6 +1,13 @@
 /** The site's off-site copy as a default source of `restore` and `undelete`. */
 import { BackupError, listBucket, openBucket } from "@ovnha/backup";
-import { isVerified, mostRecentFirst, readableEntries } from "@ovnha/backup/internal";
+import {
+  bucketStore,
+  directoryStore,
+  listedStore,
+  readableEntries,
+  readStores,
+  SiteCatalogue,
+} from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
 import { findOffsiteAddress } from "@ovnha/cluster/internal";
@@ -37,11 +44,23 @@ export async function bucketIfNewer(site: Site, { terminal }: Inputs): Promise<s
   const local = (await Promise.all(databases.map((database) => readableEntries([backups], database)))).flat();
   if (local.length === 0) return address;
   try {
-    const { entries, problems } = await listBucket(openBucket(address, { env }), { signal });
-    for (const { message } of problems) err(`warning: ${message}\n`);
-    const sorted = mostRecentFirst([...local, ...entries].filter(isVerified), Date.now());
-    const newest = databases.flatMap((database) => sorted.find((entry) => entry.database === database) ?? []);
-    return newest.every((entry) => local.includes(entry)) ? undefined : address;
+    const bucket = openBucket(address, { env });
+    const listing = await listBucket(bucket, { signal });
+    for (const { message } of listing.problems) err(`warning: ${message}\n`);
+    const stores = [
+      directoryStore([backups]),
+      listedStore(
+        bucketStore(() => bucket, signal),
+        listing.entries,
+      ),
+    ];
+    for (const database of databases) {
+      const { entries, elsewhere, unread } = await readStores(stores, database, site);
+      if (unread !== undefined) throw new BackupError("IO", unread);
+      const [newest] = new SiteCatalogue(entries, { elsewhere }, Date.now()).verified();
+      if (newest !== undefined && listing.entries.includes(newest)) return address;
+    }
+    return undefined;
   } catch (cause) {
     if (!(cause instanceof BackupError) || signal.aborted) throw cause;
     throw new PlanError("REFUSED", `the off-site copy may have more recent backups, but ${cause.message}`, {

@@ -23,7 +23,7 @@ import { withBucket } from "./site-bucket.ts";
 
 type Flags = SiteFlags & ConfirmFlags & RiskFlags & { readonly from?: readonly string[]; readonly at?: number };
 
-const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN", "CONFLICT"] as const;
+const RISKS = ["MISSING_TARGET", "ADDRESS_TAKEN", "CONFLICT", "SOURCE_CLUSTER"] as const;
 const NAMES_MAX = 8;
 
 const HELP = `

@@ -8,7 +8,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 
 /** Returns the options of an examination that follow from the flags and the terminal. */
 export function examineOptions(site: Site, { db }: SiteFlags, terminal: Terminal): ExamineOptions {
-  return { memory: memoryOf(site, terminal), databases: db, signal: terminal.signal };
+  return { memory: memoryOf(site, terminal), databases: db, env: terminal.environment, signal: terminal.signal };
 }
 
 /** Examines a site, and shows the progress. */

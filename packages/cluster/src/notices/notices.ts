@@ -3,6 +3,7 @@ import { compareSeverity } from "../findings/types.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
 import { lockSafeRemedy } from "./erased.ts";
 import { GROWTH_NOTICES } from "./growth.ts";
+import { IDENTITY_NOTICES } from "./identity.ts";
 import { KUBERNETES_NOTICES } from "./kubernetes.ts";
 import { planUnfinished } from "./leftovers.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
@@ -14,6 +15,7 @@ import { UPKEEP_NOTICES } from "./upkeep.ts";
 /** All notices, in the order of the reference. */
 export const NOTICES: readonly NoticeDefinition[] = [
   planUnfinished,
+  ...IDENTITY_NOTICES,
   ...KUBERNETES_NOTICES,
   ...MASTER_NOTICES,
   ...NORTHD_NOTICES,

@@ -17,6 +17,8 @@ import type { Verdict } from "../verdict/types.ts";
 /** Stable; used in JSON and in the metric `ovn_notice`. */
 type NoticeCode =
   | "plan-unfinished"
+  | "data-replaced"
+  | "identity-unknown"
   | "pods-rejected"
   | "leader-checker-unsafe"
   | "webhook-fail-closed"
@@ -110,6 +112,21 @@ export type Leftovers = {
   readonly hasRecords: boolean;
 };
 
+/** A working cluster that the comparison with the backups has not confirmed. */
+export type ClusterDoubt = {
+  readonly database: string;
+  readonly clusterId: string;
+  readonly answer: "no" | "unknown";
+  /** The rest of a sentence that begins with the cluster. */
+  readonly reason: string;
+  /** The cluster that the backups show to be the site's. */
+  readonly originalId?: string | undefined;
+  /** The bucket could not be read. */
+  readonly isUnread: boolean;
+  /** This machine has no keys for the bucket. */
+  readonly lacksKeys?: boolean | undefined;
+};
+
 /** What the checks are given. What is absent is not checked. */
 export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly observation: Observation;
@@ -122,6 +139,7 @@ export type NoticeFacts = Omit<SiteSamples, "northd"> & {
   readonly tableSizes?: Readonly<Record<string, RowCounts>> | undefined;
   readonly rewritten?: readonly RewrittenRow[] | undefined;
   readonly kubernetes?: RepairObstacles | undefined;
+  readonly doubts?: readonly ClusterDoubt[] | undefined;
   readonly leftovers?: Leftovers | undefined;
   /** The databases whose members have different content. */
   readonly differing?: readonly string[] | undefined;

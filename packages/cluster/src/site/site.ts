@@ -148,6 +148,8 @@ export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   readonly isFrozen: boolean;
   /** The members whose nodes may lack the label that ovn-central requires. */
   readonly unlabelled: readonly string[];
+  /** When the workload of the databases was created, in ms since 1970. */
+  readonly installedMs?: number | undefined;
   /** Gives the workload of the databases its replicas back. Empty if it has them. */
   readonly scaleUp: readonly Command[];
   /** The same for the controller. */

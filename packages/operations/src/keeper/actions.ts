@@ -7,7 +7,13 @@ import {
   onlyAbsentHostsOpen,
   votersHaveLastCommit,
 } from "./preconditions/absent-hosts.ts";
-import { knownClusterKept, noMaintenance, planIsAutomatic, podsAdmitted } from "./preconditions/common.ts";
+import {
+  identityConfirmed,
+  knownClusterKept,
+  noMaintenance,
+  planIsAutomatic,
+  podsAdmitted,
+} from "./preconditions/common.ts";
 import { noInterruptedRebuild, northdNotPaused, stopsOtherNorthbound } from "./preconditions/containment.ts";
 import type { Precondition } from "./preconditions/precondition.ts";
 import {
@@ -29,6 +35,7 @@ import {
   backupIsRecent,
   hasContinuousBackup,
   noMemberHasData,
+  notReinstalled,
 } from "./preconditions/restore.ts";
 import { leaderCheckerSafe, oneCluster } from "./preconditions/retired.ts";
 import { ONCE_A_DAY, type RetryPolicy, UNTIL_DONE } from "./retry.ts";
@@ -71,7 +78,7 @@ export interface ActionRule {
 }
 
 /** The preconditions that every action has. */
-export const ALWAYS: readonly Precondition<unknown>[] = [podsAdmitted, knownClusterKept];
+export const ALWAYS: readonly Precondition<unknown>[] = [podsAdmitted, knownClusterKept, identityConfirmed];
 
 const IMMEDIATE = {
   evidenceSecondsMax: 0,
@@ -169,6 +176,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
       filesIntact,
       backupHasLastCommit,
       backupIsRecent,
+      notReinstalled,
       sourceHasLastCommit,
       noOldDisk,
       noNewerCluster,

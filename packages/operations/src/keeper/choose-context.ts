@@ -3,12 +3,11 @@ import type { Site } from "@ovnha/cluster/core";
 import { continuousBackupOf } from "../planners/recover/continuous.ts";
 import type { Decision } from "../steps/decision.ts";
 import type { SourceFacts } from "../survey/facts.ts";
-import { checkPreconditions } from "./authorize.ts";
 import type { KeeperContext } from "./context.ts";
 import { mayDo } from "./limits.ts";
 import { contextOf } from "./make-context.ts";
-import { proposeRecovery } from "./propose.ts";
-import type { ActionName, KeeperFacts } from "./types.ts";
+import { isPossible } from "./propose.ts";
+import type { KeeperFacts } from "./types.ts";
 
 /** Returns the context for a decision. It omits the continuous backup if the keeper cannot restore that, but can rebuild without it. */
 export function chooseContext(site: Site, facts: KeeperFacts): KeeperContext {
@@ -20,12 +19,6 @@ export function chooseContext(site: Site, facts: KeeperFacts): KeeperContext {
   const hasSameClusters = reduced.recovery.every(({ clusterId }, at) => clusterId === complete.recovery[at]?.clusterId);
   if (!hasSameClusters || !isPossible(reduced, "rebuild")) return complete;
   return { ...reduced, recovery: reduced.recovery.map((decision) => withUnusedEntries(decision, files)) };
-}
-
-function isPossible(context: KeeperContext, action: ActionName): boolean {
-  return proposeRecovery(context).some(
-    (candidate) => candidate.action === action && checkPreconditions(context, candidate) === undefined,
-  );
 }
 
 /** Adds the entries that only the continuous backup has to the losses, so that the operator can find them. */

@@ -15,6 +15,8 @@ export function knownOf({ database }: Decision, { facts }: KeeperContext): Known
 /** Returns how many of the entries that the keeper saw committed are missing from the backup that a recovery would restore. */
 export function lostEntries(decision: Decision, context: KeeperContext): number {
   const backup = asBackup(decision.rebuild?.source);
-  const { committed } = knownOf(decision, context);
-  return backup === undefined || committed === undefined ? 0 : Math.max(0, committed.index - (backup.index ?? 0));
+  const { clusterId, committed } = knownOf(decision, context);
+  return backup === undefined || committed === undefined || clusterId !== decision.clusterId
+    ? 0
+    : Math.max(0, committed.index - (backup.index ?? 0));
 }

@@ -8,7 +8,7 @@ import { membersVisible } from "./preconditions/absent-hosts.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
-import { connectionCause, replacementStep } from "@ovnha/cluster/internal";
+import { connectionCause, doubtText, replacementStep } from "@ovnha/cluster/internal";
 
 export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups" | "tasks">;
 
@@ -32,6 +32,11 @@ export function findProblem(context: KeeperContext, refusal: Refusal | undefined
 function describeProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
   const reason = refusal ?? firstViolation([...ALWAYS, membersVisible, ...REPAIRABLE], context, undefined);
   const symptoms = summarize(context.recovery).problems.join("; ");
+  const [doubt] = context.facts.doubts ?? [];
+  if (doubt !== undefined && symptoms === "") {
+    const code = doubt.answer === "no" ? "data-replaced" : "identity-unknown";
+    return criticalFault(context.facts) ?? { code, text: doubtText(doubt), nextCommand: "doctor" };
+  }
   const advice = adviceFor(context);
   if (reason !== undefined && !repeatsSymptom(context, reason, symptoms))
     return {

@@ -4,6 +4,7 @@ import { clientOutagesOf, planRecovery } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import type { Decision } from "../steps/decision.ts";
 import { ACTIONS } from "./actions.ts";
+import { checkPreconditions } from "./authorize.ts";
 import { proposeContainment } from "./containment.ts";
 import type { KeeperContext } from "./context.ts";
 import { proposeClosingRecords, proposeResume } from "./leftovers.ts";
@@ -12,11 +13,13 @@ import { lostEntries } from "./last-commit.ts";
 import { proposeRetiredRemovals } from "./remove-retired.ts";
 import { repairParts } from "./repair-parts.ts";
 import { proposeHandOvers, proposeRepair } from "./repair-plans.ts";
-import type { Candidate } from "./types.ts";
+import type { ActionName, Candidate } from "./types.ts";
+import { reliesOnBucket } from "./without-state.ts";
 
 /** Returns the actions that the site needs, the most urgent first. */
 export function propose(context: KeeperContext): Candidate[] {
-  const urgent = [...proposeContainment(context), ...proposeResume(context), ...proposeClosingRecords(context)];
+  const containment = proposeContainment(context).filter(() => mayContain(context));
+  const urgent = [...containment, ...proposeResume(context), ...proposeClosingRecords(context)];
   // Where these are not allowed, the operator hears of the complete repair instead.
   const allowed = urgent.filter(({ action }) => mayDo(context.site, ...ACTIONS[action].allowedBy));
   const repairs = context.replacement?.isOnlyFault === true ? [] : proposeRecovery(context);
@@ -34,6 +37,18 @@ export function proposeRecovery(context: KeeperContext): Candidate[] {
   if (interruptedRebuilds.length > 0 && mayDo(site, "restore")) return [proposeRebuild(context, "restore")];
   if (repairs.every(({ problems }) => problems.length === 0)) return proposeHandOvers(context);
   return repairParts(repairs).map((part) => proposeRepair(context, part));
+}
+
+/** Returns whether the site needs this repair, and its preconditions hold. */
+export function isPossible(context: KeeperContext, action: ActionName): boolean {
+  return proposeRecovery(context).some(
+    (candidate) => candidate.action === action && checkPreconditions(context, candidate) === undefined,
+  );
+}
+
+/** A cluster that only the bucket speaks against may be a reinstallation, so it is stopped only if a restore can follow. */
+function mayContain(context: KeeperContext): boolean {
+  return !context.containment.some((decision) => reliesOnBucket(decision, context)) || isPossible(context, "restore");
 }
 
 /** Proposes the unchanged plan of `ovnha recover`. */

@@ -1,6 +1,7 @@
 /** The input and the output of the keeper's policy. */
 import type { KeeperRight, Verdict } from "@ovnha/cluster/core";
 import type { RepairObstacles, SetAsideWrites } from "@ovnha/cluster/internal";
+import type { ClusterDoubt } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";
 import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import type { Decision } from "../steps/decision.ts";
@@ -32,6 +33,10 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly volumes?: Volumes | undefined;
   /** What earlier rounds have shown about the clusters, in addition to `history`. */
   readonly observed?: ObservedClusters | undefined;
+  /** The running clusters that may not continue the data in the backups. The keeper is not idle while there is one. */
+  readonly doubts?: readonly ClusterDoubt[] | undefined;
+  /** The keeper began without state, and has not confirmed a cluster since. It then does not repair one that is in doubt. */
+  readonly isNew?: boolean | undefined;
   /** A reading of the Kube-OVN masters that is newer than the one in `site.platform`. */
   readonly kubernetes?: RepairObstacles | undefined;
   /** From `examine`. The keeper is not idle while this verdict or one of the `notices` is critical. */

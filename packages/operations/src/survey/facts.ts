@@ -131,6 +131,12 @@ export interface SourceFacts {
   readonly passedOver?: readonly string[] | undefined;
   /** The most recent backup of the other kind, continuous or periodic. `isDeclined`: the operator has named the source's file. */
   readonly alternative?: Pick<SourceFacts, "path" | "takenMs" | "cid" | "index"> & { readonly isDeclined: boolean };
+  /** Added by a survey: whether the catalogue finds that it has the site's data. */
+  readonly isOwn?: boolean | undefined;
+  /** Added by a survey: why its cluster may be an empty one, as the rest of a sentence about that cluster. */
+  readonly doubt?: string | undefined;
+  /** The file whose earlier state this one has. */
+  readonly cutFrom?: string | undefined;
   /** Added by a survey: the settings of the running servers that this file lacks. For a file on another host: all of them. */
   readonly keptSettings?: ServerSettings | undefined;
   /** The pair that it was taken in. */

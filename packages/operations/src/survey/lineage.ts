@@ -41,13 +41,23 @@ export class Lineage {
 
   /** Returns the clusters whose rows went into `id` or came from it, and `id` itself. The oldest is first. */
   generations(id: string): string[] {
-    const recorded = this.#valid.flatMap((succession) => {
+    const recorded = this.#used().flatMap((succession) => {
       const parent = succession.source?.clusterId;
       return parent === undefined ? [] : [{ from: [parent], to: succession.to }];
     });
     const steps = [...recorded, ...this.#saved];
     const back = steps.map(({ from: [parent = ""], to }) => ({ from: [to], to: parent }));
     return [...new Set([...descendants(id, back).reverse(), id, ...descendants(id, steps)])];
+  }
+
+  /** Returns the valid successions, and those of the interrupted plans from whose prepared files they were made. */
+  #used(): Succession[] {
+    const used = new Set(this.#valid);
+    for (const { source } of used) {
+      const origin = this.originOf(source?.clusterId ?? "");
+      if (origin !== undefined) used.add(origin);
+    }
+    return [...used];
   }
 
   /** Whether a plan has created this cluster, or has kept it in favour of another one. */

@@ -1,9 +1,10 @@
 /** Decides whether a recovery needs the off-site copy of a database, after the members and the local backups were read. */
 import type { CatalogueEntry } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster/core";
+import { YOUNG_MS } from "@ovnha/backup/internal";
 import { unfinishedRecords } from "../plan/record.ts";
 import { KEEPER_DEFAULTS } from "./keeper-defaults.ts";
-import { sparesOf, YOUNG_MS } from "./own-cluster.ts";
+import { sparesOf } from "./own-cluster.ts";
 import { isListed, mayBeNew, mayNeedSource, type Situation } from "./situation.ts";
 
 export type OffsiteNeed =

@@ -1,4 +1,5 @@
 /** Which of the clusters in the members' files and in the backups is the site's own, and which were born by accident. */
+import { YOUNG_MS } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import { unfinishedRecords } from "../plan/record.ts";
@@ -6,14 +7,12 @@ import { clustersOf, isOneWorkload, likeliestCluster } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";
 import type { Lineage } from "./lineage.ts";
 import { isSameAddress, type Server } from "./server.ts";
-import type { SiteRecord } from "./shared-identity.ts";
+import { type SiteRecord, workedAtMs } from "./shared-identity.ts";
 import type { Evidence } from "./survey.ts";
 
 /** An accidental cluster has at most this part of the rows of the real one. */
 const SMALL_PART = 1 / 3;
 const DAY_MS = 86_400_000;
-/** A cluster that has been the only working one for longer than this is in use, however small it is. In ms. */
-export const YOUNG_MS: number = 7 * DAY_MS;
 
 export interface Identity {
   /** Undefined if the members have no cluster, or several of which none is likelier. */
@@ -54,7 +53,8 @@ export function identify(candidates: Candidates): Identity {
 }
 
 /**
- * Returns the cluster in whose place `id` was bootstrapped. A backup or set-aside file can be of a cluster that a plan has since
+ * Returns the site's cluster if that is not `id`, usually because `id` was bootstrapped in its place.
+ * A backup or set-aside file can be of a cluster that a plan has since
  * rebuilt, discarded or undone, so that cluster's successor is tried first.
  */
 function replacedCluster(id: string, present: ReadonlySet<string>, candidates: Candidates): string | undefined {
@@ -64,8 +64,9 @@ function replacedCluster(id: string, present: ReadonlySet<string>, candidates: C
   const wasReplaced = (other: string): boolean => isAccident(id, other, candidates);
   return (
     recordedOwnCluster(id, candidates) ??
+    successorInBackups(id, present, candidates) ??
     [...present, ...successors].find(wasReplaced) ??
-    followedCluster(id, candidates) ??
+    backedUpCluster(id, candidates) ??
     ofFiles.find(wasReplaced)
   );
 }
@@ -89,21 +90,39 @@ export function recordedOwnCluster(
   return present.has(own) ? undefined : own;
 }
 
+/** Returns the cluster that was rebuilt from the lost cluster `id` after this machine last saw it. A wipe erases that record. */
+function successorInBackups(
+  id: string,
+  present: ReadonlySet<string>,
+  { key, lineage, evidence }: Candidates,
+): string | undefined {
+  const { clusterId: last = id, generations = [] } = evidence.backedUp?.[key] ?? {};
+  const isRecorded = lineage.generations(id).includes(last) || lineage.originOf(last) !== undefined;
+  if (present.has(id) || present.has(last) || isRecorded || !generations.includes(id)) return undefined;
+  const workedMs = workedAtMs(evidence.history?.databases[DATABASE_NAMES[key]] ?? {}) ?? 0;
+  return sparesOf(key, evidence).find(({ cid, takenMs }) => cid === last && takenMs > workedMs)?.cid;
+}
+
 /**
- * Returns the cluster that the continuous backup followed until `id` was bootstrapped in its place. Controllers can refill an
- * empty cluster, so its size does not count here. Discarding `id` still needs the evidence of `isAccident`, or a flag.
+ * Returns the cluster that was backed up until `id` was bootstrapped in its place. Controllers can refill an empty cluster, so its
+ * size does not count here. Discarding `id` still needs the evidence of `isAccident`, or a flag.
  */
-function followedCluster(id: string, candidates: Candidates): string | undefined {
+function backedUpCluster(id: string, candidates: Candidates): string | undefined {
   const { key, servers, evidence } = candidates;
   // An operator may let ovn-northd fill a new Southbound, so only a Northbound that needs its backup shows a wipe.
-  if (!sparesOf("nb", evidence).some(({ isContinuous }) => isContinuous)) return undefined;
-  return sparesOf(key, evidence).find(
-    ({ isContinuous, cid = "" }) =>
-      isContinuous === true &&
-      !clustersOf(servers).has(cid) &&
-      wasBootstrappedOver(id, cid, candidates) &&
-      !isOlder(id, cid, candidates),
+  if (displacedBackups("nb", evidence).length === 0) return undefined;
+  return displacedBackups(key, evidence).find(
+    ({ cid = "" }) =>
+      !clustersOf(servers).has(cid) && wasBootstrappedOver(id, cid, candidates) && !isOlder(id, cid, candidates),
   )?.cid;
+}
+
+/** Returns the backups whose data a present cluster does not continue. Evidence without a catalogue has only continuous files. */
+function displacedBackups(key: DatabaseKey, evidence: Evidence): SourceFacts[] {
+  const backedUp = evidence.backedUp?.[key];
+  if (backedUp === undefined) return sparesOf(key, evidence).filter(({ isContinuous }) => isContinuous);
+  const isContinued = Object.values(backedUp.answers).includes("yes");
+  return isContinued ? [] : sparesOf(key, evidence).filter(({ cid }) => cid === backedUp.clusterId);
 }
 
 /** The cluster whose files an unfinished plan has moved away. Without a record, the one that lists most members. */

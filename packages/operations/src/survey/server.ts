@@ -1,6 +1,5 @@
 /** One member's server of one database, from everything that was observed: its answers, its process and its file. */
 import {
-  comparable,
   type DatabaseKey,
   type DiskFacts,
   diskOf,
@@ -10,9 +9,12 @@ import {
   type MemberView,
   type SiteMember,
 } from "@ovnha/cluster/core";
+import { isSameAddress } from "@ovnha/cluster/internal";
 import { isStopped } from "./conditions.ts";
 import { hostFacts, type RestoreFacts } from "./facts.ts";
 import { flawOf } from "./file-conditions.ts";
+
+export { isSameAddress, sharesAddress } from "@ovnha/cluster/internal";
 
 /** A server in a list of members. `id` is whole if a file has it, and otherwise its first four digits. */
 export type Listed = { readonly id: string; readonly address: string };
@@ -125,16 +127,6 @@ function stateOf(view: MemberView, disk: DiskFacts | undefined): Server["state"]
 /** Sorts the newest log first, by the rule of elections (Raft thesis §3.6.1). */
 export function newestFirst({ log: a }: Server, { log: b }: Server): number {
   return (a.term === undefined || b.term === undefined ? 0 : b.term - a.term) || b.index - a.index;
-}
-
-/** Returns whether two Raft addresses have the same host and port. `tcp:` and `ssl:` cannot be two servers on one port. */
-export function isSameAddress(a: string | undefined, b: string | undefined): boolean {
-  const endpoint = (address: string): string => comparable(address).replace(/^ssl:/, "tcp:");
-  return a !== undefined && b !== undefined && (a === b || endpoint(a) === endpoint(b));
-}
-
-export function sharesAddress(some: readonly string[], others: readonly string[]): boolean {
-  return some.some((address) => others.some((other) => isSameAddress(address, other)));
 }
 
 /** Returns the other member whose Raft address is in the file of a server that does not answer. */

@@ -42,6 +42,15 @@ export type RowSample = { readonly count: number; readonly examples: readonly st
 /** The named rows that only the present Northbound cluster has, and those that only the backup at the path `backup` has. */
 export type UniqueRows = { readonly backup: string; readonly inCluster: RowSample; readonly inBackup: RowSample };
 
+/** What the catalogue of the backups says about a database. */
+export type BackedUpData = {
+  /** The last cluster that had the site's data, and all that have had it. */
+  readonly clusterId: string;
+  readonly generations: readonly string[];
+  /** Whether each cluster on the members continues that data, by cluster ID. */
+  readonly answers: Readonly<Record<string, "yes" | "no" | "unknown">>;
+};
+
 export interface Survey {
   /** What the servers answer, and the files that they use. */
   readonly observation: Observation;
@@ -53,6 +62,8 @@ export interface Survey {
   readonly rows?: ByCluster<number> | undefined;
   /** Only of databases of which more than one cluster was found. */
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
+  /** Only of databases of which more than one cluster was found. */
+  readonly backedUp?: { readonly [Key in DatabaseKey]?: BackedUpData } | undefined;
   /** Only if the operator must choose between the present cluster and a backup. */
   readonly uniqueRows?: UniqueRows | undefined;
   /** The site's databases besides Northbound and Southbound. A recovery reports their faults, but does not repair them. */
@@ -80,7 +91,16 @@ export type HandMadeFile = { readonly database: DatabaseKey; readonly path: stri
 export type Evidence = JudgeOptions &
   Pick<
     Survey,
-    "rows" | "clusters" | "uniqueRows" | "backups" | "handMade" | "setAside" | "unread" | "accepted" | "notices"
+    | "rows"
+    | "clusters"
+    | "backedUp"
+    | "uniqueRows"
+    | "backups"
+    | "handMade"
+    | "setAside"
+    | "unread"
+    | "accepted"
+    | "notices"
   > & {
     readonly hosts?: (Pick<RestoreFacts, "members" | "records"> & Partial<Pick<RestoreFacts, "sources">>) | undefined;
     /** Members that are meant to join, and so are never taken for stopped relays. */

@@ -18,7 +18,7 @@ import {
 } from "./lost-rows.ts";
 import { addressRivals, isDynamic, type LiveRows, nameRivals, PORTS, rivalColumns } from "./rivals.ts";
 
-export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN" | "CONFLICT";
+export type UndeleteRisk = "MISSING_TARGET" | "ADDRESS_TAKEN" | "CONFLICT" | "SOURCE_CLUSTER";
 
 export type UndeleteBlocker = {
   readonly code: UndeleteRisk | "NOT_FOUND" | "AMBIGUOUS" | "EXISTS" | "NAME_TAKEN";

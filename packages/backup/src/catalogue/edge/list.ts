@@ -12,7 +12,8 @@ import {
   VERIFIED_SUFFIX,
   verifiedName,
 } from "../../store/names.ts";
-import { type DamagedMark, parseMark, type VerifiedMark } from "../../store/mark.ts";
+import type { VerifiedMark } from "../../store/mark.ts";
+import { markedBackup } from "../entry.ts";
 import { sortedBackups } from "../order.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { aboutFile, archiveAround, namesIn } from "../../store/edge/stored.ts";
@@ -100,21 +101,13 @@ async function readOne(folder: string, name: string, names: ReadonlySet<string>)
   if (bytes !== file.bytes)
     throw new BackupError("DAMAGED", `${file.name} has ${bytes} bytes, but its manifest says ${file.bytes}`, { path });
   const sitePath = names.has(siteName(file.name)) ? siteName(path) : undefined;
-  const mark = await readMark(path, manifest);
-  if (mark?.level === "damaged") return { path, manifest, sitePath, verified: undefined, damagedAt: mark.verifiedAt };
-  return { path, manifest, sitePath, verified: mark, damagedAt: undefined };
+  const markText = await readSmallFile(verifiedName(path)).catch(() => undefined);
+  return { ...markedBackup(path, manifest, markText), sitePath };
 }
 
 /** @throws BackupError `MANIFEST`, `NOT_FOUND`, `IO` */
 export async function readManifest(path: string): Promise<Manifest> {
   return parseManifest(await readSmallFile(path), path);
-}
-
-/** The mark of the last check, if it found damage, or was made for exactly these bytes. */
-async function readMark(path: string, manifest: Manifest): Promise<VerifiedMark | DamagedMark | undefined> {
-  const text = await readSmallFile(verifiedName(path)).catch(() => "");
-  const mark = parseMark(text);
-  return mark?.level === "damaged" || mark?.sha256 === manifest.file.sha256 ? mark : undefined;
 }
 
 async function modified(path: string): Promise<number | undefined> {

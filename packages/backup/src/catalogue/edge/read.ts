@@ -1,8 +1,13 @@
 /** Reads the catalogue of one backup directory. */
 import { basename, dirname, join } from "node:path";
+import { listRows } from "@ovnha/dbfile/stream";
+import { readSmallFile } from "../../store/edge/read-small.ts";
+import { siteName, uncompressedName } from "../../store/names.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
 import { type CatalogueEntry, manifestEntry } from "../entry.ts";
-import { mostRecentFirst } from "../order.ts";
+import { globalTableOf } from "../identity.ts";
+import { byCluster, mostRecentFirst } from "../order.ts";
+import type { BackupStore } from "../store.ts";
 import { listBackups } from "./list.ts";
 import { continuousEntriesIn } from "./streams.ts";
 
@@ -36,4 +41,34 @@ export async function readableEntries(directories: readonly string[], database: 
 export function backupDirectoryOf(path: string): string {
   const directory = dirname(path);
   return basename(directory) === STREAM_DIRECTORY ? dirname(directory) : directory;
+}
+
+/** Returns directories or archives as a store of the catalogue. */
+export function directoryStore(directories: readonly string[]): BackupStore {
+  return { list: (database) => readableEntries([...new Set(directories)], database), readSiteCopy };
+}
+
+/** Returns the text of the site file beside a backup, also if the backup was compressed later. */
+export function readSiteCopy({ path }: Pick<CatalogueEntry, "path">): Promise<string | undefined> {
+  return readSmallFile(siteName(path))
+    .catch(() => readSmallFile(siteName(uncompressedName(path))))
+    .catch(() => undefined);
+}
+
+/** Reads the global row from the last backup of each cluster whose manifests predate that key, except for one cluster. */
+export async function withGlobalRows(
+  entries: readonly CatalogueEntry[],
+  exceptId: string,
+  signal: AbortSignal | undefined,
+): Promise<CatalogueEntry[]> {
+  const lacking = byCluster(entries)
+    .filter((own) => own.every(({ globalRow, clusterId }) => globalRow === undefined && clusterId !== exceptId))
+    .map(([last]) => last);
+  const complete = async (entry: CatalogueEntry): Promise<CatalogueEntry> => {
+    const table = globalTableOf(Object.keys(entry.manifest?.rows ?? {}));
+    if (table === undefined || !lacking.includes(entry)) return entry;
+    for await (const { uuid } of listRows(entry.path, { table }, { signal })) return { ...entry, globalRow: uuid };
+    return entry;
+  };
+  return await Promise.all(entries.map((entry) => complete(entry).catch(() => entry)));
 }

@@ -1,15 +1,18 @@
 /** Finds the backups that paths stand for: files, folders and archives, with or without manifests. */
 import { lstat } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import type { Site } from "@ovnha/cluster";
 import type { FoundDatabase } from "@ovnha/dbfile/core";
 import { BackupError } from "../../error.ts";
 import { continuousEntriesIn } from "./streams.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";
-import { type Choice, choose, NOTHING, type Wanted } from "../choice.ts";
+import { type Choice, choose, chooseOwn, NOTHING, type Wanted } from "../choice.ts";
 import { type CatalogueEntry, type ContinuousEntry, handMadeEntry, manifestEntry } from "../entry.ts";
 import { backupOfCompanion, isBucketAddress, manifestName } from "../../store/names.ts";
 import { mostRecentFirst, sortedBackups } from "../order.ts";
-import { unrelatedBackups } from "../identity.ts";
+import { SiteCatalogue } from "../site-catalogue.ts";
+import { listedStore, readStores } from "../store.ts";
+import { readSiteCopy } from "./read.ts";
 import { databasesIn, listHandMade, looseNames, unreadFile } from "./hand-made.ts";
 import { type BackupFolder, listBackups } from "./list.ts";
 import { aboutFile, isFolder } from "../../store/edge/stored.ts";
@@ -121,11 +124,12 @@ export async function chooseBackups(
     readonly isNamed?: boolean | undefined;
     /** Prefers the continuous backup, and of that the files that cover this moment, in ms since 1970. */
     readonly atMs?: number | undefined;
+    /** Leaves out the backups of a site with other members, if there are any of this one. */
+    readonly site?: Site | undefined;
   } = {},
 ): Promise<Choice> {
   const { wanted = "certain", isNamed = true, atMs, signal } = options;
   const choices: Choice[] = [];
-  const unrelated: string[] = [];
   for (const given of places) {
     const path = await backupOf(given);
     const found = (await isFolder(path, signal)) ? await searchBackups(path, options) : undefined;
@@ -139,20 +143,33 @@ export async function chooseBackups(
         "ARGUMENT",
         `${path} has backups in ${folders.length} directories. Pass one of them, such as ${folders[0]}`,
       );
-    const choice = found === undefined ? { ...NOTHING, paths: [path] } : choose(found, wanted, isNamed, atMs);
-    choices.push(choice);
-    if (found !== undefined && wanted === "certain" && atMs === undefined)
-      unrelated.push(...unrelatedBackups(choice.paths, entriesOf(found)));
+    if (found === undefined) choices.push({ ...NOTHING, paths: [path] });
+    else if (wanted === "all") choices.push(choose(found, wanted, isNamed, atMs));
+    else choices.push(chooseOwn(found, await cataloguesOf(found, options.site), wanted, isNamed, atMs));
   }
   const all = <T>(of: (choice: Choice) => readonly T[]): T[] => [...new Set(choices.flatMap(of))];
+  const unrelated = all((choice) => choice.unrelated ?? []);
+  const foreign = all((choice) => choice.foreign ?? []);
   return {
     paths: all(({ paths }) => paths),
     passedOver: all(({ passedOver }) => passedOver),
     mayBeOld: all(({ mayBeOld }) => mayBeOld),
     ...(unrelated.length > 0 && { unrelated }),
+    ...(foreign.length > 0 && { foreign }),
     leftOut: all(({ leftOut }) => leftOut),
     undecided: all(({ undecided }) => undecided),
   };
+}
+
+/** Returns a catalogue for each database. */
+function cataloguesOf(found: FoundBackups, site: Site | undefined): Promise<SiteCatalogue[]> {
+  const all = entriesOf(found);
+  const store = listedStore({ readSiteCopy }, all);
+  const catalogues = [...new Set(all.map(({ database }) => database))].map(async (database) => {
+    const { entries, elsewhere } = await readStores([store], database, site);
+    return new SiteCatalogue(entries, { elsewhere }, Date.now());
+  });
+  return Promise.all(catalogues);
 }
 
 /** Returns the backup of a manifest, a mark or a copy of the site file, and any other path as it is. */

@@ -1,6 +1,8 @@
 /** Reads the files of a continuous backup as catalogue entries. */
+import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { DbFileError, inspect, openDbFile } from "@ovnha/dbfile";
+import { schemaOf } from "@ovnha/dbfile/stream";
 import { BackupError } from "../../error.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { aboutFile, namesIn } from "../../store/edge/stored.ts";
@@ -69,4 +71,17 @@ export async function unknownCoverage(path: string): Promise<string | undefined>
   const isPeriodic = (await aboutFile(manifestName(path))) !== undefined;
   if (isPeriodic || !isBackupName(basename(original))) return undefined;
   return `${statePath} is missing. Unless this is a periodic backup, ${consequence}`;
+}
+
+/** Returns the directory or the last file of a continuous backup if that cannot be opened. Only its name dates such a file. */
+export async function findUnreadableStream(backups: string, database: string): Promise<string | undefined> {
+  const directory = join(backups, STREAM_DIRECTORY);
+  if ((await stat(directory).catch(() => undefined))?.isDirectory() !== true) return undefined;
+  const names = await readdir(directory).catch(() => undefined);
+  if (names === undefined) return directory;
+  const newest = names.sort().findLast((name) => name.startsWith(`${database}-`) && name.endsWith(".db"));
+  if (newest === undefined) return undefined;
+  const path = join(directory, newest);
+  const hasSchema = (await schemaOf(path).catch(() => undefined)) !== undefined;
+  return hasSchema && (await readStreamState(path)) !== undefined ? undefined : path;
 }

@@ -1,13 +1,9 @@
-/** Chooses the cluster and the member from which a continuous backup starts a new file. */
-import { readdir } from "node:fs/promises";
-import { listRows } from "@ovnha/dbfile/stream";
+/** Chooses the member from which a continuous backup starts a new file. */
 import { BackupError } from "../../error.ts";
-import { listBackups } from "../../catalogue/edge/list.ts";
-import { readClusterNotes } from "../../store/edge/cluster-notes.ts";
-import { isBackupName } from "../../store/names.ts";
+import type { IdentityLabel } from "../../store/label.ts";
 import { canPause } from "../../take/can-pause.ts";
 import { type Candidate, chooseMembers, type MemberAnswer, withRemote } from "../../take/choose-member.ts";
-import { type ClusterIdentity, continuesSite, globalTableOf, REBUILT_INDEX_MIN } from "../../catalogue/identity.ts";
+import type { ClusterIdentity } from "../../catalogue/identity.ts";
 import { isLeader } from "../progress.ts";
 import { silenceLimitMs } from "../snapshot-pace.ts";
 import type { StreamState } from "../../store/stream-state.ts";
@@ -15,6 +11,7 @@ import { Feed } from "./feed.ts";
 import type { FollowJob } from "./job.ts";
 
 export type SnapshotSource = ClusterIdentity & {
+  readonly label: IdentityLabel;
   readonly feed: Feed;
   readonly candidate: Candidate;
   readonly inBatches: boolean;
@@ -74,6 +71,8 @@ export type SourceRequest = {
   readonly candidate: Candidate;
   /** Returns the members' latest answers. */
   readonly answers: () => readonly MemberAnswer[];
+  /** Returns the label for the new file, or throws if the cluster must not be followed. */
+  readonly identify: (cluster: ClusterIdentity & { readonly index: number }) => Promise<IdentityLabel>;
   /** The state of the last file. */
   readonly previous: StreamState | undefined;
   /** How many attempts have just failed. */
@@ -94,61 +93,21 @@ export async function openSource(job: FollowJob, request: SourceRequest): Promis
   const feed = new Feed(remote, job.database, { ...job.source().members.way, silenceMs, signal: job.signal });
   try {
     const cluster = { clusterId, index: await feed.open(clusterId), globalRow: await feed.readGlobalRow() };
-    await requireSiteCluster(job, cluster, request);
+    const label = await request.identify(cluster);
     // That check can take seconds, in which the member may have become the leader.
     const answers = request.answers();
     const candidate = snapshotCandidates(answers).find(({ member }) => member.remote === remote);
     if (candidate === undefined) throw new BackupError("NO_SOURCE", `${remote} is no longer part of a quorum`);
     // After one member has failed, the cluster may depend on all the others.
-    return { ...cluster, feed, candidate, inBatches: overlaps || failures > 0 || !canPause(candidate.member, answers) };
+    return {
+      ...cluster,
+      label,
+      feed,
+      candidate,
+      inBatches: overlaps || failures > 0 || !canPause(candidate.member, answers),
+    };
   } catch (error) {
     feed.close();
     throw error;
   }
-}
-
-async function requireSiteCluster(
-  job: FollowJob,
-  cluster: ClusterIdentity & { readonly index: number },
-  { previous, answers }: SourceRequest,
-): Promise<void> {
-  const { clusterId, index } = cluster;
-  const known = previous ?? (await identityOfLastBackup(job, clusterId));
-  if (clusterId === job.source().members.cid || continuesSite(cluster, known)) return;
-
-  const otherId =
-    known?.clusterId ?? job.source().members.cid ?? clusterIdsOf(answers()).find((id) => id !== clusterId);
-  // A file whose state cannot be read still shows that this site has had a cluster before.
-  const hasFiles = (await readdir(job.directory)).some(
-    (name) => name.startsWith(`${job.database}-`) && isBackupName(name),
-  );
-  const isPlausible = index >= REBUILT_INDEX_MIN || (otherId === undefined && !hasFiles);
-  const note = (await readClusterNotes(job.backups)).find((each) => each.clusterId === clusterId);
-  const isOwn = (await job.isSiteCluster?.(job.database, clusterId)) ?? note?.isAccepted ?? isPlausible;
-  if (!isOwn) throw otherClusterError(clusterId, otherId);
-}
-
-function otherClusterError(clusterId: string, expectedId: string | undefined): BackupError {
-  const expected = expectedId === undefined ? "the site's cluster" : `cluster ${expectedId}`;
-  return new BackupError(
-    "REFUSED",
-    `refusing to back up cluster ${clusterId}, because it may be a newly bootstrapped empty cluster (nothing shows that it was rebuilt from ${expected})`,
-    {
-      remedy:
-        "run `ovnha doctor`. If you created this cluster on purpose, accept it as that command suggests, or add its ID to expected.clusterIds in the site file",
-    },
-  );
-}
-
-/** Before the first file exists, the last verified backup shows which cluster is the site's. */
-async function identityOfLastBackup(job: FollowJob, presentId: string): Promise<ClusterIdentity | undefined> {
-  const { backups } = await listBackups(job.backups);
-  const last = backups.find(({ manifest, verified }) => manifest.database === job.database && verified !== undefined);
-  const clusterId = last?.manifest.cluster?.cid;
-  if (last === undefined || clusterId === undefined) return undefined;
-  const table = globalTableOf(Object.keys(last.manifest.rows));
-  if (table !== undefined && clusterId !== presentId)
-    for await (const { uuid } of listRows(last.path, { table }, { signal: job.signal }))
-      return { clusterId, globalRow: uuid };
-  return { clusterId };
 }

@@ -5,7 +5,7 @@ import { ServerNames } from "@ovnha/cluster/internal";
 import { ramWarnings } from "../../directories/edge/ram.ts";
 import { BackupError } from "../../error.ts";
 import type { Bucket } from "../../offsite/bucket.ts";
-import { openBucket } from "../../offsite/edge/s3.ts";
+import { siteBucket } from "../../identify/edge/identify-cluster.ts";
 import { CONNECT_MS } from "../../take/edge/row-session.ts";
 import { folderOf, type TakeOptions } from "../../take/edge/take-backup.ts";
 import type { FollowEvent } from "../events.ts";
@@ -99,8 +99,7 @@ export async function followBackup(options: FollowOptions): Promise<void> {
 
 function bucketOpener({ site, bucket }: FollowOptions): (() => Bucket) | undefined {
   if (bucket !== undefined) return () => bucket;
-  const address = site?.offsite;
-  return address === undefined ? undefined : () => openBucket(address);
+  return siteBucket(site?.offsite);
 }
 
 function retentionOf({ site, keepBytes }: FollowOptions): RetentionRequest {

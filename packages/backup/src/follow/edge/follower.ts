@@ -3,6 +3,8 @@ import { mkdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { sameSchema } from "@ovnha/ovsdb/internal";
 import { uncoveredPeriods } from "../../catalogue/coverage.ts";
+import type { IdentityLabel } from "../../store/label.ts";
+import { type ClusterIdentity, describeDoubt, labelFor } from "../../catalogue/identity.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { replaceFile, syncFolder } from "../../store/edge/publish.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
@@ -13,6 +15,7 @@ import type { MemberReport } from "../progress.ts";
 import { nextAttemptMs, repeatedAttempt, type SnapshotAttempt } from "../snapshot-pace.ts";
 import type { StreamGap } from "../../store/stream-state.ts";
 import { chooseCandidate, noSourceError, openSource, snapshotCandidates, stalledError } from "./choose-source.ts";
+import { ClusterGuard, refusal } from "./cluster-guard.ts";
 import type { History } from "./history.ts";
 import type { FollowJob } from "./job.ts";
 import { MemberWatch } from "./member-watch.ts";
@@ -27,6 +30,7 @@ import type { Upload } from "./upload.ts";
 const STEP_MS = 100;
 const SYNC_MS = 500;
 const SITE_COPY_MS = 2_000;
+const REVIEW_MS = 2_000;
 const PRUNE_MS = 10 * 60_000;
 /** Coverage that has not advanced for this long is reported, whatever the cause. */
 const STALLED_MS = 10_000;
@@ -39,6 +43,7 @@ export class Follower {
   readonly #job: FollowJob;
   readonly #watch: MemberWatch;
   readonly #timer: ElectionTimerLookup;
+  readonly #guard: ClusterGuard;
   readonly #history: History;
   readonly #upload: Upload;
   readonly #problems: Problems;
@@ -64,6 +69,7 @@ export class Follower {
     this.#upload = upload;
     this.#watch = new MemberWatch(() => job.source().members, job.database);
     this.#timer = new ElectionTimerLookup({ ...job, site: () => job.source().site });
+    this.#guard = new ClusterGuard(job);
     this.#problems = new Problems(job);
     this.#stalls = new Problems(job);
   }
@@ -82,6 +88,7 @@ export class Follower {
       this.#problems.every(SYNC_MS, () => this.#sync(this.#retiring?.file)),
       this.#problems.every(SYNC_MS, () => this.#checkSpace()),
       this.#problems.every(SITE_COPY_MS, () => this.#updateSiteCopy()),
+      this.#problems.every(REVIEW_MS, () => this.#reviewIdentity()),
       this.#stalls.every(SYNC_MS, () => this.#checkProgress()),
     ]);
     await this.#starting;
@@ -156,11 +163,12 @@ export class Follower {
     const source = await openSource(this.#job, {
       candidate,
       answers: () => this.#watch.reports,
+      identify: (cluster) => this.#guard.admit(cluster, this.#watch.reports),
       previous,
       failures,
       overlaps,
     });
-    await this.#history.identify(source).catch((error: unknown) => {
+    await this.#allowDeletion({ ...source, ...source.label }).catch((error: unknown) => {
       source.feed.close();
       throw error;
     });
@@ -176,6 +184,28 @@ export class Follower {
     if (overlaps) await this.#overlap(old, this.#stream);
     await this.#finish(old);
     await this.#history.prune(file.path);
+  }
+
+  /** History is deleted only while the cluster is known to be the site's. */
+  async #allowDeletion(cluster: ClusterIdentity & IdentityLabel): Promise<void> {
+    if (cluster.doubt === undefined) await this.#history.identify(cluster);
+    else this.#history.forgetIdentity();
+  }
+
+  /** Relabels the current file if new evidence has appeared, and ends it if its cluster is not the site's. */
+  async #reviewIdentity(): Promise<void> {
+    const stream = this.#stream;
+    const identity = stream && (await this.#guard.review(stream.file.state));
+    if (stream === undefined || identity === undefined || stream !== this.#stream || this.isStarting) return;
+    const { clusterId } = stream.file.state;
+    stream.file.setLabel(labelFor(clusterId, identity));
+    if (identity.answer === "no") {
+      this.#stream = undefined;
+      this.#progress = undefined;
+      this.#problems.report(refusal(clusterId, describeDoubt(identity)));
+    }
+    await this.#allowDeletion(stream.file.state);
+    if (identity.answer === "no") await this.#finish(stream);
   }
 
   /**

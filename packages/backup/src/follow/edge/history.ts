@@ -56,6 +56,11 @@ export class History {
     this.#rules = { site, policy };
   }
 
+  /** Stops all deletion until the next call of `identify`. */
+  forgetIdentity(): void {
+    this.#rules = undefined;
+  }
+
   /** Stores the policy, and deletes the files that it does not keep. */
   async prune(currentPath: string): Promise<void> {
     if (this.#rules === undefined) return;

@@ -2,7 +2,7 @@
 import type { Bucket } from "../../offsite/bucket.ts";
 import type { Site } from "@ovnha/cluster";
 import type { Members } from "../../take/edge/ask.ts";
-import type { ClusterCheck } from "../../take/edge/doubt.ts";
+import type { ClusterCheck } from "../../identify/edge/identify-cluster.ts";
 import type { FollowEvent } from "../events.ts";
 import type { RetentionRequest } from "../policy.ts";
 

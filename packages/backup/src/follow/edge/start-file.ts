@@ -52,7 +52,7 @@ export async function startFile(
  */
 async function writeDraft(
   { database, directory, signal }: FollowJob,
-  { feed, candidate, inBatches, clusterId, globalRow }: SnapshotSource,
+  { feed, candidate, inBatches, clusterId, globalRow, label }: SnapshotSource,
   { path, draft }: { readonly path: string; readonly draft: string },
   { previous, overlaps }: Predecessor,
 ): Promise<StreamFile> {
@@ -96,6 +96,7 @@ async function writeDraft(
       database,
       clusterId,
       globalRow,
+      ...label,
       startMs,
       currentMs: startMs,
       index: taken.cluster?.index ?? 0,

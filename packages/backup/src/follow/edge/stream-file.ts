@@ -1,5 +1,6 @@
 /** The file to which a continuous backup is appending, and its state file. */
 import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { IdentityLabel } from "../../store/label.ts";
 import { BackupError } from "../../error.ts";
 import { replaceFile } from "../../store/edge/publish.ts";
 import { streamStateName } from "../../store/names.ts";
@@ -62,6 +63,11 @@ export class StreamFile implements Disposable {
   setElectionTimer(electionTimerMs: number | undefined): void {
     if (electionTimerMs !== undefined && electionTimerMs !== this.#state.electionTimerMs)
       this.#state = { ...this.#state, electionTimerMs };
+  }
+
+  /** Records a new answer about the cluster's identity. */
+  setLabel({ doubt, identity }: IdentityLabel): void {
+    this.#state = { ...this.#state, doubt, identity };
   }
 
   /** Records that another cluster may have served the site until a time, so that even a period without changes is a gap. */

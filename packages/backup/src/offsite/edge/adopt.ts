@@ -1,13 +1,16 @@
 /** Takes over the backups that a former backup directory has left in a bucket. */
 import { posix } from "node:path";
+import type { Site } from "@ovnha/cluster";
 import { listBackups } from "../../catalogue/edge/list.ts";
 import { isContinuous } from "../../catalogue/entry.ts";
-import { withPredecessors } from "../../catalogue/identity.ts";
+import { SiteCatalogue } from "../../catalogue/site-catalogue.ts";
+import { listedStore, readStores } from "../../catalogue/store.ts";
+import { BackupError } from "../../error.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import { lossesSince } from "../../catalogue/loss.ts";
 import type { Bucket } from "../bucket.ts";
 import { Ledger } from "./ledger.ts";
-import { listBucket } from "./list.ts";
+import { bucketStore, listBucket } from "./list.ts";
 import type { BucketUploadOptions } from "./upload.ts";
 
 /**
@@ -15,9 +18,13 @@ import type { BucketUploadOptions } from "./upload.ts";
  * It deletes nothing; the directory's retention rules expire these backups later, like its own.
  * @throws BackupError if the directory or the bucket cannot be read
  */
-export async function adoptBackups(bucket: Bucket, { from, signal }: BucketUploadOptions): Promise<void> {
+export async function adoptBackups(
+  bucket: Bucket,
+  { from, site, signal }: BucketUploadOptions & { readonly site?: Site | undefined },
+): Promise<void> {
   const verified = (await listBackups(from)).backups.filter((backup) => backup.verified !== undefined);
-  const localIds = new Set(verified.flatMap(({ manifest }) => manifest.cluster?.cid ?? []));
+  const own = verified.flatMap(({ manifest }) => manifest.cluster?.cid ?? []);
+  if (own.length === 0) return;
   const { entries, backups } = await listBucket(bucket, { signal });
   // The former directory would not have verified a backup after a large loss of rows, and so would have kept the earlier ones.
   const hasLostRows = (earlier: Manifest): boolean => {
@@ -27,8 +34,13 @@ export async function adoptBackups(bucket: Bucket, { from, signal }: BucketUploa
   const sparedSets = new Set(backups.flatMap(({ manifest }) => (hasLostRows(manifest) ? manifest.set.id : [])));
   for (const database of new Set(entries.map((entry) => entry.database))) {
     const stored = entries.filter((entry) => entry.database === database);
-    const ownIds = withPredecessors(localIds, stored);
-    for (const entry of stored.filter(({ clusterId }) => ownIds.has(clusterId))) {
+    const store = listedStore(
+      bucketStore(() => bucket, signal),
+      stored,
+    );
+    const { elsewhere, unread } = await readStores([store], database, site);
+    if (unread !== undefined) throw new BackupError("IO", unread);
+    for (const entry of new SiteCatalogue(stored, { own, elsewhere }, Date.now()).adoptable()) {
       if (entry.manifest !== undefined && sparedSets.has(entry.manifest.set.id)) continue;
       const ledger = new Ledger(from, bucket.address, isContinuous(entry) ? database : undefined);
       await ledger.addReceipt(posix.basename(entry.path));

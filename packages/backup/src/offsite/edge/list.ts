@@ -1,11 +1,15 @@
 /** Lists the backups in a bucket as catalogue entries. */
+import { posix } from "node:path";
 import type { ListedBackup } from "../../catalogue/edge/list.ts";
 import { type CatalogueEntry, continuousEntry, manifestEntry } from "../../catalogue/entry.ts";
 import { mostRecentFirst } from "../../catalogue/order.ts";
+import type { BackupStore } from "../../catalogue/store.ts";
+import { BackupError } from "../../error.ts";
+import { siteName } from "../../store/names.ts";
 import { type Bucket, type BucketProblem, pathIn } from "../bucket.ts";
-import { type Segment, streamKey } from "../layout.ts";
+import { type Segment, streamKey, streamSiteKey } from "../layout.ts";
 import { readSegmentState, type SegmentRead } from "./segment-file.ts";
-import { listStoredBackups, readStoredManifest, readStoredMark } from "./stored-backups.ts";
+import { listStoredBackups, readStoredManifest, readStoredMark, readText } from "./stored-backups.ts";
 import { listStoredStreams, readStoredStream } from "./stored-streams.ts";
 
 export type BucketContents = {
@@ -26,11 +30,36 @@ export async function listBucket(
   bucket: Bucket,
   options: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<BucketListing> {
-  const { signal } = options;
+  return await listMatching(bucket, "", options.signal);
+}
+
+/** Returns a bucket as a store of the catalogue. */
+export function bucketStore(open: () => Bucket, signal: AbortSignal | undefined): BackupStore {
+  return {
+    async list(database) {
+      const { entries, problems } = await listMatching(open(), `${database}-`, signal);
+      const [problem] = problems;
+      // Backups that are all damaged must not pass for an unused prefix.
+      if (entries.length === 0 && problem?.kind === "damaged") throw new BackupError("DAMAGED", problem.message);
+      return entries;
+    },
+    readSiteCopy({ path, kind }) {
+      const name = posix.basename(path);
+      return readText(open(), kind === "continuous" ? streamSiteKey(name) : siteName(name), signal);
+    },
+  };
+}
+
+async function listMatching(
+  bucket: Bucket,
+  namePrefix: string,
+  signal: AbortSignal | undefined,
+): Promise<BucketListing> {
   const entries: CatalogueEntry[] = [];
   const backups = new Map<string, ListedBackup>();
   const problems: BucketProblem[] = [];
   for (const backup of (await listStoredBackups(bucket, signal)).values()) {
+    if (!backup.name.startsWith(namePrefix)) continue;
     const { entry, problem } = await readStoredManifest(bucket, backup, signal);
     if (entry === undefined) problems.push(problem);
     else {
@@ -40,7 +69,7 @@ export async function listBucket(
     }
   }
   const read = (segment: Segment): Promise<SegmentRead> => readSegmentState(bucket, segment, signal);
-  for (const stream of await listStoredStreams(bucket, "", signal)) {
+  for (const stream of await listStoredStreams(bucket, namePrefix, signal)) {
     const { state, problem } = await readStoredStream(bucket, stream, { read }, signal);
     if (state !== undefined) entries.push(continuousEntry({ path: pathIn(bucket, streamKey(stream.name)), state }));
     if (problem !== undefined) problems.push(problem);

@@ -1,7 +1,7 @@
 /** Lists the periodic and emergency backups in a bucket. They have the same names there as in a backup directory. */
-import { type ManifestEntry, type MarkedBackup, manifestEntry } from "../../catalogue/entry.ts";
+import { type ManifestEntry, type MarkedBackup, manifestEntry, markedBackup } from "../../catalogue/entry.ts";
 import { type Manifest, parseManifest } from "../../store/manifest.ts";
-import { parseMark, type VerifiedMark } from "../../store/mark.ts";
+import type { VerifiedMark } from "../../store/mark.ts";
 import { backupOfCompanion, manifestName, verifiedName } from "../../store/names.ts";
 import {
   type Bucket,
@@ -87,9 +87,7 @@ export async function readStoredMark(
 ): Promise<MarkedBackup & { readonly text: string | undefined }> {
   const key = verifiedName(backup.name);
   const text = backup.sizes.has(key) ? await readText(bucket, key, signal) : undefined;
-  const mark = parseMark(text ?? "");
-  if (mark?.level === "damaged") return { path, manifest, text, verified: undefined, damagedAt: mark.verifiedAt };
-  return { path, manifest, text, verified: mark?.sha256 === manifest.file.sha256 ? mark : undefined };
+  return { ...markedBackup(path, manifest, text), text };
 }
 
 /** Describes a backup that a fault has made unusable. */

@@ -54,3 +54,10 @@ export async function writeClusterNotes(directory: string, observed: readonly Cl
   if (clusters.length === 0 || JSON.stringify(clusters) === JSON.stringify(earlier)) return;
   await replaceFile(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
 }
+
+/** Notes that an operator has accepted these clusters, for backups that cannot read the members' records. */
+export async function noteAcceptance(directory: string, clusterIds: readonly string[]): Promise<void> {
+  const others = (await readClusterNotes(directory)).filter(({ clusterId }) => !clusterIds.includes(clusterId));
+  const accepted = clusterIds.map((clusterId): ClusterNote => ({ clusterId, isUnaccepted: false, isAccepted: true }));
+  await writeClusterNotes(directory, [...others, ...accepted]);
+}

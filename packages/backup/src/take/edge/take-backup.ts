@@ -18,7 +18,9 @@ import { formatManifest, type Manifest, totalRows } from "../../store/manifest.t
 import { backupName, manifestName, siteName, timeStamp } from "../../store/names.ts";
 import { VERSION } from "../../version.ts";
 import { expandNames, type Servers } from "./ask.ts";
-import { type ClusterCheck, findDoubt } from "./doubt.ts";
+import type { ClusterCheck } from "../../identify/edge/identify-cluster.ts";
+import { findLabel } from "./label.ts";
+import type { IdentityLabel } from "../../store/label.ts";
 import { ElectionTimerLookup } from "./election-timer.ts";
 import { takeFromFile } from "./from-file.ts";
 import { type Taken, takeFromServer } from "./from-server.ts";
@@ -64,9 +66,11 @@ export type TakeOptions = {
   readonly includeUncommitted?: boolean | undefined;
   /**
    * Called for a cluster that has no verified backup in the directory. False stores a `doubt` in the manifest, so that verification
-   * withholds its mark. Without an answer, the notes that a keeper has left in the backup directory decide.
+   * withholds its mark. Without an answer, a keeper's notes and the earlier backups decide, including those in the site's bucket.
    */
   readonly isSiteCluster?: ClusterCheck | undefined;
+  /** The `AWS_*` variables for that comparison with the site's bucket. Default: `process.env`, if that has keys. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Limit for the size of one database, in bytes. Default: 16 GiB. */
   readonly bytesMax?: number | undefined;
   /** Limit for the connection and each small request to one member, in ms. Default: 5,000. */
@@ -148,7 +152,7 @@ export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
           isCompressed: gzipLevel !== undefined,
           sha256: digest.sha256,
           durationMs: Math.round(performance.now() - startMs),
-          doubt: await findDoubt(taken, into, options),
+          label: await findLabel(taken, into, { ...options, signal }),
         });
         options.onProgress?.({ ...progressOf(taken), phase: "done" });
         return { name, draft, manifest };
@@ -273,7 +277,7 @@ function manifestOf(
     readonly isCompressed: boolean;
     readonly sha256: string;
     readonly durationMs: number;
-    readonly doubt: string | undefined;
+    readonly label: IdentityLabel;
   },
 ): Omit<Manifest, "set"> {
   return {
@@ -296,7 +300,7 @@ function manifestOf(
     tool: { name: "@ovnha/backup", version: VERSION, engine: "native" },
     nbCfg: taken.nbCfg,
     globalRow: taken.globalRow,
-    doubt: about.doubt,
+    ...about.label,
   };
 }
 

@@ -71,7 +71,7 @@ export type SiteLimits = {
 export type BackupSample = {
   readonly database: string;
   readonly ageMaxMs: number;
-  /** The newest backup without known damage. Undefined: there is none. */
+  /** The time of the last good backup, with the size of the last undamaged one. Undefined if none is good. */
   readonly last: (BackupRows & { readonly bytes: number }) | undefined;
   /** The good backups before it. */
   readonly earlier?: readonly BackupRows[] | undefined;

@@ -154,6 +154,7 @@ export function liveSite(
       isFrozen: pods.some(({ app }) => app === FREEZE),
       unlabelled: !isSet && needsLabel(central) ? site.members.filter(mayLackLabel).map(({ name }) => name) : [],
       masters,
+      installedMs: central.createdMs,
       scaleUp,
       scaleUpController,
     },

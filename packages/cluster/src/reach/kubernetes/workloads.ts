@@ -68,6 +68,8 @@ export interface Workload {
   readonly name: string;
   readonly uid?: string | undefined;
   readonly replicas: number;
+  /** In ms since 1970. */
+  readonly createdMs?: number | undefined;
   /** The labels by which it selects its pods. */
   readonly labels: Labels;
   /** Its own annotations, not those of its pods. */
@@ -157,6 +159,7 @@ const affinity = z.looseObject({
 const item = z.object({
   kind: z.enum(["Deployment", "StatefulSet", "DaemonSet"]),
   metadata: z.object({
+    creationTimestamp: z.string().nullish(),
     name: z.string(),
     namespace: z.string(),
     uid: z.string().optional(),
@@ -253,6 +256,7 @@ function workloadOf(from: Item): Workload {
     kind: kind === "StatefulSet" ? kind : "Deployment",
     name: metadata.name,
     uid: metadata.uid,
+    createdMs: Date.parse(metadata.creationTimestamp ?? "") || undefined,
     replicas: spec.replicas ?? 1,
     labels: spec.selector.matchLabels ?? {},
     annotations: metadata.annotations ?? {},

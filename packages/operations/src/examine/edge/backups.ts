@@ -1,15 +1,21 @@
 /** The last good backup of each database, by the manifests in the site's folder. */
 import { totalRows } from "@ovnha/backup/core";
-import { entriesIn, hasManifest, isContinuous, listStreams, readUploadLags } from "@ovnha/backup/internal";
+import {
+  entriesIn,
+  isContinuous,
+  listStreams,
+  type ManifestEntry,
+  readUploadLags,
+  SiteCatalogue,
+} from "@ovnha/backup/internal";
 import type { Observation, Site } from "@ovnha/cluster";
 import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { checkMount } from "../../memory/edge/mount.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
+import { presentClusters } from "../../survey/shared-identity.ts";
 import { backupAgeMaxMs } from "../backup-age.ts";
 import { readStreamLags } from "./stream-lag.ts";
-
-const HOUR_MS = 3_600_000;
 
 /** Returns one sample for each observed database. @throws if the folder cannot be read */
 export async function readBackups(
@@ -21,24 +27,16 @@ export async function readBackups(
   await checkMount(site.backups, signal);
   const ageMaxMs = backupAgeMaxMs(site);
   const entries = await entriesIn(site.backups);
-  const good = entries
-    .filter(hasManifest)
-    .filter(({ trust }) => trust !== "damaged")
-    .map(({ manifest, endMs }) => ({ manifest, atMs: endMs }))
-    // A backup from a host with a wrong clock must not count as new for years.
-    .filter(({ atMs }) => atMs <= endedMs + HOUR_MS)
-    .sort((first, second) => second.atMs - first.atMs);
   const lagOf = await readStreamLags(site.backups, entries.filter(isContinuous));
   const uploads = site.offsite === undefined ? undefined : await readUploadLags(site.backups, site.offsite);
-  return databases.flatMap(({ database }): BackupSample[] => {
-    const [last, ...earlier] = good
-      .filter(({ manifest }) => manifest.database === database)
-      .map(({ manifest, atMs }) => ({
-        atMs,
-        bytes: manifest.file.bytes,
-        rows: totalRows(manifest),
-        durableRows: totalRows({ ...manifest, rows: withoutLearnedTables(manifest.rows) }),
-      }));
+  return databases.flatMap((seen): BackupSample[] => {
+    const { database } = seen;
+    const stored = entries.filter((entry) => entry.database === database);
+    const catalogue = new SiteCatalogue(stored, {}, endedMs).seenFrom(presentClusters(seen));
+    const [newest, ...earlier] = catalogue.intact().map(sizeOf);
+    const sound = catalogue.lastSound();
+    // A backup that has lost rows does not reset the age, but its size must show that loss.
+    const last = newest && sound && { ...newest, atMs: sound.endMs };
     // The scheduled job succeeds without an interconnection database, so only the age shows that its backups have stopped.
     if (database !== DATABASE_OF.nb && database !== DATABASE_OF.sb) return [{ database, ageMaxMs, last, earlier }];
     const continuous = lagOf?.(database);
@@ -46,6 +44,11 @@ export async function readBackups(
     const offsite = uploads?.filter((one) => one.database === database && (one.kind === "periodic" || continuous));
     return [{ database, ageMaxMs, last, earlier, continuous, offsite }];
   });
+}
+
+function sizeOf({ manifest, endMs }: ManifestEntry): NonNullable<BackupSample["last"]> {
+  const durableRows = totalRows({ rows: withoutLearnedTables(manifest.rows) });
+  return { atMs: endMs, bytes: manifest.file.bytes, rows: totalRows(manifest), durableRows };
 }
 
 /** Returns whether a continuous backup is set up in the site's backup directory. An unreadable directory may have one. */

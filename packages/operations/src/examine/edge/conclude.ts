@@ -20,11 +20,20 @@ export function conclude(
   { values, sources, isFollowed, ...evidence }: Evidence,
   isFull: boolean,
 ): Examination {
-  const { tables: tableSizes, rewrites: rewritten, ...others } = values;
+  const { tables: tableSizes, rewrites: rewritten, identity: doubts, ...others } = values;
   const { operations: work, northd: readings, chassis, limits, claims: contested, kubernetes, ...samples } = others;
   const { operations = [], leftovers } = work ?? {};
   const isChanging = operations.length > 0;
-  const around = { readings, chassis, limits, contested, tableSizes, rewritten, sources: isFull ? sources : {} };
+  const around = {
+    readings,
+    chassis,
+    limits,
+    contested,
+    tableSizes,
+    rewritten,
+    doubts,
+    sources: isFull ? sources : {},
+  };
   const probes = probeSamples(evidence.probes);
   const found = noticesOf({
     ...evidence,
@@ -62,7 +71,9 @@ function forUserOf(site: Site, { verdict, notices }: Results): Results {
 
 /** Scripts take the health of a glance for the state of the service, and a new site has no backup yet. */
 function asGlance(notice: FoundNotice): FoundNotice {
-  return notice.code.startsWith("backup-") ? { ...notice, severity: "info" } : notice;
+  return notice.code.startsWith("backup-") || notice.code === "identity-unknown"
+    ? { ...notice, severity: "info" }
+    : notice;
 }
 
 /** Leaves out the databases in which no write could be tried. */

@@ -25,6 +25,8 @@ export interface ExamineOptions {
   readonly probe?: boolean | undefined;
   /** Also compares the whole content of all members. */
   readonly content?: boolean | undefined;
+  /** The `AWS_*` variables. A cluster is compared once with the off-site copy. Default: `process.env`. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Called with what takes time. */
   readonly onProgress?: ((text: string) => void) | undefined;

@@ -63,7 +63,7 @@ export class Examiner implements Disposable {
     this.#givenSite = site;
     this.#names = new ServerNames(reach.signal);
     this.#history = options.history;
-    this.#context = { reach, memory, readings: [], earlier: undefined, ...unknown };
+    this.#context = { reach, memory, options, readings: [], earlier: undefined, ...unknown };
     this.#definitions = Object.entries<SourceDefinition<unknown>>(SOURCES).filter(
       ([, { isUrgent, applies }]) =>
         (depth === "full" || (depth === "glance" && isUrgent)) && applies?.(reach) !== false,
@@ -209,7 +209,7 @@ export class Examiner implements Disposable {
 
   async #read(
     observation: Observation,
-    { verdict }: Tracked,
+    { verdict, history }: Tracked,
     begun: ReadonlyMap<string, Finish>,
     patienceOf: (definition: SourceDefinition<unknown>) => number,
     definitions = this.#definitions,
@@ -217,7 +217,7 @@ export class Examiner implements Disposable {
     const sources: Record<string, boolean> = {};
     const values = definitions.map(async ([name, definition]) => {
       const read = (): Promise<unknown> =>
-        (begun.get(name) ?? definition.ask(this.#context, observation))({ observation, verdict });
+        (begun.get(name) ?? definition.ask(this.#context, observation))({ observation, verdict, history });
       const { isUp, value } = await this.#source(name, definition).get(read, patienceOf(definition));
       // A source that nothing waits for has not failed by being late.
       if (patienceOf(definition) > 0) sources[name] = isUp;

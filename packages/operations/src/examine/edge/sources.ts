@@ -21,9 +21,11 @@ import {
 } from "@ovnha/cluster/internal";
 import { type OwnWork, readOwnWork } from "../../execute/lock/edge/leftovers.ts";
 import { lastDrill } from "../../memory/drill-record.ts";
-import type { SiteMemory } from "../../memory/edge/site-memory.ts";
+import { findClusterDoubts } from "../../memory/edge/identity.ts";
+import type { SiteMemory, Tracked } from "../../memory/edge/site-memory.ts";
 import { readBackups } from "./backups.ts";
 import { withDatapaths } from "./datapaths.ts";
+import type { ExamineOptions } from "./examination.ts";
 import { recentObstacles } from "./obstacles.ts";
 import { within } from "./source.ts";
 
@@ -32,6 +34,7 @@ type Judged = Pick<NoticeFacts, "observation" | "verdict">;
 /** What each source returns. */
 export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | "certificates" | "drill" | "keeper"> & {
   readonly operations?: OwnWork | undefined;
+  readonly identity?: NoticeFacts["doubts"];
   readonly northd?: NoticeFacts["readings"];
   readonly kubernetes?: NoticeFacts["kubernetes"];
   readonly claims?: NoticeFacts["contested"];
@@ -43,6 +46,7 @@ export type SourceValues = Pick<NoticeFacts, "chassis" | "backups" | "limits" | 
 export interface SourceContext {
   readonly reach: Reach;
   readonly memory: SiteMemory;
+  readonly options: Pick<ExamineOptions, "depth" | "env">;
   isChanging: Promise<boolean>;
   readings: readonly ServiceReading[];
   /** When the last change reached Southbound. */
@@ -65,11 +69,16 @@ export interface SourceDefinition<T> {
    * Begins the questions, and returns the function that finishes them. `before` is an observation that has just ended. Without
    * it, one begins at the same moment, and each host gets one command for both.
    */
-  readonly ask: (context: SourceContext, before?: Judged["observation"]) => (judged: Judged) => Promise<T>;
+  readonly ask: (
+    context: SourceContext,
+    before?: Judged["observation"],
+  ) => (judged: Judged & Pick<Tracked, "history">) => Promise<T>;
 }
 
 /** Includes the login, because this may be the first command for a host. In ms. */
 const CLAIMS_MS = 10_000;
+/** How long the bucket may take when a cluster is first compared with it, in ms. */
+const BUCKET_MS = { glance: 4_000, full: 20_000 };
 
 /** A source may use what one before it has put into the context. */
 export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinition<SourceValues[Name]> } = {
@@ -115,6 +124,25 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
       ({ reach }) =>
       (judged) =>
         readBackups(reach.site, judged.observation, reach.signal),
+  },
+  identity: {
+    everyMs: 60_000,
+    isUrgent: true,
+    isSlow: true,
+    // A keeper and a recovery make this comparison themselves, without this time limit.
+    isAdvisory: true,
+    applies: ({ site }) => (site.backups ?? site.offsite ?? kubeOvnClusterOf(site)) !== undefined,
+    ask({ reach: { site, signal }, memory, options: { depth, env } }) {
+      const isQuick = depth === "glance";
+      const options = {
+        stateFolder: memory.folder,
+        isQuick,
+        bucketMs: BUCKET_MS[isQuick ? "glance" : "full"],
+        env,
+        signal,
+      };
+      return ({ observation, history }) => findClusterDoubts(site, observation, { ...options, history });
+    },
   },
   limits: {
     everyMs: 300_000,

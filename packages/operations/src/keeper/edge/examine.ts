@@ -6,6 +6,7 @@ import { kubeOvnClusterOf, pollClientPorts, readMasterObstacles } from "@ovnha/c
 import { forwarded } from "../../arguments.ts";
 import type { Examination } from "../../examine/edge/examination.ts";
 import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
+import { presumedClusters } from "../../memory/edge/identity.ts";
 import { publishIdentity } from "../../memory/edge/publish.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";
 import { surveyForRepair } from "../../planners/recover/edge/survey-recovery.ts";
@@ -26,7 +27,9 @@ import { mayBeReplacing } from "../replacement.ts";
 import { followMove } from "../set-aside.ts";
 import type { KeeperFacts } from "../types.ts";
 import { learnVolumes } from "../volumes.ts";
+import { replacedOriginals } from "../without-state.ts";
 import { type Activity, readActivity } from "./activity.ts";
+import { IdentityCheck } from "./identity.ts";
 import { KeeperMemory, type MemoryOptions } from "./memory.ts";
 import type { SavedState } from "./saved-state.ts";
 
@@ -38,6 +41,8 @@ const POLL_MS = 1_000;
 export class KeeperExaminer {
   readonly #options: MemoryOptions;
   readonly #state: SavedState;
+  readonly #identity: IdentityCheck;
+  #doubts: Pick<Facts, "doubts" | "isNew"> = {};
   #history: History | undefined;
   #previous: Observation | undefined;
   #files: SiteFiles | undefined;
@@ -46,6 +51,7 @@ export class KeeperExaminer {
   constructor(options: MemoryOptions, state: SavedState) {
     this.#options = options;
     this.#state = state;
+    this.#identity = new IdentityCheck(options);
   }
 
   /** Polls the client ports, and saves the last commit. Returns whether every server is as the last examination found it. */
@@ -70,7 +76,7 @@ export class KeeperExaminer {
     ]);
     // Row counts are out of date once files have been moved, as by another keeper, or the members have changed.
     if (this.#previous === undefined || fileClusters(sample) !== fileClusters(this.#previous)) this.#files = undefined;
-    const { before, history, verdict, notices } = await this.#evaluate(site, sample);
+    const { before, history, verdict, notices } = await this.#identify(site, sample);
     this.#history = history;
     this.#previous = sample;
     const { volumes, observed } = await this.#state.update((state) => ({
@@ -82,7 +88,18 @@ export class KeeperExaminer {
     void this.#leaveNotes(site, sample, history);
     const observation = withoutClientLogs(sample);
     const kubernetes = site.platform ?? (await this.#readMasters(site, { observation, history: before }));
-    return { observation, history: before, verdict, notices, hosts, volumes, observed, kubernetes, ...activity };
+    return {
+      observation,
+      history: before,
+      verdict,
+      notices,
+      hosts,
+      volumes,
+      observed,
+      kubernetes,
+      ...activity,
+      ...this.#doubts,
+    };
   }
 
   /**
@@ -121,13 +138,33 @@ export class KeeperExaminer {
       readActivity(site, this.#state),
       this.#readMasters(site, survey),
     ]);
-    return { ...survey, ...activity, volumes, observed, kubernetes };
+    return { ...survey, ...activity, ...this.#doubts, volumes, observed, kubernetes };
   }
 
   async #readMasters(site: Site, facts: Pick<Facts, "observation" | "history">): Promise<Facts["kubernetes"]> {
     const at = kubeOvnClusterOf(site);
     if (at === undefined || !mayBeReplacing(situationsOf(site, facts.observation, facts))) return undefined;
     return readMasterObstacles(at, this.#options.signal);
+  }
+
+  /**
+   * Evaluates a sample, and compares its clusters with the backups. A new keeper takes the bucket's cluster for the site's own if
+   * the running one does not continue it. Any other keeper only alerts, because only an operator may override its saved state.
+   */
+  async #identify(site: Site, sample: Observation): Promise<Examination> {
+    const examination = await this.#evaluate(site, sample);
+    const { history } = examination;
+    const isNew = (await this.#state.read()).isNew === true;
+    const doubts = await this.#identity.doubts(site, sample, history, isNew);
+    const originals =
+      isNew && site.offsite !== undefined ? replacedOriginals(sample, history, doubts) : new Map<string, string>();
+    this.#doubts = { isNew, doubts: doubts.filter(({ database }) => !originals.has(database)) };
+    if (isNew && doubts.length === 0 && presumedClusters(sample, history).length === databasesOf(site).length)
+      await this.#state.update(() => ({ isNew: undefined }));
+    if (originals.size === 0) return examination;
+
+    this.#history = await this.#memory(site).replaceClusters(history, originals);
+    return await this.#evaluate(site, sample);
   }
 
   /** A database fault already keeps the keeper from being idle, and its repair must not wait for slower sources such as ovn-northd. */

@@ -1,5 +1,5 @@
 /** The saved state of a site, as the keeper's examination uses it. */
-import { emptyHistory, type History, type Observation, type Site } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE, emptyHistory, type History, type Observation, type Site } from "@ovnha/cluster/core";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { followClusters } from "../../survey/edge/records.ts";
 import { trackSite } from "../../survey/relays.ts";
@@ -33,6 +33,16 @@ export class KeeperMemory extends SiteMemory {
     const before = custom?.before ?? (await followClusters(this.#site, history ?? emptyHistory(), observation, signal));
     const tracked = trackSite(this.#site, before, observation);
     return { verdict: tracked.verdict, history: custom?.history ?? tracked.history, before };
+  }
+
+  /** Records other clusters as the site's own, by database, and returns the history with them. */
+  async replaceClusters(history: History, clusterIds: ReadonlyMap<string, string>): Promise<History> {
+    const databases = { ...history.databases };
+    for (const [database, clusterId] of clusterIds) {
+      databases[database] = { ...EMPTY_DATABASE, clusterId };
+      if (this.#options.stateFolder !== undefined) await this.recordCluster(database, clusterId);
+    }
+    return { ...history, databases };
   }
 
   /** Hides the keeper's own last decision. Its alert would otherwise count as a critical fault, and so never end. */

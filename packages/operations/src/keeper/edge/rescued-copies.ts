@@ -1,7 +1,7 @@
 /** Verifies new emergency backups, and removes the earlier ones that they replace. */
 import { dirname } from "node:path";
 import { type TakenBackup, verifyBackup } from "@ovnha/backup";
-import { isVerified, readableEntries, removeBackup } from "@ovnha/backup/internal";
+import { readableEntries, removeBackup } from "@ovnha/backup/internal";
 import type { CheckedCopy, SavedState } from "./saved-state.ts";
 
 /** From worst to best. A `smaller` copy is intact but has lost many rows, which clients may have deleted on purpose. */
@@ -52,7 +52,7 @@ async function verifyCopy({ path, manifest }: TakenBackup, signal: AbortSignal |
 /** An operator may have marked the copy as verified since it was made. */
 async function withAcceptance(copy: CheckedCopy): Promise<CheckedCopy> {
   const entries = await readableEntries([dirname(copy.path)], copy.database);
-  const isAccepted = entries.some((entry) => entry.path === copy.path && isVerified(entry));
+  const isAccepted = entries.some((entry) => entry.path === copy.path && entry.trust === "verified");
   return isAccepted ? { ...copy, result: "verified" } : copy;
 }
 

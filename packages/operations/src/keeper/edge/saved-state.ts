@@ -23,6 +23,8 @@ export interface KeeperState {
   readonly volumes: Volumes;
   /** The plan ID and the start time, in ms since 1970, of this keeper's last rebuild. */
   readonly rebuilt?: { readonly id: string; readonly atMs: number } | undefined;
+  /** This keeper began without state, and has not yet seen the site's own clusters working. */
+  readonly isNew?: true | undefined;
   readonly observed: ObservedClusters;
   /** The last good emergency copy of each database, by schema name. */
   readonly rescued: Readonly<Record<string, RescuedCopy>>;
@@ -34,7 +36,15 @@ export interface KeeperState {
 }
 
 export const KEEPER_STATE_FILE = "keeper-recollection";
-const EMPTY: KeeperState = { volumes: {}, observed: {}, rescued: {}, rejected: [], cleanedUp: [], setAside: [] };
+const EMPTY: KeeperState = {
+  isNew: true,
+  volumes: {},
+  observed: {},
+  rescued: {},
+  rejected: [],
+  cleanedUp: [],
+  setAside: [],
+};
 
 const volume = z.object({
   type: z.string(),
@@ -55,6 +65,7 @@ export const keeperStateSchema: z.ZodType<KeeperState> = z.object({
   version: z.literal(1),
   volumes: z.record(z.string(), volume),
   rebuilt: z.object({ id: z.string(), atMs: z.number() }).optional(),
+  isNew: z.literal(true).optional(),
   observed: z.record(z.string(), observedCluster).default({}),
   rescued: z.record(z.string(), rescuedCopy).default({}),
   rejected: z.array(checkedCopy).default([]),

@@ -7,6 +7,7 @@ import { mayDo } from "../limits.ts";
 import { knownOf } from "../last-commit.ts";
 import { repairParts } from "../repair-parts.ts";
 import { changedVolume, unmountedId } from "../volumes.ts";
+import { reliesOnBucket } from "../without-state.ts";
 import { aboutMembers, firstViolation, type Precondition } from "./precondition.ts";
 import { REPAIRABLE } from "./repair.ts";
 
@@ -109,8 +110,9 @@ export const noNewerCluster: Precondition = {
   violations: eachRebuilt((decision, context) => {
     if (wasCheckedBefore(decision, context)) return [];
     const { key, clusterId, givenUp = [] } = decision;
-    const knownIds = [clusterId, ...givenUp.map((server) => server.clusterId)];
-    const committedMs = knownOf(decision, context).committed?.atMs ?? 0;
+    const backup = reliesOnBucket(decision, context) ? asBackup(decision.rebuild.source) : undefined;
+    const knownIds = [clusterId ?? backup?.cid, ...givenUp.map((server) => server.clusterId)];
+    const committedMs = backup?.takenMs ?? knownOf(decision, context).committed?.atMs ?? 0;
     return (context.facts.backups ?? [])
       .filter(({ database, cid, takenMs }) => database === key && !knownIds.includes(cid) && takenMs > committedMs)
       .map(
@@ -133,16 +135,19 @@ export const noUnknownServer: Precondition = {
 
 export const sameFileSystems: Precondition = {
   code: "same-file-systems",
-  rule: "Each data directory that has lost its file is on a file system of the same type and size as when the keeper last saw the file. Otherwise the disk may only be unmounted.",
-  violations: ({ recovery, interruptedRebuilds, facts: { hosts, volumes = {} } }) =>
-    recovery.flatMap((decision) => {
+  rule: "Each data directory that has lost its file is on a file system of the same type and size as when the keeper last saw the file. Otherwise the disk may only be unmounted. A keeper that knows the cluster only from the off-site copy cannot check this.",
+  violations: (context) =>
+    context.recovery.flatMap((decision) => {
+      const { interruptedRebuilds, facts } = context;
+      const { hosts, volumes = {} } = facts;
       if (!isRebuilt(decision)) return unmountedId(decision, volumes) ?? [];
       // A directory with files of the first attempt was checked then, possibly by another keeper.
       const unchecked = decision.servers.filter(
         ({ name }) =>
           !hostFacts(hosts, name, decision.key)?.aside?.some(({ plan }) => interruptedRebuilds.includes(plan)),
       );
-      return changedVolume(decision, unchecked, volumes) ?? [];
+      const seen = unchecked.filter(({ name }) => volumes[`${decision.database} ${name}`] !== undefined);
+      return changedVolume(decision, reliesOnBucket(decision, context) ? seen : unchecked, volumes) ?? [];
     }),
 };
 

@@ -9,6 +9,7 @@ import { isSameAddress } from "../../survey/server.ts";
 import type { KeeperContext } from "../context.ts";
 import { limitsOf, mayDo } from "../limits.ts";
 import { knownOf, lostEntries } from "../last-commit.ts";
+import { reliesOnBucket } from "../without-state.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
 import { eachRebuilt, notMemberFile } from "./rebuild.ts";
 
@@ -37,11 +38,18 @@ export const hasContinuousBackup: Precondition = {
 
 export const backupHasLastCommit: Precondition = {
   code: "backup-has-last-commit",
-  rule: "This keeper has observed the cluster while it worked, and the backup reaches the last commit that it observed. The backup may lack up to `restoreMaxLostEntries` entries if the keeper has read the disk of every server in the cluster, which excludes a cluster that still lists a retired host.",
+  rule: "This keeper has observed the cluster while it worked, and the backup reaches the last commit that it observed. The backup may lack up to `restoreMaxLostEntries` entries if the keeper has read the disk of every server in the cluster, which excludes a cluster that still lists a retired host. A keeper that has never observed the cluster must have read the off-site copy instead.",
   violations: eachRestored((file, decision, context) => {
     const { database } = decision;
     const { clusterId, committed } = knownOf(decision, context);
     if (committed === undefined && wasAuthorized(file, context)) return [];
+    if (reliesOnBucket(decision, context))
+      return (context.facts.unread ?? [])
+        .filter((unread) => unread.database === decision.key)
+        .map(
+          ({ path }) =>
+            `this keeper has never observed the lost ${database} cluster, and cannot read ${path}, which may have newer data`,
+        );
     if (committed === undefined || clusterId !== file.cid)
       return [
         `this keeper has never observed the lost ${database} cluster working, so it cannot tell whether the continuous backup is current`,
@@ -77,12 +85,28 @@ export const backupIsRecent: Precondition = {
   }),
 };
 
+export const notReinstalled: Precondition = {
+  code: "not-reinstalled",
+  rule: "On Kubernetes, if the keeper knows the lost cluster only from the off-site copy, the database workload is older than the backup. A newer workload shows that an operator has reinstalled OVN.",
+  violations: eachRestored(({ takenMs, startMs = takenMs }, decision, context) =>
+    reliesOnBucket(decision, context) && (context.site.platform?.installedMs ?? 0) > startMs
+      ? [
+          "the backups are of an earlier installation. To keep the new cluster, run `ovnha doctor --accept content-lost`",
+        ]
+      : [],
+  ),
+};
+
 export const allMembersInSite: Precondition = {
   code: "all-members-in-site",
-  rule: "Every server that the keeper last saw in the cluster's configuration is a member in the site file, or is listed in `keeper.retired`. Any other server has a disk that the keeper has not read.",
+  rule: "Every server that the keeper last saw in the cluster's configuration is a member in the site file, or is listed in `keeper.retired`. Any other server has a disk that the keeper has not read. A keeper that knows the cluster only from the off-site copy uses the members in the backup's site file.",
   violations: eachRestored((file, decision, context) => {
     const { database } = decision;
-    const addresses = addressesOutsideSite(decision, context);
+    const addresses = addressesOutsideSite(
+      decision,
+      context,
+      reliesOnBucket(decision, context) ? file.addresses : undefined,
+    );
     if (addresses === undefined)
       return wasAuthorized(file, context)
         ? []
@@ -100,8 +124,12 @@ export const allMembersInSite: Precondition = {
 };
 
 /** Returns the servers of the lost cluster whose disks the keeper has not read, or undefined if it never saw the configuration. */
-function addressesOutsideSite({ servers, clusterId = "" }: Rebuilt, { facts }: KeeperContext): string[] | undefined {
-  const addresses = facts.observed?.[clusterId]?.addresses;
+function addressesOutsideSite(
+  { servers, clusterId = "" }: Rebuilt,
+  { facts }: KeeperContext,
+  backedUp?: readonly string[],
+): string[] | undefined {
+  const addresses = facts.observed?.[clusterId]?.addresses ?? backedUp;
   return addresses?.filter((address) => !servers.some((server) => isSameAddress(server.address, address)));
 }
 

@@ -1,6 +1,6 @@
 /** Where a keeper puts its emergency copies if it cannot use the site's backup directory. */
 import { join } from "node:path";
-import { hasManifest, isVerified, readableEntries } from "@ovnha/backup/internal";
+import { hasManifest, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/core";
 import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 
@@ -23,8 +23,8 @@ export async function withRescuedBackups(site: Site, stateFolder: string | undef
 async function newestVerifiedMs(site: Site, folder: string): Promise<number> {
   const times: number[] = [];
   for (const key of databasesOf(site)) {
-    const verified = (await readableEntries([folder], DATABASE_NAMES[key])).filter(hasManifest).filter(isVerified);
-    times.push(Math.max(0, ...verified.map(({ endMs }) => endMs)));
+    const catalogue = new SiteCatalogue(await readableEntries([folder], DATABASE_NAMES[key]), {}, Date.now());
+    times.push(catalogue.verified().find(hasManifest)?.endMs ?? 0);
   }
   return times.length === 0 ? 0 : Math.min(...times);
 }

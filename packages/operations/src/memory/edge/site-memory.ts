@@ -1,4 +1,5 @@
 /** What this machine remembers about a site without being asked. */
+import { noteAcceptance } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
 import {
   DATABASE_NAMES,
@@ -137,6 +138,8 @@ export class SiteMemory {
     if (ids.length > 0 && failures.length === 0) {
       await writeState(this.folder, FILES.accepted, accepted);
       await this.#expireDecision();
+      // The directory can be on another machine, whose backups then learn of the acceptance from the members or the keeper.
+      if (!isLocal && this.#site.backups !== undefined) await noteAcceptance(this.#site.backups, ids).catch(() => {});
     }
     return [...failures, ...unshared];
   }

@@ -1,5 +1,6 @@
 /** Explains the choice between a periodic backup and the continuous backup. Only the operator knows which one is right. */
 import { folderOf, type Site } from "@ovnha/cluster/core";
+import { hasLaterChanges } from "@ovnha/backup/internal";
 import { quote } from "../../plan/text.ts";
 import { serving } from "../../steps/context.ts";
 import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
@@ -31,7 +32,7 @@ export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findi
         `${source.path}: ${truncation}`,
         "if the original file still exists, copy it again",
       );
-    if (alternative === undefined || !isNewer(alternative, source)) continue;
+    if (alternative === undefined || !hasLaterChanges(alternative, source)) continue;
     const [chosen, other] = isContinuous === true ? ["continuous", "periodic"] : ["periodic", "continuous"];
     const text =
       `you are restoring the ${chosen} ${databaseName} backup from ${timeText(takenMs)}, ` +
@@ -44,15 +45,6 @@ export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findi
     if (isRollback || alternative.isDeclined) findings.warn("SOURCE_BEHIND", text, remedy);
     else findings.refuse("SOURCE_BEHIND", text, remedy);
   }
-}
-
-type Position = Pick<SourceFacts, "cid" | "index" | "takenMs">;
-
-function isNewer(a: Position, b: Position): boolean {
-  const isLater = a.takenMs > b.takenMs;
-  if (a.cid !== b.cid || a.index === undefined || b.index === undefined) return isLater;
-  // A cluster's index goes back if its disks are restored from snapshots.
-  return a.index > b.index || (a.index < b.index && isLater);
 }
 
 /** Returns the command in which every source of the same kind as `replaced` is exchanged for its alternative. */

@@ -20,9 +20,15 @@ export function checkOrigin(
   site: Site,
   facts: RestoreFacts,
   findings: Findings,
-  { database: key, path, cid, addresses }: SourceFacts,
+  { database: key, path, cid, addresses, isOwn, doubt }: SourceFacts,
   known: string | undefined,
 ): void {
+  if (doubt !== undefined) {
+    const text = `${path} may be empty, because its cluster ${doubt}`;
+    findings.refuse("SOURCE_CLUSTER", text, "to get the site's own data back, run `ovnha recover`");
+    return;
+  }
+  if (isOwn === true) return;
   const present = clustersOnHosts(facts, key);
   const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
   if ((present.length > 0 ? present : [known]).some((id) => family.includes(id ?? ""))) return;

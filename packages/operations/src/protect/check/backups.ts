@@ -1,5 +1,5 @@
 /** Evaluates the backups of one installation. Only those that hold the data of the running clusters count. */
-import { backupReachOf, type RemoteCatalogue, usableFor } from "@ovnha/backup/internal";
+import { backupReachOf, type RemoteCatalogue, SiteCatalogue } from "@ovnha/backup/internal";
 import { formatDuration } from "@ovnha/cluster/core";
 import { BACKUP_LAG_S, isUploadLate } from "@ovnha/cluster/internal";
 import { backupAgeMaxMs } from "../../examine/backup-age.ts";
@@ -32,7 +32,8 @@ export function evaluateBackups(installation: Installation, clusters: CheckFacts
   const databases = clusters.map(({ database, clusterId }): BackedUp => {
     const ancestors = known[database]?.clusterId === clusterId ? known[database]?.ancestors : [];
     const entries = catalogue.entries.filter((entry) => entry.database === database);
-    return { database, clusterId, entries: usableFor([clusterId, ...(ancestors ?? [])], entries, nowMs) };
+    const own = [clusterId, ...(ancestors ?? [])];
+    return { database, clusterId, entries: new SiteCatalogue(entries, { own }, nowMs).good() };
   });
   const stream = continuousStatus(databases, nowMs);
   const isCurrent = stream.state === "working";

@@ -14,7 +14,7 @@ const FIRST_ENTRIES = 8;
 /** A snapshot with a schema and without rows is smaller than this. */
 const EMPTY_BYTES_MAX = 1 << 20;
 
-export type Counted = { readonly rows: number; readonly facts: ClusterFacts };
+export type Counted = { readonly rows: number; readonly facts: ClusterFacts; readonly globalRow?: string | undefined };
 
 /** `firstUsedMs`: since when its folder is in use. Undefined if the file cannot be read, or has no rows yet. */
 export async function readCluster(
@@ -27,7 +27,9 @@ export async function readCluster(
   const read = async (file: string): Promise<Counted> => {
     const found = await inspect(file, { signal });
     const written = new Map<string, string>();
+    let globalRow: string | undefined;
     const onRow = (table: string, uuid: string, row: Uint8Array): void => {
+      if (table === `${key.toUpperCase()}_Global`) globalRow = uuid;
       if (written.size < WRITTEN_MAX && isClientTable(key, table))
         written.set(`${table} ${uuid}`, `${table} ${nameOf(uuid, row)}`);
     };
@@ -36,7 +38,7 @@ export async function readCluster(
     const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);
     const datapaths = NETWORK_TABLES.reduce((sum, table) => sum + (rows[table] ?? 0), 0);
     const facts = { ...birth, totalRows, datapaths, lastWriteMs: dateMs, written: [...written.values()] };
-    return { rows: clientRows(key, rows), facts };
+    return { rows: clientRows(key, rows), facts, globalRow };
   };
   const counted = await withMemberFile(host, path, sizeBytes, read).catch(() => undefined);
   signal?.throwIfAborted();

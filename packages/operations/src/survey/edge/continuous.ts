@@ -1,10 +1,6 @@
 /** Finds the files of the continuous backup that a recovery may need. */
-import { readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
-import type { CatalogueEntry } from "@ovnha/backup";
-import { type ContinuousEntry, isVerified, readStreamState, STREAM_DIRECTORY } from "@ovnha/backup/internal";
+import { type ContinuousEntry, findUnreadableStream } from "@ovnha/backup/internal";
 import { HERE } from "@ovnha/cluster/core";
-import { schemaOf } from "@ovnha/dbfile/stream";
 import type { SourceFacts } from "../facts.ts";
 import type { Situation } from "../situation.ts";
 import type { UnreadFile } from "../survey.ts";
@@ -24,30 +20,8 @@ export async function unreadContinuousFiles(
 ): Promise<UnreadFile[]> {
   const backups = site.configuredBackups ?? site.backups;
   if (backups === undefined) return [];
-  const unread = (path: string): UnreadFile[] => [{ database: key, at: HERE, path, plan: "" }];
-  const directory = join(backups, STREAM_DIRECTORY);
-  if ((await stat(directory).catch(() => undefined))?.isDirectory() !== true) return [];
-  const names = await readdir(directory).catch(() => undefined);
-  if (names === undefined) return unread(directory);
-  const newest = names.sort().findLast((name) => name.startsWith(`${database}-`) && name.endsWith(".db"));
-  if (newest === undefined) return [];
-  const path = join(directory, newest);
-  const hasSchema = (await schemaOf(path).catch(() => undefined)) !== undefined;
-  return hasSchema && (await readStreamState(path)) !== undefined ? [] : unread(path);
-}
-
-/** Returns the files of the last cluster that was followed, if that is unrelated to the present one and no backup shows a later one. */
-export function filesOfOtherCluster(
-  files: readonly ContinuousEntry[],
-  backups: readonly CatalogueEntry[],
-  { clusterId = "", lineage }: Situation,
-): ContinuousEntry[] {
-  const last = files[0]?.state;
-  if (last === undefined || lineage.generations(clusterId).includes(last.clusterId)) return [];
-  const isOutdated = backups.some(
-    (backup) => isVerified(backup) && backup.clusterId !== last.clusterId && backup.endMs > last.currentMs,
-  );
-  return isOutdated ? [] : files.filter(({ state }) => state.clusterId === last.clusterId);
+  const path = await findUnreadableStream(backups, database);
+  return path === undefined ? [] : [{ database: key, at: HERE, path, plan: "" }];
 }
 
 /** Returns the files of the site's cluster and its family that are more recent than every usable member file, or truncated. */

@@ -4,14 +4,14 @@ import {
   copyPathOf,
   entriesIn,
   isContinuous,
-  mostRecentFirst,
   problemsHidingData,
   removeBackup,
+  type SiteCatalogue,
+  YOUNG_MS,
 } from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
-import { lastBeforeBootstrap } from "../earlier-data.ts";
+import { clustersOf } from "../clusters.ts";
 import type { OffsiteNeed } from "../offsite-need.ts";
-import { YOUNG_MS } from "../own-cluster.ts";
 import type { Situation } from "../situation.ts";
 import type { UnreadFile } from "../survey.ts";
 import { isAheadOfMembers } from "./spares.ts";
@@ -31,8 +31,10 @@ type MissedData = Pick<UnreadFile, "path" | "summary" | "reason" | "isDispensabl
 export type OffsiteRequest = {
   readonly situation: Situation;
   readonly need: OffsiteNeed;
-  /** The site's local backups of this database. */
+  /** The site's verified local backups of this database. */
   readonly local: readonly CatalogueEntry[];
+  /** Returns the site's catalogue, including a directory of downloads. */
+  readonly catalogueWith: (directory: string) => Promise<SiteCatalogue>;
 };
 
 /** During an outage, a bucket that takes longer to answer its first request is skipped, unless an operator's recovery depends on it. */
@@ -40,7 +42,7 @@ const PROBE_MS = 4_000;
 /** A keeper tries an unreadable bucket again after this time. */
 const RETRY_MS = 30_000;
 
-/** The bucket of one survey. A keeper contacts it only when it has no other source. */
+/** The bucket of one survey. A keeper contacts it only when no member has the data. */
 export class OffsiteBackups {
   readonly #address: string;
   readonly #options: OffsiteOptions;
@@ -49,6 +51,7 @@ export class OffsiteBackups {
   readonly #handled = new Map<DatabaseKey, OffsiteNeed>();
   readonly #unread = new Map<DatabaseKey, UnreadFile[]>();
   readonly #downloaded: CatalogueEntry[] = [];
+  #listed: CatalogueEntry[] = [];
   #retryAtMs = 0;
 
   constructor(address: string, user: "operator" | "keeper", options: OffsiteOptions) {
@@ -66,6 +69,11 @@ export class OffsiteBackups {
   /** The bucket, or those of its backups, that could not be read and may have more recent data. */
   get unread(): UnreadFile[] {
     return [...this.#unread.values()].flat();
+  }
+
+  /** The full backups in the last listing, downloaded or not. */
+  get listed(): readonly CatalogueEntry[] {
+    return this.#listed;
   }
 
   hasDownloaded(database: string): boolean {
@@ -102,11 +110,13 @@ export class OffsiteBackups {
     this.#unread.delete(key);
   }
 
-  #isOpen({ situation: { key, database, servers }, need }: OffsiteRequest): boolean {
+  #isOpen({ situation: { key, database, servers, clusterId = "" }, need }: OffsiteRequest): boolean {
     const isNew = this.#handled.get(key) !== need && !this.hasDownloaded(database);
     if (this.#earlyProbe !== undefined) return isNew;
     // A keeper restores nothing while a member's disk is unknown.
-    if (need !== "source" || servers.some(({ disk }) => disk === undefined)) return false;
+    if (need === "identity" || servers.some(({ disk }) => disk === undefined)) return false;
+    // A recent local backup is not enough, because a pod can return to a node that it has used before.
+    if (need === "newer data" && clustersOf(servers).has(clusterId)) return false;
     return isNew || (!this.hasDownloaded(database) && performance.now() >= this.#retryAtMs);
   }
 
@@ -131,15 +141,17 @@ export class OffsiteBackups {
     const { stateFolder, signal, onNote } = this.#options;
     const into = copyPathOf(this.#address, stateFolder);
     let hasBackups = false;
+    this.#listed = [];
     const filter = (entry: CatalogueEntry): boolean => {
       hasBackups = true;
+      if (!isContinuous(entry)) this.#listed.push(entry);
       return requests.some((request) => isUseful(entry, request));
     };
     const { entries, problems } = await downloadBucket(this.#open(), { into, filter, siteCopies: true, signal });
     for (const request of requests) {
       const intact = [...entries, ...verifiedLocally(request)];
       const own = problemsHidingData(problems, intact).filter((one) => one.database === request.situation.database);
-      const hidden = dataBeforeBootstrap(this.#address, request, entries);
+      const hidden = dataBeforeBootstrap(this.#address, request.situation, await request.catalogueWith(into));
       this.#setUnread(request, [
         ...own.map(({ path, message }) => ({ path, reason: message })),
         ...(hasBackups || problems.length > 0 ? [] : [emptyPrefix(this.#address)]),
@@ -181,16 +193,9 @@ function verifiedLocally({ situation: { clusterId, options }, need, local }: Off
 }
 
 /** Stops a recovery that would restore a newly bootstrapped cluster, which was backed up and then wiped too. */
-function dataBeforeBootstrap(
-  address: string,
-  { situation, local }: OffsiteRequest,
-  downloaded: readonly CatalogueEntry[],
-): MissedData[] {
-  const ofLostClusters = [...downloaded, ...local].filter(
-    ({ clusterId }) => !situation.servers.some((server) => server.clusterId === clusterId),
-  );
-  const earlier = lastBeforeBootstrap(mostRecentFirst(ofLostClusters, Date.now()));
-  if (earlier?.database !== situation.database || !downloaded.includes(earlier)) return [];
+function dataBeforeBootstrap(address: string, situation: Situation, catalogue: SiteCatalogue): MissedData[] {
+  const earlier = situation.key === "nb" ? catalogue.displaced([...clustersOf(situation.servers).keys()]) : undefined;
+  if (earlier === undefined) return [];
   // The recovery chooses the earlier data by itself if it knows that cluster.
   if (situation.lineage.generations(situation.clusterId ?? "").includes(earlier.clusterId ?? "")) return [];
   const time = new Date(earlier.endMs).toISOString();

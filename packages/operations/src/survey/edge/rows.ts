@@ -1,7 +1,7 @@
 /** Counts the rows that a restore would replace, and those of the newest verified backup beside the source. */
 import { basename } from "node:path";
 import type { Host } from "@ovnha/backup";
-import { backupDirectoryOf, isVerified, periodicBackups, readableEntries } from "@ovnha/backup/internal";
+import { backupDirectoryOf, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/core";
 import { DbFileError } from "@ovnha/dbfile";
 import { countRows as countInFile } from "@ovnha/dbfile/stream";
@@ -88,8 +88,7 @@ export function countRows(
 async function ofBackups({ database, path, kind, cid, isContinuous }: SourceFacts): Promise<RowReference | undefined> {
   if (kind !== "backup" && isContinuous !== true) return undefined;
   const entries = await readableEntries([backupDirectoryOf(path)], DATABASE_NAMES[database]);
-  const others = periodicBackups(entries, Date.now()).filter((entry) => entry.path !== path && isVerified(entry));
-  const newest = others.find(({ clusterId }) => clusterId === cid) ?? others[0];
+  const newest = new SiteCatalogue(entries, {}, Date.now()).baselineFor({ path, clusterId: cid });
   if (newest === undefined) return undefined;
   const { rows, createdAt } = newest.manifest;
   return { database, what: `the backup ${basename(newest.path)} from ${createdAt}`, rows };

@@ -1,11 +1,11 @@
 /** Reads the catalogue of a site's backups. Every operation that looks for a backup starts here. */
-import type { CatalogueEntry } from "@ovnha/backup";
-import { byCluster, hasManifest, isContinuous, readableEntries, withPredecessors } from "@ovnha/backup/internal";
+import { backupDirectoryOf, describeDoubt, directoryStore, readStores, SiteCatalogue } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster/core";
-import { sharesAddress } from "../server.ts";
-import type { Situation } from "../situation.ts";
+import { clustersOf } from "../clusters.ts";
+import type { SourceFacts } from "../facts.ts";
+import { type Situation, situationsOf } from "../situation.ts";
+import type { Survey } from "../survey.ts";
 import type { OffsiteBackups } from "./offsite-backups.ts";
-import { addressesBeside } from "./source.ts";
 
 export type SearchedSite = Site & {
   /** The directory of the site file, if `backups` was replaced with another, such as a keeper's emergency directory. */
@@ -14,37 +14,49 @@ export type SearchedSite = Site & {
   readonly bucket?: OffsiteBackups | undefined;
 };
 
-/** The backups of one database, the most recent data first. */
-export type SiteBackups = {
-  readonly own: readonly CatalogueEntry[];
-  /** The backups that seem to belong to another site. */
-  readonly foreign: readonly CatalogueEntry[];
-};
-
 /** Returns the directories in which a site's backups are looked for. */
 export function backupDirectories({ backups, configuredBackups, bucket }: SearchedSite): string[] {
   return [...new Set([configuredBackups, backups, bucket?.directory])].filter((directory) => directory !== undefined);
 }
 
-/**
- * Lists the backups of a database. A cluster is the site's if the records or the data's identity connect it to the present one.
- * Otherwise the members' addresses decide, because nothing else is left after all disks were wiped.
- */
-export async function siteBackups(site: SearchedSite, situation: Situation): Promise<SiteBackups> {
-  const { key, database, clusterId = "", lineage } = situation;
-  const all = await readableEntries(backupDirectories(site), database);
-  const present = site.members.flatMap(({ addresses }) => addresses[key] ?? []);
-  const known = new Set<string | undefined>(lineage.generations(clusterId));
-  for (const cluster of byCluster(all).filter(([first]) => !known.has(first?.clusterId))) {
-    const latest = [cluster.find(isContinuous), cluster.find(hasManifest)].filter((entry) => entry !== undefined);
-    for (const entry of latest) {
-      const addresses = await addressesBeside(entry.path, key);
-      if (addresses === undefined || sharesAddress(addresses, present)) known.add(entry.clusterId);
-    }
-  }
-  const ownIds = withPredecessors(known, all);
-  return {
-    own: all.filter((entry) => ownIds.has(entry.clusterId)),
-    foreign: all.filter((entry) => !ownIds.has(entry.clusterId)),
-  };
+/** Returns the catalogue of a database, with what the site's records say. `others` are further directories to search. */
+export async function siteCatalogue(
+  site: SearchedSite,
+  situation: Situation,
+  others: readonly string[] = [],
+): Promise<SiteCatalogue> {
+  const { database, clusterId, lineage, servers, options } = situation;
+  const { entries, elsewhere } = await readStores(
+    [directoryStore([...backupDirectories(site), ...others])],
+    database,
+    site,
+  );
+  const own = clusterId === undefined ? undefined : lineage.generations(clusterId);
+  const present = [...clustersOf(servers).keys()];
+  const accepted = [
+    ...(options.accepted ?? []),
+    ...Object.values(options.expected?.clusterIds ?? {}),
+    ...present.filter((id) => lineage.wasChosen(id)),
+  ];
+  const records = { own, accepted, elsewhere: elsewhere.filter((id = "") => !own?.includes(id)) };
+  // The backups of a present cluster are not downloaded, but they can show that it was accepted.
+  const listed = site.bucket?.listed.filter(({ clusterId: id = "" }) => present.includes(id));
+  return new SiteCatalogue(entries, records, Date.now(), listed);
+}
+
+/** Returns the survey with the catalogue's answer about each source of a restore. */
+export async function withIdentifiedSources(site: Site, survey: Survey): Promise<Survey> {
+  const identified = survey.hosts.sources.map(async (source): Promise<SourceFacts> => {
+    const { database, cid: clusterId, path, cutFrom = path } = source;
+    const situation = situationsOf(site, survey.observation, survey).find(({ key }) => key === database);
+    if (situation === undefined || clusterId === undefined) return source;
+    const catalogue = await siteCatalogue(site, situation, [backupDirectoryOf(cutFrom)]);
+    const rejection = catalogue.rejectionOf({ clusterId });
+    if (rejection !== undefined) return { ...source, doubt: describeDoubt(rejection) };
+    return {
+      ...source,
+      isOwn: situation.clusterId !== undefined && catalogue.identifyBackup({ clusterId }).answer === "yes",
+    };
+  });
+  return { ...survey, hosts: { ...survey.hosts, sources: await Promise.all(identified) } };
 }

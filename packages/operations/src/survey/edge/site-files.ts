@@ -1,11 +1,5 @@
 /** The part of a survey that reads whole files: the rows of rival clusters, files that were set aside, and backups. */
-import {
-  type ContinuousEntry,
-  continuousFiles,
-  type ManifestEntry,
-  periodicBackups,
-  withoutRolledBack,
-} from "@ovnha/backup/internal";
+import type { ContinuousEntry, Identity, SiteCatalogue } from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
@@ -13,13 +7,13 @@ import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
 import { mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
-import type { ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
+import type { BackedUpData, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
-import { filesAheadOfMembers, filesOfOtherCluster, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
+import { filesAheadOfMembers, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
 import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
 import type { Places } from "./places.ts";
-import { type SearchedSite, siteBackups } from "./site-backups.ts";
-import { asideFiles, handMadeOf, otherBackup, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
+import { type SearchedSite, siteCatalogue } from "./site-backups.ts";
+import { asideFiles, handMadeOf, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
 export class SiteFiles {
@@ -28,6 +22,7 @@ export class SiteFiles {
   readonly #setAside = new Map<DatabaseKey, SetAside>();
   readonly #unreadContinuous = new Map<DatabaseKey, UnreadFile[]>();
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
+  readonly #backedUp = new Map<DatabaseKey, BackedUpData>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
   /** By database and cluster ID. `position` is how far the backup had got when it was read. */
@@ -59,9 +54,10 @@ export class SiteFiles {
     const { site } = this.#places;
     const requests: OffsiteRequest[] = [];
     for (const situation of situationsOf(site, survey.observation, survey)) {
-      const { own: local } = await siteBackups(site, situation);
+      const local = (await siteCatalogue(site, situation)).verified();
+      const catalogueWith = (directory: string): Promise<SiteCatalogue> => siteCatalogue(site, situation, [directory]);
       const need = offsiteNeed(site, situation, local, Date.now());
-      if (need !== undefined) requests.push({ situation, need, local });
+      if (need !== undefined) requests.push({ situation, need, local, catalogueWith });
     }
     return requests;
   }
@@ -93,6 +89,7 @@ export class SiteFiles {
       rows: this.#byCluster(({ rows }) => rows),
       clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
       backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
+      backedUp: Object.fromEntries(this.#backedUp),
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
       unread: [...this.#setAside.values()].flatMap(({ unread }) => unread).concat(...this.#unreadContinuous.values()),
@@ -108,24 +105,14 @@ export class SiteFiles {
     return found;
   }
 
-  async #usableBackups(
-    situation: Situation,
-    ignoredClusters: readonly string[] = [],
-  ): Promise<{ continuous: ContinuousEntry[]; backups: ManifestEntry[] }> {
-    const usable = withoutRolledBack((await siteBackups(this.#places.site, situation)).own).filter(
-      ({ clusterId = "" }) => !ignoredClusters.includes(clusterId),
-    );
-    return { continuous: continuousFiles(usable, Date.now()), backups: periodicBackups(usable, Date.now()) };
-  }
-
   async #readRivals(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const { key, servers, clusterId = "", lineage } = situation;
     const present = [...clustersOf(servers).keys()];
-    // A backup host that was wiped too backs up whichever cluster it finds, and that must not hide the cluster in the bucket.
-    const ignored = this.#bucket?.hasDownloaded(situation.database) === true ? present : [];
-    const { continuous, backups } = await this.#usableBackups(situation, ignored);
-    const backup = otherBackup(backups, situation);
-    const followed = filesOfOtherCluster(continuous, backups, situation);
+    const catalogue = await siteCatalogue(this.#places.site, situation);
+    const last = catalogue.lastData(present);
+    const isOther =
+      situation.clusterId === undefined || !lineage.generations(clusterId).includes(last?.clusterId ?? "");
+    const { full: backup, continuous: followed = [] } = (isOther ? last : undefined) ?? {};
     const isAlone = present.every((id) => id === clusterId);
     // The members may have been started without a file, after a plan had moved the real ones away.
     const mayHideFiles =
@@ -135,6 +122,12 @@ export class SiteFiles {
     if (isAlone && !mayHideFiles && backup === undefined && source === undefined && followed.length === 0) return;
     if (isAlone && lineage.wasChosen(clusterId)) return;
     await this.#countPresent(situation, hosts);
+    if (last?.clusterId !== undefined) {
+      const answerFor = (id: string): Identity["answer"] =>
+        catalogue.identifyRunning({ clusterId: id, globalRow: this.#counted.get(`${key} ${id}`)?.globalRow }).answer;
+      const answers = Object.fromEntries(present.map((id) => [id, answerFor(id)]));
+      this.#backedUp.set(key, { clusterId: last.clusterId, generations: last.generations, answers });
+    }
     if (source !== undefined) await this.#addBackup(`${key} ${source.path}`, async () => source);
     await this.#addContinuous(followed.filter(({ state }) => !present.includes(state.clusterId)));
     if (backup !== undefined) await this.#addBackup(`${key} ${backup.path}`, () => readBackup(backup, this.#signal));
@@ -142,7 +135,7 @@ export class SiteFiles {
   }
 
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
-    const { continuous, backups } = await this.#usableBackups(situation);
+    const { continuous, full: backups } = (await siteCatalogue(this.#places.site, situation)).sources();
     // While a leader commits, the continuous backup is ahead of every observation, and would be read again each time.
     if (situation.leader === undefined) {
       this.#unreadContinuous.set(situation.key, await unreadContinuousFiles(this.#places.site, situation));
@@ -159,10 +152,8 @@ export class SiteFiles {
     const { cutTo, atMs = 0 } = history?.databases[situation.database]?.committed ?? {};
     if (cutTo === undefined || situation.leader === undefined) return;
     const untilMs = Math.max(atMs, ...situation.servers.map(({ disk }) => disk?.copy?.madeMs ?? 0));
-    const { own } = await siteBackups(this.#places.site, situation);
-    const backup = periodicBackups(own, Date.now()).find(
-      ({ clusterId, index = 0, endMs }) => clusterId === situation.clusterId && index > cutTo && endMs <= untilMs,
-    );
+    const earlier = (await siteCatalogue(this.#places.site, situation)).fullBefore(untilMs);
+    const backup = earlier.find(({ clusterId, index = 0 }) => clusterId === situation.clusterId && index > cutTo);
     if (backup !== undefined) await this.#addBackup(backup.path, () => readBackup(backup, this.#signal));
   }
 

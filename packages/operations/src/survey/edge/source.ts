@@ -6,18 +6,18 @@ import { DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile
 import { archiveOf, type CountedRows, countRows } from "@ovnha/dbfile/stream";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
-import { type Manifest, manifestName, parseManifest, parseMark, siteName, verifiedName } from "@ovnha/backup/core";
-import { parseSite } from "@ovnha/cluster";
+import { type Manifest, manifestName, parseManifest, parseMark, verifiedName } from "@ovnha/backup/core";
 import { plural } from "../../plan/plural.ts";
 import type { SourceFacts } from "../facts.ts";
 import {
   aboutFile,
+  addressesIn,
   type ContinuousEntry,
   readContinuousEntry,
   readSmallFile,
   type StreamState,
   syncedDamage,
-  uncompressedName,
+  readSiteCopy,
 } from "@ovnha/backup/internal";
 import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
 import { readNeutronFacts } from "./neutron-keys.ts";
@@ -123,15 +123,7 @@ async function backup(
 
 /** The Raft addresses in the copy of the site file that was in use when the backup was taken. No command of it is run. */
 export async function addressesBeside(path: string, key: DatabaseKey): Promise<string[] | undefined> {
-  const copy = siteName(path);
-  try {
-    const text = await readSmallFile(copy).catch(() => readSmallFile(siteName(uncompressedName(path))));
-    const addresses = parseSite(text, copy).members.flatMap((member) => member.addresses[key] ?? []);
-    return addresses.length === 0 ? undefined : addresses;
-  } catch {
-    // A backup is whole without that copy.
-    return undefined;
-  }
+  return addressesIn(await readSiteCopy({ path }), DATABASE_NAMES[key]);
 }
 
 /** When it was found whole, in ms since 1970. What is wrong with it goes to `problems`. */

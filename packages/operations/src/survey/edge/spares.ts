@@ -2,7 +2,6 @@
 import { basename, dirname } from "node:path";
 import { type CatalogueEntry, listBackups, listHandMade } from "@ovnha/backup";
 import { brokenSince } from "@ovnha/backup/core";
-import { isVerified } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster/core";
 import { type Inspection, inspect } from "@ovnha/dbfile";
 import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
@@ -34,20 +33,6 @@ export async function handMadeOf(
   return found
     .filter((file) => (file.database ?? database) === database)
     .map(({ path, modifiedMs }) => ({ database: key, path, modifiedMs }));
-}
-
-/**
- * Returns the backup that shows what the site last had, if it is of another cluster than the present one and those before it.
- * A backup of a cluster that has lost its rows is not marked as verified, so it does not hide the good ones.
- */
-export function otherBackup(
-  backups: readonly CatalogueEntry[],
-  { clusterId, lineage }: Situation,
-): CatalogueEntry | undefined {
-  const family = clusterId === undefined ? [] : lineage.generations(clusterId);
-  const isOwn = (backup: CatalogueEntry): boolean => family.includes(backup.clusterId ?? "");
-  const newest = backups.find(isVerified) ?? backups.find((backup) => !isOwn(backup));
-  return newest === undefined || isOwn(newest) ? undefined : newest;
 }
 
 /** Returns the newest sound backup of the cluster or of its family, unless a member's file has all that it has. */

@@ -27,6 +27,7 @@ import { withNorthbounds } from "./northbounds.ts";
 import { globalRowIn, readNorthd } from "./northd.ts";
 import { type Places, placesOf } from "./places.ts";
 import { callServer } from "./servers.ts";
+import { withIdentifiedSources } from "./site-backups.ts";
 import { SiteFiles } from "./site-files.ts";
 
 export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "databases"> {
@@ -74,7 +75,7 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
     history = withSharedIdentity(history, observation, hosts.records, accepted);
     const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
     return number >= (samplesFor?.(survey) ?? 1)
-      ? withRestoreFacts(site, await withNorthbounds(places, survey))
+      ? withRestoreFacts(site, await withIdentifiedSources(site, await withNorthbounds(places, survey)))
       : undefined;
   };
   for (let number = 1; ; number++) {

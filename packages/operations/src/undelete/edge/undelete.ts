@@ -1,6 +1,6 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
 import { BackupError } from "@ovnha/backup";
-import { covers, readLiveRows, searchOrder, type StreamState } from "@ovnha/backup/internal";
+import { backupDirectoryOf, covers, readLiveRows, type StreamState } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
 import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
@@ -20,6 +20,7 @@ import { readSource } from "../../survey/edge/source.ts";
 import { type SiteSurveyOptions, surveySite } from "../../survey/edge/survey-site.ts";
 import { ForeignRows, ownershipColumns } from "../../survey/foreign-rows.ts";
 import { situationsOf } from "../../survey/situation.ts";
+import { checkOrigin } from "../origin.ts";
 import { type LostRows, lostRows } from "../lost-rows.ts";
 import {
   byUuid,
@@ -32,7 +33,7 @@ import {
 import { ambiguous, notAtThatTime, notFound, refusal, stillThere, UUID_START_MIN } from "../refusals.ts";
 import type { LiveRows } from "../rivals.ts";
 import { type Absence, absencesOf, mayHaveBeenAbsent } from "../../survey/absences.ts";
-import { siteBackups } from "../../survey/edge/site-backups.ts";
+import { siteCatalogue } from "../../survey/edge/site-backups.ts";
 import { readDeletedBefore } from "./deleted-before.ts";
 import { otherLosses } from "./other-losses.ts";
 
@@ -40,7 +41,7 @@ export type UndeleteRequest = Pick<SiteSurveyOptions, "history" | "accepted" | "
   readonly table: string;
   /** Its name, its uuid, or at least eight characters with which that begins. */
   readonly row: string;
-  /** The files to search, in this order, in place of the members' logs and the site's backups. */
+  /** The files to search in place of the members' logs and the site's backups: in this order, but the site's own data first. */
   readonly from?: readonly string[] | undefined;
   /** Takes the state of this moment, in ms since 1970, if that is before the deletion. */
   readonly atMs?: number | undefined;
@@ -108,7 +109,8 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const exists = stillThere(table, row, [...present.values()]);
   const partial: Planned[] = [];
   let untimely: UndeleteBlocker | undefined;
-  const { own: backups } = await siteBackups(site, situation);
+  const catalogue = await siteCatalogue(site, situation, from?.map(backupDirectoryOf));
+  const backups = catalogue.history(atMs);
   const absences = absencesOf(situation, survey.hosts, backups);
   const search = new FileSearch(async (opened) => {
     const planned = await planFrom(opened, database, present, request, absences);
@@ -124,18 +126,22 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   }, signal);
   const whole =
     from !== undefined
-      ? await search.inFiles(from)
+      ? await search.inFiles(catalogue.ownFirst(from))
       : ((await search.inLogs(placesOf(site, undefined, signal), situation)) ??
-        (exists === undefined ? await search.inFiles(searchOrder(backups, atMs).map(({ path }) => path)) : undefined));
+        (exists === undefined ? await search.inFiles(backups.map(({ path }) => path)) : undefined));
   const stateMs = ({ found }: Planned): number => (found === undefined ? Number.MAX_VALUE : (found.stateMs ?? 0));
   const [planned] = [...(whole === undefined ? [] : [whole]), ...partial].sort((a, b) => stateMs(b) - stateMs(a));
   const plan: Planned = planned ?? refusal(exists ?? untimely ?? notFound(table, row, search.searched));
-  const origin = from && plan.found && (await readSource(plan.found.place, { verify: false, signal })).cid;
-  const isForeign = origin !== undefined && !situation.lineage.generations(situation.clusterId ?? "").includes(origin);
-  const foreign = isForeign
-    ? [`the --from file belongs to cluster ${origin}, which may be a different OVN installation`]
-    : [];
-  return { ...plan, clusterId, warnings: [...search.unread, ...foreign, ...plan.warnings] };
+  const place = plan.found?.place;
+  const isFile = place !== undefined && (from !== undefined || backups.some(({ path }) => path === place));
+  const originId = isFile ? (await readSource(place, { verify: false, signal })).cid : undefined;
+  const { blockers, warnings } = checkOrigin(catalogue, originId, request.accept);
+  return {
+    ...plan,
+    clusterId,
+    blockers: [...blockers, ...plan.blockers],
+    warnings: [...search.unread, ...warnings, ...plan.warnings],
+  };
 }
 
 async function planFrom(

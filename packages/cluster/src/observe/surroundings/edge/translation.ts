@@ -1,7 +1,7 @@
 /** Whether ovn-northd runs and keeps up: its state on the members, and the sequence numbers of both databases. */
 import { localRunner } from "@ovnha/runner";
 import { DATABASE_OF } from "../../../site/targets.ts";
-import type { Observation } from "../../types.ts";
+import { type Observation, serverRowOf } from "../../types.ts";
 import { globalRowOf, hasOtherOrigin } from "../global-row.ts";
 import type { DatapathCounts, MemberClients, ServiceReading } from "../types.ts";
 import { readClients } from "./northd.ts";
@@ -33,6 +33,24 @@ export function askGlobalRows(reach: Reach, before?: Observation): Asked<Omit<Se
     const isFromOtherNorthbound = hasOtherOrigin(north, south);
     return { north: globalRowOf(north), southCfg: globalRowOf(south)?.nbCfg, isFromOtherNorthbound };
   };
+}
+
+/** Returns the UUID of a cluster's `NB_Global` or `SB_Global` row, if it has one. @throws if none of its servers answers */
+export async function readGlobalRowId(
+  reach: Reach,
+  observation: Observation,
+  database: string,
+  clusterId: string,
+): Promise<string | undefined> {
+  const databases = observation.databases.map((seen) => ({
+    ...seen,
+    members: seen.members.filter((member) => serverRowOf(member)?.cid === clusterId),
+  }));
+  const select = { table: database === DATABASE_OF.nb ? "NB_Global" : "SB_Global", columns: ["_uuid"] };
+  const tables = await askRows(reach, database, [select], observation)({ ...observation, databases });
+  if (tables === undefined) throw new Error(`no server has returned the ${select.table} row`);
+  const { _uuid: uuid } = (tables[0]?.[0] ?? {}) as { readonly _uuid?: unknown };
+  return Array.isArray(uuid) ? String(uuid[1]) : undefined;
 }
 
 /** Counts the switches and routers in both databases. These tables are small, and a select also works on a read-only listener. */

@@ -5,9 +5,8 @@ import {
   type ContinuousEntry,
   coverageHints,
   covers,
-  entriesCovering,
   isContinuous,
-  periodicBackups,
+  SiteCatalogue,
   readableEntries,
   readContinuousEntry,
   withSiblings,
@@ -17,7 +16,7 @@ import { PlanError } from "../../../plan/error.ts";
 import { absencesOf } from "../../../survey/absences.ts";
 import { FileSearch, ownServers, type Searched } from "../../../survey/edge/member-logs.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
-import { siteBackups } from "../../../survey/edge/site-backups.ts";
+import { siteCatalogue } from "../../../survey/edge/site-backups.ts";
 import { readSource } from "../../../survey/edge/source.ts";
 import { asideFiles } from "../../../survey/edge/spares.ts";
 import { type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
@@ -61,14 +60,15 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
   if (north === undefined) throw unreached(atMs, [], []);
   // Only the files of a majority are certain to include the last write.
   const atEnd = ownServers(north).length * 2 > north.servers.length ? "trust" : "skip";
-  const { own, foreign } = await siteBackups(site, north);
+  const catalogue = await siteCatalogue(site, north);
+  const own = catalogue.history();
   const absences = absencesOf(north, survey.hosts, own);
   const search = new FileSearch((opened) => cutAt(opened, { ...options, atEnd, absences }), signal);
   const fromLog = await search.inLogs(placesOf(site, undefined, signal), north);
   if (fromLog !== undefined) return fromLog;
 
   const streams = own.filter(isContinuous);
-  const covering = entriesCovering(streams, atMs);
+  const { own: covering, foreign } = catalogue.covering(atMs);
   const source = await search.inFiles(covering.map(({ path }) => path));
   // The file is known to be the site's, whichever addresses the members had then.
   if (source !== undefined) return { ...source, addresses: undefined };
@@ -90,8 +90,9 @@ async function fromSite(site: Site, options: SourceAtOptions): Promise<SourceAt>
       atMs,
     ),
     ...setAsideHint(setAside, atMs),
-    ...entriesCovering(foreign, atMs).map(
-      ({ path }) => `${path} covers that time, but seems to be from another site. To use it anyway, pass its path`,
+    ...foreign.map(
+      ({ path }) =>
+        `${path} covers that time, but seems to be from another site or an empty cluster. To use it anyway, pass its path`,
     ),
     backupHint(own, atMs),
   ]);
@@ -140,7 +141,7 @@ function unreached(atMs: number, reasons: readonly string[], hints: readonly (st
 }
 
 function backupHint(backups: readonly CatalogueEntry[], atMs: number): string | undefined {
-  const earlier = periodicBackups(backups, Date.now()).find(({ endMs }) => endMs <= atMs);
+  const [earlier] = new SiteCatalogue(backups, {}, Date.now()).fullBefore(atMs);
   return earlier && `restore the last backup before that time: ${earlier.path}`;
 }
 

@@ -1,0 +1,75 @@
+/** Summarizes the backups of each cluster, for the identity function. */
+import { isFromBucket } from "../store/names.ts";
+import { type CatalogueEntry, isVerified, labelOf } from "./entry.ts";
+import { byCluster, isFromFuture, mostRecentFirst } from "./order.ts";
+
+/** A running cluster, or the cluster of a backup. A standalone database has no cluster ID. */
+export type Subject = {
+  readonly clusterId: string | undefined;
+  /** The UUID of the row in `NB_Global` or `SB_Global`. It survives a rebuild, but not a bootstrap. */
+  readonly globalRow?: string | undefined;
+  readonly index?: number | undefined;
+};
+
+/** All times are in ms since 1970. For a cluster without backups, they are the present. */
+export type BackedUpCluster = Subject & {
+  /** Its most recent backup. */
+  readonly path: string | undefined;
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** When a snapshot was last read from a running server. An emergency copy or a growing file can outlast the quorum. */
+  readonly lastSnapshotMs: number;
+  readonly hasVerified: boolean;
+  /** A verified backup is in a backup directory, where it was compared with the earlier ones. */
+  readonly hasVerifiedLocally: boolean;
+  /** What its backups say: an operator or a plan has chosen it, or it was found not to be the site's. */
+  readonly label: "accepted" | "rejected" | undefined;
+};
+
+/** Returns a summary of each cluster among the backups of one database, the most recent last. */
+export function clustersIn(entries: readonly CatalogueEntry[], nowMs: number): BackedUpCluster[] {
+  return byCluster(mostRecentFirst(entries, nowMs))
+    .map((own) => summarize(own[0]?.clusterId, own, nowMs))
+    .reverse();
+}
+
+/** Summarizes a cluster. `entries` are its backups, the most recent first. */
+export function summarize(
+  clusterId: string | undefined,
+  entries: readonly CatalogueEntry[],
+  nowMs: number,
+): BackedUpCluster {
+  const dated = entries.filter(({ endMs }) => !isFromFuture({ createdMs: endMs }, nowMs));
+  const snapshots = dated.filter(({ kind }) => kind !== "emergency");
+  const firstMs = dated.reduce((first, { startMs }) => Math.min(first, startMs), nowMs);
+  const verified = entries.filter(isVerified);
+  return {
+    clusterId,
+    globalRow: entries.find(({ globalRow }) => globalRow !== undefined)?.globalRow,
+    index: entries[0]?.index,
+    path: (verified[0] ?? entries[0])?.path,
+    firstMs,
+    lastMs: dated.reduce((last, { endMs }) => Math.max(last, endMs), firstMs),
+    lastSnapshotMs: snapshots.reduce((last, { startMs }) => Math.max(last, startMs), 0),
+    hasVerified: verified.length > 0,
+    hasVerifiedLocally: verified.some(({ path }) => !isFromBucket(path)),
+    label: labelOfCluster(entries),
+  };
+}
+
+/** The most recent backup with a definite answer counts. */
+function labelOfCluster(entries: readonly CatalogueEntry[]): BackedUpCluster["label"] {
+  if (entries.some(isAccepted)) return "accepted";
+  const decisive = entries.find((entry) => isVerified(entry) || isRejected(entry));
+  return decisive !== undefined && isRejected(decisive) ? "rejected" : undefined;
+}
+
+/** Only an operator can get the first backup of a rejected cluster verified. */
+function isAccepted(entry: CatalogueEntry): boolean {
+  return labelOf(entry).identity === "accepted" || (isRejected(entry) && isVerified(entry));
+}
+
+function isRejected(entry: CatalogueEntry): boolean {
+  const { doubt, identity } = labelOf(entry);
+  return doubt !== undefined && identity !== "unknown";
+}

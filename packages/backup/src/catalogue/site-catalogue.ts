@@ -1,0 +1,249 @@
+/** The answers about one database's backups. Callers get them from here, and do not sort or filter backups themselves. */
+import { type BackedUpCluster, clustersIn, type Subject, summarize } from "./clusters.ts";
+import { entriesCovering, searchOrder } from "./coverage.ts";
+import { type CatalogueEntry, type ContinuousEntry, hasManifest, isVerified, type ManifestEntry } from "./entry.ts";
+import { describeDoubt, type Identity, identify, lastSiteCluster, type SiteRecords } from "./identity.ts";
+import { findLosses } from "./loss.ts";
+import {
+  continuousFiles,
+  isFromFuture,
+  mostRecentFirst,
+  periodicBackups,
+  WRITERS_SLACK_MS,
+  withoutRolledBack,
+} from "./order.ts";
+
+/** Backups by kind, the most recent data first. */
+export type Sources = { readonly continuous: readonly ContinuousEntry[]; readonly full: readonly ManifestEntry[] };
+
+export type LastData = {
+  readonly clusterId: string | undefined;
+  /** All clusters that have had this data. */
+  readonly generations: readonly string[];
+  readonly continuous: readonly ContinuousEntry[];
+  readonly full: ManifestEntry | undefined;
+};
+
+/** The backups of one database in any number of stores. Every list that it returns has the most recent data first. */
+export class SiteCatalogue {
+  readonly #entries: readonly CatalogueEntry[];
+  readonly #clusters: readonly BackedUpCluster[];
+  readonly #records: SiteRecords;
+  readonly #nowMs: number;
+  /** The last cluster that had the site's data, judging by the backups. */
+  readonly #last: BackedUpCluster | undefined;
+
+  /** `unavailable` backups, such as those that were not downloaded, are evidence about their clusters, but are never returned. */
+  constructor(
+    entries: readonly CatalogueEntry[],
+    records: SiteRecords,
+    nowMs: number,
+    unavailable: readonly CatalogueEntry[] = [],
+  ) {
+    this.#entries = mostRecentFirst(entries, nowMs);
+    this.#clusters = clustersIn([...entries, ...unavailable], nowMs);
+    this.#records = records;
+    this.#nowMs = nowMs;
+    this.#last = lastSiteCluster(this.#clusters, records);
+  }
+
+  /** Returns whether a cluster on the members continues the site's data. */
+  identifyRunning(subject: Subject): Identity {
+    const stored = this.#summaryOf(subject);
+    const cluster = {
+      ...stored,
+      globalRow: subject.globalRow ?? stored.globalRow,
+      index: subject.index ?? stored.index,
+    };
+    return identify(cluster, this.#clusters, { ...this.#records, own: undefined });
+  }
+
+  /** Returns the evidence that a backed-up cluster was bootstrapped in place of the site's own, if there is any. */
+  rejectionOf(subject: Subject): Identity | undefined {
+    if (this.#summaryOf(subject).path === undefined || this.#records.elsewhere?.includes(subject.clusterId))
+      return undefined;
+    const identity = this.identifyRunning(subject);
+    return identity.answer === "no" ? identity : undefined;
+  }
+
+  /** Returns the catalogue of a site on which these clusters run, if its backups confirm one of them. */
+  seenFrom(running: readonly string[]): SiteCatalogue {
+    const own = running.filter(
+      (clusterId) => this.#summaryOf({ clusterId }).hasVerified && this.identifyRunning({ clusterId }).answer === "yes",
+    );
+    return own.length === 0 ? this : new SiteCatalogue(this.#entries, { ...this.#records, own }, this.#nowMs);
+  }
+
+  /** Returns whether the backups of a cluster have the site's data. */
+  identifyBackup(subject: Subject): Identity {
+    // The acceptance of an earlier installation does not make its backups those of the present one.
+    return identify(this.#summaryOf(subject), this.#clusters, {
+      own: this.#ownIds,
+      elsewhere: this.#records.elsewhere,
+    });
+  }
+
+  /**
+   * Returns the verified backups of the site's data whose dates are those of their rows. That excludes a date in the future, a
+   * stale server, and a member's file.
+   */
+  good(): CatalogueEntry[] {
+    return withoutRolledBack(this.#entries)
+      .filter((entry) => this.#isOwn(entry) && entry.endMs <= this.#nowMs + WRITERS_SLACK_MS)
+      .filter(({ kind, trust }) => trust === "verified" && kind !== "emergency");
+  }
+
+  /** Returns the site's last full backup that has passed verification, or that nothing in the catalogue would keep from passing. */
+  lastSound(): ManifestEntry | undefined {
+    const all = this.intact();
+    const verified = all.filter(isVerified).map(({ manifest }) => manifest);
+    return all.find((entry) => this.#isOwn(entry) && findLosses(entry.manifest, verified).length === 0);
+  }
+
+  /** Returns the full backups without known damage or a wrong date, whichever cluster they are of. The last one taken is first. */
+  intact(): ManifestEntry[] {
+    return this.#entries
+      .filter(hasManifest)
+      .filter(({ trust, endMs }) => trust !== "damaged" && !isFromFuture({ createdMs: endMs }, this.#nowMs))
+      .sort((a, b) => b.endMs - a.endMs);
+  }
+
+  /** Returns the site's verified backups of every kind. */
+  verified(): CatalogueEntry[] {
+    return this.#entries.filter((entry) => isVerified(entry) && this.#isOwn(entry));
+  }
+
+  /** Returns the verified full backup whose row counts a source should resemble: the last other one, preferably of its cluster. */
+  baselineFor({ path, clusterId }: Pick<CatalogueEntry, "path" | "clusterId">): ManifestEntry | undefined {
+    const others = this.sources().full.filter((entry) => entry.path !== path && isVerified(entry));
+    return others.find((entry) => entry.clusterId === clusterId) ?? others[0];
+  }
+
+  /** Returns the site's most recent backup of the other kind than a source, continuous or full. */
+  alternativeTo(source: Subject & { readonly isContinuous: boolean }): CatalogueEntry | undefined {
+    const own = this.#entries.filter((entry) => this.identifyBackup(entry).answer !== "no");
+    if (!source.isContinuous) return continuousFiles(own, this.#nowMs)[0];
+    // The copy of a lagging member is dated when it was made, so its later time does not mean later changes.
+    const isLagging = ({ kind, trust, clusterId, index = 0 }: CatalogueEntry): boolean =>
+      (kind === "emergency" || trust === "stale") && clusterId === source.clusterId && index < (source.index ?? 0);
+    return periodicBackups(own, this.#nowMs).find((entry) => isVerified(entry) && !isLagging(entry));
+  }
+
+  /** Returns the full backups that were taken until a moment, including those of a history that was rolled back. */
+  fullBefore(atMs: number): ManifestEntry[] {
+    return periodicBackups(this.history(), this.#nowMs).filter(({ endMs }) => endMs <= atMs);
+  }
+
+  /** Returns the backups that a recovery may choose from. */
+  sources(): Sources {
+    return this.#sourcesAmong(this.#entries.filter((entry) => this.#exclusion(entry) === undefined));
+  }
+
+  /**
+   * Returns the cluster that the site had last, with its continuous files and the last full backup of its data. An unconfirmed
+   * later cluster counts as that one, unless it is among the `present` ones; see {@link SiteCatalogue.displaced}.
+   */
+  lastData(present: readonly string[]): LastData | undefined {
+    const last = this.#unconfirmed(present) ?? this.#last;
+    if (last === undefined) return undefined;
+    const { clusterId } = last;
+    const fromLast = new SiteCatalogue(this.#entries, { ...this.#records, own: [clusterId] }, this.#nowMs);
+    const { continuous, full } = this.#sourcesAmong(this.#entries.filter((entry) => fromLast.#isOwn(entry)));
+    return {
+      clusterId,
+      generations: fromLast.#clusters.flatMap((cluster) => (fromLast.#isOwn(cluster) && cluster.clusterId) || []),
+      continuous: continuous.filter((file) => file.clusterId === clusterId),
+      full: full.find(isVerified) ?? full[0],
+    };
+  }
+
+  /** Returns the last backup of the site's data, if a lost cluster that nobody has confirmed has more recent verified backups. */
+  displaced(present: readonly string[]): CatalogueEntry | undefined {
+    return this.#unconfirmed(present) && this.#entries.find(({ path }) => path === this.#last?.path);
+  }
+
+  /** Returns the reason for each backup that must not be chosen by default, by path. It is empty if no other backup exists. */
+  excluded(): Map<string, string> {
+    const reasons = this.#entries.flatMap((entry) => {
+      const identity = this.#exclusion(entry);
+      return identity === undefined ? [] : [[entry.path, `its cluster ${describeDoubt(identity)}`] as const];
+    });
+    return new Map(reasons.length < this.#entries.length ? reasons : []);
+  }
+
+  /** Returns the last backup that could be chosen, but has other data than the chosen one, unless that was accepted in its place. */
+  unrelatedTo(chosenPaths: readonly string[]): CatalogueEntry | undefined {
+    const chosen = this.#entries.find(({ path }) => chosenPaths.includes(path));
+    if (chosen === undefined || this.#summaryOf(chosen).label === "accepted") return undefined;
+    const fromChosen = new SiteCatalogue(this.#entries, { own: [chosen.clusterId] }, this.#nowMs);
+    return this.#entries.find(
+      (entry) => this.#exclusion(entry) === undefined && fromChosen.identifyBackup(entry).evidence === "other-data",
+    );
+  }
+
+  /** Returns the backups in which to look for an earlier state: the site's own first, and of those the ones that cover the moment. */
+  history(atMs?: number): CatalogueEntry[] {
+    const all = searchOrder(this.#entries, atMs).filter((entry) => this.#exclusion(entry) === undefined);
+    return [...new Set([...all.filter((entry) => this.identifyBackup(entry).answer !== "no"), ...all])];
+  }
+
+  /** Moves the files that do not have the site's data to the end of a list of paths. */
+  ownFirst(paths: readonly string[]): string[] {
+    const foreign = this.#entries.filter((entry) => this.identifyBackup(entry).answer === "no").map(({ path }) => path);
+    return [...new Set([...paths.filter((path) => !foreign.includes(path)), ...paths])];
+  }
+
+  /** Returns the files that cover a moment: those of {@link SiteCatalogue.history}, and the others. */
+  covering(atMs: number): { readonly own: CatalogueEntry[]; readonly foreign: CatalogueEntry[] } {
+    const own = entriesCovering(this.history(), atMs);
+    return { own, foreign: entriesCovering(this.#entries, atMs).filter((entry) => !own.includes(entry)) };
+  }
+
+  /**
+   * Returns the backups that the site may take over and expire. A predecessor at other addresses is not among them, because it
+   * can be a production site from whose backup this one was cloned.
+   */
+  adoptable(): CatalogueEntry[] {
+    const { own = [], elsewhere = [] } = this.#records;
+    return this.#entries.filter(
+      (entry) => own.includes(entry.clusterId) || (this.#isOwn(entry) && !elsewhere.includes(entry.clusterId)),
+    );
+  }
+
+  /** No cluster has the empty ID, so it stands for a site that has no backups. */
+  get #ownIds(): readonly (string | undefined)[] {
+    return this.#records.own ?? [this.#last === undefined ? "" : this.#last.clusterId];
+  }
+
+  #isOwn(subject: Subject): boolean {
+    return this.identifyBackup(subject).answer === "yes";
+  }
+
+  /** Returns why a backup is never chosen by default: it is another site's, or has other data that was never trusted. */
+  #exclusion(entry: CatalogueEntry): Identity | undefined {
+    const identity = this.identifyBackup(entry);
+    if (identity.answer !== "no") return undefined;
+    if (identity.evidence === "other-site") return identity;
+    const cluster = this.#summaryOf(entry);
+    return cluster.label === "rejected" || (entry.trust === "doubtful" && !cluster.hasVerified) ? identity : undefined;
+  }
+
+  /** Returns a lost cluster whose backups were verified without a comparison with the site's earlier data. */
+  #unconfirmed(present: readonly string[]): BackedUpCluster | undefined {
+    const { elsewhere = [] } = this.#records;
+    const later = this.#last === undefined ? [] : this.#clusters.slice(this.#clusters.indexOf(this.#last) + 1);
+    return later.findLast(
+      ({ clusterId = "", hasVerified, label }) =>
+        hasVerified && label !== "rejected" && !elsewhere.includes(clusterId) && !present.includes(clusterId),
+    );
+  }
+
+  #sourcesAmong(entries: readonly CatalogueEntry[]): Sources {
+    const usable = withoutRolledBack(entries);
+    return { continuous: continuousFiles(usable, this.#nowMs), full: periodicBackups(usable, this.#nowMs) };
+  }
+
+  #summaryOf({ clusterId }: Subject): BackedUpCluster {
+    return this.#clusters.find((cluster) => cluster.clusterId === clusterId) ?? summarize(clusterId, [], this.#nowMs);
+  }
+}

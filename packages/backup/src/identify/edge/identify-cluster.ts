@@ -1,0 +1,96 @@
+/** Collects the evidence about a running cluster, the cheapest first, and asks the catalogue. */
+import type { Site } from "@ovnha/cluster";
+import type { Subject } from "../../catalogue/clusters.ts";
+import { directoryStore, withGlobalRows } from "../../catalogue/edge/read.ts";
+import type { Identity, SiteRecords } from "../../catalogue/identity.ts";
+import { SiteCatalogue } from "../../catalogue/site-catalogue.ts";
+import { listedStore, readStores, type StoreContents } from "../../catalogue/store.ts";
+import type { Bucket } from "../../offsite/bucket.ts";
+import { bucketStore } from "../../offsite/edge/list.ts";
+import { openBucket } from "../../offsite/edge/s3.ts";
+import { readClusterNotes } from "../../store/edge/cluster-notes.ts";
+
+/** Returns true for the site's own cluster, false for one that has appeared in its place, and undefined if that is unknown. */
+export type ClusterCheck = (database: string, clusterId: string) => Promise<boolean | undefined>;
+
+export type RunningCluster = Subject & { readonly database: string; readonly clusterId: string };
+
+export type IdentifyOptions = {
+  readonly site: Site | undefined;
+  /** The backup directories. The first has the keeper's notes. */
+  readonly directories: readonly string[];
+  readonly openBucket: (() => Bucket) | undefined;
+  /** Reads the members' records. */
+  readonly isSiteCluster?: ClusterCheck | undefined;
+  /** Also reads the bucket if the directories confirm the cluster. Their backups may predate the `offsite` setting. */
+  readonly isThorough?: boolean | undefined;
+  /** The limit for reading the bucket, in ms. */
+  readonly bucketMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+const BUCKET_MS = 300_000;
+/** No further store can change an answer with this evidence. */
+const FINAL: readonly Identity["evidence"][] = ["accepted", "rebuilt", "copy"];
+
+/** Returns the function that opens a site's off-site copy, if it has one. That function throws if the keys are missing. */
+export function siteBucket(
+  address: string | undefined,
+  env?: Readonly<Record<string, string | undefined>>,
+): (() => Bucket) | undefined {
+  return address === undefined ? undefined : () => openBucket(address, { env });
+}
+
+/** Returns whether this machine has the settings to open an off-site copy. It makes no request. */
+export function hasBucketKeys(...settings: Parameters<typeof siteBucket>): boolean {
+  try {
+    return siteBucket(...settings)?.() !== undefined;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns whether a running cluster continues the site's data. What cannot be read affects the answer, and is not an error. */
+export async function identifyCluster(cluster: RunningCluster, options: IdentifyOptions): Promise<Identity> {
+  const { database, clusterId } = cluster;
+  const { site, directories, openBucket, isSiteCluster, isThorough = false, signal } = options;
+  const directory = directoryStore(directories);
+  const entries = await withGlobalRows(await directory.list(database), clusterId, signal);
+  const listed = listedStore(directory, entries);
+  const local = await readStores([listed], database, site);
+  const judge = (contents: StoreContents, isOwn: boolean | undefined): Identity =>
+    new SiteCatalogue(contents.entries, { ...contents, ...recordsOf(clusterId, isOwn) }, Date.now()).identifyRunning(
+      cluster,
+    );
+
+  if (site?.expected?.clusterIds?.[database] === clusterId) return judge(local, true);
+  const noted = await readNote(directories[0], clusterId);
+  const quick = judge(local, noted);
+  // A scheduled backup of an unchanged cluster waits for neither the members' hosts nor the bucket.
+  const isUnchanged = entries.some((entry) => entry.clusterId === clusterId && entry.trust === "verified");
+  if (quick.answer === "yes" && isUnchanged && !isThorough) return quick;
+
+  const isOwn = (await isSiteCluster?.(database, clusterId).catch(() => undefined)) ?? noted;
+  const recorded = judge(local, isOwn);
+  const isConfirmed = recorded.answer === "yes" && recorded.evidence !== "first" && !isThorough;
+  if (openBucket === undefined || isConfirmed || FINAL.includes(recorded.evidence)) return recorded;
+
+  const { bucketMs = BUCKET_MS } = options;
+  const deadline = AbortSignal.timeout(bucketMs);
+  const bucket = bucketStore(openBucket, AbortSignal.any([deadline, ...(signal ? [signal] : [])]));
+  const all = await readStores([listed, bucket], database, site);
+  const unread =
+    all.unread && deadline.aborted ? `the off-site copy was not read within ${bucketMs / 1_000} s` : all.unread;
+  return { ...judge({ ...all, unread }, isOwn), unread };
+}
+
+/** Returns what the notes in a backup directory say about a cluster, in the form of a {@link ClusterCheck}. */
+export async function readNote(directory: string | undefined, clusterId: string): Promise<boolean | undefined> {
+  const note = (await readClusterNotes(directory)).find((each) => each.clusterId === clusterId);
+  return note?.isUnaccepted === true ? false : note?.isAccepted;
+}
+
+function recordsOf(clusterId: string, isOwn: boolean | undefined): SiteRecords {
+  if (isOwn === undefined) return {};
+  return isOwn ? { accepted: [clusterId] } : { disowned: [clusterId] };
+}

@@ -1,0 +1,46 @@
+/** Running clusters that may not continue the data in the site's backups. */
+import type { ClusterDoubt, NoticeDefinition } from "./types.ts";
+
+/** Returns a doubt as a clause, without a full stop. */
+export function doubtText({ database, clusterId, reason }: ClusterDoubt): string {
+  return `${database} cluster ${clusterId.slice(0, 8)} ${reason}`;
+}
+
+/** The remedy for a cluster that is meant to be new. */
+export const ACCEPT_REINSTALLATION: string =
+  "If you reinstalled OVN on purpose, run `ovnha doctor --accept content-lost`.";
+
+export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
+  {
+    code: "data-replaced",
+    severity: "critical",
+    title: "the running cluster does not continue the data in the site's backups",
+    explanation:
+      "Wiped members may have bootstrapped an empty cluster. It looks healthy, and controllers may have refilled a part of it. Its backups do not count as good.",
+    remedy: `To get the earlier data back, run \`ovnha recover\`. ${ACCEPT_REINSTALLATION}`,
+    command: ["ovnha", "recover"],
+    check({ doubts = [] }) {
+      const replaced = doubts.filter(({ answer }) => answer === "no");
+      return replaced.length === 0 ? undefined : { text: replaced.map((doubt) => `${doubtText(doubt)}.`).join(" ") };
+    },
+  },
+  {
+    code: "identity-unknown",
+    severity: "warning",
+    title: "the backups do not show whether the running cluster has the site's data",
+    explanation:
+      "The off-site copy cannot be read, or has only much older data of another cluster. New backups do not count as good, and none is deleted. On a machine without the bucket's keys, the severity is info.",
+    remedy:
+      "Check that the cluster has your switches and ports. If it does, run `ovnha doctor --accept content-lost`. Otherwise restore a backup.",
+    command: ["ovnha", "backup", "list"],
+    check({ doubts = [] }) {
+      const doubt = doubts.find(({ answer }) => answer === "unknown");
+      if (doubt === undefined) return undefined;
+      const text = `${doubtText(doubt)}.`;
+      if (!doubt.isUnread) return { text };
+      const remedy =
+        "An empty cluster on wiped members would look just as healthy. Make the bucket readable, and check again.";
+      return { text, remedy, command: ["ovnha", "doctor"], severity: doubt.lacksKeys === true ? "info" : "warning" };
+    },
+  },
+];
