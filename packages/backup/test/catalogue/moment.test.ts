@@ -7,8 +7,6 @@ import { temporaryFolder } from "@ovnha/testkit";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { covers } from "../../src/catalogue/coverage.ts";
-import { continuousEntry } from "../../src/catalogue/entry.ts";
-import { withPredecessors } from "../../src/catalogue/identity.ts";
 import { listRowsAt, readCatalogue, type RowsAtOptions, takeBackup } from "../../src/index.ts";
 import type { StreamState } from "../../src/store/stream-state.ts";
 
@@ -88,16 +86,4 @@ test("one listing has the backups of every kind", async () => {
   for (const { manifestPath } of (await take()).backups) rmSync(manifestPath);
   const { entries } = await readCatalogue(into);
   expect(entries.map(({ kind }) => kind).sort()).toEqual(["continuous", "emergency", "hand-made"]);
-});
-
-test.each([
-  ["held the same data earlier", "row", 50, true],
-  ["has a copy of the data, and runs at the same time", "row", 150, false],
-  ["has other data", "other", 50, false],
-])("whether a cluster that %s is the site's", (_about, globalRow, currentMs, isOwn) => {
-  const entries = [
-    { clusterId: "a", globalRow: "row", startMs: 100, currentMs: 200 },
-    { clusterId: "b", globalRow, startMs: 0, currentMs },
-  ].map((state) => continuousEntry({ path: "", state: { ...STATE, ...state } }));
-  expect(withPredecessors(new Set(["a"]), entries).has("b")).toBe(isOwn);
 });

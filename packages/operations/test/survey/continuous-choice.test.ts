@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup, verifyBackup } from "@ovnha/backup";
-import { entriesIn, hasManifest, withoutRolledBack } from "@ovnha/backup/internal";
+import { entriesIn, SiteCatalogue } from "@ovnha/backup/internal";
 import { createCluster } from "@ovnha/dbfile";
 import { expect, test } from "vitest";
 import { withAlternative } from "../../src/planners/restore/edge/alternative.ts";
@@ -40,7 +40,7 @@ test.each([
   const backups = backupDirectory();
   await backUpMember(backups, CLUSTER, true);
   writeStream(backups, { index, currentMs: Date.now() + laterMs });
-  expect(withoutRolledBack(await entriesIn(backups)).filter(hasManifest)).toHaveLength(kept);
+  expect(new SiteCatalogue(await entriesIn(backups), {}, Date.now()).sources().full).toHaveLength(kept);
 });
 
 test.each([

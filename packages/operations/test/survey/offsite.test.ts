@@ -21,7 +21,12 @@ function wiped(members: readonly number[], backups: Survey["backups"] = []): Sur
 
 function requestsOf(survey: Survey, need: OffsiteNeed): OffsiteRequest[] {
   const catalogueWith = async () => new SiteCatalogue([], {}, 0);
-  return situationsOf(site, survey.observation, survey).map((situation) => ({ situation, need, local: [], catalogueWith }));
+  return situationsOf(site, survey.observation, survey).map((situation) => ({
+    situation,
+    need,
+    local: [],
+    catalogueWith,
+  }));
 }
 
 /** Returns what stays unread without keys. No request is made. */

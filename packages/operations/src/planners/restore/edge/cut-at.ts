@@ -79,7 +79,13 @@ export async function cutAt(
   if (stream !== undefined) {
     const { electionTimerMs } = stream;
     const addresses = await addressesBeside(file.path, source.database);
-    return { ...source, cid: clusterId, addresses, cutFrom: file.path, ...(electionTimerMs !== undefined && { electionTimerMs }) };
+    return {
+      ...source,
+      cid: clusterId,
+      addresses,
+      cutFrom: file.path,
+      ...(electionTimerMs !== undefined && { electionTimerMs }),
+    };
   }
   if (about.format !== "clustered") return source;
   const { electionTimerMs, members } = about;
