@@ -2,34 +2,26 @@
  * Copies one database's continuous files to a bucket. The work has two parts that can run side by side, so that new writes never
  * wait for a large transfer: `sendChanges` and `maintain`. Neither rejects; both return whether they succeeded.
  */
-import { basename } from "node:path";
-import { type ContinuousEntry, continuousEntry } from "../../catalogue/entry.ts";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
-import { type Bucket, deleteIfAllowed, pathIn } from "../bucket.ts";
-import { streamKey } from "../layout.ts";
+import { deleteIfAllowed } from "../bucket.ts";
 import { Ledger } from "./ledger.ts";
 import { ACTIVE_FILES, type LocalStream, pollLocalStreams } from "./local-streams.ts";
 import { isAboutFile } from "./pieces.ts";
 import { listStoredStreams } from "./stored-streams.ts";
 import { StreamCopy } from "./stream-copy.ts";
+import { deleteExpiredStreams, type ExpiryOptions } from "./stream-expiry.ts";
 
-export type StreamUploadOptions = {
-  readonly bucket: Bucket;
+export type StreamUploadOptions = ExpiryOptions & {
   /** The backup directory. */
   readonly backups: string;
   readonly database: string;
-  /** Applies the retention policy to the files in the bucket that this directory has uploaded. */
-  readonly expired: (entries: ContinuousEntry[]) => readonly ContinuousEntry[];
   /** A problem that lasts is reported once a minute. */
   readonly onProblem: (error: BackupError) => void;
   /** Called whenever the bucket has caught up with a local file. */
   readonly onUploaded?: ((path: string) => void) | undefined;
-  /** Called for each file that was deleted from the bucket, or may have been. */
-  readonly onRemoved?: ((entry: ContinuousEntry, remaining: ContinuousEntry[]) => void) | undefined;
   /** Returns the time in ms since 1970. Default: `Date.now`. */
   readonly now?: (() => number) | undefined;
-  readonly signal?: AbortSignal | undefined;
 };
 
 /** An active file that lacks more than this is left to `maintain`. A new file must not delay the changes of its predecessor. */
@@ -153,34 +145,17 @@ export class StreamUploader {
       await this.#delete(copies.flatMap((copy) => copy.takeSuperseded()));
   }
 
-  /** Applies the retention policy, once the bucket has the current file. A file that still exists locally stays. */
+  /** Applies the retention policy, once the bucket has the current file. */
   async #deleteExpired(): Promise<void> {
-    const { bucket, expired, onRemoved } = this.#options;
     const [current] = this.#locals;
     if (current === undefined || this.#copyOf(current.name).chain.reached === undefined) return;
     this.#retainedMs = this.#now();
-    const entries: ContinuousEntry[] = [];
-    for (const name of await this.#ledger.receipts()) {
-      const [copy, local] = [this.#copyOf(name), this.#localOf(name)];
-      const state = local !== undefined && copy.missingBytes(local) === 0 ? local.state : await copy.storedState();
-      if (state !== undefined) entries.push(continuousEntry({ path: pathIn(bucket, streamKey(name)), state }));
-    }
-    const remaining = new Set(entries);
-    for (const entry of expired(entries)) {
-      const name = basename(entry.path);
-      if (this.#localOf(name) !== undefined) continue;
-      const keys = this.#copyOf(name).keys();
-      // If the deletion fails, the next listing shows what is left.
-      this.#copies.delete(name);
-      remaining.delete(entry);
-      const isDeleted = await this.#delete(keys).catch((error: unknown) => {
-        // The objects may be gone although the request failed.
-        onRemoved?.(entry, [...remaining]);
-        throw error;
-      });
-      if (!isDeleted) return;
-      onRemoved?.(entry, [...remaining]);
-    }
+    await deleteExpiredStreams(this.#options, {
+      copies: this.#copies,
+      receipts: await this.#ledger.receipts(),
+      localOf: (name) => this.#localOf(name),
+      deleteKeys: (keys) => this.#delete(keys),
+    });
   }
 
   /** Returns whether the objects were deleted. Keys that may not delete cause only a warning. */
