@@ -70,6 +70,7 @@ test("an unfinished continuous upload is completed without sending its snapshot 
   const problems: Error[] = [];
   const onProblem = (error: Error): void => void problems.push(error);
   const uploader = new StreamUploader({ bucket, backups, database: "OVN_Northbound", expired: () => [], onProblem });
+  await uploader.listAllFiles();
   await uploader.sendChanges(true);
   expect(sent).toEqual([expect.stringContaining("/000000014967-000000015138-")]);
   await uploader.maintain();

@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import fc from "fast-check";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { BackupError, downloadBucket, listBucket } from "../../src/index.ts";
 import { readUploadLags } from "../../src/internal.ts";
 import { chainOf, mergeOffset } from "../../src/offsite/chain.ts";
@@ -252,4 +252,74 @@ test("the loop sends the last changes when it is stopped", async () => {
   };
   await uploadContinuously({ ...site.options, onUploaded, signal: stop.signal });
   await expectCurrent(site);
+});
+
+/** Makes the listing of all files hang, and starts it. */
+function startEndlessListing(): void {
+  bucket.before = (method, key) => (method === "list" && !key.endsWith("/") ? new Promise(() => {}) : undefined);
+  void site.uploader.listAllFiles();
+}
+
+test.each([10, 2 ** 21])("a new file of %i bytes is uploaded before any listing has finished", async (bytes) => {
+  await site.run(2);
+  const earlierKeys = [...bucket.objects.keys()];
+  site.restartUploader();
+  site.startFile(bytes);
+  startEndlessListing();
+  await site.uploader.sendChanges();
+  await site.uploader.maintain();
+  site.write();
+  await site.uploader.sendChanges();
+  bucket.before = undefined;
+  await expectCurrent(site);
+  expect([...bucket.objects.keys()].filter((key) => !key.includes(basename(site.path)))).toEqual(earlierKeys);
+  expect(await readUploadLags(site.backups, bucket.address, site.nowMs)).toMatchObject([{ lagMs: 0 }]);
+});
+
+test("a partly uploaded file waits only for its own listing, and counts as lag until then", async () => {
+  await site.run(2);
+  site.restartUploader();
+  startEndlessListing();
+  site.write();
+  await site.uploader.sendChanges();
+  expect(await readUploadLags(site.backups, bucket.address, site.nowMs)).toMatchObject([{ lagMs: 2_000 }]);
+  await site.uploader.listActiveFiles();
+  await site.uploader.sendChanges();
+  bucket.before = undefined;
+  await expectCurrent(site);
+  expect([...bucket.objects.keys()].filter((key) => key.includes("/000000000000-"))).toHaveLength(1);
+});
+
+test("an outdated listing does not undo the uploads and merges that ran beside it", async () => {
+  await site.run(10);
+  site.nowMs += 3_600_000;
+  vi.spyOn(bucket, "list").mockImplementationOnce(async function* (prefix) {
+    yield* new MemoryBucket(bucket.objects).list(prefix);
+    for (let step = 0; step < 10; step++) {
+      site.write();
+      await site.uploader.sendChanges();
+      await site.uploader.maintain();
+    }
+  });
+  await site.uploader.listAllFiles();
+  const { syncedBytes } = site.state;
+  const stored: string[] = [];
+  bucket.after = (method, key) => void (method === "put" && stored.push(key));
+  await site.run(1);
+  expect(stored).toEqual([expect.stringMatching(`/0+${syncedBytes}-`)]);
+  await expectCurrent(site);
+});
+
+test("a bucket that refuses overwrites causes a warning only when the site file has changed", async () => {
+  await site.run(1);
+  bucket.before = (method, key) => {
+    if (method === "put" && bucket.objects.has(key)) throw new BackupError("REFUSED", "locked");
+  };
+  site.restartUploader();
+  await site.run(1);
+  expect(site.problems).toEqual([]);
+  writeFileSync(`${site.path}.site.yaml`, "members: [m1]\n");
+  await site.run(3);
+  expect(site.problems).toMatchObject([{ code: "REFUSED" }]);
+  expect(await readUploadLags(site.backups, bucket.address, site.nowMs)).toMatchObject([{ error: undefined }]);
 });

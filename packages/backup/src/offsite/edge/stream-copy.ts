@@ -1,5 +1,7 @@
 /** The copy of one continuous file in a bucket, as its uploader knows it. */
 import type { ListedStream } from "../../catalogue/entry.ts";
+import { BackupError } from "../../error.ts";
+import { readText } from "./stored-backups.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { siteName } from "../../store/names.ts";
 import type { StreamState } from "../../store/stream-state.ts";
@@ -38,9 +40,17 @@ export class StreamCopy {
     return this.#chain;
   }
 
-  /** Takes over what a listing shows. A segment that was stored during the listing is at worst uploaded again. */
-  reset(stored: StoredStream | undefined): void {
-    this.#setSegments(stored?.segments ?? []);
+  get segments(): readonly Segment[] {
+    return this.#segments;
+  }
+
+  /**
+   * Takes over what a listing shows. `earlier` has the segments that were known when it started. Those that were stored since
+   * then are kept, because the listing may have missed them.
+   */
+  reset(stored: StoredStream | undefined, earlier: readonly Segment[]): void {
+    const added = withoutSegments(this.#segments, earlier);
+    this.#setSegments([...withoutSegments(stored?.segments ?? [], added), ...added]);
     this.#needsSiteCopy = stored?.hasSiteCopy !== true;
   }
 
@@ -90,10 +100,26 @@ export class StreamCopy {
   async addSiteCopy({ path }: ListedStream, isCurrent: boolean): Promise<void> {
     if (!(this.#needsSiteCopy || isCurrent) || this.#chain.reached === undefined) return;
     const text = await readSmallFile(siteName(path)).catch(() => undefined);
-    if (text !== undefined && (this.#needsSiteCopy || text !== this.#siteText))
-      await this.#bucket.put(streamSiteKey(this.name), () => [Buffer.from(text)], this.#signal);
+    if (text !== undefined && !(await this.#hasSiteCopy(text))) await this.#putSiteCopy(text);
     this.#siteText = text;
     this.#needsSiteCopy = false;
+  }
+
+  /** Returns whether the bucket has this text. After a restart it reads the object, because a locked one cannot be overwritten. */
+  async #hasSiteCopy(text: string): Promise<boolean> {
+    if (this.#needsSiteCopy) return false;
+    this.#siteText ??= await readText(this.#bucket, streamSiteKey(this.name), this.#signal).catch(() => undefined);
+    return text === this.#siteText;
+  }
+
+  async #putSiteCopy(text: string): Promise<void> {
+    try {
+      await this.#bucket.put(streamSiteKey(this.name), () => [Buffer.from(text)], this.#signal);
+    } catch (error) {
+      // A refused overwrite is reported only once. The next file gets the new text.
+      if (error instanceof BackupError && error.code === "REFUSED") this.#siteText = text;
+      throw error;
+    }
   }
 
   /** Returns the state of the intact part. It asks the bucket only if this uploader has not stored that state. */

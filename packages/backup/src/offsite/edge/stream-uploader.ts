@@ -1,6 +1,6 @@
 /**
- * Copies one database's continuous files to a bucket. The work has two parts that can run side by side, so that new writes never
- * wait for a large transfer: `sendChanges` and `maintain`. Neither rejects; both return whether they succeeded.
+ * Copies one database's continuous files to a bucket. The work has parts that can run side by side, so that new writes never wait
+ * for a large transfer or a slow listing. No part rejects; each returns whether it succeeded.
  */
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
@@ -24,6 +24,8 @@ export type StreamUploadOptions = ExpiryOptions & {
   readonly now?: (() => number) | undefined;
 };
 
+type Part = "listing" | "active listing" | "changes" | "maintenance";
+
 /** An active file that lacks more than this is left to `maintain`. A new file must not delay the changes of its predecessor. */
 const QUICK_BYTES_MAX = { snapshot: 2 ** 20, changes: 8 * 2 ** 20 };
 /** Superseded segments without data are deleted in batches of this size. */
@@ -39,12 +41,14 @@ export class StreamUploader {
   readonly #ledger: Ledger;
   readonly #copies: Map<string, StreamCopy> = new Map();
   #locals: readonly LocalStream[] = [];
+  /** The names of the files that can be uploaded before the first listing of all files has finished. */
+  readonly #knownEarly: Set<string> = new Set();
   #listedMs: number | undefined;
   #retainedMs: number | undefined;
   /** False from a refused deletion until the next listing. */
   #mayDelete: boolean = true;
   /** The current error of each part of the work. */
-  readonly #errors: Map<"changes" | "maintenance", string> = new Map();
+  readonly #errors: Map<Part, string> = new Map();
   /** When each kind of problem was last reported. */
   readonly #reportedMs: Map<string, number> = new Map();
 
@@ -54,10 +58,29 @@ export class StreamUploader {
     this.#ledger = new Ledger(options.backups, options.bucket.address, options.database);
   }
 
-  /** Runs both parts of the work once. */
+  /** Lists, uploads and maintains once. */
   async step(): Promise<void> {
+    await this.listAllFiles();
     await this.sendChanges();
     await this.maintain();
+  }
+
+  /** Lists the database's files if that is due. The backlog and the retention policy wait for this. */
+  async listAllFiles(): Promise<boolean> {
+    return !this.#isListingDue() || this.#attempt("listing", () => this.#list());
+  }
+
+  /** Finds where the upload of each active file has stopped, unless the listing of all files has already shown it. */
+  listActiveFiles(): Promise<boolean> {
+    const { bucket, signal } = this.#options;
+    return this.#attempt("active listing", async () => {
+      for (const local of this.#locals.slice(0, ACTIVE_FILES)) {
+        if (this.#isKnown(local)) continue;
+        const [stored] = await listStoredStreams(bucket, `${local.name}/`, signal);
+        this.#copyOf(local.name).reset(stored, []);
+        this.#knownEarly.add(local.name);
+      }
+    });
   }
 
   /** Uploads what the active files have gained, and writes the status. `isFinal` says that the writer has stopped. */
@@ -65,21 +88,19 @@ export class StreamUploader {
     const { backups, database } = this.#options;
     const startMs = this.#now();
     const hasSucceeded = await this.#attempt("changes", async () => {
-      if (this.#listedMs === undefined) await this.#list();
       this.#locals = await pollLocalStreams(backups, database, this.#locals);
+      if (this.#listedMs === undefined) await this.#findNewFiles();
       for (const local of this.#locals.slice(0, ACTIVE_FILES))
         if (!this.#isFarBehind(local)) await this.#extend(local, isFinal);
     });
-    const uploadedMs = hasSucceeded ? this.#uploadedMs(startMs) : (await this.#ledger.readStatus()).uploadedMs;
+    const uploadedMs = hasSucceeded ? await this.#uploadedMs(startMs) : (await this.#ledger.readStatus()).uploadedMs;
     await this.#ledger.writeStatus({ uploadedMs, error: [...this.#errors.values()][0] });
     return hasSucceeded;
   }
 
   /** Uploads large snapshots and one segment of the backlog, merges segments, and deletes what is no longer needed. */
   async maintain(): Promise<boolean> {
-    if (this.#listedMs === undefined) return true;
     return this.#attempt("maintenance", async () => {
-      if (this.#hasElapsed(LISTING_MS, this.#listedMs)) await this.#list();
       const locals = this.#locals;
       for (const local of locals.slice(0, ACTIVE_FILES)) {
         if (this.#isFarBehind(local)) await this.#catchUp(local);
@@ -88,17 +109,19 @@ export class StreamUploader {
       for (const local of locals.slice(ACTIVE_FILES)) if (await this.#extend(local, true)) break;
       for (const local of locals) await this.#copyOf(local.name).addSiteCopy(local, local === locals[0]);
       await this.#deleteSuperseded();
+      if (this.#isListingDue()) return;
       if (this.#mayDelete && this.#hasElapsed(RETENTION_MS, this.#retainedMs)) await this.#deleteExpired();
     });
   }
 
   async #list(): Promise<void> {
     const { bucket, database, signal } = this.#options;
+    const earlier = new Map([...this.#copies].map(([name, copy]) => [name, copy.segments]));
     const streams = await listStoredStreams(bucket, `${database}-`, signal);
     const stored = new Map(streams.map((stream) => [stream.name, stream]));
     const exists = (name: string): boolean => stored.has(name) || this.#localOf(name) !== undefined;
     for (const name of new Set([...this.#copies.keys(), ...stored.keys()])) {
-      if (exists(name)) this.#copyOf(name).reset(stored.get(name));
+      if (exists(name)) this.#copyOf(name).reset(stored.get(name), earlier.get(name) ?? []);
       else this.#copies.delete(name);
     }
     await this.#ledger.pruneReceipts(exists);
@@ -106,8 +129,24 @@ export class StreamUploader {
     this.#mayDelete = true;
   }
 
+  /** Notes the active files that need no listing. A receipt precedes the first upload, so the bucket lacks a file without one. */
+  async #findNewFiles(): Promise<void> {
+    const receipts = await this.#ledger.receipts();
+    for (const { name } of this.#locals.slice(0, ACTIVE_FILES)) if (!receipts.has(name)) this.#knownEarly.add(name);
+  }
+
+  /** Returns whether the uploader knows what the bucket has of a file. */
+  #isKnown({ name }: LocalStream): boolean {
+    return this.#listedMs !== undefined || this.#knownEarly.has(name);
+  }
+
+  #isListingDue(): boolean {
+    return this.#hasElapsed(LISTING_MS, this.#listedMs);
+  }
+
   /** Uploads the next segment of a file if one is due, and returns whether it did. */
   async #extend(local: LocalStream, isFinal: boolean): Promise<boolean> {
+    if (!this.#isKnown(local)) return false;
     const copy = this.#copyOf(local.name);
     if (copy.chain.endBytes === 0) await this.#ledger.addReceipt(local.name);
     if (copy.isGrowing || !copy.isBehind(local, isFinal || local.quietPolls > 0)) return false;
@@ -170,14 +209,21 @@ export class StreamUploader {
   }
 
   /** Returns the time up to which the bucket has all local data, which was polled at `polledMs`. */
-  #uploadedMs(polledMs: number): number {
+  async #uploadedMs(polledMs: number): Promise<number | undefined> {
     const behind = this.#locals.filter((local) => this.#copyOf(local.name).missingBytes(local) > 0);
     const reachedMs = ({ name, state }: LocalStream): number =>
       this.#copyOf(name).chain.reached?.position.currentMs ?? state.startMs - 1;
-    return Math.min(polledMs, ...behind.map(reachedMs));
+    if (this.#listedMs !== undefined) return Math.min(polledMs, ...behind.map(reachedMs));
+
+    // Without a listing, only the saved status says how far the earlier files were uploaded.
+    const { uploadedMs } = await this.#ledger.readStatus();
+    if (behind.length === this.#locals.length) return uploadedMs;
+    const savedMs = uploadedMs ?? 0;
+    const waiting = behind.filter(({ state }) => state.currentMs > savedMs);
+    return Math.min(polledMs, ...waiting.map((local) => Math.max(savedMs, reachedMs(local))));
   }
 
-  async #attempt(part: "changes" | "maintenance", work: () => Promise<void>): Promise<boolean> {
+  async #attempt(part: Part, work: () => Promise<void>): Promise<boolean> {
     try {
       await work();
       this.#errors.delete(part);

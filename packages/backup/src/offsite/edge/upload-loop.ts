@@ -19,13 +19,25 @@ export async function uploadContinuously(
     // The second pass adds the empty segment that marks the end.
     if (await uploader.sendChanges(true)) await uploader.sendChanges(true);
   };
-  const work = Promise.all([
-    repeat(() => uploader.sendChanges(), signal).then(flush),
-    repeat(() => uploader.maintain(), signal),
+  const firstListing = uploader.listAllFiles();
+  // A quick listing saves the separate ones of the active files. A slow one delays the uploads by only one step.
+  const headStart = delay(UPLOAD_STEP_MS, undefined, { signal: requests.signal }).catch(() => undefined);
+  const ready = Promise.race([firstListing, headStart]);
+  const listings = Promise.all([
+    firstListing.then(() => repeat(() => uploader.listAllFiles(), signal)),
+    ready.then(() => repeat(() => uploader.listActiveFiles(), signal)),
   ]);
-  if (!signal.aborted) await Promise.race([work, once(signal, "abort")]);
+  const uploads = Promise.all([
+    ready.then(() => repeat(() => uploader.sendChanges(), signal)).then(flush),
+    ready.then(() => repeat(() => uploader.maintain(), signal)),
+  ]);
+  if (!signal.aborted) await Promise.race([uploads, listings, once(signal, "abort")]);
   const timer = setTimeout(() => requests.abort(), FLUSH_MS);
-  await work.finally(() => clearTimeout(timer));
+  await uploads.finally(() => {
+    clearTimeout(timer);
+    requests.abort();
+  });
+  await listings;
 }
 
 /** Repeats work that returns whether it succeeded. Repeated failures double the pause, which relieves a throttling server. */
