@@ -12,6 +12,7 @@ const PERMISSIONS = {
 } as const;
 /** S3 refuses a signature whose time is off by more than this. */
 const SKEW_MS_MAX = 15 * 60_000;
+const SLOW_LISTING = "If only listings are slow, expire the bucket's delete markers with a lifecycle rule";
 
 export type Action = keyof typeof PERMISSIONS;
 
@@ -25,6 +26,11 @@ export type Refusal = {
 };
 
 type Explanation = readonly [code: BackupErrorCode, reason: string, remedy: string];
+
+/** Returns whether a refused request may succeed if it is repeated. */
+export function isTemporary({ status, xml }: Refusal): boolean {
+  return status === 408 || status === 429 || status >= 500 || textOf(xml, "Code") === "RequestTimeout";
+}
 
 /** Returns the error for a reply that is not the expected one. */
 export function refusalError(settings: S3Settings, action: Action, refusal: Refusal): BackupError {
@@ -56,6 +62,10 @@ function explainRefusal(settings: S3Settings, action: Action, s3Code: string, re
     return ["LIMIT", "the backup is too large for one object", "take compressed backups"];
   if (s3Code === "InvalidObjectState")
     return ["REFUSED", "an object is archived", "restore the archived objects, and keep backups out of Glacier"];
+  if (s3Code === "ObjectLockedByBucketPolicy")
+    return ["REFUSED", "a bucket lock protects the object", "wait until the lock expires, or shorten its period"];
+  if (status === 408 || s3Code === "RequestTimeout")
+    return ["IO", `${origin} stopped waiting for the request`, "check the network, and try again"];
   if (status === 401 || status === 403 || s3Code === "AccessDenied")
     return ["REFUSED", "access is denied", `check the keys, and grant them ${PERMISSIONS[action]}`];
   if (status >= 500 || s3Code === "InternalError")
@@ -70,7 +80,18 @@ function explainRefusal(settings: S3Settings, action: Action, s3Code: string, re
 export function connectionError(settings: S3Settings, action: Action, systemCode: string): BackupError {
   const { origin } = new URL(settings.url);
   const [reason, remedy] = explainConnection(origin, systemCode);
-  return requestError(settings, action, ["IO", `${reason} (${systemCode})`, remedy]);
+  const hint = action === "list" && systemCode === "ETIMEDOUT" ? `. ${SLOW_LISTING}` : "";
+  return requestError(settings, action, ["IO", `${reason} (${systemCode})`, remedy + hint], { code: systemCode });
+}
+
+/** Returns the system code of an error from {@link connectionError}. */
+export function systemCodeOf(error: unknown): string | undefined {
+  return error instanceof BackupError ? (error.cause as { code?: string } | undefined)?.code : undefined;
+}
+
+/** Returns the error for an object that was replaced or deleted between two parts of its download. */
+export function changedObjectError(settings: S3Settings): BackupError {
+  return requestError(settings, "read from", ["IO", "an object has changed during its download", "try again"]);
 }
 
 function explainConnection(origin: string, systemCode: string): readonly [reason: string, remedy: string] {
@@ -87,6 +108,11 @@ function explainConnection(origin: string, systemCode: string): readonly [reason
   return [reason, "check AWS_ENDPOINT_URL, the S3 server and the firewall"];
 }
 
-function requestError({ address }: S3Settings, action: Action, [code, reason, remedy]: Explanation): BackupError {
-  return new BackupError(code, `cannot ${action} ${address}: ${reason}`, { path: address, remedy });
+function requestError(
+  { address }: S3Settings,
+  action: Action,
+  [code, reason, remedy]: Explanation,
+  cause?: unknown,
+): BackupError {
+  return new BackupError(code, `cannot ${action} ${address}: ${reason}`, { path: address, remedy, cause });
 }

@@ -1,32 +1,16 @@
 /** S3 settings, and the replies that a real server does not give on demand. */
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer, type RequestListener } from "node:http";
-import { createServer as createTlsServer } from "node:https";
-import type { AddressInfo } from "node:net";
 import { inspect } from "node:util";
 import { temporaryFolder } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
-import { expect, onTestFinished, test } from "vitest";
-import { listBucket, openBucket } from "../../src/index.ts";
+import { expect, test } from "vitest";
+import { listBucket, openBucket, uploadBackups } from "../../src/index.ts";
 import { s3Settings } from "../../src/offsite/s3-settings.ts";
-
-const ADDRESS = "s3://ovn/site";
-const KEYS = {
-  AWS_ACCESS_KEY_ID: "hidden-id",
-  AWS_SECRET_ACCESS_KEY: "hidden-key\n",
-  AWS_SESSION_TOKEN: "hidden-token",
-};
-const EMPTY = "<ListBucketResult></ListBucketResult>";
-
-/** Starts a mock server, and returns its variables. */
-async function serve(listener: RequestListener, tls?: { key: Buffer; cert: Buffer }): Promise<Record<string, string>> {
-  const server = tls === undefined ? createServer(listener) : createTlsServer(tls, listener);
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => server.close().closeAllConnections());
-  const { port } = server.address() as AddressInfo;
-  return { ...KEYS, AWS_ENDPOINT_URL: `${tls === undefined ? "http" : "https"}://127.0.0.1:${port}` };
-}
+import { readText } from "../../src/offsite/edge/stored-backups.ts";
+import { ADDRESS, EMPTY, KEYS, serve } from "./mock-server.ts";
+import { MemoryBucket } from "./memory-bucket.ts";
+import { SimulatedSite } from "./simulated-site.ts";
+import { readUploadLags } from "../../src/internal.ts";
 
 test.each([
   [ADDRESS, { AWS_REGION: "eu-west-1" }, "https://ovn.s3.eu-west-1.amazonaws.com"],
@@ -57,6 +41,8 @@ test.each([
   [400, "<Region>eu-west-1</Region>", "REFUSED", "AWS_REGION=eu-west-1", 1],
   [403, "<Code>InvalidObjectState</Code>", "REFUSED", "archived", 1],
   [200, "<Error><Code>InternalError</Code></Error>", "IO", "has failed", 1],
+  [400, "<Code>RequestTimeout</Code>", "IO", "stopped waiting", 3],
+  [409, "<Code>ObjectLockedByBucketPolicy</Code>", "REFUSED", "bucket lock", 1],
   [307, "", "IO", "redirect", 1],
   [404, "<Code>NoSuchKey</Code>", "IO", "unexpected reply", 1],
   [200, "<html></html>", "IO", "unexpected reply", 1],
@@ -98,4 +84,58 @@ test("a private CA is trusted only with AWS_CA_BUNDLE", async () => {
   const trusting = openBucket(ADDRESS, { env: { ...env, AWS_CA_BUNDLE: ca } });
   expect(await listBucket(trusting)).toEqual({ entries: [], backups: [], problems: [] });
   await expect(listBucket(openBucket(ADDRESS, { env }))).rejects.toThrow("AWS_CA_BUNDLE");
+});
+
+test.each(["supports", "ignores"])("a broken download continues on a server that %s ranges", async (kind) => {
+  const ranges: unknown[] = [];
+  const env = await serve(({ headers: { range } }, reply) => {
+    const endBytes = 2 * ranges.push(range);
+    const fromBytes = kind === "supports" ? endBytes - 2 : 0;
+    if (fromBytes > 0) reply.writeHead(206, { "content-range": `bytes ${fromBytes}-7/8` });
+    reply.write("abcdefgh".slice(fromBytes, endBytes), () => (endBytes === 8 ? reply.end() : reply.destroy()));
+  });
+  expect(await readText(openBucket(ADDRESS, { env }), "key", undefined)).toBe("abcdefgh");
+  expect(ranges).toEqual([undefined, "bytes=2-", "bytes=4-", "bytes=6-"]);
+});
+
+test.each([
+  ["makes no progress", false, "ECONNRESET", 3],
+  ["finds another version", true, "has changed", 2],
+])("a broken download that %s fails", async (_name, changes, text, attempts) => {
+  let requests = 0;
+  const env = await serve((_, reply) => {
+    requests++;
+    reply.writeHead(200, { etag: changes ? `"${requests}"` : '"1"' }).write("ab", () => reply.destroy());
+  });
+  await expect(readText(openBucket(ADDRESS, { env }), "key", undefined)).rejects.toThrow(text);
+  expect(requests).toBe(attempts);
+});
+
+test("a broken page of a listing is requested again", async () => {
+  let requests = 0;
+  const env = await serve((_, reply) =>
+    ++requests === 1 ? reply.write("<List", () => reply.destroy()) : reply.end(EMPTY),
+  );
+  expect((await listBucket(openBucket(ADDRESS, { env }))).entries).toEqual([]);
+});
+
+test.each(["<Error><Code>InternalError</Code></Error>", "<html></html>"])(
+  "the reply 200 %s does not confirm an upload",
+  async (body) => {
+    const env = await serve((_, reply) => reply.end(body));
+    await expect(openBucket(ADDRESS, { env }).put("key", () => [])).rejects.toMatchObject({ code: "IO" });
+  },
+);
+
+test("new periodic backups are uploaded although the listing times out", async () => {
+  const silent = openBucket(ADDRESS, { env: await serve(() => {}), timeoutMs: 50 });
+  const bucket = Object.assign(new MemoryBucket(), { list: silent.list });
+  const site = new SimulatedSite(bucket);
+  for (let night = 0; night < 2; night++) {
+    site.addBackup();
+    expect((await uploadBackups(bucket, { from: site.backups })).uploaded).toHaveLength(1);
+  }
+  const lags = await readUploadLags(site.backups, bucket.address, site.nowMs);
+  expect(lags).toMatchObject([{ lagMs: 0, error: expect.stringContaining("delete markers") }]);
+  await expect(uploadBackups(bucket, { from: site.backups })).rejects.toThrow("cannot list");
 });

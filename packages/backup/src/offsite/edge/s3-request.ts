@@ -6,12 +6,16 @@ import { setTimeout as delay } from "node:timers/promises";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { ObjectBody } from "../bucket.ts";
-import { type Action, connectionError, type Refusal, refusalError } from "../s3-errors.ts";
+import { type Action, connectionError, type Refusal, refusalError, isTemporary, systemCodeOf } from "../s3-errors.ts";
 import type { S3Settings } from "../s3-settings.ts";
 import { textOf } from "../s3-xml.ts";
 import { firstBytes, writePieces } from "./pieces.ts";
 
-export type Connection = S3Settings & { readonly timeoutMs: number };
+export type Connection = S3Settings & {
+  readonly timeoutMs: number;
+  /** Replaces `timeoutMs` for a listing, once the connection is open. */
+  readonly listingTimeoutMs: number;
+};
 
 export type S3Request = {
   readonly action: Action;
@@ -19,37 +23,52 @@ export type S3Request = {
   /** What follows the URL of the bucket, already encoded. */
   readonly target: string;
   readonly body?: ObjectBody;
+  /** Asks for an object's bytes from this offset on. */
+  readonly fromBytes?: number;
   readonly signal: AbortSignal | undefined;
+};
+
+export type S3Reply = {
+  /** The bytes of the object that was read. */
+  readonly body: AsyncIterable<Uint8Array>;
+  /** The offset of `body` in the object. It is 0 if the server has ignored the requested range. */
+  readonly fromBytes: number;
+  /** The complete reply to any other action. */
+  readonly xml: string;
+  readonly etag: string | undefined;
 };
 
 /** The pauses before a request is repeated after throttling, a server error or a closed connection. */
 const RETRY_PAUSES_MS = [250, 1_000];
+const XML_BYTES_MAX = 8 * 2 ** 20;
 const ERROR_BYTES_MAX = 64 * 1024;
 /** The slowest transfer that is waited for: 10 kB/s. */
 const BYTES_PER_MS_MIN = 10;
 
-/** Returns the body of a successful reply, or undefined if the object to read does not exist. @throws BackupError */
-export async function sendRequest(
-  connection: Connection,
-  request: S3Request,
-): Promise<AsyncIterable<Uint8Array> | undefined> {
-  const headers = await contentHeaders(request.body);
+/** Returns a successful reply, or undefined if the object to read does not exist. @throws BackupError */
+export async function sendRequest(connection: Connection, request: S3Request): Promise<S3Reply | undefined> {
+  const { action, fromBytes = 0, signal } = request;
+  const headers = { ...(await contentHeaders(request.body)), ...(fromBytes > 0 && { range: `bytes=${fromBytes}-` }) };
   for (let attempt = 0; ; attempt++) {
     const pauseMs = RETRY_PAUSES_MS[attempt];
     try {
       const reply = await exchange(connection, request, headers);
       const body = bodyOf(reply, connection, request);
-      if (reply.statusCode === 200) return body;
+      const isPartial = fromBytes > 0 && reply.statusCode === 206;
+      if (reply.statusCode === 200 || isPartial) {
+        const xml = action === "read from" ? "" : String(await firstBytes(body, XML_BYTES_MAX));
+        return { body, xml, etag: reply.headers.etag, fromBytes: isPartial ? fromBytes : 0 };
+      }
       const refusal = refusalOf(reply, String(await firstBytes(body, ERROR_BYTES_MAX)));
-      if (request.action === "read from" && textOf(refusal.xml, "Code") === "NoSuchKey") return undefined;
-      const isTemporary = refusal.status === 429 || refusal.status >= 500;
-      if (!isTemporary || pauseMs === undefined) throw refusalError(connection, request.action, refusal);
+      if (action === "read from" && textOf(refusal.xml, "Code") === "NoSuchKey") return undefined;
+      if (!isTemporary(refusal) || pauseMs === undefined) throw refusalError(connection, action, refusal);
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
+      const failure = failureOf(error, connection, request);
+      const code = systemCodeOf(failure);
       const wasClosed = code === "ECONNRESET" || code === "EPIPE";
-      if (!wasClosed || pauseMs === undefined) throw failureOf(error, connection, request);
+      if (!wasClosed || pauseMs === undefined) throw failure;
     }
-    await delay(pauseMs, undefined, { signal: request.signal }).catch(() => undefined);
+    await delay(pauseMs, undefined, { signal }).catch(() => undefined);
   }
 }
 
@@ -70,7 +89,7 @@ async function contentHeaders(body: ObjectBody | undefined): Promise<Record<stri
 
 async function exchange(
   connection: Connection,
-  { method, target, body, signal }: S3Request,
+  { action, method, target, body, signal }: S3Request,
   unsigned: Record<string, string>,
 ): Promise<IncomingMessage> {
   const { keys, region, caPath, timeoutMs } = connection;
@@ -87,7 +106,9 @@ async function exchange(
     const outgoing = http.request(url, { method, headers, ca, signal, timeout: timeoutMs });
     let reply: IncomingMessage | undefined;
     const giveUp = (): void => void (reply ?? outgoing).destroy(timeoutError());
-    const deadline = setTimeout(giveUp, timeoutMs + Number(unsigned["content-length"] ?? 0) / BYTES_PER_MS_MIN);
+    const silenceMs = silenceMsMax(connection, action);
+    outgoing.setTimeout(silenceMs);
+    const deadline = setTimeout(giveUp, silenceMs + Number(unsigned["content-length"] ?? 0) / BYTES_PER_MS_MIN);
     outgoing.on("timeout", giveUp).on("error", reject);
     outgoing.on("close", () => clearTimeout(deadline));
     outgoing.on("response", (incoming) => {
@@ -101,6 +122,10 @@ async function exchange(
   });
 }
 
+function silenceMsMax({ timeoutMs, listingTimeoutMs }: Connection, action: Action): number {
+  return action === "list" ? listingTimeoutMs : timeoutMs;
+}
+
 function readCa(path: string): Promise<Buffer> {
   return readFile(path).catch((cause: unknown) => {
     throw ioError(cause, path, "correct AWS_CA_BUNDLE");
@@ -108,7 +133,7 @@ function readCa(path: string): Promise<Buffer> {
 }
 
 async function* bodyOf(reply: IncomingMessage, connection: Connection, request: S3Request): AsyncGenerator<Buffer> {
-  let deadlineMs = performance.now() + connection.timeoutMs;
+  let deadlineMs = performance.now() + silenceMsMax(connection, request.action);
   try {
     for await (const piece of reply) {
       deadlineMs += piece.length / BYTES_PER_MS_MIN;

@@ -1,20 +1,21 @@
 /** A bucket in Amazon S3 or a compatible store. */
-import { type Bucket, type ListedObject, tooManyObjects } from "../bucket.ts";
+import { type Bucket, type ListedObject, type ObjectBody, tooManyObjects } from "../bucket.ts";
 import { refusalError } from "../s3-errors.ts";
 import { s3Settings } from "../s3-settings.ts";
 import { deletionXml, elementsOf, textOf } from "../s3-xml.ts";
-import { firstBytes } from "./pieces.ts";
+import { getObject } from "./s3-download.ts";
 import { type Connection, type S3Request, sendRequest } from "./s3-request.ts";
 
 export type BucketOptions = {
   /** The AWS_* variables. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
-  /** How long the server may stay silent during a request. Default: 20,000. */
+  /** How long the server may stay silent during a request. Default: 20,000, and 120,000 for a page of a listing. */
   readonly timeoutMs?: number | undefined;
 };
 
 const TIMEOUT_MS = 20_000;
-const XML_BYTES_MAX = 8 * 2 ** 20;
+/** A versioned bucket may have to skip millions of delete markers for one page. */
+const LISTING_TIMEOUT_MS = 120_000;
 const PAGES_MAX = 10_000;
 const DELETION_KEYS_MAX = 1_000;
 
@@ -31,16 +32,17 @@ const DELETION_KEYS_MAX = 1_000;
 export function openBucket(address: string, options: BucketOptions = {}): Bucket {
   const { env = process.env, timeoutMs = TIMEOUT_MS } = options;
   // The keys stay in this closure, so that printing the bucket does not show them.
-  const connection = { ...s3Settings(address, env), timeoutMs };
+  const connection = {
+    ...s3Settings(address, env),
+    timeoutMs,
+    listingTimeoutMs: options.timeoutMs ?? LISTING_TIMEOUT_MS,
+  };
   const targetOf = (key: string): string => `/${encode(connection.prefix + key).replaceAll("%2F", "/")}`;
   return {
     address: connection.address,
     list: (prefix, signal) => listObjects(connection, prefix, signal),
-    get: (key, signal) =>
-      sendRequest(connection, { action: "read from", method: "GET", target: targetOf(key), signal }),
-    async put(key, body, signal) {
-      await requestXml(connection, { action: "upload to", method: "PUT", target: targetOf(key), body, signal });
-    },
+    get: (key, signal) => getObject(connection, targetOf(key), signal),
+    put: (key, body, signal) => putObject(connection, targetOf(key), body, signal),
     delete: (keys, signal) => deleteObjects(connection, keys, signal),
   };
 }
@@ -73,6 +75,19 @@ async function* listObjects(
   throw tooManyObjects(connection.address);
 }
 
+async function putObject(
+  connection: Connection,
+  target: string,
+  body: ObjectBody,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const action = "upload to";
+  const { xml = "", etag } = (await sendRequest(connection, { action, method: "PUT", target, body, signal })) ?? {};
+  // A faulty gateway can send an error, or a page of its own, with the status 200.
+  const isPage = xml.trim() !== "" && (etag === undefined || /<(Error|html)\b/i.test(xml));
+  if (isPage) throw refusalError(connection, action, { status: 200, xml });
+}
+
 async function deleteObjects(
   connection: Connection,
   keys: readonly string[],
@@ -89,8 +104,7 @@ async function deleteObjects(
 }
 
 async function requestXml(connection: Connection, request: S3Request): Promise<string> {
-  const body = await sendRequest(connection, request);
-  return body === undefined ? "" : String(await firstBytes(body, XML_BYTES_MAX));
+  return (await sendRequest(connection, request))?.xml ?? "";
 }
 
 /** Encodes text as the signature does, which is stricter than `encodeURIComponent`. */

@@ -8,6 +8,7 @@ import { storedPieces } from "../../store/edge/stored.ts";
 import { manifestName, siteName, verifiedName } from "../../store/names.ts";
 import { type Bucket, type ObjectBody, pathIn } from "../bucket.ts";
 import { parseBackupName } from "../layout.ts";
+import { systemCodeOf } from "../s3-errors.ts";
 import { Ledger } from "./ledger.ts";
 import { damagedFile, isAboutFile } from "./pieces.ts";
 import { listStoredBackups, type StoredBackup } from "./stored-backups.ts";
@@ -20,7 +21,7 @@ export type BucketUploadOptions = {
 
 /**
  * Uploads the periodic and emergency backups that a bucket lacks, the newest first, and returns their `s3://` paths. It deletes
- * nothing, and a later call completes a failed one.
+ * nothing, and a later call completes a failed one. If the listing times out, it uploads those that were never uploaded.
  * @throws BackupError if the bucket fails. An unreadable or `DAMAGED` local backup is reported after the others are uploaded.
  */
 export async function uploadBackups(
@@ -29,8 +30,10 @@ export async function uploadBackups(
 ): Promise<{ readonly uploaded: readonly string[] }> {
   const ledger = new Ledger(options.from, bucket.address);
   try {
-    const uploaded = await uploadMissing(bucket, ledger, options);
-    await ledger.writeStatus({});
+    const listing = await listUnlessSlow(bucket, options.signal);
+    const uploaded = await uploadMissing(bucket, ledger, listing, options);
+    if (listing.timeout !== undefined && uploaded.length === 0) throw listing.timeout;
+    await ledger.writeStatus({ error: listing.timeout?.message });
     return { uploaded };
   } catch (error) {
     await ledger.writeStatus({ error: (error as Error).message });
@@ -43,15 +46,32 @@ export function isUploadable({ manifest, trust }: ManifestEntry): boolean {
   return trust !== "damaged" && parseBackupName(manifest.file.name) !== undefined;
 }
 
-async function uploadMissing(bucket: Bucket, ledger: Ledger, { from, signal }: BucketUploadOptions): Promise<string[]> {
+/** After a timeout, the bucket's contents are unknown, and `stored` is empty. */
+type Listing = { readonly stored: ReadonlyMap<string, StoredBackup>; readonly timeout?: Error };
+
+async function listUnlessSlow(bucket: Bucket, signal: AbortSignal | undefined): Promise<Listing> {
+  try {
+    return { stored: await listStoredBackups(bucket, signal) };
+  } catch (error) {
+    if (systemCodeOf(error) !== "ETIMEDOUT") throw error;
+    return { stored: new Map(), timeout: error as Error };
+  }
+}
+
+async function uploadMissing(
+  bucket: Bucket,
+  ledger: Ledger,
+  { stored, timeout }: Listing,
+  { from, signal }: BucketUploadOptions,
+): Promise<string[]> {
   const backups = (await listBackups(from)).backups.filter((backup) => isUploadable(manifestEntry(backup)));
-  const stored = await listStoredBackups(bucket, signal);
-  await ledger.pruneReceipts((name) => stored.has(name));
+  if (timeout === undefined) await ledger.pruneReceipts((name) => stored.has(name));
   const receipts = await ledger.receipts();
   const uploaded: string[] = [];
   let localError: BackupError | undefined;
   for (const backup of alternatingDatabases(backups)) {
     const { name } = backup.manifest.file;
+    if (timeout !== undefined && receipts.has(name)) continue;
     try {
       if (await uploadBackup(bucket, backup, stored.get(name), signal)) uploaded.push(pathIn(bucket, name));
       if (!receipts.has(name)) await ledger.addReceipt(name);
