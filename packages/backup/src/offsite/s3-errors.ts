@@ -1,6 +1,6 @@
 /** Explains why an S3 request failed. A server's own text is never repeated, because it can contain the keys. */
 import { BackupError, type BackupErrorCode } from "../error.ts";
-import type { S3Settings } from "./s3-settings.ts";
+import { ADDRESSING_STYLE, type S3Settings } from "./s3-settings.ts";
 import { textOf } from "./s3-xml.ts";
 
 /** The permission that each action needs. */
@@ -62,6 +62,8 @@ function explainRefusal(settings: S3Settings, action: Action, s3Code: string, re
     return ["LIMIT", "the backup is too large for one object", "take compressed backups"];
   if (s3Code === "InvalidObjectState")
     return ["REFUSED", "an object is archived", "restore the archived objects, and keep backups out of Glacier"];
+  if (s3Code === "SecondLevelDomainForbidden")
+    return ["REFUSED", `${origin} requires the bucket's name in the host name`, `set ${ADDRESSING_STYLE}=virtual`];
   if (s3Code === "ObjectLockedByBucketPolicy")
     return ["REFUSED", "a bucket lock protects the object", "wait until the lock expires, or shorten its period"];
   if (status === 408 || s3Code === "RequestTimeout")

@@ -4,6 +4,9 @@ import { type BucketAddress, parseBucketAddress } from "./address.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
+/** AWS's own tools have this setting only in their profile files, so it has no AWS_* name. */
+export const ADDRESSING_STYLE = "OVNHA_S3_ADDRESSING_STYLE";
+
 export type S3Settings = BucketAddress & {
   /** The URL of the bucket, without a trailing slash. */
   readonly url: string;
@@ -39,15 +42,32 @@ export function s3Settings(text: string, env: Variables): S3Settings {
   const endpoint = read("AWS_ENDPOINT_URL_S3") ?? read("AWS_ENDPOINT_URL");
   if (endpoint !== undefined && !(/^https?:\/\/[^@?#]+$/.test(endpoint) && URL.canParse(endpoint)))
     throw invalid("the endpoint is not a valid URL", "set AWS_ENDPOINT_URL to https://HOST[:PORT], without keys");
-  const url =
-    endpoint === undefined ? amazonUrl(bucket.name, region) : `${endpoint.replace(/\/+$/, "")}/${bucket.name}`;
-  if (url === undefined) throw invalid("no endpoint is set", "set AWS_ENDPOINT_URL, or AWS_REGION for Amazon S3");
+  const server = endpoint?.replace(/\/+$/, "") ?? amazonEndpoint(region);
+  if (server === undefined) throw invalid("no endpoint is set", "set AWS_ENDPOINT_URL, or AWS_REGION for Amazon S3");
+  // Amazon prefers the bucket in the host name, but its certificate does not cover names with dots.
+  const usualStyle = endpoint === undefined && /^[a-z0-9-]+$/.test(bucket.name) ? "virtual" : "path";
+  const url = bucketUrl(server, bucket.name, read(ADDRESSING_STYLE) ?? usualStyle, invalid);
   return { ...bucket, url, region: region ?? "us-east-1", keys, caPath: env["AWS_CA_BUNDLE"] || undefined };
 }
 
-/** Amazon prefers the bucket in the host name, but its certificate does not cover names with dots. */
-function amazonUrl(name: string, region: string | undefined): string | undefined {
-  if (region === undefined) return undefined;
-  const host = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
-  return /^[a-z0-9-]+$/.test(name) ? `https://${name}.${host}` : `https://${host}/${name}`;
+function amazonEndpoint(region: string | undefined): string | undefined {
+  return region && `https://s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
+}
+
+function bucketUrl(
+  endpoint: string,
+  name: string,
+  style: string,
+  invalid: (reason: string, remedy: string) => BackupError,
+): string {
+  if (style === "path") return `${endpoint}/${name}`;
+  if (style !== "virtual") throw invalid(`${ADDRESSING_STYLE} is not valid`, "set it to virtual or path");
+  if (!/^[a-z0-9.-]+$/.test(name))
+    throw invalid("the bucket's name is not valid in a host name", `set ${ADDRESSING_STYLE}=path`);
+  const url = endpoint.replace("://", `://${name}.`);
+  if (URL.canParse(url)) return url;
+  throw invalid(
+    "virtual addressing does not work with an IP address",
+    `use a host name in AWS_ENDPOINT_URL, or set ${ADDRESSING_STYLE}=path`,
+  );
 }

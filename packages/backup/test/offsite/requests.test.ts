@@ -12,7 +12,11 @@ import { MemoryBucket } from "./memory-bucket.ts";
 import { SimulatedSite } from "./simulated-site.ts";
 import { readUploadLags } from "../../src/internal.ts";
 
+const VIRTUAL = { OVNHA_S3_ADDRESSING_STYLE: "virtual", AWS_ENDPOINT_URL: "https://a.invalid:9000/" };
+
 test.each([
+  [ADDRESS, VIRTUAL, "https://ovn.a.invalid:9000"],
+  [ADDRESS, { AWS_REGION: "eu-west-1", OVNHA_S3_ADDRESSING_STYLE: "path" }, "https://s3.eu-west-1.amazonaws.com/ovn"],
   [ADDRESS, { AWS_REGION: "eu-west-1" }, "https://ovn.s3.eu-west-1.amazonaws.com"],
   ["s3://a.b", { AWS_DEFAULT_REGION: "eu-west-1" }, "https://s3.eu-west-1.amazonaws.com/a.b"],
   [ADDRESS, { AWS_ENDPOINT_URL: "http://a.invalid", AWS_ENDPOINT_URL_S3: "http://b.invalid/" }, "http://b.invalid/ovn"],
@@ -23,6 +27,10 @@ test.each([
 test.each([
   ["s3://id:hidden@ovn/site", {}, "s3://BUCKET/PREFIX"],
   ["s3://ovn/../other", {}, "s3://BUCKET/PREFIX"],
+  [ADDRESS, { ...VIRTUAL, OVNHA_S3_ADDRESSING_STYLE: "host" }, "virtual or path"],
+  [ADDRESS, { ...VIRTUAL, AWS_ENDPOINT_URL: "http://127.0.0.1" }, "IP address"],
+  [ADDRESS, { ...VIRTUAL, AWS_ENDPOINT_URL: "http://[::1]" }, "IP address"],
+  ["s3://My_Bucket", VIRTUAL, "host name"],
   [ADDRESS, {}, "no endpoint"],
   [ADDRESS, { AWS_SECRET_ACCESS_KEY: "" }, "AWS_SECRET_ACCESS_KEY is not set"],
   [ADDRESS, { AWS_SESSION_TOKEN: "hidden\ntoken" }, "AWS_SESSION_TOKEN"],
@@ -43,6 +51,7 @@ test.each([
   [200, "<Error><Code>InternalError</Code></Error>", "IO", "has failed", 1],
   [400, "<Code>RequestTimeout</Code>", "IO", "stopped waiting", 3],
   [409, "<Code>ObjectLockedByBucketPolicy</Code>", "REFUSED", "bucket lock", 1],
+  [403, "<Code>SecondLevelDomainForbidden</Code>", "REFUSED", "OVNHA_S3_ADDRESSING_STYLE=virtual", 1],
   [307, "", "IO", "redirect", 1],
   [404, "<Code>NoSuchKey</Code>", "IO", "unexpected reply", 1],
   [200, "<html></html>", "IO", "unexpected reply", 1],
