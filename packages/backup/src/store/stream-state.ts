@@ -32,7 +32,7 @@ export type StreamState = IdentityLabel & {
   readonly snapshotBytes: number;
   /** The file is intact up to this size. After a crash, it can end with an incomplete record beyond that. */
   readonly syncedBytes: number;
-  /** Oldest first. A gap that ends at `startMs` is the time since the previous file. */
+  /** Oldest first. A gap that begins before `startMs` includes the time since the previous file. */
   readonly gaps: readonly StreamGap[];
 };
 
@@ -71,8 +71,14 @@ export function formatStreamState(state: StreamState): string {
   return `${JSON.stringify(state, undefined, 2)}\n`;
 }
 
-/** Appends a gap. A full list merges its two oldest gaps, so it never claims a moment that was not recorded. */
+/**
+ * Appends a gap, or extends the last one if they overlap. A full list merges its two oldest gaps, so it never claims a moment
+ * that was not recorded.
+ */
 export function withGap(gaps: readonly StreamGap[], gap: StreamGap): StreamGap[] {
+  const last = gaps.at(-1);
+  if (last !== undefined && gap.fromMs <= last.toMs)
+    return gaps.with(-1, { fromMs: Math.min(last.fromMs, gap.fromMs), toMs: Math.max(last.toMs, gap.toMs) });
   const [first, second, ...later] = gaps;
   if (gaps.length < GAPS_MAX || first === undefined || second === undefined) return [...gaps, gap];
   return [{ fromMs: first.fromMs, toMs: second.toMs }, ...later, gap];

@@ -26,6 +26,8 @@ export class StreamFile implements Disposable {
   /** The size of the file when it was last known to be current. */
   #confirmedBytes: number;
   #absentUntilMs: number = 0;
+  /** The gap that a further delay can still extend. */
+  #openGap: StreamGap | undefined;
   #syncing: Promise<unknown> = Promise.resolve();
 
   constructor(path: string, log: RecordLog, state: StreamState, schemaText: string, transaction: string) {
@@ -75,7 +77,10 @@ export class StreamFile implements Disposable {
     this.#absentUntilMs = Math.max(this.#absentUntilMs, untilMs);
   }
 
-  /** Records that all changes before a time were appended. Returns a gap if some of them may have arrived late. */
+  /**
+   * Records that all changes before a time were appended, with a gap if some of them may have arrived late. Returns each gap
+   * once, when the file has passed its end.
+   */
   reachTime(currentMs: number, nowMs: number): StreamGap | undefined {
     const { currentMs: fromMs, gaps } = this.#state;
     if (currentMs <= fromMs) return undefined;
@@ -84,6 +89,14 @@ export class StreamFile implements Disposable {
     const gap = isLate ? { fromMs, toMs: nowMs } : undefined;
     this.#confirmedBytes = this.#log.sizeBytes;
     this.#state = { ...this.#state, currentMs, gaps: gap === undefined ? gaps : withGap(gaps, gap) };
+    if (gap !== undefined) this.#openGap = { fromMs: this.#openGap?.fromMs ?? fromMs, toMs: nowMs };
+    return this.#openGap !== undefined && currentMs > this.#openGap.toMs ? this.takeOpenGap() : undefined;
+  }
+
+  /** Returns the gap that `reachTime` has not returned yet, and forgets it. The state keeps it. */
+  takeOpenGap(): StreamGap | undefined {
+    const gap = this.#openGap;
+    this.#openGap = undefined;
     return gap;
   }
 
