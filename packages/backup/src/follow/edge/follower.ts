@@ -223,12 +223,16 @@ export class Follower {
     this.#retiring = old;
     while (!hasCaughtUp() && !old.isInterrupted && !this.#job.signal.aborted && performance.now() < endMs)
       await delay(STEP_MS);
+    // Gaps during the overlap are not reported, because the other file normally covers them.
+    for (const { file } of [old, next]) file.takeOpenGap();
     this.#retiring = undefined;
   }
 
   async #finish(stream: Stream | undefined): Promise<void> {
     stream?.disconnect();
     using file = stream?.file;
+    const gap = file?.takeOpenGap();
+    if (gap !== undefined) this.#job.emit({ type: "gap", database: this.#job.database, ...gap });
     await this.#sync(file);
   }
 
