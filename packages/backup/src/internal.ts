@@ -20,6 +20,8 @@ export { addressesIn, listedStore, readStores } from "./catalogue/store.ts";
 export { hasBucketKeys, identifyCluster, siteBucket } from "./identify/edge/identify-cluster.ts";
 export { bucketStore } from "./offsite/edge/list.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";
+export { planDeletions } from "./catalogue/deletion.ts";
+export { readEmergencyEntry } from "./catalogue/edge/emergency.ts";
 export { removeBackup } from "./store/edge/remove.ts";
 export { BUCKET_COPIES, isBackupName, isBucketAddress, uncompressedName } from "./store/names.ts";
 export { copyPathOf, problemsHidingData } from "./offsite/copies.ts";

@@ -1,16 +1,12 @@
-/** Answers which files of a continuous backup may be deleted. Each function takes the entries of one database in one store. */
+/**
+ * Ranks the files of a continuous backup for `planDeletions`. `files` are always those of one site and one database in one store,
+ * the newest first.
+ */
 import type { RetentionPolicy } from "../store/retention-policy.ts";
 import { uncoveredPeriods } from "./coverage.ts";
 import type { ContinuousEntry } from "./entry.ts";
-import { type ClusterIdentity, continuesSite } from "./identity.ts";
+import { siteEntries } from "./ownership.ts";
 import type { Period } from "./periods.ts";
-
-export type RetentionScope = {
-  /** The cluster that the writer has identified. Files of other sites are neither counted nor deleted. */
-  readonly site: ClusterIdentity;
-  /** The file that is being written. It counts as the newest, even if the clock was set back. */
-  readonly currentPath?: string | undefined;
-};
 
 /**
  * A file is short if a restart or a disconnection ended it within `durationMs`. Up to `share` of all files may be short without
@@ -18,54 +14,47 @@ export type RetentionScope = {
  */
 const SHORT = { durationMs: 3_600_000, share: 0.25, filesMax: 200 };
 
+/** How long history counts as recent. This leaves a weekend to notice that a restore chose the wrong moment. */
+const RECENT_MS = 3 * 86_400_000;
+/** A recent file with changes that has lasted this long is not the product of a crash loop. */
+const CRASH_LOOP_MS = 5 * 60_000;
+
 /**
  * Returns the files that a policy does not keep. Besides the essential files, it always keeps the most recent earlier history,
  * so that a limit which is too small for the database does not leave a lone snapshot.
+ *
+ * The files of a recently replaced cluster are neither counted nor deleted, because the next attempt at the restore may need any of them.
  */
 export function expiredEntries(
-  entries: readonly ContinuousEntry[],
-  { policy, nowMs, ...scope }: RetentionScope & { readonly policy: RetentionPolicy; readonly nowMs: number },
+  all: readonly ContinuousEntry[],
+  policy: RetentionPolicy,
+  nowMs: number,
 ): ContinuousEntry[] {
   const { bytesMax, ageMsMax = Number.POSITIVE_INFINITY } = policy;
-  const files = siteEntries(entries, scope);
+  const files = without(all, recentlyReplaced(all).flat());
   const earlier = files.slice(1).filter((file) => !isRedundant(file, files));
-  const kept = new Set([...essentialFiles(files), earlier[0], earlier.find((file) => !isShort(file))]);
+  const kept = new Set([...essentialFiles(all), earlier[0], earlier.find((file) => !isShort(file))]);
 
   const tooOld = files.filter((file) => !kept.has(file) && file.endMs < nowMs - ageMsMax);
-  const tooMany = shortestFirst(without(files, tooOld).filter(isShort))
-    .filter((file) => !kept.has(file))
-    .slice(0, -SHORT.filesMax);
+  const tooMany = shortFiles(without(files, tooOld), kept).slice(0, -SHORT.filesMax);
   const left = without(files, [...tooOld, ...tooMany]);
   return [...tooOld.toReversed(), ...tooMany, ...leastValuable(left, kept, totalBytes(left) - bytesMax)];
 }
 
-/** Returns the files to delete in order to free `missingBytes`, or none if deleting cannot free that much. */
+/** Chooses among the files that `mayDelete` accepts, until they add up to `missingBytes` or only essential files are left. */
 export function entriesToFree(
-  entries: readonly ContinuousEntry[],
-  scope: RetentionScope,
+  files: readonly ContinuousEntry[],
   missingBytes: number,
+  mayDelete: (file: ContinuousEntry) => boolean = () => true,
 ): ContinuousEntry[] {
-  const files = siteEntries(entries, scope);
-  const chosen = leastValuable(files, new Set(essentialFiles(files)), missingBytes);
-  return totalBytes(chosen) >= missingBytes ? chosen : [];
+  const kept = new Set([...essentialFiles(files), ...files.filter((file) => !mayDelete(file))]);
+  return leastValuable(files, kept, missingBytes);
 }
 
 /** Returns the periods that can no longer be restored after a file was deleted. `entries` may still include that file. */
 export function lostPeriods(deleted: ContinuousEntry, entries: readonly ContinuousEntry[]): Period[] {
   const others = siteEntries(entries, { site: deleted.state }).filter(({ path }) => path !== deleted.path);
   return uncoveredPeriods(deleted.covered, others);
-}
-
-/** Returns the files of a site, the most recently started first. */
-export function siteEntries(
-  entries: readonly ContinuousEntry[],
-  { site, currentPath }: RetentionScope,
-): ContinuousEntry[] {
-  // A cluster's first file can be older than its global row.
-  const clusterIds = new Set(entries.filter(({ state }) => continuesSite(state, site)).map((file) => file.clusterId));
-  return entries
-    .filter(({ clusterId }) => clusterIds.has(clusterId))
-    .sort((a, b) => Number(b.path === currentPath) - Number(a.path === currentPath) || b.startMs - a.startMs);
 }
 
 /** Returns the size of the files together. */
@@ -75,13 +64,24 @@ export function totalBytes(files: readonly ContinuousEntry[]): number {
 
 /**
  * Returns the files that are never deleted: the newest; the one with the highest log index, in case the clock was wrong; and the
- * last file of the previous cluster, which has the rows from before a restore.
+ * last file of the previous cluster and of each recently replaced one, which has the rows from before a restore.
  */
 function essentialFiles(files: readonly ContinuousEntry[]): (ContinuousEntry | undefined)[] {
   const [newest] = files;
   const ofCluster = files.filter(({ clusterId }) => clusterId === newest?.clusterId);
   const [highest] = ofCluster.toSorted((a, b) => b.state.index - a.state.index);
-  return [newest, highest, without(files, ofCluster)[0]];
+  return [newest, highest, without(files, ofCluster)[0], ...recentlyReplaced(files).map(([last]) => last)];
+}
+
+/** Returns the files of each cluster that a restore, a rebuild or an undo has recently replaced. After an undo, a cluster can occur twice. */
+function recentlyReplaced(files: readonly ContinuousEntry[]): ContinuousEntry[][] {
+  const runs: ContinuousEntry[][] = [];
+  for (const file of files) {
+    const run = runs.at(-1);
+    if (run !== undefined && run[0]?.clusterId === file.clusterId) run.push(file);
+    else runs.push([file]);
+  }
+  return runs.slice(1).filter((run) => run.some((file) => isRecent(file, files)));
 }
 
 /** Chooses files until they add up to `bytes`: redundant snapshots, then an excess of short files, and then the oldest. */
@@ -92,9 +92,12 @@ function leastValuable(
 ): ContinuousEntry[] {
   const redundant = files.filter((file) => !kept.has(file) && isRedundant(file, files));
   const others = without(files, redundant);
-  const short = others.filter(isShort);
-  const excessCount = Math.max(0, short.length - Math.floor(others.length * SHORT.share));
-  const excess = shortestFirst(short.filter((file) => !kept.has(file))).slice(0, excessCount);
+  const quota = Math.max(1, Math.floor(others.length * SHORT.share));
+  const isRecentHistory = (file: ContinuousEntry): boolean =>
+    isRecent(file, files) && hasChanges(file) && durationMsOf(file) >= CRASH_LOOP_MS;
+  const excess = shortFiles(others, kept)
+    .filter((file) => !isRecentHistory(file))
+    .slice(0, -quota);
 
   const chosen: ContinuousEntry[] = [];
   let chosenBytes = 0;
@@ -105,6 +108,20 @@ function leastValuable(
     chosenBytes += file.state.syncedBytes;
   }
   return chosen;
+}
+
+/** Returns the short files that may be deleted, the least valuable first. Recent files come last. */
+function shortFiles(
+  files: readonly ContinuousEntry[],
+  kept: ReadonlySet<ContinuousEntry | undefined>,
+): ContinuousEntry[] {
+  const short = shortestFirst(files.filter((file) => isShort(file) && !kept.has(file)));
+  return short.sort((a, b) => Number(isRecent(a, files)) - Number(isRecent(b, files)));
+}
+
+/** Measures from the end of the newest file, so that history does not age during an outage. */
+function isRecent(file: ContinuousEntry, [newest = file]: readonly ContinuousEntry[]): boolean {
+  return file.endMs > newest.endMs - RECENT_MS;
 }
 
 /** Returns whether a file has only a snapshot of the rows with which an earlier file ends. */

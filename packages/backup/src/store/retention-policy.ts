@@ -1,4 +1,4 @@
-/** How much history the continuous backup keeps of one database. The policy is stored beside the backup's files. */
+/** How much history the continuous backup keeps of one database. Each store holds its own policy beside its files. */
 import { z } from "zod";
 
 export type RetentionPolicy = {
@@ -10,11 +10,12 @@ export type RetentionPolicy = {
   readonly hasDefaultSize?: boolean | undefined;
 };
 
-/** The cluster ID shows whose policy it is, in case another site has written to the same directory. */
-export type StoredPolicy = RetentionPolicy & { readonly clusterId: string };
+/** The cluster ID and the global row show whose policy it is, in case another site has written to the same store. */
+export type StoredPolicy = RetentionPolicy & { readonly clusterId: string; readonly globalRow?: string | undefined };
 
 const policySchema: z.ZodType<StoredPolicy> = z.object({
   clusterId: z.string(),
+  globalRow: z.string().optional(),
   bytesMax: z.number().min(0),
   ageMsMax: z.number().positive().optional(),
   hasDefaultSize: z.boolean().optional(),

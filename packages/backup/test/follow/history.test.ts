@@ -78,8 +78,10 @@ async function startFile(run: Run): Promise<void> {
   await history.prune(path);
   const after = await history.entries();
   expectOutsidePolicy(run, expectReported(run.site, before, after), after);
-  // At most five files are exempt from the policy.
-  if (after.length > 5) expect(sizeOf(after)).toBeLessThanOrEqual(run.bytesMax);
+  // The files from before a restore or an undo are exempt from the policy, and at most five others.
+  const replaced = after.filter(({ clusterId }) => clusterId !== run.site.cluster.clusterId);
+  const counted = after.filter(({ startMs }) => replaced.every((other) => other.startMs < startMs));
+  if (counted.length > 5) expect(sizeOf(counted)).toBeLessThanOrEqual(run.bytesMax);
 }
 
 async function replaceWriter(run: Run, next: TwinWriter): Promise<void> {

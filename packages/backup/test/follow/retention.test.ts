@@ -1,8 +1,9 @@
 /** Which files of a continuous backup may be deleted, and under which policy. */
 import { expect, test } from "vitest";
 import { type ContinuousEntry, continuousEntry } from "../../src/catalogue/entry.ts";
-import { entriesToFree, expiredEntries, lostPeriods } from "../../src/catalogue/retention.ts";
-import { choosePolicy } from "../../src/follow/policy.ts";
+import { planDeletions } from "../../src/catalogue/deletion.ts";
+import { lostPeriods } from "../../src/catalogue/retention.ts";
+import { chooseBucketPolicy, choosePolicy } from "../../src/follow/policy.ts";
 import type { RetentionPolicy } from "../../src/store/retention-policy.ts";
 import type { StreamState } from "../../src/store/stream-state.ts";
 
@@ -23,7 +24,7 @@ const restarts = (count: number, more: Partial<StreamState> = {}) =>
   Array.from({ length: count }, (_none, n) => file("restart", 7 * DAY_MS + n * 10_000, 5_000, more));
 const paths = (files: readonly ContinuousEntry[]) => files.map(({ path }) => path);
 const expired = (files: readonly ContinuousEntry[], policy: RetentionPolicy) =>
-  paths(expiredEntries(files, { site, policy, nowMs: 7 * DAY_MS }));
+  paths(planDeletions(files, { cause: "expired", site, policy, nowMs: 7 * DAY_MS }).deleted);
 
 test.each([
   [{ bytesMax: 700 }, []],
@@ -35,20 +36,31 @@ test.each([
 });
 
 test.each([
-  ["idle", { index: 6 * DAY_MS, snapshotBytes: 100 }],
-  ["busy", {}],
-])("restarts evict only each other (%s cluster)", (_name, more) => {
+  ["idle", { index: 6 * DAY_MS, snapshotBytes: 100 }, 0],
+  ["busy", {}, 2],
+])("a crash loop evicts at most a quarter of the files (%s cluster)", (_name, more, lostDays) => {
   let files = WEEK;
   for (const next of restarts(30, more)) {
     const all = [...files, next];
-    const deleted = expiredEntries(all, { site, policy: { bytesMax: 900 }, nowMs: next.endMs });
+    const { deleted } = planDeletions(all, { cause: "expired", site, policy: { bytesMax: 900 }, nowMs: next.endMs });
     files = all.filter((each) => !deleted.includes(each));
   }
-  expect(paths(files)).toEqual([...paths(WEEK), "restart", "restart"]);
+  expect(paths(files)).toEqual(paths([...WEEK.slice(lostDays), ...restarts(2 + lostDays)]));
 });
 
 test("a single short file outlives older history", () => {
   expect(expired([...WEEK, ...restarts(1), day(8), day(9)], { bytesMax: 900 })).toEqual(["day 0"]);
+});
+
+test("recent files of some minutes outlive older history, however many there are", () => {
+  const recent = [0, 1, 2, 3, 4, 5].map((n) => file("recent", 7 * DAY_MS + n * 600_000, 600_000));
+  expect(expired([...WEEK, ...recent], { bytesMax: 1_000 })).toEqual(["day 0", "day 1", "day 2"]);
+});
+
+test("the policy applies again three days after a restore", () => {
+  const restored = [7, 8, 9].map((n) => day(n, { clusterId: "b" }));
+  expect(expired([...WEEK, ...restored.slice(0, 2)], { bytesMax: 700 })).toEqual([]);
+  expect(expired([...WEEK, ...restored], { bytesMax: 700 })).toEqual(["day 0", "day 1", "day 2"]);
 });
 
 test("the limit on the number of files deletes only short ones", () => {
@@ -63,7 +75,8 @@ test("another site's files are neither counted nor deleted", () => {
 
 test("a full disk costs only what is missing, and never an essential file", () => {
   const files = [day(-2, { clusterId: "before the restore" }), day(-1, { index: 1e12 }), ...WEEK];
-  const toFree = (bytes: number) => paths(entriesToFree(files, { site, currentPath: "day 0" }, bytes));
+  const toFree = (missingBytes: number) =>
+    paths(planDeletions(files, { cause: "disk-full", site, currentPath: "day 0", missingBytes }).deleted);
   expect(toFree(101)).toEqual(["day 1", "day 2"]);
   expect(toFree(600)).toHaveLength(6);
   expect(toFree(601)).toEqual([]);
@@ -95,4 +108,15 @@ test.each([
   ["files without a policy", {}, { files: [0, 1, 2].map((n) => day(n, { syncedBytes: GIB })) }, { bytesMax: 5 * GIB }],
 ])("the policy for %s", (_name, request, facts, expected) => {
   expect(choosePolicy(request, { stored: undefined, files: [], freeBytes: 8 * GIB, ...facts })).toMatchObject(expected);
+});
+
+test.each([
+  ["a small local disk", {}, {}, { bytesMax: GIB }],
+  ["files without a policy", {}, { fileSizes: Array(50).fill(GIB) }, { bytesMax: 52 * GIB }],
+  ["a stored limit that is exceeded", {}, { stored: STORED, fileSizes: [50 * GIB] }, { bytesMax: 20 * GIB }],
+  ["a policy that only the directory has", {}, { local: STORED, fileSizes: [50 * GIB] }, STORED],
+  ["a former standby", { bytesMax: 1, wasStandby: true }, { stored: STORED }, { bytesMax: 20 * GIB }],
+])("the bucket's policy for %s", (_name, request, facts, expected) => {
+  const local = { bytesMax: 1, hasDefaultSize: true };
+  expect(chooseBucketPolicy(request, { stored: undefined, local, fileSizes: [], ...facts })).toMatchObject(expected);
 });

@@ -65,7 +65,7 @@ export class TwinWriter implements AsyncDisposable {
     this.uploader = new StreamUploader({
       ...place,
       bucket,
-      expired: (entries) => this.history.expiredOffsite(entries),
+      expired: this.history.expiryIn(bucket),
       onRemoved: (entry, remaining) => this.history.reportRemoval(entry, remaining, "expired"),
       onProblem: () => {},
     });

@@ -1,5 +1,5 @@
 /** Uploading, downloading and rotating periodic backups, with a bucket in memory. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { localRunner } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
@@ -120,6 +120,16 @@ test("rotation is a dry run by default, and does not count a backup that failed 
   expect(await storedIndexes()).toEqual([3, 2, 1]);
   expect(await keepLast()).toEqual(planned);
   expect(await storedIndexes()).toEqual([3]);
+});
+
+test("an emergency backup does not take the place of a periodic one", async () => {
+  const manifestPath = `${site.addBackup()}.manifest.json`;
+  const manifest = JSON.parse(readFileSync(manifestPath, "utf8"));
+  writeFileSync(manifestPath, JSON.stringify({ ...manifest, source: { ...manifest.source, kind: "file" } }));
+  await upload();
+  await keepLast();
+  expect((await listBackups(site.backups)).backups).toHaveLength(2);
+  expect(await storedIndexes()).toEqual([4, 3]);
 });
 
 test("an interrupted rotation is completed by the next", async () => {

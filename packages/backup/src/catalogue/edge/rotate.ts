@@ -1,10 +1,12 @@
 /** Removes the backups that a policy does not keep. By default it only reports them. */
 import { BackupError } from "../../error.ts";
 import { manifestName } from "../../store/names.ts";
-import { type Manifest, mayBeOld } from "../../store/manifest.ts";
-import type { MarkedBackup } from "../entry.ts";
+import type { Manifest } from "../../store/manifest.ts";
+import { planDeletions } from "../deletion.ts";
+import { manifestEntry } from "../entry.ts";
 import { lineageOf } from "../order.ts";
-import { planRotation, type RotationPlan, type RotationPolicy, type RotationSet } from "../rotation.ts";
+import type { RotationPlan, RotationPolicy } from "../rotation.ts";
+import { membersOf } from "../rotation-sets.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { syncFolder } from "../../store/edge/publish.ts";
 import { removeBackup } from "../../store/edge/remove.ts";
@@ -45,7 +47,10 @@ export async function rotate(options: RotateOptions): Promise<Rotated> {
       remedy: "pass a directory",
     });
   const { backups, broken, debris } = await listBackups(folder, nowMs);
-  const { plan, kept, removed } = planBackups(backups, policy, nowMs);
+  const { rotation: plan } = planDeletions(backups.map(manifestEntry), { cause: "rotation", policy, nowMs });
+  const keptSets = plan.keep.map(({ set }) => set);
+  const kept = membersOf(keptSets, backups);
+  const removed = membersOf(plan.remove, backups);
   const old = debris.filter(({ modifiedMs }) => modifiedMs < nowMs - DAY_MS).map(({ path }) => path);
   const files = removed.flatMap(({ path, sitePath }) => [
     path,
@@ -61,38 +66,6 @@ export async function rotate(options: RotateOptions): Promise<Rotated> {
     await syncFolder(folder);
   }
   return { ...plan, dryRun, files, broken, debris: old };
-}
-
-/** Plans the rotation of backups in any store, and returns the backups of the plan's sets in the same order. */
-export function planBackups<Backup extends MarkedBackup>(
-  backups: readonly Backup[],
-  policy: RotationPolicy,
-  nowMs: number,
-): { plan: RotationPlan; kept: Backup[]; removed: Backup[] } {
-  const bySet = new Map<string, Backup[]>();
-  for (const backup of backups) {
-    const { id } = backup.manifest.set;
-    bySet.set(id, [...(bySet.get(id) ?? []), backup]);
-  }
-  const sets = [...bySet].map(([id, members]) => rotationSet(id, members));
-  const plan = planRotation(sets, policy, nowMs);
-  const membersOf = ({ id }: RotationSet): Backup[] => bySet.get(id) ?? [];
-  return { plan, kept: plan.keep.flatMap(({ set }) => membersOf(set)), removed: plan.remove.flatMap(membersOf) };
-}
-
-function rotationSet(id: string, members: readonly MarkedBackup[]): RotationSet {
-  return {
-    id,
-    createdMs: Math.max(...members.map(({ manifest }) => Date.parse(manifest.createdAt))),
-    bytes: members.reduce((sum, { manifest }) => sum + manifest.file.bytes, 0),
-    backups: members.map(({ manifest: { database, cluster, source }, verified }) => ({
-      database,
-      cid: cluster?.cid,
-      index: cluster?.index,
-      isVerified: verified !== undefined,
-      ...(mayBeOld(source) && { mayBeOld: true }),
-    })),
-  };
 }
 
 /** Backups are removed because newer verified ones of the same database and cluster exist, so these must be intact. */

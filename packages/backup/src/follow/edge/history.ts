@@ -1,17 +1,22 @@
 /** Applies the catalogue's retention rules to one database's continuous backup. No other code deletes its finished files. */
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { planDeletions } from "../../catalogue/deletion.ts";
 import { listStreams } from "../../catalogue/edge/streams.ts";
 import type { ContinuousEntry } from "../../catalogue/entry.ts";
 import type { ClusterIdentity } from "../../catalogue/identity.ts";
-import { entriesToFree, expiredEntries, lostPeriods, siteEntries } from "../../catalogue/retention.ts";
+import { siteEntries, sitePolicy } from "../../catalogue/ownership.ts";
+import { lostPeriods } from "../../catalogue/retention.ts";
+import type { Bucket } from "../../offsite/bucket.ts";
+import { PolicyObject } from "../../offsite/edge/stored-policy.ts";
+import type { ExpiryOptions } from "../../offsite/edge/stream-expiry.ts";
 import { replaceFile } from "../../store/edge/publish.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { removeBackup } from "../../store/edge/remove.ts";
 import { backupOfCompanion, isPartialName, uncompressedName } from "../../store/names.ts";
 import { formatPolicy, parsePolicy, policyName, type RetentionPolicy } from "../../store/retention-policy.ts";
 import type { RemovalReason } from "../events.ts";
-import { choosePolicy } from "../policy.ts";
+import { chooseBucketPolicy, choosePolicy } from "../policy.ts";
 import type { FollowJob } from "./job.ts";
 import { freeBytesIn } from "./space.ts";
 
@@ -49,8 +54,7 @@ export class History {
   async identify({ clusterId, globalRow }: ClusterIdentity): Promise<void> {
     const site = { clusterId, globalRow };
     const files = siteEntries(await this.entries(), { site });
-    const found = parsePolicy(await this.#storedText());
-    const stored = [site, ...files].some((own) => own.clusterId === found?.clusterId) ? found : undefined;
+    const stored = sitePolicy(parsePolicy(await this.#storedText()), site, files);
     const freeBytes = await freeBytesIn(this.#job.directory);
     const policy = choosePolicy(this.#job.retention, { stored, files, freeBytes });
     this.#rules = { site, policy };
@@ -65,17 +69,26 @@ export class History {
   async prune(currentPath: string): Promise<void> {
     if (this.#rules === undefined) return;
     const { site, policy } = this.#rules;
-    const text = formatPolicy({ ...policy, clusterId: site.clusterId });
-    if (text !== (await this.#storedText())) await replaceFile(this.#policyPath, text);
-    await this.#removeAbandoned();
     const entries = await this.entries();
-    const expired = expiredEntries(entries.filter(isManaged), { site, currentPath, policy, nowMs: Date.now() });
-    await this.#remove(expired, entries, "expired");
+    const text = formatPolicy({ ...policy, ...site });
+    if (mayStorePolicy(entries, site) && text !== (await this.#storedText())) await replaceFile(this.#policyPath, text);
+    await this.#removeAbandoned();
+    const { deleted } = planDeletions(entries, { cause: "expired", site, currentPath, policy, nowMs: Date.now() });
+    await this.#remove(deleted, entries, "expired");
   }
 
-  /** Returns the files in the bucket that the policy does not keep. */
-  expiredOffsite(entries: readonly ContinuousEntry[]): ContinuousEntry[] {
-    return this.#rules === undefined ? [] : expiredEntries(entries, { ...this.#rules, nowMs: Date.now() });
+  /** Returns the uploader's callback, which stores the bucket's own policy and returns the files that it does not keep. */
+  expiryIn(bucket: Bucket): ExpiryOptions["expired"] {
+    const { database, retention } = this.#job;
+    const policyObject = new PolicyObject(bucket, database);
+    return async (entries, { fileSizes, signal }) => {
+      if (this.#rules === undefined) return [];
+      const { site, policy: local } = this.#rules;
+      const stored = sitePolicy(await policyObject.read(signal), site, entries);
+      const policy = chooseBucketPolicy(retention, { stored, local, fileSizes });
+      if (mayStorePolicy(entries, site)) await policyObject.write({ ...policy, ...site }, signal);
+      return planDeletions(entries, { cause: "expired", site, policy, nowMs: Date.now() }).deleted;
+    };
   }
 
   /** Takes note of how much disk space is missing. Deletes history if the shortage has lasted, and deleting ends it. */
@@ -90,7 +103,8 @@ export class History {
     // Without the abandoned files, the next measurement may show enough space.
     if (lastedMs < shortage.waitMs || (await this.#removeAbandoned())) return;
     const entries = await this.entries();
-    const chosen = entriesToFree(entries.filter(isManaged), { site: this.#rules.site, currentPath }, missingBytes);
+    const { site } = this.#rules;
+    const { deleted: chosen } = planDeletions(entries, { cause: "disk-full", site, currentPath, missingBytes });
     // If the shortage outlasts a deletion, another process takes the freed space, or a file system snapshot holds it.
     shortage.waitMs = chosen.length > 0 ? 4 * lastedMs : lastedMs + SHORTAGE_MS;
     await this.#remove(chosen, entries, "disk-full");
@@ -138,7 +152,8 @@ export class History {
   }
 }
 
-/** A file that somebody has compressed is theirs to delete. A damaged file must not take the place of one that is always kept. */
-function isManaged({ path, trust }: ContinuousEntry): boolean {
-  return path === uncompressedName(path) && trust !== "damaged";
+/** Returns whether a cluster may replace a store's policy. While the cluster is in doubt, the policy of the earlier files must survive. */
+function mayStorePolicy(entries: readonly ContinuousEntry[], site: ClusterIdentity): boolean {
+  const [newest] = siteEntries(entries, { site });
+  return newest === undefined ? entries.length === 0 : newest.trust !== "doubtful";
 }

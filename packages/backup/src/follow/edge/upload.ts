@@ -46,7 +46,7 @@ export class Upload {
         backups,
         database,
         signal,
-        expired: (entries) => history.expiredOffsite(entries),
+        expired: history.expiryIn(bucket),
         onRemoved: (entry, remaining) => history.reportRemoval(entry, remaining, "expired"),
         onUploaded: (path) => {
           if (!this.#isWorking) emit({ type: "uploading", database, address: bucket.address });

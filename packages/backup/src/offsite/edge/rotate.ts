@@ -1,8 +1,8 @@
 /** Deletes the periodic and emergency backups in a bucket that a policy does not keep. */
 import { type ListedBackup, listBackups } from "../../catalogue/edge/list.ts";
-import { planBackups, type RotateOptions } from "../../catalogue/edge/rotate.ts";
-import type { MarkedBackup } from "../../catalogue/entry.ts";
-import { type ClusterIdentity, continuesSite } from "../../catalogue/identity.ts";
+import { planDeletions } from "../../catalogue/deletion.ts";
+import type { RotateOptions } from "../../catalogue/edge/rotate.ts";
+import { type ManifestEntry, type MarkedBackup, manifestEntry } from "../../catalogue/entry.ts";
 import { manifestName, verifiedName } from "../../store/names.ts";
 import { type Bucket, deleteIfAllowed, pathIn } from "../bucket.ts";
 import { Ledger } from "./ledger.ts";
@@ -23,22 +23,23 @@ export type RotatedBucket = {
 export async function rotateBucket(bucket: Bucket, options: RotateOptions): Promise<RotatedBucket> {
   const { folder, policy, dryRun = true, nowMs = Date.now(), signal } = options;
   const { backups: locals } = await listBackups(folder, nowMs);
-  const removedNames = (backups: readonly MarkedBackup[]): Set<string> =>
-    new Set(planBackups(backups, policy, nowMs).removed.map(({ manifest }) => manifest.file.name));
-  const removedLocally = removedNames(locals);
+  const request = { cause: "rotation", policy, nowMs } as const;
+  const localEntries = locals.map(manifestEntry);
+  const removedLocally = namesOf(planDeletions(localEntries, request).deleted);
   const localsByName = new Map(locals.map((local) => [local.manifest.file.name, local]));
   const receipts = await new Ledger(folder, bucket.address).receipts();
   const own = [...(await listStoredBackups(bucket, signal)).values()].filter(({ name }) => receipts.has(name));
 
-  const complete: MarkedBackup[] = [];
+  const complete: ManifestEntry[] = [];
   for (const stored of own) {
     const backup = await describe(bucket, stored, localsByName.get(stored.name), signal);
-    if (backup !== undefined && locals.some((local) => vouchesFor(local, backup))) complete.push(backup);
+    if (backup !== undefined) complete.push(manifestEntry(backup));
   }
-  const expired = removedNames(complete);
+  const { deleted, rotation } = planDeletions(complete, { ...request, local: localEntries });
+  const expired = namesOf(deleted);
   // The data is deleted first, so objects without it are the rest of an interrupted deletion.
   const keys = own
-    .filter(({ name, sizes }) => expired.has(name) || (complete.length > 0 && !sizes.has(name)))
+    .filter(({ name, sizes }) => expired.has(name) || (rotation.keep.length > 0 && !sizes.has(name)))
     .filter(({ name }) => !localsByName.has(name) || removedLocally.has(name))
     .flatMap(({ sizes }) => [...sizes.keys()].sort());
   const warning = dryRun ? undefined : await deleteIfAllowed(bucket, keys, signal);
@@ -60,13 +61,6 @@ async function describe(
   return entry && readStoredMark(bucket, stored, entry, signal);
 }
 
-/** Returns whether a local backup shows that the directory still belongs to the site of a stored one. */
-function vouchesFor(local: MarkedBackup, stored: MarkedBackup): boolean {
-  if (local.verified === undefined || local.manifest.database !== stored.manifest.database) return false;
-  return continuesSite(identityOf(local), identityOf(stored));
-}
-
-/** A standalone database has no cluster ID, so its global row alone identifies it. */
-function identityOf({ manifest: { cluster, globalRow } }: MarkedBackup): ClusterIdentity {
-  return { clusterId: cluster?.cid ?? globalRow ?? "", globalRow };
+function namesOf(entries: readonly ManifestEntry[]): Set<string> {
+  return new Set(entries.map(({ manifest }) => manifest.file.name));
 }

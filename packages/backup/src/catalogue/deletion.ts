@@ -1,0 +1,144 @@
+/**
+ * Answers which backups may be deleted. Every deletion of a finished backup, of any kind and in any store, is planned here.
+ * This file decides which backups may displace which. `retention.ts` and `rotation.ts` apply a policy to those.
+ */
+import type { RetentionPolicy } from "../store/retention-policy.ts";
+import { uncompressedName } from "../store/names.ts";
+import { type BackupTrust, type CatalogueEntry, type ContinuousEntry, hasManifest, isContinuous } from "./entry.ts";
+import { type RetentionScope, siteEntries, vouchedBackups } from "./ownership.ts";
+import { entriesToFree, expiredEntries, totalBytes } from "./retention.ts";
+import { planRotation, type RotationPlan, type RotationPolicy } from "./rotation.ts";
+import { keepingAlso, membersOf, rotationSets } from "./rotation-sets.ts";
+
+/** Applies a store's policy to the continuous files of one database. */
+type Expiry = RetentionScope & { readonly cause: "expired"; readonly policy: RetentionPolicy; readonly nowMs: number };
+
+/** Frees space among the continuous files of one database. If that much cannot be freed, nothing is deleted. */
+type Shortage = RetentionScope & { readonly cause: "disk-full"; readonly missingBytes: number };
+
+/** Applies a policy to periodic and emergency backups. */
+type Rotation = {
+  readonly cause: "rotation";
+  readonly policy: RotationPolicy;
+  readonly nowMs: number;
+  /** For a bucket, the backups in the directory that uploads to it. They show whose backups may be deleted. */
+  readonly local?: readonly CatalogueEntry[] | undefined;
+};
+
+/** Deletes the keeper's emergency backups that a new one replaces. */
+type Replacement = {
+  readonly cause: "replaced";
+  readonly by: CatalogueEntry;
+  /** Whether every database in the new backup's set has passed verification. */
+  readonly isGoodSet: boolean;
+  /** The backup from the last such set, which only another good set replaces. */
+  readonly lastGoodPath: string | undefined;
+};
+
+export type DeletionRequest = Expiry | Shortage | Rotation | Replacement;
+
+/** `deleted` is in the order in which to delete. */
+export type DeletionPlan<Entry> = { readonly deleted: readonly Entry[] };
+
+/** `rotation` says why each remaining set is kept. */
+export type RotatedPlan<Entry> = DeletionPlan<Entry> & { readonly rotation: RotationPlan };
+
+/**
+ * Returns the entries of one store that may be deleted. A doubtful backup never causes the deletion of one that is not doubtful.
+ * @throws BackupError `ARGUMENT` for an invalid rotation policy
+ */
+export function planDeletions<Entry extends CatalogueEntry>(
+  entries: readonly Entry[],
+  request: Rotation,
+): RotatedPlan<Entry>;
+export function planDeletions<Entry extends CatalogueEntry>(
+  entries: readonly Entry[],
+  request: DeletionRequest,
+): DeletionPlan<Entry>;
+export function planDeletions(
+  entries: readonly CatalogueEntry[],
+  request: DeletionRequest,
+): DeletionPlan<CatalogueEntry> {
+  switch (request.cause) {
+    case "expired":
+      return { deleted: expiredFiles(entries, request) };
+    case "disk-full":
+      return { deleted: filesToFree(entries, request) };
+    case "rotation":
+      return rotatedBackups(entries, request);
+    case "replaced":
+      return { deleted: entries.filter((entry) => isReplaced(entry, request)) };
+  }
+}
+
+function expiredFiles(entries: readonly CatalogueEntry[], request: Expiry): ContinuousEntry[] {
+  const { policy, nowMs } = request;
+  const { all, trusted } = managedFiles(entries, request);
+  return [...expiredEntries(all, policy, nowMs).filter(isDoubtful), ...expiredEntries(trusted, policy, nowMs)];
+}
+
+function filesToFree(entries: readonly CatalogueEntry[], request: Shortage): ContinuousEntry[] {
+  const { missingBytes } = request;
+  const { all, trusted } = managedFiles(entries, request);
+  const doubtful = entriesToFree(all, missingBytes, isDoubtful);
+  const chosen = [...doubtful, ...entriesToFree(trusted, missingBytes - totalBytes(doubtful))];
+  return totalBytes(chosen) >= missingBytes ? chosen : [];
+}
+
+/**
+ * Returns the site's continuous files, and those of them that are not doubtful. The second list is empty while the newest file
+ * is doubtful, because the earlier files may then be all that is left of the site.
+ */
+function managedFiles(
+  entries: readonly CatalogueEntry[],
+  scope: RetentionScope,
+): { all: ContinuousEntry[]; trusted: ContinuousEntry[] } {
+  const managed = entries.filter(isContinuous).filter(isManaged);
+  const all = siteEntries(managed, scope);
+  return { all, trusted: all[0]?.trust === "doubtful" ? [] : siteEntries(withoutDoubtful(managed), scope) };
+}
+
+/** A file that somebody has compressed is theirs to delete. A damaged file must not take the place of one that is always kept. */
+function isManaged({ path, trust }: ContinuousEntry): boolean {
+  return path === uncompressedName(path) && trust !== "damaged";
+}
+
+/**
+ * Removes a set only if the policy would also remove it without the doubtful backups, and without the emergency backups.
+ * The keeper deletes an emergency backup at the next emergency, so it must not stand for its day or month.
+ */
+function rotatedBackups(
+  entries: readonly CatalogueEntry[],
+  { policy, nowMs, local }: Rotation,
+): RotatedPlan<CatalogueEntry> {
+  const all = (local === undefined ? entries : vouchedBackups(entries, local)).filter(hasManifest);
+  const trusted = withoutDoubtful(all);
+  const periodic = trusted.filter(({ kind }) => kind === "periodic");
+  const rotation = [all, trusted, periodic]
+    .map((backups) => planRotation(rotationSets(backups), policy, nowMs))
+    .reduce(keepingAlso);
+  return { deleted: membersOf(rotation.remove, all), rotation };
+}
+
+/** The earlier emergency backups that a new one replaces, by the trust of each. */
+const REPLACES: Readonly<Record<BackupTrust, readonly BackupTrust[]>> = {
+  verified: ["verified", "stale", "unverified", "doubtful", "damaged"],
+  stale: ["stale", "unverified", "doubtful", "damaged"],
+  unverified: ["unverified", "doubtful", "damaged"],
+  doubtful: ["doubtful"],
+  damaged: ["damaged"],
+};
+
+function isReplaced(entry: CatalogueEntry, { by, isGoodSet, lastGoodPath }: Replacement): boolean {
+  if (entry.kind !== "emergency" || entry.path === by.path) return false;
+  if (entry.path === lastGoodPath && !isGoodSet) return false;
+  return entry.database === by.database && entry.clusterId === by.clusterId && REPLACES[by.trust].includes(entry.trust);
+}
+
+function isDoubtful({ trust }: CatalogueEntry): boolean {
+  return trust === "doubtful";
+}
+
+function withoutDoubtful<Entry extends CatalogueEntry>(entries: readonly Entry[]): Entry[] {
+  return entries.filter((entry) => !isDoubtful(entry));
+}

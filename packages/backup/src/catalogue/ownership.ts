@@ -1,0 +1,51 @@
+/** Answers which backups and policies are the site's to count and delete. */
+import type { StoredPolicy } from "../store/retention-policy.ts";
+import { type CatalogueEntry, type ContinuousEntry, isVerified } from "./entry.ts";
+import { type ClusterIdentity, continuesSite } from "./identity.ts";
+
+export type RetentionScope = {
+  /** The cluster that the writer has identified. Files of other sites are neither counted nor deleted. */
+  readonly site: ClusterIdentity;
+  /** The file that is being written. It counts as the newest, even if the clock was set back. */
+  readonly currentPath?: string | undefined;
+};
+
+type Origin = { readonly clusterId: string | undefined; readonly globalRow?: string | undefined };
+
+/** Returns the continuous files of a site, the most recently started first. */
+export function siteEntries(
+  entries: readonly ContinuousEntry[],
+  { site, currentPath }: RetentionScope,
+): ContinuousEntry[] {
+  // A cluster's first file can be older than its global row.
+  const clusterIds = new Set(entries.filter((file) => belongsToSite(file, site)).map((file) => file.clusterId));
+  return entries
+    .filter(({ clusterId }) => clusterIds.has(clusterId))
+    .sort((a, b) => Number(b.path === currentPath) - Number(a.path === currentPath) || b.startMs - a.startMs);
+}
+
+/** Returns the backups in a bucket for which the local directory has a verified backup of the same site and database. */
+export function vouchedBackups(stored: readonly CatalogueEntry[], local: readonly CatalogueEntry[]): CatalogueEntry[] {
+  const verified = local.filter(isVerified);
+  return stored.filter((entry) => verified.some((own) => own.database === entry.database && belongsToSite(entry, own)));
+}
+
+/** Returns a stored policy, unless another site has written it. `entries` are the files in the same store. */
+export function sitePolicy(
+  stored: StoredPolicy | undefined,
+  site: ClusterIdentity,
+  entries: readonly ContinuousEntry[],
+): StoredPolicy | undefined {
+  if (stored === undefined || belongsToSite(stored, site)) return stored;
+  return siteEntries(entries, { site }).some(({ clusterId }) => clusterId === stored.clusterId) ? stored : undefined;
+}
+
+/** Returns whether data is the site's. Retention asks this question nowhere else. */
+function belongsToSite(data: Origin, site: Origin): boolean {
+  return continuesSite(identityOf(data), identityOf(site));
+}
+
+/** A standalone database has no cluster ID, so its global row alone identifies it. */
+function identityOf({ clusterId, globalRow }: Origin): ClusterIdentity {
+  return { clusterId: clusterId ?? globalRow ?? "", globalRow };
+}
