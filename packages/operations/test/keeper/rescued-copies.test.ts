@@ -15,10 +15,12 @@ beforeEach(() => {
 });
 
 /** Saves a copy as a restarted keeper would, and returns the paths that failed verification. */
-async function rescue(rows: number, { isDamaged = false } = {}): Promise<string[]> {
+async function rescue(rows: number, { isDamaged = false, isDoubtful = false } = {}): Promise<string[]> {
   const file = writeMember(temporaryFolder(), 0, rows).path;
   const { backups } = await takeBackup({ databases: [{ database: "Lab", file }], into });
   if (isDamaged) for (const { path } of backups) writeFileSync(path, readFileSync(path).reverse());
+  for (const { path, manifest } of isDoubtful ? backups : [])
+    writeFileSync(`${path}.manifest.json`, JSON.stringify({ ...manifest, doubt: "the cluster is unknown" }));
   return await recordCopies(backups, new SavedState(stateFolder), undefined);
 }
 
@@ -34,6 +36,13 @@ test("copies that fail replace only each other, until one passes", async () => {
   expect(await rowCounts()).toEqual([100, 14, 12]);
   expect(await rescue(101)).toEqual([]);
   expect(await rowCounts()).toEqual([101]);
+});
+
+test("a doubtful copy replaces only another doubtful one", async () => {
+  await rescue(100);
+  await rescue(10);
+  for (const rows of [11, 12]) await rescue(rows, { isDoubtful: true });
+  expect(await rowCounts()).toEqual([100, 12, 10]);
 });
 
 test("a copy that the operator has accepted is not replaced by one that fails", async () => {

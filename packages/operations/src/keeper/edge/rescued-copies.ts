@@ -1,16 +1,9 @@
 /** Verifies new emergency backups, and removes the earlier ones that they replace. */
-import { dirname } from "node:path";
-import { type TakenBackup, verifyBackup } from "@ovnha/backup";
-import { readableEntries, removeBackup } from "@ovnha/backup/internal";
+import { type CatalogueEntry, type TakenBackup, verifyBackup } from "@ovnha/backup";
+import { planDeletions, readEmergencyEntry, removeBackup } from "@ovnha/backup/internal";
 import type { CheckedCopy, SavedState } from "./saved-state.ts";
 
-/** From worst to best. A `smaller` copy is intact but has lost many rows, which clients may have deleted on purpose. */
-const RESULTS: readonly CheckedCopy["result"][] = ["damaged", "smaller", "verified"];
-
-/**
- * Records a new backup set, and returns the paths that failed verification. Only a set that passes as a whole replaces the last
- * good set. A copy from any other set is kept until the same cluster has a newer copy that is at least as good.
- */
+/** Records a new backup set, removes the copies that it replaces, and returns the paths that failed verification. */
 export async function recordCopies(
   backups: readonly TakenBackup[],
   state: SavedState,
@@ -24,17 +17,22 @@ export async function recordCopies(
   for (const copy of copies) {
     const { database, clusterId, index, path } = copy;
     const before = await state.read();
-    const earlier = await Promise.all(before.rejected.map(withAcceptance));
-    const replaced = earlier.filter((other) => replaces(copy, other));
-    const kept = earlier.filter((other) => !replaced.includes(other));
+    const lastGood = before.rescued[database];
+    const earlier = [...before.rejected];
+    if (lastGood !== undefined) earlier.push({ ...lastGood, database, result: "verified" });
+    const { deleted } = planDeletions(await Promise.all(earlier.map(entryOf)), {
+      cause: "replaced",
+      by: await entryOf(copy),
+      isGoodSet,
+      lastGoodPath: lastGood?.path,
+    });
+    const kept = before.rejected.filter((other) => deleted.every((entry) => entry.path !== other.path));
     await state.update(({ rescued }) =>
       isGoodSet
         ? { rejected: kept, rescued: { ...rescued, [database]: { clusterId, index, path } } }
         : { rejected: [...kept, copy] },
     );
-    const lastGood = before.rescued[database];
-    if (isGoodSet && lastGood?.clusterId === clusterId) await removeBackup(lastGood.path);
-    for (const other of replaced) await removeBackup(other.path);
+    for (const entry of deleted) await removeBackup(entry.path);
   }
   return failed;
 }
@@ -49,14 +47,7 @@ async function verifyCopy({ path, manifest }: TakenBackup, signal: AbortSignal |
   return { ...copy, result: isIntact === true ? "smaller" : "damaged" };
 }
 
-/** An operator may have marked the copy as verified since it was made. */
-async function withAcceptance(copy: CheckedCopy): Promise<CheckedCopy> {
-  const entries = await readableEntries([dirname(copy.path)], copy.database);
-  const isAccepted = entries.some((entry) => entry.path === copy.path && entry.trust === "verified");
-  return isAccepted ? { ...copy, result: "verified" } : copy;
-}
-
-function replaces(copy: CheckedCopy, earlier: CheckedCopy): boolean {
-  const isSameCluster = copy.database === earlier.database && copy.clusterId === earlier.clusterId;
-  return isSameCluster && RESULTS.indexOf(copy.result) >= RESULTS.indexOf(earlier.result);
+/** Describes a copy for the catalogue. A `smaller` copy is intact but has lost many rows, which clients may have deleted on purpose. */
+function entryOf(copy: CheckedCopy): Promise<CatalogueEntry> {
+  return readEmergencyEntry(copy, copy.result === "smaller" ? "unverified" : copy.result);
 }
