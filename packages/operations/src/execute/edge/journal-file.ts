@@ -4,12 +4,13 @@ import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster/core";
 import { BackupError } from "@ovnha/backup/core";
 import { PlanError } from "../../plan/error.ts";
+import { syncFolder } from "@ovnha/backup/internal";
 import { ioError } from "@ovnha/backup";
 import type { Plan } from "../../plan/plan.ts";
 import { formatLine, type JournalEvent, type JournalLine, parseJournal } from "../../plan/journal.ts";
 import { makeOwnFolder, readOwn } from "../../plan/edge/own-files.ts";
 import { takeLock } from "./process-lock.ts";
-import { journalPath, keepPlan, LOCK_FILE, syncFolder, WORK_BYTES_MAX } from "../../plan/edge/work-folder.ts";
+import { journalPath, keepPlan, LOCK_FILE, WORK_BYTES_MAX } from "../../plan/edge/work-folder.ts";
 import { JournalWriteError } from "../step-errors.ts";
 
 export interface Journal extends AsyncDisposable {

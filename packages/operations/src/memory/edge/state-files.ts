@@ -3,10 +3,10 @@ import { createHash, randomBytes } from "node:crypto";
 import { lstat, mkdir, open, realpath, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { syncFolder } from "@ovnha/backup/internal";
 import type { History, Site } from "@ovnha/cluster/core";
 import type { z } from "zod";
 import { readOwn } from "../../plan/edge/own-files.ts";
-import { syncFolder } from "../../plan/edge/work-folder.ts";
 
 const BYTES_MAX = 1_048_576;
 

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { open, rename, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { syncFolder } from "@ovnha/backup/internal";
 import { parseSite } from "@ovnha/cluster";
 import type { Site } from "@ovnha/cluster/core";
 import { PlanError } from "../error.ts";
@@ -139,13 +140,4 @@ export async function keepPlan(plan: Plan, site: Site, workFolder: string): Prom
   }
   await rename(temporary, path);
   await syncFolder(workFolder);
-}
-
-export async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
 }
