@@ -12,6 +12,7 @@ catalog:
   commander: ^14.0.3
   dockerfile-utils: 0.16.3
   fast-check: 4.10.2
+  https-proxy-agent: ^9.1.2
   jsonrpc-lite: ^2.2.0
   # Version 5 needs Node.js 22.
   kubernetes-models: 4.5.0

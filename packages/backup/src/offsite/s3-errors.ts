@@ -1,5 +1,6 @@
 /** Explains why an S3 request failed. A server's own text is never repeated, because it can contain the keys. */
 import { BackupError, type BackupErrorCode } from "../error.ts";
+import type { ProxySettings } from "./s3-proxy.ts";
 import { ADDRESSING_STYLE, type S3Settings } from "./s3-settings.ts";
 import { textOf } from "./s3-xml.ts";
 
@@ -12,6 +13,7 @@ const PERMISSIONS = {
 } as const;
 /** S3 refuses a signature whose time is off by more than this. */
 const SKEW_MS_MAX = 15 * 60_000;
+const CERTIFICATE_CODES = /CERT|UNABLE_TO_VERIFY/;
 const SLOW_LISTING = "If only listings are slow, expire the bucket's delete markers with a lifecycle rule";
 
 export type Action = keyof typeof PERMISSIONS;
@@ -81,7 +83,9 @@ function explainRefusal(settings: S3Settings, action: Action, s3Code: string, re
 /** Returns the error for a connection that failed with a system code, such as `ECONNREFUSED`. */
 export function connectionError(settings: S3Settings, action: Action, systemCode: string): BackupError {
   const { origin } = new URL(settings.url);
-  const [reason, remedy] = explainConnection(origin, systemCode);
+  const { proxy } = settings;
+  const [reason, remedy] =
+    proxy === undefined ? explainConnection(origin, systemCode) : explainProxy(origin, proxy, systemCode);
   const hint = action === "list" && systemCode === "ETIMEDOUT" ? `. ${SLOW_LISTING}` : "";
   return requestError(settings, action, ["IO", `${reason} (${systemCode})`, remedy + hint], { code: systemCode });
 }
@@ -97,7 +101,7 @@ export function changedObjectError(settings: S3Settings): BackupError {
 }
 
 function explainConnection(origin: string, systemCode: string): readonly [reason: string, remedy: string] {
-  if (/CERT|UNABLE_TO_VERIFY/.test(systemCode))
+  if (CERTIFICATE_CODES.test(systemCode))
     return [`the certificate of ${origin} is not trusted`, "check it, and set AWS_CA_BUNDLE for a private CA"];
   if (systemCode === "ENOTFOUND" || systemCode === "EAI_AGAIN")
     return [`the name in ${origin} does not resolve`, "use an endpoint that works without cluster DNS"];
@@ -107,7 +111,28 @@ function explainConnection(origin: string, systemCode: string): readonly [reason
       "if the server uses plain HTTP, start AWS_ENDPOINT_URL with http://",
     ];
   const reason = systemCode === "ETIMEDOUT" ? `${origin} does not respond` : `the connection to ${origin} failed`;
-  return [reason, "check AWS_ENDPOINT_URL, the S3 server and the firewall"];
+  return [reason, "check AWS_ENDPOINT_URL, the S3 server and the firewall, and HTTPS_PROXY if you need a proxy"];
+}
+
+/** Returns a proxy's own reply as the error of a connection, because the request has not reached the server. */
+export function proxyRefusal(status: number): Error {
+  return Object.assign(new Error("the proxy refused the request"), { code: `HTTP ${status}` });
+}
+
+function explainProxy(
+  origin: string,
+  proxy: ProxySettings,
+  systemCode: string,
+): readonly [reason: string, remedy: string] {
+  if (systemCode === "HTTP 407" || systemCode === "HTTP 401")
+    return [
+      `the proxy ${proxy.origin} requires a valid user and password`,
+      `set ${proxy.variable} to http://USER:PASSWORD@HOST:PORT`,
+    ];
+  const remedy = CERTIFICATE_CODES.test(systemCode)
+    ? "check the certificate, and set AWS_CA_BUNDLE for a private CA of the server or the proxy"
+    : `check ${proxy.variable} and AWS_ENDPOINT_URL, and that the proxy allows this host and port`;
+  return [`the connection to ${origin} failed, both directly and through the proxy ${proxy.origin}`, remedy];
 }
 
 function requestError(

@@ -1,6 +1,7 @@
 /** Reads the endpoint and the keys from the usual AWS_* variables. No error repeats the value of a variable. */
 import { BackupError } from "../error.ts";
 import { type BucketAddress, parseBucketAddress } from "./address.ts";
+import { type ProxySettings, proxySettings } from "./s3-proxy.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -13,6 +14,7 @@ export type S3Settings = BucketAddress & {
   readonly region: string;
   readonly keys: { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string };
   readonly caPath: string | undefined;
+  readonly proxy: ProxySettings | undefined;
 };
 
 /** Returns the settings for a bucket. @throws BackupError `ARGUMENT` */
@@ -47,7 +49,8 @@ export function s3Settings(text: string, env: Variables): S3Settings {
   // Amazon prefers the bucket in the host name, but its certificate does not cover names with dots.
   const usualStyle = endpoint === undefined && /^[a-z0-9-]+$/.test(bucket.name) ? "virtual" : "path";
   const url = bucketUrl(server, bucket.name, read(ADDRESSING_STYLE) ?? usualStyle, invalid);
-  return { ...bucket, url, region: region ?? "us-east-1", keys, caPath: env["AWS_CA_BUNDLE"] || undefined };
+  const caPath = env["AWS_CA_BUNDLE"] || undefined;
+  return { ...bucket, url, region: region ?? "us-east-1", keys, caPath, proxy: proxySettings(url, env) };
 }
 
 function amazonEndpoint(region: string | undefined): string | undefined {

@@ -6,12 +6,22 @@ import { setTimeout as delay } from "node:timers/promises";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { ObjectBody } from "../bucket.ts";
-import { type Action, connectionError, type Refusal, refusalError, isTemporary, systemCodeOf } from "../s3-errors.ts";
+import {
+  type Action,
+  connectionError,
+  type Refusal,
+  refusalError,
+  proxyRefusal,
+  isTemporary,
+  systemCodeOf,
+} from "../s3-errors.ts";
 import type { S3Settings } from "../s3-settings.ts";
 import { textOf } from "../s3-xml.ts";
 import { firstBytes, writePieces } from "./pieces.ts";
+import { prepareRequest, type Route, type Routes } from "./s3-route.ts";
 
 export type Connection = S3Settings & {
+  readonly routes: Routes;
   readonly timeoutMs: number;
   /** Replaces `timeoutMs` for a listing, once the connection is open. */
   readonly listingTimeoutMs: number;
@@ -40,19 +50,26 @@ export type S3Reply = {
 
 /** The pauses before a request is repeated after throttling, a server error or a closed connection. */
 const RETRY_PAUSES_MS = [250, 1_000];
+/** A closed connection, and a proxy's temporary failures. */
+const RETRIED_CODES = ["ECONNRESET", "EPIPE", "HTTP 502", "HTTP 503", "HTTP 504"];
 const XML_BYTES_MAX = 8 * 2 ** 20;
 const ERROR_BYTES_MAX = 64 * 1024;
 /** The slowest transfer that is waited for: 10 kB/s. */
 const BYTES_PER_MS_MIN = 10;
 
 /** Returns a successful reply, or undefined if the object to read does not exist. @throws BackupError */
-export async function sendRequest(connection: Connection, request: S3Request): Promise<S3Reply | undefined> {
+export function sendRequest(connection: Connection, request: S3Request): Promise<S3Reply | undefined> {
+  // An error names the proxy only if its route has used it.
+  return connection.routes.send((route) => sendOver(route, { ...connection, proxy: route.proxy }, request));
+}
+
+async function sendOver(route: Route, connection: Connection, request: S3Request): Promise<S3Reply | undefined> {
   const { action, fromBytes = 0, signal } = request;
   const headers = { ...(await contentHeaders(request.body)), ...(fromBytes > 0 && { range: `bytes=${fromBytes}-` }) };
   for (let attempt = 0; ; attempt++) {
     const pauseMs = RETRY_PAUSES_MS[attempt];
     try {
-      const reply = await exchange(connection, request, headers);
+      const reply = await exchange(route, connection, request, headers);
       const body = bodyOf(reply, connection, request);
       const isPartial = fromBytes > 0 && reply.statusCode === 206;
       if (reply.statusCode === 200 || isPartial) {
@@ -61,12 +78,13 @@ export async function sendRequest(connection: Connection, request: S3Request): P
       }
       const refusal = refusalOf(reply, String(await firstBytes(body, ERROR_BYTES_MAX)));
       if (action === "read from" && textOf(refusal.xml, "Code") === "NoSuchKey") return undefined;
-      if (!isTemporary(refusal) || pauseMs === undefined) throw refusalError(connection, action, refusal);
+      if (!isTemporary(refusal) || pauseMs === undefined)
+        throw isFromProxy(connection, refusal)
+          ? proxyRefusal(refusal.status)
+          : refusalError(connection, action, refusal);
     } catch (error) {
       const failure = failureOf(error, connection, request);
-      const code = systemCodeOf(failure);
-      const wasClosed = code === "ECONNRESET" || code === "EPIPE";
-      if (!wasClosed || pauseMs === undefined) throw failure;
+      if (!RETRIED_CODES.includes(systemCodeOf(failure) ?? "") || pauseMs === undefined) throw failure;
     }
     await delay(pauseMs, undefined, { signal }).catch(() => undefined);
   }
@@ -88,29 +106,49 @@ async function contentHeaders(body: ObjectBody | undefined): Promise<Record<stri
 }
 
 async function exchange(
+  route: Route,
   connection: Connection,
   { action, method, target, body, signal }: S3Request,
   unsigned: Record<string, string>,
 ): Promise<IncomingMessage> {
   const { keys, region, caPath, timeoutMs } = connection;
   const url = `${connection.url}${target}`;
-  // A program that uses no bucket does not load these.
+  // A program that uses no bucket does not load this.
   const { AwsV4Signer } = await import("aws4fetch");
-  const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
   const ca = caPath === undefined ? undefined : await readCa(caPath);
   const signed = await new AwsV4Signer({ ...keys, region, service: "s3", method, url, headers: unsigned }).sign();
+  const headers = Object.fromEntries(signed.headers);
+  const tunnel = new AbortController();
+  const start = await prepareRequest(route, new URL(url), {
+    method,
+    headers,
+    ca,
+    timeout: timeoutMs,
+    tunnelSignal: tunnel.signal,
+  });
   signal?.throwIfAborted();
 
   return new Promise((resolve, reject) => {
-    const headers = Object.fromEntries(signed.headers);
-    const outgoing = http.request(url, { method, headers, ca, signal, timeout: timeoutMs });
+    const outgoing = start();
     let reply: IncomingMessage | undefined;
-    const giveUp = (): void => void (reply ?? outgoing).destroy(timeoutError());
+    // If the signal is the cause, `failureOf` reports that instead.
+    const giveUp = (): void => {
+      const error = timeoutError();
+      reject(error);
+      (reply ?? outgoing).destroy(error);
+      if (!outgoing.socket) tunnel.abort();
+    };
     const silenceMs = silenceMsMax(connection, action);
-    outgoing.setTimeout(silenceMs);
+    const tunnelDeadline = setTimeout(giveUp, timeoutMs);
     const deadline = setTimeout(giveUp, silenceMs + Number(unsigned["content-length"] ?? 0) / BYTES_PER_MS_MIN);
-    outgoing.on("timeout", giveUp).on("error", reject);
-    outgoing.on("close", () => clearTimeout(deadline));
+    signal?.addEventListener("abort", giveUp);
+    outgoing.setTimeout(silenceMs, giveUp).on("error", reject);
+    outgoing.on("socket", () => clearTimeout(tunnelDeadline));
+    outgoing.on("close", () => {
+      clearTimeout(tunnelDeadline);
+      clearTimeout(deadline);
+      signal?.removeEventListener("abort", giveUp);
+    });
     outgoing.on("response", (incoming) => {
       clearTimeout(deadline);
       reply = incoming;
@@ -143,6 +181,11 @@ async function* bodyOf(reply: IncomingMessage, connection: Connection, request: 
   } catch (error) {
     throw failureOf(error, connection, request);
   }
+}
+
+/** Returns whether a proxy has answered instead of the server, whose errors have a code. */
+function isFromProxy({ proxy }: Connection, { xml }: Refusal): boolean {
+  return proxy !== undefined && textOf(xml, "Code") === undefined;
 }
 
 function refusalOf({ statusCode = 0, headers }: IncomingMessage, xml: string): Refusal {

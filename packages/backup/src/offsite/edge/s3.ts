@@ -5,6 +5,7 @@ import { s3Settings } from "../s3-settings.ts";
 import { deletionXml, elementsOf, textOf } from "../s3-xml.ts";
 import { getObject } from "./s3-download.ts";
 import { type Connection, type S3Request, sendRequest } from "./s3-request.ts";
+import { Routes } from "./s3-route.ts";
 
 export type BucketOptions = {
   /** The AWS_* variables. Default: `process.env`. */
@@ -22,6 +23,7 @@ const DELETION_KEYS_MAX = 1_000;
 /**
  * Returns the bucket at `s3://BUCKET/PREFIX`, without contacting it. It reads `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`,
  * `AWS_SESSION_TOKEN`, `AWS_REGION` or `AWS_DEFAULT_REGION`, `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, and `AWS_CA_BUNDLE`.
+ * It also reads `OVNHA_S3_ADDRESSING_STYLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
  * The address is the site's `offsite`, without `/continuous` or a file name.
  *
  * Requests fail with the BackupError `REFUSED` (keys, permissions, clock or region), `NOT_FOUND` (the bucket), `LIMIT`
@@ -32,8 +34,10 @@ const DELETION_KEYS_MAX = 1_000;
 export function openBucket(address: string, options: BucketOptions = {}): Bucket {
   const { env = process.env, timeoutMs = TIMEOUT_MS } = options;
   // The keys stay in this closure, so that printing the bucket does not show them.
+  const settings = s3Settings(address, env);
   const connection = {
-    ...s3Settings(address, env),
+    ...settings,
+    routes: new Routes(settings),
     timeoutMs,
     listingTimeoutMs: options.timeoutMs ?? LISTING_TIMEOUT_MS,
   };

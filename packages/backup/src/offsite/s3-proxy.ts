@@ -1,0 +1,49 @@
+/** Reads the proxy variables. No error repeats a value, because it can contain a password. */
+import { BackupError } from "../error.ts";
+
+export type ProxySettings = {
+  /** The proxy's URL without the user and the password, which is safe to print. */
+  readonly origin: string;
+  readonly variable: "HTTPS_PROXY" | "HTTP_PROXY";
+  /** The headers for the proxy itself. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly noProxy: string;
+};
+
+/** With this prefix, a proxy variable applies only to the bucket, and not to kubectl or other child processes. */
+export const BUCKET_ONLY = "OVNHA_S3_";
+
+/**
+ * Returns the proxy for a URL's scheme. A general variable that ovnha cannot use is ignored, because it may be meant for other tools.
+ * @throws BackupError `ARGUMENT` if the bucket's own variable is invalid
+ */
+export function proxySettings(
+  url: string,
+  env: Readonly<Record<string, string | undefined>>,
+): ProxySettings | undefined {
+  const read = (name: string, prefix: string = ""): string | undefined =>
+    env[prefix + name.toLowerCase()]?.trim() || env[prefix + name]?.trim() || undefined;
+  const variable = url.startsWith("https:") ? "HTTPS_PROXY" : "HTTP_PROXY";
+  const own = read(variable, BUCKET_ONLY);
+  const text = own ?? read(variable);
+  const proxy = text === undefined ? undefined : parseProxy(text);
+  if (own !== undefined && proxy === undefined)
+    throw new BackupError("ARGUMENT", `${variable} of the off-site copy is not a valid proxy URL`, {
+      remedy: "use http://[USER:PASSWORD@]HOST:PORT, and percent-encode special characters in the password",
+    });
+  return proxy && { ...proxy, variable, noProxy: read("NO_PROXY", BUCKET_ONLY) ?? read("NO_PROXY") ?? "" };
+}
+
+function parseProxy(text: string): Pick<ProxySettings, "origin" | "headers"> | undefined {
+  const url = text.includes("://") ? text : `http://${text}`;
+  // After an unencoded slash in the password, the credentials would pass for the host.
+  if (!/^https?:\/\/[^/\\?#]+\/?$/i.test(url)) return undefined;
+  try {
+    const { origin, username, password } = new URL(url);
+    if (username === "" && password === "") return { origin, headers: {} };
+    const credentials = new TextEncoder().encode(decodeURIComponent(`${username}:${password}`));
+    return { origin, headers: { "Proxy-Authorization": `Basic ${btoa(String.fromCharCode(...credentials))}` } };
+  } catch {
+    return undefined;
+  }
+}
