@@ -64,6 +64,7 @@ backups:
 
 # Copies the backups to an S3-compatible store outside the cluster: s3://BUCKET/PREFIX. First create the Secret ovnha-offsite,
 # with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, except for Amazon S3, AWS_ENDPOINT_URL.
+# It can also have OVNHA_S3_ADDRESSING_STYLE, HTTPS_PROXY, HTTP_PROXY and NO_PROXY, which apply only to the bucket.
 offsite: ""
 
 # How much history the continuous backup keeps of each database, such as { days: 14, sizeGiB: 4 }. Default: 1 GiB of any age.

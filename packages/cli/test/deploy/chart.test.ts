@@ -150,6 +150,12 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
       expect(source.secretKeyRef).toMatchObject({ name: "ovnha-offsite", optional: true });
     for (const { env } of containers.filter(({ name }) => name === "find-site"))
       expect(parse(env[0].value)).toEqual({ offsite: "s3://ovn/site", retention: { days: 7 } });
+    for (const { env } of withKeys) {
+      const names = env.map(({ name }: { name: string }) => name);
+      expect(names).toEqual(expect.arrayContaining(["OVNHA_S3_ADDRESSING_STYLE", "OVNHA_S3_HTTPS_PROXY"]));
+      // kubectl would use it too.
+      expect(names).not.toContain("HTTPS_PROXY");
+    }
     // With these two settings, a pod uses the node's routes and DNS.
     for (const { hostNetwork, dnsPolicy } of pods) expect([hostNetwork, dnsPolicy]).toEqual([true, undefined]);
     const { metadata } = objects.find(({ kind }) => kind === "Deployment");

@@ -9,6 +9,11 @@ The pods use the host network, and with it the node's DNS, so they reach the buc
 {{- range concat $keys $connection }}
 - { name: AWS_{{ . }}, valueFrom: { secretKeyRef: { name: ovnha-offsite, key: AWS_{{ . }}, optional: true } } }
 {{- end }}
+- { name: OVNHA_S3_ADDRESSING_STYLE, valueFrom: { secretKeyRef: { name: ovnha-offsite, key: OVNHA_S3_ADDRESSING_STYLE, optional: true } } }
+{{- /* With the prefix, only the bucket uses the proxy, and kubectl does not. */}}
+{{- range list "HTTPS_PROXY" "HTTP_PROXY" "NO_PROXY" "https_proxy" "http_proxy" "no_proxy" }}
+- { name: OVNHA_S3_{{ . }}, valueFrom: { secretKeyRef: { name: ovnha-offsite, key: {{ . }}, optional: true } } }
+{{- end }}
 {{- end }}
 
 {{- /* The certificate of a private CA, for AWS_CA_BUNDLE. */}}
