@@ -37,6 +37,8 @@ export { type OnRow, RowSession } from "./take/edge/row-session.ts";
 export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
 export { type ClusterNote, noteAcceptance, writeClusterNotes } from "./store/edge/cluster-notes.ts";
 export { adoptBackups } from "./offsite/edge/adopt.ts";
+export { type KeyFile, readKeyFile } from "./offsite/edge/key-file.ts";
+export { isProxyVariable, KEY_FILE, KEY_FILE_VARIABLE } from "./offsite/s3-variables.ts";
 export { Ledger } from "./offsite/edge/ledger.ts";
 export { readUploadLags, recordUploadError, type UploadLag } from "./offsite/edge/status.ts";
 export { StreamUploader } from "./offsite/edge/stream-uploader.ts";

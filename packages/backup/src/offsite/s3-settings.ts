@@ -17,11 +17,12 @@ export type S3Settings = BucketAddress & {
   readonly proxy: ProxySettings | undefined;
 };
 
-/** Returns the settings for a bucket. @throws BackupError `ARGUMENT` */
-export function s3Settings(text: string, env: Variables): S3Settings {
+/** Returns the settings for a bucket. Errors name `keyFile` as the source of the variables. @throws BackupError `ARGUMENT` */
+export function s3Settings(text: string, env: Variables, keyFile?: string): S3Settings {
   const bucket = parseBucketAddress(text);
+  const source = keyFile === undefined ? "" : ` (the settings are from ${keyFile})`;
   const invalid = (reason: string, remedy: string): BackupError =>
-    new BackupError("ARGUMENT", `cannot use ${bucket.address}: ${reason}`, { path: bucket.address, remedy });
+    new BackupError("ARGUMENT", `cannot use ${bucket.address}: ${reason}${source}`, { path: bucket.address, remedy });
   const read = (name: string, form: RegExp = /^[ -~]+$/): string | undefined => {
     // A Secret that was made from a file often ends with a line feed.
     const value = env[name]?.trim() || undefined;

@@ -32,7 +32,7 @@ import {
   UNIT_FOLDER,
 } from "./units.ts";
 import { type ProtectionFiles, siteLine, type UnitSet, unitText } from "./units.ts";
-import { type Offsite, offsiteLines } from "./offsite.ts";
+import { type Offsite, offsiteComment, offsiteLines } from "./offsite.ts";
 import { type InstallStep, withRollback } from "./rollback.ts";
 import type { Command, ProtectionPlan } from "./types.ts";
 
@@ -248,7 +248,9 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   // One backup that fails must not cost a timer that has worked before, with the same directory and bucket.
   const hasTimer =
     BACKUP.units.every((unit) => host.enabled.includes(unit)) &&
-    [`=${folder}\n`, keyLines].every((line) => host.own["ovnha-backup.service"]?.includes(line));
+    [`=${folder}\n`, offsite === undefined ? "" : offsiteComment(offsite)].every((line) =>
+      host.own["ovnha-backup.service"]?.includes(line),
+    );
   const backsUpNow = !hasTimer || lacksBackupDirectory;
   const missing = `The backup directory ${folder} is missing, and will be created. If it is on a volume, mount that instead.`;
   const targets = offsite === undefined ? folder : `${folder} and ${offsite.address}`;

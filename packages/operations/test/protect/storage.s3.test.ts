@@ -1,5 +1,5 @@
 /** What `protect` says about directories in RAM, the key file and the bucket. */
-import { chmodSync, statfsSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
@@ -7,7 +7,7 @@ import { realS3, startS3Server } from "@ovnha/testkit/s3";
 import { afterAll, expect, test } from "vitest";
 import { checkDisks, checkOffsite } from "../../src/protect/edge/storage.ts";
 import { readHostState } from "../../src/protect/host-scripts.ts";
-import { offsiteLines, parseKeyFile } from "../../src/protect/offsite.ts";
+import { offsiteLines } from "../../src/protect/offsite.ts";
 import type { ProtectionFacts } from "../../src/protect/plan.ts";
 
 const TMPFS_MAGIC = 0x01021994;
@@ -32,20 +32,6 @@ test.skipIf(!hasTmpfs)("a directory in RAM blocks only a new installation that h
   expect(await checkDisks(stateInRam, false)).toEqual({ blockers: [expect.stringContaining("saved state")] });
 });
 
-test("the key file may have comments and quotes", () => {
-  expect(parseKeyFile(`# keys\n\nA=a/b+c=\r\nB='$ "'\nC="c d"\nD=`)).toEqual({
-    A: "a/b+c=",
-    B: '$ "',
-    C: "c d",
-    D: "",
-  });
-});
-
-test.each(["export A=secret", "secret", "A=secret # note", "A=secret\\", "A='secret", "A=$secret"])(
-  "the line %s is refused, and not repeated",
-  (line) => expect(() => parseKeyFile(`B=b\n${line}\n`)).toThrow(/^line 2 (?!.*secret)/),
-);
-
 test.skipIf(realS3() === "skip")("a new off-site copy must work, and no answer contains a key", async () => {
   await using s3 = await startS3Server();
   const path = join(folder, "offsite.env");
@@ -65,10 +51,16 @@ test.skipIf(realS3() === "skip")("a new off-site copy must work, and no answer c
   expect((await check()).blockers).toEqual([expect.stringContaining("chmod 600")]);
   chmodSync(path, 0o600);
   expect(Object.keys(await check())).toEqual(["offsite"]);
+  write({ HTTPS_PROXY: "http://127.0.0.1:1" });
+  const unitLines = async (): Promise<string> => offsiteLines((await check()).offsite ?? expect.unreachable());
+  expect(await unitLines()).toMatch(/^EnvironmentFile=.*\nUnsetEnvironment=HTTPS_PROXY$/m);
+  writeFileSync(path, `\uFEFF${readFileSync(path, "utf8")}`, "utf16le");
+  expect(await unitLines()).toMatch(/\nEnvironment=OVNHA_S3_KEY_FILE=.*\n$/);
   expect((await check("absent")).blockers).toEqual([expect.stringMatching(/NoSuchBucket/)]);
 
   write({ AWS_SECRET_ACCESS_KEY: `${s3.env.AWS_SECRET_ACCESS_KEY}-wrong` });
   const { offsite, blockers } = await check();
   expect(blockers).toEqual([expect.stringContaining("AWS_SECRET_ACCESS_KEY")]);
-  expect(await check(s3.bucket, offsite && offsiteLines(offsite))).toEqual({ offsite, warnings: blockers });
+  const earlierUnit = offsite && offsiteLines(offsite).replace(/^Environment=.*\n/m, "");
+  expect(await check(s3.bucket, earlierUnit)).toEqual({ offsite, warnings: blockers });
 });

@@ -5,6 +5,8 @@ import { s3Settings } from "../s3-settings.ts";
 import { deletionXml, elementsOf, textOf } from "../s3-xml.ts";
 import { getObject } from "./s3-download.ts";
 import { type Connection, type S3Request, sendRequest } from "./s3-request.ts";
+import { KEY_FILE } from "../s3-variables.ts";
+import { bucketVariables } from "./key-file.ts";
 import { Routes } from "./s3-route.ts";
 
 export type BucketOptions = {
@@ -26,6 +28,9 @@ const DELETION_KEYS_MAX = 1_000;
  * It also reads `OVNHA_S3_ADDRESSING_STYLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
  * The address is the site's `offsite`, without `/continuous` or a file name.
  *
+ * If `OVNHA_S3_KEY_FILE` names a file, the variables come from there. If `process.env` is used and has neither keys nor an
+ * endpoint, they come from `/etc/ovnha/offsite.env`, the key file of a protected host.
+ *
  * Requests fail with the BackupError `REFUSED` (keys, permissions, clock or region), `NOT_FOUND` (the bucket), `LIMIT`
  * (throttling or quota), `IO` or `ABORTED`.
  *
@@ -33,8 +38,9 @@ const DELETION_KEYS_MAX = 1_000;
  */
 export function openBucket(address: string, options: BucketOptions = {}): Bucket {
   const { env = process.env, timeoutMs = TIMEOUT_MS } = options;
+  const { env: variables, keyFile } = bucketVariables(env, env === process.env ? KEY_FILE : undefined);
   // The keys stay in this closure, so that printing the bucket does not show them.
-  const settings = s3Settings(address, env);
+  const settings = s3Settings(address, variables, keyFile);
   const connection = {
     ...settings,
     routes: new Routes(settings),

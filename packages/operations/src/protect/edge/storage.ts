@@ -1,15 +1,20 @@
 /** Checks the places where the units will keep their data: the local directories, and the bucket with its keys. */
-import { readFile, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { openBucket } from "@ovnha/backup";
-import { findRamFileSystem, Ledger } from "@ovnha/backup/internal";
+import {
+  findRamFileSystem,
+  Ledger,
+  isProxyVariable,
+  KEY_FILE,
+  KEY_FILE_VARIABLE,
+  type KeyFile,
+  readKeyFile,
+} from "@ovnha/backup/internal";
 import { baseName } from "@ovnha/cluster/core";
-import { KEY_FILE, type Offsite, offsiteLines, parseKeyFile } from "../offsite.ts";
+import { type Offsite, offsiteComment } from "../offsite.ts";
 import type { ProtectedHost, ProtectionFacts } from "../plan.ts";
 import type { ProtectionPlan } from "../types.ts";
 import { BACKUP, BACKUPS, KEEPER } from "../units.ts";
-
-const KEY_FILE_BYTES_MAX = 65_536;
 
 type Objections = Partial<Pick<ProtectionPlan, "blockers" | "warnings">>;
 
@@ -52,13 +57,19 @@ export async function checkOffsite(
   keyFile: string = KEY_FILE,
 ): Promise<Objections & { readonly offsite?: Offsite | undefined }> {
   if (site.offsite === undefined) return {};
-  const keys = await readKeyFile(keyFile);
+  const keys = readRootKeyFile(keyFile);
   if ("problem" in keys) return { blockers: [keys.problem] };
   let offsite: Offsite | undefined;
   try {
-    const bucket = openBucket(site.offsite, { env: keys.variables });
+    const bucket = openBucket(site.offsite, { env: { [KEY_FILE_VARIABLE]: keyFile } });
     const { statusFile } = new Ledger(site.backups ?? BACKUPS, bucket.address);
-    offsite = { address: bucket.address, keysModifiedMs: keys.modifiedMs, statusFile };
+    offsite = {
+      address: bucket.address,
+      keysModifiedMs: keys.stats.mtimeMs,
+      statusFile,
+      needsDecoding: keys.needsDecoding,
+      proxyVariables: Object.keys(keys.variables).filter(isProxyVariable),
+    };
     // The first page of a listing shows that the endpoint, the keys and the bucket work.
     for await (const _object of bucket.list("", signal)) break;
     return { offsite };
@@ -66,28 +77,19 @@ export async function checkOffsite(
     if (signal?.aborted === true) throw error;
     const text = `The off-site copy does not work with the variables in ${keyFile}: ${(error as Error).message}.`;
     const installed = Object.values(hosts.find(({ isHere }) => isHere)?.own ?? {});
-    const isUnchanged = installed.some((unit) => offsite !== undefined && unit.includes(offsiteLines(offsite)));
+    const isUnchanged = installed.some((unit) => offsite !== undefined && unit.includes(offsiteComment(offsite)));
     return isUnchanged ? { offsite, warnings: [text] } : { offsite, blockers: [text] };
   }
 }
 
-type KeyFile = { readonly variables: Readonly<Record<string, string>>; readonly modifiedMs: number };
-
-async function readKeyFile(path: string): Promise<KeyFile | { readonly problem: string }> {
+function readRootKeyFile(path: string): KeyFile | { readonly problem: string } {
   try {
-    const found = await stat(path);
-    if (!found.isFile() || found.size > KEY_FILE_BYTES_MAX)
-      return { problem: `${path} must be a small text file with lines of the form NAME=value.` };
-    if (found.uid !== 0 || (found.mode & 0o077) !== 0)
-      return {
-        problem: `Only root may have access to the keys in ${path}. Run \`chown root: ${path}\` and \`chmod 600 ${path}\`.`,
-      };
-    return { variables: parseKeyFile(await readFile(path, "utf8")), modifiedMs: found.mtimeMs };
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code !== "ENOENT") return { problem: `Cannot read ${path}: ${message}.` };
+    const keys = readKeyFile(path);
+    if (keys.stats.uid === 0 && (keys.stats.mode & 0o077) === 0) return keys;
     return {
-      problem: `The site file has "offsite", but ${path} does not exist. Create it with mode 600, and set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_ENDPOINT_URL or AWS_REGION in it.`,
+      problem: `Only root may have access to the keys in ${path}. Run \`chown root: ${path}\` and \`chmod 600 ${path}\`.`,
     };
+  } catch (error) {
+    return { problem: `The site file has "offsite", but ${(error as Error).message}.` };
   }
 }

@@ -44,13 +44,22 @@ export const OFFSITE: Trial = {
   },
 };
 
-/** Runs protect, and verifies that the sandboxed units upload and that nothing shows the secret key. */
+/** Runs protect with a key file from Windows, and then with a clean one. The units must upload, and nothing may show the secret key. */
 async function install({ operator }: Lab, s3: S3Server): Promise<void> {
   const { host } = operator;
   mkdirSync(host.path("etc/ovnha"), { recursive: true });
-  writeFileSync(host.path(KEY_FILE), `${assignments(s3.env).join("\n")}\n`, { mode: 0o600 });
+  // The endpoint uses plain HTTP, so this proxy is never contacted.
+  const lines = [...assignments(s3.env), "HTTPS_PROXY=http://127.0.0.1:1"];
+  writeFileSync(host.path(KEY_FILE), `\uFEFF${lines.join("\r\n")}\r\n`, { mode: 0o600, encoding: "utf16le" });
   const plan = await operator.must("protect", "--continuous", "--yes", "--json");
   assert.match(await s3.curl(s3.bucket), /<Key>site\/OVN_Northbound-/, "the first backup was not uploaded");
+  assert.match(await operator.must("backup", "list", `s3://${s3.bucket}/site`), /Northbound/);
+
+  writeFileSync(host.path(KEY_FILE), `${lines.join("\n")}\n`);
+  await operator.must("protect", "--yes");
+  const environment = await host.run("sh", "-ec", "cat /proc/$(systemctl show --value -p MainPID ovnha-keep)/environ");
+  assert(environment.includes("AWS_REGION="), "systemd has not loaded the key file");
+  assert(!environment.includes("HTTPS_PROXY="), "the keeper's child processes inherit the bucket's proxy");
   const visible = await host.run("sh", "-ec", "journalctl; ps -eww -o args; systemctl show 'ovnha-*'");
   assert(!(plan + visible).includes(s3.env.AWS_SECRET_ACCESS_KEY), "a plan, log, unit or process shows the secret key");
 }
