@@ -4,10 +4,17 @@
  */
 import type { RetentionPolicy } from "../store/retention-policy.ts";
 import { uncompressedName } from "../store/names.ts";
-import { type BackupTrust, type CatalogueEntry, type ContinuousEntry, hasManifest, isContinuous } from "./entry.ts";
+import {
+  type BackupTrust,
+  type CatalogueEntry,
+  type ContinuousEntry,
+  hasManifest,
+  isContinuous,
+  type ManifestEntry,
+} from "./entry.ts";
 import { type RetentionScope, siteEntries, vouchedBackups } from "./ownership.ts";
 import { entriesToFree, expiredEntries, totalBytes } from "./retention.ts";
-import { planRotation, type RotationPlan, type RotationPolicy } from "./rotation.ts";
+import { keptByCalendar, planRotation, type RotationPlan, type RotationPolicy } from "./rotation.ts";
 import { keepingAlso, membersOf, rotationSets } from "./rotation-sets.ts";
 
 /** Applies a store's policy to the continuous files of one database. */
@@ -104,8 +111,8 @@ function isManaged({ path, trust }: ContinuousEntry): boolean {
 }
 
 /**
- * Removes a set only if the policy would also remove it without the doubtful backups, and without the emergency backups.
- * The keeper deletes an emergency backup at the next emergency, so it must not stand for its day or month.
+ * Removes a set only if the policy would also remove it without the doubtful backups. An emergency backup never takes a
+ * periodic backup's day or month, because the keeper deletes it at the next emergency.
  */
 function rotatedBackups(
   entries: readonly CatalogueEntry[],
@@ -114,9 +121,9 @@ function rotatedBackups(
   const all = (local === undefined ? entries : vouchedBackups(entries, local)).filter(hasManifest);
   const trusted = withoutDoubtful(all);
   const periodic = trusted.filter(({ kind }) => kind === "periodic");
-  const rotation = [all, trusted, periodic]
-    .map((backups) => planRotation(rotationSets(backups), policy, nowMs))
-    .reduce(keepingAlso);
+  const planFor = (backups: readonly ManifestEntry[]): RotationPlan =>
+    planRotation(rotationSets(backups), policy, nowMs);
+  const rotation = keepingAlso(planFor(all), [...keptByCalendar(planFor(periodic)), ...planFor(trusted).keep]);
   return { deleted: membersOf(rotation.remove, all), rotation };
 }
 

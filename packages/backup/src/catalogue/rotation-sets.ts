@@ -31,8 +31,8 @@ export function membersOf<Backup extends WithManifest>(
 }
 
 /** Returns a plan that also keeps the sets which a plan for some of the same backups keeps. */
-export function keepingAlso(plan: RotationPlan, other: RotationPlan): RotationPlan {
-  const reasonsById = new Map(other.keep.map(({ set, reasons }) => [set.id, reasons]));
+export function keepingAlso(plan: RotationPlan, kept: RotationPlan["keep"]): RotationPlan {
+  const reasonsById = new Map(kept.map(({ set, reasons }) => [set.id, reasons]));
   const spared = plan.remove.flatMap((set) => {
     const reasons = reasonsById.get(set.id);
     return reasons === undefined ? [] : [{ set, reasons }];

@@ -109,6 +109,14 @@ export function planRotation(sets: readonly RotationSet[], policy: RotationPolic
   };
 }
 
+/** Returns the sets that a plan keeps as the backup of an hour, a day, a week, a month or a year. */
+export function keptByCalendar({ keep }: RotationPlan): RotationPlan["keep"] {
+  return keep.flatMap(({ set, reasons }) => {
+    const rules = RULES.filter((rule) => rule !== "last" && reasons.includes(rule));
+    return rules.length === 0 ? [] : [{ set, reasons: rules }];
+  });
+}
+
 /**
  * Groups the backups by database and cluster. A rebuilt cluster has a new cluster id, and continues the history of the old
  * one. Clusters whose backups overlap in time exist side by side, and each has a history of its own.

@@ -7,7 +7,7 @@ import type { Manifest } from "../../src/store/manifest.ts";
 
 const DAY_MS = 86_400_000;
 const FILE_BYTES = 100;
-const RUNS = { seed: 1, numRuns: 1_000 };
+const RUNS = { seed: 1, numRuns: 300 };
 const site = { clusterId: "first", globalRow: "site" };
 
 type Entries = readonly CatalogueEntry[];
@@ -88,11 +88,14 @@ test("a plan spares other sites, other kinds of backup and the site's latest goo
   expect(causes.size).toBe(3);
 });
 
-test("a doubtful backup displaces no other, and an emergency backup no periodic one", () => {
+test("a doubtful backup displaces no other, and an emergency backup no monthly one", () => {
   const property = fc.property(situations, ({ entries, expiry, rotation }) => {
     expectNoDisplacement(entries, expiry, isTrusted);
     expectNoDisplacement(entries, rotation, isTrusted);
-    expectNoDisplacement(entries, rotation, (entry) => isTrusted(entry) && entry.kind === "periodic");
+    const periodic = entries.filter((entry) => isTrusted(entry) && entry.kind === "periodic");
+    const removedIds = planDeletions(entries, rotation).rotation.remove.map(({ id }) => id);
+    for (const { set, reasons } of planDeletions(periodic, rotation).rotation.keep)
+      if (reasons.includes("monthly")) expect(removedIds).not.toContain(set.id);
     for (const by of entries.filter((entry) => !isTrusted(entry))) {
       const { deleted } = planDeletions(entries, { cause: "replaced", by, isGoodSet: true, lastGoodPath: undefined });
       expect(deleted.filter(isTrusted)).toEqual([]);

@@ -122,12 +122,14 @@ test("rotation is a dry run by default, and does not count a backup that failed 
   expect(await storedIndexes()).toEqual([3]);
 });
 
-test("an emergency backup does not take the place of a periodic one", async () => {
+test("an emergency backup does not take the month of a periodic one", async () => {
   const manifestPath = `${site.addBackup()}.manifest.json`;
   const manifest = JSON.parse(readFileSync(manifestPath, "utf8"));
   writeFileSync(manifestPath, JSON.stringify({ ...manifest, source: { ...manifest.source, kind: "file" } }));
   await upload();
-  await keepLast();
+  const options = { folder: site.backups, policy: { monthly: 12 }, dryRun: false };
+  await rotate(options);
+  await rotateBucket(bucket, options);
   expect((await listBackups(site.backups)).backups).toHaveLength(2);
   expect(await storedIndexes()).toEqual([4, 3]);
 });
