@@ -85,6 +85,22 @@ test.each<[number, OffsiteNeed]>([
   expect(north && offsiteNeed(site, north, [], 0)).toBe(need);
 });
 
+test("a keeper's short probe is not a listing, which may be slow", async () => {
+  const listings: boolean[] = [];
+  const server = createServer(({ url = "" }, response) => {
+    const isListing = url.includes("list-type");
+    listings.push(isListing);
+    response.writeHead(isListing ? 200 : 403).end("<ListBucketResult></ListBucketResult>");
+  });
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const env = { AWS_ENDPOINT_URL: endpoint, AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret" };
+  const bucket = new OffsiteBackups(ADDRESS, "keeper", { stateFolder: temporaryFolder(), env });
+  await bucket.fetch(requestsOf(wiped([1, 2, 3]), "source"));
+  expect(listings.slice(0, 2)).toEqual([false, true]);
+});
+
 test("a slow bucket is still searched while there is a leader, and an empty prefix is not passed over", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => server.close().closeAllConnections());

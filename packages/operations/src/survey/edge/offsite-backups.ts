@@ -57,7 +57,7 @@ export class OffsiteBackups {
   constructor(address: string, user: "operator" | "keeper", options: OffsiteOptions) {
     this.#address = address;
     this.#options = options;
-    this.#earlyProbe = user === "operator" ? this.#probe() : undefined;
+    this.#earlyProbe = user === "operator" ? this.#probe("list") : undefined;
     this.#earlyProbe?.catch(() => {});
   }
 
@@ -90,7 +90,7 @@ export class OffsiteBackups {
     // No outage is prolonged while there are leaders, and skipping a slow bucket would pass an empty cluster as healthy.
     const canWait = requests.every(({ situation }) => situation.leader !== undefined);
     try {
-      if (!isVital && !canWait) await (this.#earlyProbe ?? this.#probe());
+      if (!isVital && !canWait) await (this.#earlyProbe ?? this.#probe("read"));
       return await this.#download(open);
     } catch (error) {
       if (this.#options.signal?.aborted === true) throw error;
@@ -124,12 +124,17 @@ export class OffsiteBackups {
     return openBucket(this.#address, { env: this.#options.env });
   }
 
-  async #probe(): Promise<void> {
+  /** A keeper has no other source, so it must wait for a slow listing. It only checks that a read gets any answer. */
+  async #probe(request: "list" | "read"): Promise<void> {
     const { signal } = this.#options;
     const deadline = AbortSignal.timeout(PROBE_MS);
     try {
       const limited = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
-      for await (const _object of this.#open().list("", limited)) break;
+      if (request === "read")
+        await this.#open()
+          .get("probe", limited)
+          .catch(() => limited.throwIfAborted());
+      else for await (const _object of this.#open().list("", limited)) break;
     } catch (cause) {
       if (!deadline.aborted) throw cause;
       const message = `${this.#address} did not answer within ${PROBE_MS / 1_000} s. Check the endpoint and the network`;
