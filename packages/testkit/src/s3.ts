@@ -55,7 +55,7 @@ function serverArguments(address: string, folder: string): string[] {
   if (serverProgram() === "minio")
     return [
       ...[`MINIO_ROOT_USER=${KEY_ID}`, `MINIO_ROOT_PASSWORD=${SECRET}`, `MINIO_SITE_REGION=${REGION}`],
-      ...["MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off"],
+      ...["MINIO_UPDATE=off", "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off", "MINIO_DOMAIN=s3.localhost"],
       ...["minio", "server", "--quiet", `--address=${address}:${PORT}`, join(folder, "objects")],
     ];
   return [

@@ -104,7 +104,10 @@ function explainConnection(origin: string, systemCode: string): readonly [reason
   if (CERTIFICATE_CODES.test(systemCode))
     return [`the certificate of ${origin} is not trusted`, "check it, and set AWS_CA_BUNDLE for a private CA"];
   if (systemCode === "ENOTFOUND" || systemCode === "EAI_AGAIN")
-    return [`the name in ${origin} does not resolve`, "use an endpoint that works without cluster DNS"];
+    return [
+      `the name in ${origin} does not resolve`,
+      "use an endpoint that works without cluster DNS, or set HTTPS_PROXY if you need a proxy",
+    ];
   if (systemCode === "EPROTO")
     return [
       `the TLS handshake with ${origin} failed`,

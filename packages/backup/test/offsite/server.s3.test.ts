@@ -90,6 +90,15 @@ describe.skipIf(realS3() === "skip")("a real S3 server", { timeout: 120_000 }, (
   }, 120_000);
   afterAll(() => s3[Symbol.asyncDispose]());
 
+  test.runIf(IS_MINIO)("the bucket's name can be in the host name", async () => {
+    // The server accepts a proxy's requests, so its name needs no DNS.
+    const env = { AWS_ENDPOINT_URL: "http://s3.localhost", HTTP_PROXY: s3.env.AWS_ENDPOINT_URL };
+    const site = await follow(open("virtual", { ...env, OVNHA_S3_ADDRESSING_STYLE: "virtual" }));
+    expect(site.problems).toEqual([]);
+    await expectCurrent(site);
+    expect((await listBucket(open("virtual"))).entries).toHaveLength(1);
+  });
+
   test("stores, rotates and returns both kinds of backup, below a prefix that needs escaping", async () => {
     const bucket = open("a+b&c/(é)'%41=");
     const site = await follow(bucket);
