@@ -14,6 +14,8 @@ import { entriesOf, manifestOf, root, shippedLibraries } from "./setup.mjs";
 const UNUSED = /^(node_modules|test|specs|src|README\.md|v3|(v4.)?mini)$|\.map$|[\\/].*\.m?ts$/;
 /** prom-client loads this package only with require, and does not refer to its types. */
 const UNUSED_IN = { "@opentelemetry/api": /\.(mjs|d\.cts)$/ };
+/** This package runs from its sources. */
+const USED_IN = { debug: "src" };
 
 /** Returns what a user of the top package imports in place of a library's entry, or in place of each in a program. */
 export function asSubpaths(text) {
@@ -31,7 +33,8 @@ export function copyDependencies(folder, modules) {
     const source = realpathSync(places.map((place) => join(place, name)).find((path) => existsSync(path)));
     const copy = join(modules, name);
     if (!existsSync(copy)) {
-      const filter = (path) => !UNUSED.test(relative(source, path)) && !UNUSED_IN[name]?.test(path);
+      const isUsed = (part) => part === USED_IN[name] || !UNUSED.test(part);
+      const filter = (path) => isUsed(relative(source, path)) && !UNUSED_IN[name]?.test(path);
       cpSync(source, copy, { recursive: true, filter });
       copyDependencies(source, modules);
     } else if (manifestOf(copy).version !== manifestOf(source).version) {
