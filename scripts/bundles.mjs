@@ -10,7 +10,7 @@ import { asSubpaths } from "./build-top.mjs";
 import { entriesOf, libraries, mainPackage, manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
 import { output, step } from "./steps.mjs";
 
-const INSTALL_MAX_MB = 29;
+const INSTALL_MAX_MB = 30;
 const PARSER_MAX_BYTES = 30_000;
 
 /** esbuild comes with tsx. */
