@@ -16,7 +16,7 @@ export { backupDirectoryOf, directoryStore, entriesIn, readableEntries, readSite
 export { type ContinuousEntry, hasManifest, isContinuous, type ManifestEntry } from "./catalogue/entry.ts";
 export { describeDoubt, type Identity, type SiteRecords, YOUNG_MS } from "./catalogue/identity.ts";
 export { type LastData, SiteCatalogue } from "./catalogue/site-catalogue.ts";
-export { addressesIn, listedStore, readStores } from "./catalogue/store.ts";
+export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { hasBucketKeys, identifyCluster, siteBucket } from "./identify/edge/identify-cluster.ts";
 export { bucketStore } from "./offsite/edge/list.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";

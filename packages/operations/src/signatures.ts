@@ -615,6 +615,7 @@ export const surveySite: CallSignature = {
     { name: "options", kinds: ["object", "undefined"], options: {
       accepted: { kinds: ["array", "undefined"], items: { kinds: ["string"] } },
       databases: { kinds: ["array", "undefined"], items: { kinds: ["string"], choices: ["nb", "sb"] } },
+      env: { kinds: ["object", "undefined"] },
       history: { kinds: ["object", "undefined"], required: ["databases", "version"] },
       hostsOnly: { kinds: ["boolean", "undefined"] },
       records: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["atMs", "isPaused", "kind", "plan", "ran", "stage", "successions", "version"] } },

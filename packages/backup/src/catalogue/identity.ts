@@ -4,7 +4,7 @@
  */
 import type { IdentityLabel } from "../store/label.ts";
 import type { StreamState } from "../store/stream-state.ts";
-import type { BackedUpCluster } from "./clusters.ts";
+import type { BackedUpCluster, Subject } from "./clusters.ts";
 
 export type ClusterIdentity = Pick<StreamState, "clusterId" | "globalRow">;
 
@@ -64,15 +64,6 @@ export const YOUNG_MS: number = 7 * 86_400_000;
 /** Returns the table with a database's single configuration row, such as `NB_Global`. */
 export function globalTableOf(tables: Iterable<string>): string | undefined {
   return [...tables].find((name) => name.endsWith("_Global"));
-}
-
-/**
- * Returns whether a cluster is the known one, or was made from a copy of the site's data. Row counts cannot show this, because
- * controllers refill an empty database within seconds.
- */
-export function continuesSite(cluster: ClusterIdentity, known: ClusterIdentity | undefined): boolean {
-  if (cluster.clusterId === known?.clusterId) return true;
-  return cluster.globalRow !== undefined && cluster.globalRow === known?.globalRow;
 }
 
 /** Returns whether a cluster continues the site's data. `clusters` are those in all stores, the most recent last. */
@@ -162,7 +153,9 @@ function compareWithOwn(
   return because(cluster.label === "rejected" ? "disowned" : "no-evidence");
 }
 
-function hasSameData(a: BackedUpCluster, b: BackedUpCluster): boolean {
+/** Returns whether two clusters are the same, or one was made from a copy of the other's data. */
+export function hasSameData(a: Subject, b: Subject): boolean {
+  if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
   return a.globalRow !== undefined && a.globalRow === b.globalRow;
 }
 

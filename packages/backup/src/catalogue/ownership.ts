@@ -1,7 +1,8 @@
 /** Answers which backups and policies are the site's to count and delete. */
 import type { StoredPolicy } from "../store/retention-policy.ts";
+import type { Subject } from "./clusters.ts";
 import { type CatalogueEntry, type ContinuousEntry, isVerified } from "./entry.ts";
-import { type ClusterIdentity, continuesSite } from "./identity.ts";
+import { type ClusterIdentity, hasSameData } from "./identity.ts";
 
 export type RetentionScope = {
   /** The cluster that the writer has identified. Files of other sites are neither counted nor deleted. */
@@ -9,8 +10,6 @@ export type RetentionScope = {
   /** The file that is being written. It counts as the newest, even if the clock was set back. */
   readonly currentPath?: string | undefined;
 };
-
-type Origin = { readonly clusterId: string | undefined; readonly globalRow?: string | undefined };
 
 /** Returns the continuous files of a site, the most recently started first. */
 export function siteEntries(
@@ -40,12 +39,9 @@ export function sitePolicy(
   return siteEntries(entries, { site }).some(({ clusterId }) => clusterId === stored.clusterId) ? stored : undefined;
 }
 
-/** Returns whether data is the site's. Retention asks this question nowhere else. */
-function belongsToSite(data: Origin, site: Origin): boolean {
-  return continuesSite(identityOf(data), identityOf(site));
-}
-
-/** A standalone database has no cluster ID, so its global row alone identifies it. */
-function identityOf({ clusterId, globalRow }: Origin): ClusterIdentity {
-  return { clusterId: clusterId ?? globalRow ?? "", globalRow };
+/** Standalone databases without a global row cannot be told apart. */
+function belongsToSite(data: Subject, site: Subject): boolean {
+  return (
+    hasSameData(data, site) || [data, site].every(({ clusterId, globalRow }) => (clusterId ?? globalRow) === undefined)
+  );
 }

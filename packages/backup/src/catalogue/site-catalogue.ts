@@ -58,12 +58,15 @@ export class SiteCatalogue {
     return identify(cluster, this.#clusters, { ...this.#records, own: undefined });
   }
 
-  /** Returns the evidence that a backed-up cluster was bootstrapped in place of the site's own, if there is any. */
+  /** Returns the evidence that a backed-up cluster was bootstrapped in place of the site's own, or predates a reinstallation. */
   rejectionOf(subject: Subject): Identity | undefined {
     if (this.#summaryOf(subject).path === undefined || this.#records.elsewhere?.includes(subject.clusterId))
       return undefined;
     const identity = this.identifyRunning(subject);
-    return identity.answer === "no" ? identity : undefined;
+    if (identity.answer === "no") return identity;
+    if (this.#last?.label !== "accepted") return undefined;
+    const sinceAcceptance = identify(this.#summaryOf(subject), this.#clusters, { own: [this.#last.clusterId] });
+    return sinceAcceptance.answer === "no" ? sinceAcceptance : undefined;
   }
 
   /** Returns the catalogue of a site on which these clusters run, if its backups confirm one of them. */

@@ -4,7 +4,7 @@ import { chooseCandidate } from "../../src/follow/edge/choose-source.ts";
 import type { Candidate } from "../../src/take/choose-member.ts";
 import { covers } from "../../src/catalogue/coverage.ts";
 import { continuousEntry } from "../../src/catalogue/entry.ts";
-import { continuesSite } from "../../src/catalogue/identity.ts";
+import { hasSameData } from "../../src/catalogue/identity.ts";
 import { checkpointOf, type MemberReport } from "../../src/follow/progress.ts";
 import { nextAttemptMs, repeatedAttempt } from "../../src/follow/snapshot-pace.ts";
 import { formatStreamState, parseStreamState, type StreamGap, withGap } from "../../src/store/stream-state.ts";
@@ -44,7 +44,7 @@ test.each([
   ["a refilled bootstrap", { clusterId: "b", globalRow: "h" }, false],
   ["an empty bootstrap", { clusterId: "b" }, false],
 ])("%s", (_name, cluster, expected) => {
-  expect(continuesSite(cluster, { clusterId: "a", globalRow: "g" })).toBe(expected);
+  expect(hasSameData(cluster, { clusterId: "a", globalRow: "g" })).toBe(expected);
 });
 
 test.each([[{ T: 1 }], [{ T: { u: 1 } }], [{ T: { u: { initial: {} } } }]])("the update %j is refused", (tables) => {

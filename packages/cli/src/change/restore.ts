@@ -162,9 +162,14 @@ async function begin(places: readonly string[], flags: Flags, inputs: Inputs): P
   const workFolder = inputs.directory ?? (flags.work === undefined ? undefined : resolve(flags.work));
   const all = flags.rebuildSb === true ? (["nb", "sb"] as const) : databases;
   const known = await memoryOf(site, terminal).recall();
-  const survey = await surveySite(site, { sources, databases: all, ...known, workFolder, signal }).finally(
-    terminal.progress.clear,
-  );
+  const survey = await surveySite(site, {
+    sources,
+    databases: all,
+    ...known,
+    workFolder,
+    env: terminal.environment,
+    signal,
+  }).finally(terminal.progress.clear);
   const timer = site.expected?.electionTimerMs;
   const planned = planRestore(site, survey.hosts, {
     accept: acceptedCodes(flags.accept),

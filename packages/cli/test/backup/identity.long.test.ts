@@ -232,7 +232,9 @@ test
     for (const loss of losses) await LOSSES[loss](history);
     for (const check of checks)
       await CHECKS[check](history).catch((cause) => {
-        throw new Error(`"${check}" disagrees in step ${number + 1} (${checks.join(", ")})`, { cause });
+        throw new Error(`"${check}" disagrees in step ${number + 1} (${checks.join(", ")}): ${cause.message}`, {
+          cause,
+        });
       });
   }
 });

@@ -1,7 +1,7 @@
 /** The commands with a real S3 server and real database servers. Each test continues from the state of the one before. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { type Bucket, followBackup, listBucket, openBucket } from "@ovnha/backup";
+import { basename, join } from "node:path";
+import { type Bucket, followBackup, listBucket, openBucket, uploadBackups } from "@ovnha/backup";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { firstRows } from "@ovnha/testkit/loopback/content";
@@ -134,18 +134,24 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     expect(await exits(1, "recover --yes", WRONG_KEY)).toContain(`cannot read ${bucket.address}`);
     expect(await exits(1, "restore --dry-run")).toContain(`ovnha restore ${bucket.address}/continuous/`);
     await bootstrap();
-    await exits(0, `backup take --into ${backups}`);
+    expect(await exits(1, `backup take --into ${backups}`)).toContain("ovnha doctor --accept content-lost");
+    expect(await exits(0, `backup list ${bucket.address}`)).toContain("MAY BE EMPTY");
+    expect(await exits(2, "status")).toContain("does not continue the data in s3://");
 
-    // If that cluster is wiped too, only the operator can tell it from a reinstallation.
-    const [empty] = (await listBucket(bucket)).backups;
+    // A writer that does not know the bucket verifies that cluster. If it is wiped too, it looks like a reinstallation.
+    const unaware = join(lab.folder, "unaware");
+    rmSync(backups, { recursive: true });
+    await exits(0, `backup take --into ${unaware}`);
+    const { uploaded } = await uploadBackups(bucket, { from: unaware });
+    expect(await exits(1, `restore ${bucket.address} --dry-run`)).toMatch(/REFUSED SOURCE_CLUSTER.*ovnha recover/);
     const advice = `ovnha restore ${bucket.address} --at `;
     await loseEverything();
     expect(await exits(1, "recover --yes")).toContain(advice);
     await bootstrap();
-    expect(await exits(0, "recover --dry-run")).toContain(advice);
-    for await (const { key } of bucket.list(`${empty?.manifest.file.name}`)) await bucket.delete([key]);
+    expect(await exits(1, "recover --dry-run")).toContain(advice);
+    for await (const { key } of bucket.list(basename(uploaded[0] ?? ""))) await bucket.delete([key]);
 
-    await exits(0, `backup take --into ${backups}`);
+    await exits(1, `backup take --into ${backups}`);
     expect(await exits(0, "recover --yes")).not.toContain("observed later commits");
     await expectEveryWrite();
   });

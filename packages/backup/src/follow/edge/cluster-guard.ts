@@ -63,7 +63,7 @@ export class ClusterGuard {
       clusterId === members.cid || this.#job.isSiteCluster?.(database, clusterId);
     return identifyCluster(
       { ...cluster, database },
-      { site, directories: [backups], openBucket, isSiteCluster, bucketMs, signal },
+      { site, directories: [backups], openBucket, isSiteCluster, isUrgent: true, bucketMs, signal },
     );
   }
 

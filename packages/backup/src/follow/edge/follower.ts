@@ -3,8 +3,7 @@ import { mkdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { sameSchema } from "@ovnha/ovsdb/internal";
 import { uncoveredPeriods } from "../../catalogue/coverage.ts";
-import type { IdentityLabel } from "../../store/label.ts";
-import { type ClusterIdentity, describeDoubt, labelFor } from "../../catalogue/identity.ts";
+import { describeDoubt, labelFor } from "../../catalogue/identity.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { replaceFile, syncFolder } from "../../store/edge/publish.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
@@ -168,7 +167,7 @@ export class Follower {
       failures,
       overlaps,
     });
-    await this.#allowDeletion({ ...source, ...source.label }).catch((error: unknown) => {
+    await this.#history.identify({ ...source, ...source.label }).catch((error: unknown) => {
       source.feed.close();
       throw error;
     });
@@ -186,12 +185,6 @@ export class Follower {
     await this.#history.prune(file.path);
   }
 
-  /** History is deleted only while the cluster is known to be the site's. */
-  async #allowDeletion(cluster: ClusterIdentity & IdentityLabel): Promise<void> {
-    if (cluster.doubt === undefined) await this.#history.identify(cluster);
-    else this.#history.forgetIdentity();
-  }
-
   /** Relabels the current file if new evidence has appeared, and ends it if its cluster is not the site's. */
   async #reviewIdentity(): Promise<void> {
     const stream = this.#stream;
@@ -204,7 +197,7 @@ export class Follower {
       this.#progress = undefined;
       this.#problems.report(refusal(clusterId, describeDoubt(identity)));
     }
-    await this.#allowDeletion(stream.file.state);
+    await this.#history.identify(stream.file.state);
     if (identity.answer === "no") await this.#finish(stream);
   }
 

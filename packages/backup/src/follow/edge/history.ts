@@ -13,6 +13,7 @@ import type { ExpiryOptions } from "../../offsite/edge/stream-expiry.ts";
 import { replaceFile } from "../../store/edge/publish.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { removeBackup } from "../../store/edge/remove.ts";
+import type { IdentityLabel } from "../../store/label.ts";
 import { backupOfCompanion, isPartialName, uncompressedName } from "../../store/names.ts";
 import { formatPolicy, parsePolicy, policyName, type RetentionPolicy } from "../../store/retention-policy.ts";
 import type { RemovalReason } from "../events.ts";
@@ -27,11 +28,12 @@ const SHORTAGE_MS = 5 * 60_000;
 
 type HistoryJob = Pick<FollowJob, "backups" | "directory" | "database" | "retention" | "emit">;
 
-/** Use it only while holding the writer's lock. It deletes nothing until `identify` is called. */
+/** Use it only while holding the writer's lock. It deletes nothing until `identify` is called, or while there is a doubt. */
 export class History {
   readonly #job: HistoryJob;
   readonly #policyPath: string;
   #rules: { readonly site: ClusterIdentity; readonly policy: RetentionPolicy } | undefined;
+  #isIdentified: boolean = false;
   #shortage: { readonly sinceMs: number; waitMs: number } | undefined;
 
   constructor(job: HistoryJob) {
@@ -39,9 +41,9 @@ export class History {
     this.#policyPath = join(job.directory, policyName(job.database));
   }
 
-  /** Whether the writer has found the site's cluster. */
+  /** Whether the writer has found a cluster to follow. */
   get isIdentified(): boolean {
-    return this.#rules !== undefined;
+    return this.#isIdentified;
   }
 
   /** Lists the database's files, the most recent first. */
@@ -51,18 +53,14 @@ export class History {
   }
 
   /** Accepts a cluster as the site's, and chooses the policy. It writes nothing, so it also works on a full disk. */
-  async identify({ clusterId, globalRow }: ClusterIdentity): Promise<void> {
+  async identify({ clusterId, globalRow, doubt }: ClusterIdentity & IdentityLabel): Promise<void> {
     const site = { clusterId, globalRow };
     const files = siteEntries(await this.entries(), { site });
     const stored = sitePolicy(parsePolicy(await this.#storedText()), site, files);
     const freeBytes = await freeBytesIn(this.#job.directory);
     const policy = choosePolicy(this.#job.retention, { stored, files, freeBytes });
-    this.#rules = { site, policy };
-  }
-
-  /** Stops all deletion until the next call of `identify`. */
-  forgetIdentity(): void {
-    this.#rules = undefined;
+    this.#rules = doubt === undefined ? { site, policy } : undefined;
+    this.#isIdentified = true;
   }
 
   /** Stores the policy, and deletes the files that it does not keep. */

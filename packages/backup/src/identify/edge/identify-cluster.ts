@@ -24,6 +24,8 @@ export type IdentifyOptions = {
   readonly isSiteCluster?: ClusterCheck | undefined;
   /** Also reads the bucket if the directories confirm the cluster. Their backups may predate the `offsite` setting. */
   readonly isThorough?: boolean | undefined;
+  /** Does not wait for the members' records if the cluster has the data of the last backup. */
+  readonly isUrgent?: boolean | undefined;
   /** The limit for reading the bucket, in ms. */
   readonly bucketMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -69,6 +71,7 @@ export async function identifyCluster(cluster: RunningCluster, options: Identify
   // A scheduled backup of an unchanged cluster waits for neither the members' hosts nor the bucket.
   const isUnchanged = entries.some((entry) => entry.clusterId === clusterId && entry.trust === "verified");
   if (quick.answer === "yes" && isUnchanged && !isThorough) return quick;
+  if (quick.evidence === "same-data" && options.isUrgent === true) return quick;
 
   const isOwn = (await isSiteCluster?.(database, clusterId).catch(() => undefined)) ?? noted;
   const recorded = judge(local, isOwn);

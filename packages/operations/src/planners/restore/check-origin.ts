@@ -15,6 +15,13 @@ export function clustersOnHosts(facts: RestoreFacts, key: DatabaseKey): string[]
   return [...new Set(ids)];
 }
 
+/** Refuses a source that the other backups speak against, whichever cluster the members have. */
+export function checkDoubt(findings: Findings, { path, cid, doubt }: SourceFacts): void {
+  if (doubt === undefined) return;
+  const text = `${path} may be empty, or from an earlier installation. It is from cluster ${cid}, which ${doubt}`;
+  findings.refuse("SOURCE_CLUSTER", text, "to get the site's own data back, run `ovnha recover`");
+}
+
 /** A folder can hold backups of several sites. `known`: the cluster that this site is known to have had. */
 export function checkOrigin(
   site: Site,
@@ -23,12 +30,7 @@ export function checkOrigin(
   { database: key, path, cid, addresses, isOwn, doubt }: SourceFacts,
   known: string | undefined,
 ): void {
-  if (doubt !== undefined) {
-    const text = `${path} may be empty, because its cluster ${doubt}`;
-    findings.refuse("SOURCE_CLUSTER", text, "to get the site's own data back, run `ovnha recover`");
-    return;
-  }
-  if (isOwn === true) return;
+  if (isOwn === true || doubt !== undefined) return;
   const present = clustersOnHosts(facts, key);
   const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
   if ((present.length > 0 ? present : [known]).some((id) => family.includes(id ?? ""))) return;

@@ -14,15 +14,15 @@ import { clustersOnHosts } from "./check-origin.ts";
 export function checkOthers(
   facts: RestoreFacts,
   findings: Findings,
-  { database: key, cid }: SourceFacts,
+  { database: key, cid, isOwn }: SourceFacts,
   known: string | undefined,
   accept: readonly PlanCode[],
 ): Check[] | undefined {
   const database = DATABASE_NAMES[key];
   const present = clustersOnHosts(facts, key);
   const family = known === undefined ? [] : new Lineage(facts.records, key).generations(known);
-  if (present.length === 0 || !family.includes(cid ?? known ?? "") || present.some((id) => family.includes(id)))
-    return undefined;
+  const isOfKnown = family.includes(cid ?? known ?? "") || (known !== undefined && isOwn === true);
+  if (present.length === 0 || !isOfKnown || present.some((id) => family.includes(id))) return undefined;
   const others = `${database} cluster ${present.join(", ")}`;
   if (present.every((id) => facts.accidental?.includes(id)))
     findings.warn(

@@ -34,7 +34,7 @@ import { keptSettingsWarnings } from "../kept-settings.ts";
 import { checkBehind } from "./check-behind.ts";
 import { judgeAlive, judgeCluster, lostChecks } from "./check-cluster.ts";
 import { checkContinuous } from "./check-continuous.ts";
-import { checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
+import { checkDoubt, checkNorthbound, checkOrigin, clustersOnHosts } from "./check-origin.ts";
 import { checkOthers } from "./check-others.ts";
 import { judgeRows } from "./check-rows.ts";
 import { checkSchema } from "./check-schema.ts";
@@ -102,6 +102,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
   for (const { database } of usual) judgeAlive(context, facts, findings, database);
   for (const source of sources) {
     checkBehind(facts, findings, source, serving(site, source.database).length, accept);
+    checkDoubt(findings, source);
     if (usual.includes(source)) checkOrigin(site, facts, findings, source, knownOf(source));
   }
   const beforeStop = others.flatMap((checks) => checks ?? []);

@@ -1,10 +1,8 @@
 /** Reads the catalogue of a site's backups. Every operation that looks for a backup starts here. */
-import { backupDirectoryOf, describeDoubt, directoryStore, readStores, SiteCatalogue } from "@ovnha/backup/internal";
-import type { Site } from "@ovnha/cluster/core";
+import { backupDirectoryOf, type BackupStore, directoryStore, readStores, SiteCatalogue } from "@ovnha/backup/internal";
+import { HERE, type Site } from "@ovnha/cluster/core";
 import { clustersOf } from "../clusters.ts";
-import type { SourceFacts } from "../facts.ts";
-import { type Situation, situationsOf } from "../situation.ts";
-import type { Survey } from "../survey.ts";
+import type { Situation } from "../situation.ts";
 import type { OffsiteBackups } from "./offsite-backups.ts";
 
 export type SearchedSite = Site & {
@@ -19,18 +17,22 @@ export function backupDirectories({ backups, configuredBackups, bucket }: Search
   return [...new Set([configuredBackups, backups, bucket?.directory])].filter((directory) => directory !== undefined);
 }
 
-/** Returns the catalogue of a database, with what the site's records say. `others` are further directories to search. */
+/**
+ * Returns the catalogue of a database, with what the site's records say. It has the backups in the site's directories, beside the
+ * sources of a restore, in the directories `others`, and in `stores`.
+ */
 export async function siteCatalogue(
   site: SearchedSite,
   situation: Situation,
   others: readonly string[] = [],
+  stores: readonly BackupStore[] = [],
 ): Promise<SiteCatalogue> {
   const { database, clusterId, lineage, servers, options } = situation;
-  const { entries, elsewhere } = await readStores(
-    [directoryStore([...backupDirectories(site), ...others])],
-    database,
-    site,
+  const ofSources = (options.hosts?.sources ?? []).flatMap(({ at, cid, path, cutFrom = path }) =>
+    at === HERE && cid !== undefined ? backupDirectoryOf(cutFrom) : [],
   );
+  const directories = directoryStore([...backupDirectories(site), ...ofSources, ...others]);
+  const { entries, elsewhere } = await readStores([directories, ...stores], database, site);
   const own = clusterId === undefined ? undefined : lineage.generations(clusterId);
   const present = [...clustersOf(servers).keys()];
   const accepted = [
@@ -42,21 +44,4 @@ export async function siteCatalogue(
   // The backups of a present cluster are not downloaded, but they can show that it was accepted.
   const listed = site.bucket?.listed.filter(({ clusterId: id = "" }) => present.includes(id));
   return new SiteCatalogue(entries, records, Date.now(), listed);
-}
-
-/** Returns the survey with the catalogue's answer about each source of a restore. */
-export async function withIdentifiedSources(site: Site, survey: Survey): Promise<Survey> {
-  const identified = survey.hosts.sources.map(async (source): Promise<SourceFacts> => {
-    const { database, cid: clusterId, path, cutFrom = path } = source;
-    const situation = situationsOf(site, survey.observation, survey).find(({ key }) => key === database);
-    if (situation === undefined || clusterId === undefined) return source;
-    const catalogue = await siteCatalogue(site, situation, [backupDirectoryOf(cutFrom)]);
-    const rejection = catalogue.rejectionOf({ clusterId });
-    if (rejection !== undefined) return { ...source, doubt: describeDoubt(rejection) };
-    return {
-      ...source,
-      isOwn: situation.clusterId !== undefined && catalogue.identifyBackup({ clusterId }).answer === "yes",
-    };
-  });
-  return { ...survey, hosts: { ...survey.hosts, sources: await Promise.all(identified) } };
 }

@@ -27,7 +27,7 @@ import { withNorthbounds } from "./northbounds.ts";
 import { globalRowIn, readNorthd } from "./northd.ts";
 import { type Places, placesOf } from "./places.ts";
 import { callServer } from "./servers.ts";
-import { withIdentifiedSources } from "./site-backups.ts";
+import { withIdentifiedSources } from "./identify-sources.ts";
 import { SiteFiles } from "./site-files.ts";
 
 export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "databases"> {
@@ -39,6 +39,8 @@ export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "data
   readonly accepted?: readonly string[] | undefined;
   /** What this machine knows of earlier plans, in addition to what the members remember. */
   readonly records?: readonly PlanRecord[] | undefined;
+  /** The `AWS_*` variables. A source of an unknown cluster is compared with the off-site copy. Default: `process.env`. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** Returns how many samples, a second apart, are needed to be sure of what the survey shows so far. Default: one. */
   readonly samplesFor?: ((survey: Survey) => number) | undefined;
 }
@@ -75,7 +77,7 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
     history = withSharedIdentity(history, observation, hosts.records, accepted);
     const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
     return number >= (samplesFor?.(survey) ?? 1)
-      ? withRestoreFacts(site, await withIdentifiedSources(site, await withNorthbounds(places, survey)))
+      ? withRestoreFacts(site, await withIdentifiedSources(site, await withNorthbounds(places, survey), options))
       : undefined;
   };
   for (let number = 1; ; number++) {
