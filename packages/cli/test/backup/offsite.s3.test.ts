@@ -77,6 +77,9 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await exits(0, "backup take --accept not-uploaded", { AWS_ACCESS_KEY_ID: "" });
     expect(await exits(1, "doctor --samples 1 --json")).toMatch(/offsite-lagging.*Last error: .*AWS_ACCESS_KEY_ID/);
     expect(await exits(0, "backup take")).toContain("Uploaded 3 backups");
+    // The first two had no mark, because the cluster could not be compared with the bucket.
+    await exits(0, "backup verify");
+    await uploadBackups(bucket, { from: backups });
     expect(await exits(0, "metrics")).toMatch(/ovn_backup_offsite_lag_seconds\S+ 0 /);
   });
 

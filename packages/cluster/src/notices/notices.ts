@@ -57,7 +57,16 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   // A chassis that is blocked does not confirm changes, and waiting does not help it.
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;
   const hasNoListener = chassis[0]?.code === "no-listener";
-  const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], facts);
+  const doubts = found(IDENTITY_NOTICES, facts);
+  // Another backup of a replaced cluster would not help.
+  const backups = doubts[0]?.code === "data-replaced" ? undefined : facts.backups;
+  const others = found([...LIMIT_NOTICES, ...GROWTH_NOTICES, ...UPKEEP_NOTICES], { ...facts, backups });
   const obstacles = found([...KUBERNETES_NOTICES, planUnfinished, ...MASTER_NOTICES], facts);
-  return worstFirst([...obstacles, ...northd, ...(hasNoListener ? chassis.slice(0, 1) : chassis), ...others]);
+  return worstFirst([
+    ...obstacles,
+    ...doubts,
+    ...northd,
+    ...(hasNoListener ? chassis.slice(0, 1) : chassis),
+    ...others,
+  ]);
 }
