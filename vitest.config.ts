@@ -11,7 +11,7 @@ const INTEGRATION_TESTS = [
   "packages/*/test/**/real/**/*.test.ts",
   "packages/*/test/**/real.test.ts",
   `${FOLDERS}/**/*.s3.test.ts`,
-  "packages/backup/test/follow/{follow,faults,full-disk,history,site}.test.ts",
+  "packages/backup/test/follow/{follow,faults,full-disk,history,identity,site}.test.ts",
   "packages/backup/test/tool/**/*.test.ts",
   "packages/{cli,testkit}/test/**/*.test.ts",
   "packages/cluster/test/{paste/property,site/discover}.test.ts",

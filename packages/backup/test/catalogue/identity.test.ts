@@ -1,7 +1,7 @@
 /** The identity function, against a generator that knows which data is the site's. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type CatalogueEntry, continuousEntry } from "../../src/catalogue/entry.ts";
+import { type CatalogueEntry, continuousEntry, manifestEntry } from "../../src/catalogue/entry.ts";
 import { labelFor, type SiteRecords } from "../../src/catalogue/identity.ts";
 import { SiteCatalogue } from "../../src/catalogue/site-catalogue.ts";
 import type { StreamState } from "../../src/store/stream-state.ts";
@@ -132,4 +132,20 @@ test.each<[string, (string | undefined)[], number, string | undefined]>([
     backup(`cluster${at}`, globalRow, NOW_MS - at * daysApart * DAY_MS),
   );
   expect(new SiteCatalogue(entries, {}, NOW_MS).displaced([])?.globalRow).toBe(expected);
+});
+
+test("backups that keep failing the loss check do not count as good", () => {
+  const nightly = [40, 10, 10].map((acls, day) => {
+    const manifest = {
+      database: "OVN_Northbound",
+      createdAt: new Date(day * DAY_MS).toISOString(),
+      cluster: { cid: "a", index: day },
+      rows: { ACL: acls, Logical_Switch: 500 },
+      file: { name: `day${day}` },
+      source: { kind: "server", warnings: [] },
+    };
+    return manifestEntry({ path: `/b/day${day}`, manifest, verified: day === 0 ? {} : undefined } as never);
+  });
+  const catalogue = new SiteCatalogue(nightly, {}, NOW_MS);
+  expect([catalogue.lastSound(), ...catalogue.good()]).toEqual([nightly[0], nightly[0]]);
 });

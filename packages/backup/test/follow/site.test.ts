@@ -42,7 +42,7 @@ describe.skipIf(realOvs() === "skip")("a continuous backup", () => {
     await using cluster = await startCluster({ schema: SCHEMA, members: 1 });
     const settings = { offsite: "s3://bucket/site", retention: { days: 1, sizeGiB: 2 } };
     const site = await writeSite(join(cluster.dir, "site.yaml"), cluster.members, settings);
-    await using backup = startFollowing(cluster.remote, { site });
+    await using backup = startFollowing(cluster.remote, { site, isSiteCluster: async () => true });
     await backup.problem("ARGUMENT");
     await expectCurrent(cluster, backup.into);
     await backup.stop();

@@ -11,11 +11,11 @@ export const SURROUNDING_METRICS: readonly MetricDefinition[] = [
     "database",
   ),
   metric("ovn_backup_age_limit_seconds", "Maximum backup age that the site file allows", "database"),
-  metric("ovn_backup_size_bytes", "Size of the last good backup", "database"),
-  metric("ovn_backup_rows", "Rows in the last good backup", "database"),
+  metric("ovn_backup_size_bytes", "Size of the last undamaged backup", "database"),
+  metric("ovn_backup_rows", "Rows in the last undamaged backup", "database"),
   metric(
     "ovn_backup_durable_rows",
-    "Rows in the last good backup, without learned caches such as MAC_Binding",
+    "Rows in the last undamaged backup, without learned caches such as MAC_Binding",
     "database",
   ),
   metric(

@@ -47,11 +47,23 @@ export const VOLUMES = learnVolumes({}, healthy.observation, seen());
 
 export type Case = More &
   Partial<
-    Pick<KeeperFacts, "actions" | "volumes" | "halfDone" | "observed" | "otherOperation" | "isGateHeld" | "cleanedUp">
+    Pick<
+      KeeperFacts,
+      | "actions"
+      | "volumes"
+      | "halfDone"
+      | "observed"
+      | "otherOperation"
+      | "isGateHeld"
+      | "cleanedUp"
+      | "doubts"
+      | "isNew"
+    >
   > & {
     may?: readonly KeeperRight[];
     limits?: KeeperLimits;
     m1?: typeof DISK;
+    settings?: Partial<typeof site>;
   };
 
 /** The decisions of five rounds, 20 s apart, with 60 s of evidence. */
@@ -67,6 +79,9 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     otherOperation,
     isGateHeld,
     cleanedUp,
+    doubts,
+    isNew,
+    settings,
     ...more
   } = given;
   const survey = onDisks(surveyOf(fault, { history: seen(), ...more }), (name) => (name === "m1" ? m1 : DISK));
@@ -84,8 +99,14 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
       otherOperation,
       isGateHeld,
       cleanedUp,
+      doubts,
+      isNew,
     };
-    const next = decideKeeper({ ...site, keeper: { may, evidenceSeconds: 60, ...limits } }, facts, evidence);
+    const next = decideKeeper(
+      { ...site, ...settings, keeper: { may, evidenceSeconds: 60, ...limits } },
+      facts,
+      evidence,
+    );
     evidence = next.evidence;
     return next.decision;
   });

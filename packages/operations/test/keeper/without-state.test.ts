@@ -1,0 +1,75 @@
+/** A keeper that knows the lost cluster only from the off-site copy. */
+import { expect, test } from "vitest";
+import { replacedOriginals } from "../../src/keeper/without-state.ts";
+import { DAY_MS, NEXT, remembers, rivals, spares, surveyOf } from "../recovery/surveys.ts";
+import { CLUSTER, NB, OTHER, SB, type State } from "../rehearse/states.ts";
+import { type Case, last } from "./rounds.ts";
+
+const offsite = "s3://ovn/site";
+const allWiped = (state: State) => state.with("wiped", 1, 2, 3);
+const bootstrapped = (state: State) => state.cluster(OTHER, [1, 2, 3]);
+const contained = (state: State) => bootstrapped(state).with("dead", 1, 2, 3);
+const continuous = (more = {}) =>
+  spares({ kind: "standalone file", isContinuous: true, term: undefined, index: 9, ...more });
+
+function decide(fault: (state: State) => State, given: Case) {
+  const state = { history: remembers(CLUSTER), volumes: {}, isNew: true };
+  return last(fault, { may: ["contain", "restore"], settings: { offsite }, backups: continuous(), ...state, ...given });
+}
+
+const doubt = (database: string, answer: "no" | "unknown", clusterId = OTHER) =>
+  ({ database, clusterId, answer, reason: "", originalId: CLUSTER, isUnread: answer === "unknown" }) as const;
+
+const successor = { clusterId: NEXT, generations: [CLUSTER, NEXT], answers: {} };
+
+test.each<[string, (state: State) => State, Case, string]>([
+  ["no member has a file", allWiped, { history: undefined }, "restore"],
+  ["an empty cluster runs", bootstrapped, rivals(), "contain"],
+  ["that cluster is stopped", contained, rivals(), "restore"],
+  [
+    "its state predates a rebuild",
+    allWiped,
+    { backups: continuous({ cid: NEXT, takenMs: 1 }), backedUp: { nb: successor, sb: successor } },
+    "restore",
+  ],
+])("acts if %s", (_name, fault, given, action) => {
+  const decision = decide(fault, given);
+  expect(decision, decision.text).toMatchObject({ state: "acting", action });
+});
+
+const platform = { held: [], isFrozen: false, unlabelled: [], scaleUp: [], scaleUpController: [], installedMs: 1 };
+
+test.each<[string, Case, string | undefined]>([
+  ["it may not restore", { may: ["contain"] }, undefined],
+  ["recover would ask for a confirmation", rivals(600), "no-open-question"],
+  ["the backup is a day old", { backups: continuous({ takenMs: -DAY_MS }) }, "backup-is-recent"],
+  ["OVN was reinstalled", { settings: { offsite, platform } }, "not-reinstalled"],
+  [
+    "it has only local backups",
+    { unread: [{ database: "nb", at: "here", path: offsite, plan: "", isDispensable: true }] },
+    "backup-has-last-commit",
+  ],
+])("alerts, and leaves the new cluster running, if %s", (_name, given, code) => {
+  expect(decide(bootstrapped, { ...rivals(), ...given })).toMatchObject({
+    state: "needs-person",
+    ...(code && { code }),
+  });
+});
+
+test.each([
+  ["unknown", "identity-unknown"],
+  ["no", "data-replaced"],
+] as const)("alerts about a healthy cluster whose identity is %s", (answer, code) => {
+  expect(last((state) => state, { doubts: [doubt(NB, answer, CLUSTER)] })).toMatchObject({
+    state: "needs-person",
+    code,
+  });
+});
+
+test.each([
+  ["both databases were replaced", [doubt(NB, "no"), doubt(SB, "no")], [NB, SB]],
+  ["only Southbound is new", [doubt(SB, "no")], []],
+  ["the bucket is unreadable", [doubt(NB, "unknown"), doubt(SB, "unknown")], []],
+])("the clusters that it takes from the bucket if %s", (_name, doubts, expected) => {
+  expect([...replacedOriginals(surveyOf(bootstrapped).observation, remembers(OTHER), doubts).keys()]).toEqual(expected);
+});
