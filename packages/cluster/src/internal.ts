@@ -73,5 +73,5 @@ export { type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
 export { waitingMasters } from "./site/masters.ts";
 export { worstHealth } from "./verdict/types.ts";
 export { isSameAddress, sharesAddress } from "./address.ts";
-export { ACCEPT_REINSTALLATION, doubtText } from "./notices/identity.ts";
+export { doubtText } from "./notices/identity.ts";
 export type { ClusterDoubt } from "./notices/types.ts";

@@ -145,11 +145,10 @@ export const gate: CallSignature = {
 };
 
 export const isSiteCluster: CallSignature = {
-  name: "isSiteCluster", usage: "isSiteCluster(site, clusterId, signal?, memory?)", isAsync: true, error, parameters: [
+  name: "isSiteCluster", usage: "isSiteCluster(site, clusterId, signal?)", isAsync: true, error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
     { name: "clusterId", kinds: ["string"] },
     { name: "signal", kinds: ["object", "undefined"], required: ["aborted"] },
-    { name: "memory", kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
   ],
 };
 

@@ -17,11 +17,12 @@ export type BackedUpCluster = Subject & {
   readonly path: string | undefined;
   readonly firstMs: number;
   readonly lastMs: number;
-  /** When a snapshot was last read from a running server. An emergency copy or a growing file can outlast the quorum. */
+  /** When a snapshot was last read from a running server, or 0. An emergency copy or a growing file can outlast the quorum. */
   readonly lastSnapshotMs: number;
   readonly hasVerified: boolean;
   /** A verified backup is in a backup directory, where it was compared with the earlier ones. */
   readonly hasVerifiedLocally: boolean;
+  readonly hasDoubt: boolean;
   /** What its backups say: an operator or a plan has chosen it, or it was found not to be the site's. */
   readonly label: "accepted" | "rejected" | undefined;
 };
@@ -42,7 +43,10 @@ export function summarize(
   const dated = entries.filter(({ endMs }) => !isFromFuture({ createdMs: endMs }, nowMs));
   const snapshots = dated.filter(({ kind }) => kind !== "emergency");
   const firstMs = dated.reduce((first, { startMs }) => Math.min(first, startMs), nowMs);
-  const verified = entries.filter(isVerified);
+  const hasDoubt = entries.some((entry) => labelOf(entry).doubt !== undefined);
+  // The copy of a member's file is made without identifying its cluster, so it cannot settle a doubt.
+  const identified = hasDoubt ? entries.filter(({ kind }) => kind !== "emergency") : entries;
+  const verified = identified.filter(isVerified);
   return {
     clusterId,
     globalRow: entries.find(({ globalRow }) => globalRow !== undefined)?.globalRow,
@@ -53,7 +57,8 @@ export function summarize(
     lastSnapshotMs: snapshots.reduce((last, { startMs }) => Math.max(last, startMs), 0),
     hasVerified: verified.length > 0,
     hasVerifiedLocally: verified.some(({ path }) => !isFromBucket(path)),
-    label: labelOfCluster(entries),
+    hasDoubt,
+    label: labelOfCluster(identified),
   };
 }
 

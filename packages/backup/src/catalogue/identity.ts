@@ -3,6 +3,7 @@
  * part, because controllers refill an empty database within seconds.
  */
 import type { IdentityLabel } from "../store/label.ts";
+import { isFromBucket } from "../store/names.ts";
 import type { StreamState } from "../store/stream-state.ts";
 import type { BackedUpCluster, Subject } from "./clusters.ts";
 
@@ -40,6 +41,10 @@ const ANSWERS = {
   unread: "unknown",
   /** The only other data is so old that it may be from an earlier installation. */
   "old-data": "unknown",
+  /** Its backups were verified without the earlier data. That happens after a reinstallation, and also after a wipe. */
+  unconfirmed: "unknown",
+  /** The bucket has only recent data of other members: of another site, or of this one before all hosts were replaced. */
+  "used-prefix": "unknown",
   /** It has the site's data, but ran beside the site's cluster, or replaced it without a record. */
   copy: "unknown",
   /** A global row is missing, so the data cannot be compared. */
@@ -114,13 +119,36 @@ function compareWithStores(
 
   const evidence = original && succession(cluster, original);
   if (evidence !== undefined) return because(evidence);
-  if (original !== undefined && (original.hasVerified || !cluster.hasVerified))
-    return because(cluster.firstMs - original.lastMs > YOUNG_MS ? "old-data" : "other-data", original);
+  // A later cluster may be the real one, and must not be passed over.
+  const latest = unconfirmedAfter(original, others, records) ?? original;
+  if (cluster.label === "rejected") return because(latest === undefined ? "disowned" : "other-data", latest);
+  if (cluster.hasVerified && cluster.lastSnapshotMs > 0)
+    return original?.hasVerified === true ? because("unconfirmed", original) : because("backed-up");
+  if (latest !== undefined) return because(endedLongBefore(latest, cluster) ? "old-data" : "other-data", latest);
 
-  if (cluster.label === "rejected") return because("disowned");
   if (isRebuilt(cluster)) return because("rebuilt");
-  if (cluster.hasVerified) return because("backed-up");
-  return unread === undefined ? because("first") : { ...because("unread"), unread };
+  if (unread !== undefined) return { ...because("unread"), unread };
+  const stranger = others.findLast(
+    (other) => isFromBucket(other.path ?? "") && other.hasVerified && !endedLongBefore(other, cluster),
+  );
+  if (stranger === undefined) return because("first");
+  return hasSameData(cluster, stranger) ? because("same-data") : because("used-prefix", stranger);
+}
+
+/** Returns the last cluster after the site's own whose backups were verified without a comparison with that one. */
+export function unconfirmedAfter(
+  own: BackedUpCluster | undefined,
+  clusters: readonly BackedUpCluster[],
+  { elsewhere = [] }: SiteRecords,
+): BackedUpCluster | undefined {
+  const later = own === undefined ? [] : clusters.slice(clusters.indexOf(own) + 1);
+  return later.findLast(
+    ({ clusterId, hasVerified, label }) => hasVerified && label !== "rejected" && !elsewhere.includes(clusterId),
+  );
+}
+
+function endedLongBefore(earlier: BackedUpCluster, cluster: BackedUpCluster): boolean {
+  return cluster.firstMs - earlier.lastMs > YOUNG_MS;
 }
 
 /** Returns the evidence that a cluster has rightly followed an earlier one, if there is any. */
@@ -173,7 +201,8 @@ export function describeDoubt({ evidence, original, unread }: Identity): string 
   if (evidence === "other-site") return "belongs to a site with other members";
   if (evidence === "copy") return "has a copy of the site's data, but no operator or recovery has accepted it";
   if (original?.path === undefined) return "was recorded as not being your original cluster";
-  return `does not continue the data in ${original.path}`;
+  const origin = evidence === "used-prefix" ? ", a backup of other members in the same prefix" : "";
+  return `does not continue the data in ${original.path}${origin}`;
 }
 
 /** Returns what a backup of this cluster stores about its identity. */

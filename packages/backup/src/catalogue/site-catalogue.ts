@@ -2,7 +2,15 @@
 import { type BackedUpCluster, clustersIn, type Subject, summarize } from "./clusters.ts";
 import { entriesCovering, searchOrder } from "./coverage.ts";
 import { type CatalogueEntry, type ContinuousEntry, hasManifest, isVerified, type ManifestEntry } from "./entry.ts";
-import { describeDoubt, type Identity, identify, lastSiteCluster, type SiteRecords } from "./identity.ts";
+import {
+  describeDoubt,
+  hasSameData,
+  type Identity,
+  identify,
+  lastSiteCluster,
+  type SiteRecords,
+  unconfirmedAfter,
+} from "./identity.ts";
 import { findLosses } from "./loss.ts";
 import {
   continuousFiles,
@@ -58,13 +66,16 @@ export class SiteCatalogue {
     return identify(cluster, this.#clusters, { ...this.#records, own: undefined });
   }
 
-  /** Returns the evidence that a backed-up cluster was bootstrapped in place of the site's own, or predates a reinstallation. */
-  rejectionOf(subject: Subject): Identity | undefined {
+  /**
+   * Returns the evidence that a backed-up cluster was bootstrapped in place of the site's own, or predates a reinstallation.
+   * `isRecorded`: the saved state has the cluster, which rules out only the latter.
+   */
+  rejectionOf(subject: Subject, isRecorded: boolean): Identity | undefined {
     if (this.#summaryOf(subject).path === undefined || this.#records.elsewhere?.includes(subject.clusterId))
       return undefined;
     const identity = this.identifyRunning(subject);
-    if (identity.answer === "no") return identity;
-    if (this.#last?.label !== "accepted") return undefined;
+    if (identity.answer === "no" || identity.evidence === "unconfirmed") return identity;
+    if (isRecorded || this.#last?.label !== "accepted") return undefined;
     const sinceAcceptance = identify(this.#summaryOf(subject), this.#clusters, { own: [this.#last.clusterId] });
     return sinceAcceptance.answer === "no" ? sinceAcceptance : undefined;
   }
@@ -174,14 +185,11 @@ export class SiteCatalogue {
     return new Map(reasons.length < this.#entries.length ? reasons : []);
   }
 
-  /** Returns the last backup that could be chosen, but has other data than the chosen one, unless that was accepted in its place. */
+  /** Returns the last backup without a doubt that has other data than the chosen one. */
   unrelatedTo(chosenPaths: readonly string[]): CatalogueEntry | undefined {
-    const chosen = this.#entries.find(({ path }) => chosenPaths.includes(path));
-    if (chosen === undefined || this.#summaryOf(chosen).label === "accepted") return undefined;
-    const fromChosen = new SiteCatalogue(this.#entries, { own: [chosen.clusterId] }, this.#nowMs);
-    return this.#entries.find(
-      (entry) => this.#exclusion(entry) === undefined && fromChosen.identifyBackup(entry).evidence === "other-data",
-    );
+    const comparable = this.#entries.filter(({ globalRow }) => globalRow !== undefined);
+    const chosen = comparable.find(({ path }) => chosenPaths.includes(path));
+    return chosen && comparable.find((entry) => entry.trust !== "doubtful" && !hasSameData(entry, chosen));
   }
 
   /** Returns the backups in which to look for an earlier state: the site's own first, and of those the ones that cover the moment. */
@@ -227,18 +235,16 @@ export class SiteCatalogue {
     const identity = this.identifyBackup(entry);
     if (identity.answer !== "no") return undefined;
     if (identity.evidence === "other-site") return identity;
-    const cluster = this.#summaryOf(entry);
-    return cluster.label === "rejected" || (entry.trust === "doubtful" && !cluster.hasVerified) ? identity : undefined;
+    const { label, hasDoubt, hasVerified } = this.#summaryOf(entry);
+    return label === "rejected" || (hasDoubt && !hasVerified) ? identity : undefined;
   }
 
   /** Returns a lost cluster whose backups were verified without a comparison with the site's earlier data. */
   #unconfirmed(present: readonly string[]): BackedUpCluster | undefined {
-    const { elsewhere = [] } = this.#records;
-    const later = this.#last === undefined ? [] : this.#clusters.slice(this.#clusters.indexOf(this.#last) + 1);
-    return later.findLast(
-      ({ clusterId = "", hasVerified, label }) =>
-        hasVerified && label !== "rejected" && !elsewhere.includes(clusterId) && !present.includes(clusterId),
+    const lost = this.#clusters.filter(
+      (cluster) => cluster === this.#last || !present.includes(cluster.clusterId ?? ""),
     );
+    return unconfirmedAfter(this.#last, lost, this.#records);
   }
 
   #sourcesAmong(entries: readonly CatalogueEntry[]): Sources {

@@ -47,8 +47,9 @@ function asBucketVariables(file: Variables): Variables {
   return Object.fromEntries(entries);
 }
 
-/** Adds a key file to an environment. The environment's own AWS_* variables may belong to another store, so they are left out. */
+/** Adds a key file to an environment. Unless that has the same key, as a unit does, its AWS_* variables may be for another store. */
 export function withKeyFile(env: Variables, file: Variables): Variables {
-  const kept = Object.entries(env).filter(([name]) => !name.startsWith("AWS_"));
+  const isSameStore = env["AWS_ACCESS_KEY_ID"] === file["AWS_ACCESS_KEY_ID"];
+  const kept = Object.entries(env).filter(([name]) => isSameStore || !name.startsWith("AWS_"));
   return { ...Object.fromEntries(kept), ...asBucketVariables(file) };
 }

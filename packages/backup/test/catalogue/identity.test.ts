@@ -89,9 +89,21 @@ test.each<[string, CatalogueEntry[], SiteRecords, string]>([
   ["an unreadable bucket and a verified backup", [backup("new", "row", NOW_MS)], { unread: "down" }, "yes"],
   ["recent other data", [yesterday], {}, "no"],
   ["recent other data, and an acceptance", [yesterday], { accepted: ["new"] }, "yes"],
-  ["another site's data", [yesterday], { elsewhere: ["old"] }, "yes"],
+  ["data of other members in the same prefix", [yesterday], { elsewhere: ["old"] }, "unknown"],
   ["other data from a month ago", [backup("old", "real", NOW_MS - 30 * DAY_MS)], {}, "unknown"],
-  ["a backup that was verified without the bucket", [yesterday, backup("new", "row", NOW_MS, {}, "/b")], {}, "no"],
+  ["a backup that was verified without the bucket", [yesterday, backup("new", "row", NOW_MS, {}, "/b")], {}, "unknown"],
+  [
+    "an unreadable bucket and an emergency backup",
+    [{ ...backup("new", "row", NOW_MS), kind: "emergency" }],
+    { unread: "down" },
+    "unknown",
+  ],
+  [
+    "a rejection whose first backups have expired",
+    [backup("old", "real", 0), backup("new", "row", NOW_MS, { doubt: "empty" })],
+    {},
+    "no",
+  ],
   [
     "a backup that was verified beside the other data",
     [backup("old", "real", NOW_MS - DAY_MS, {}, "/b"), backup("new", "row", NOW_MS, {}, "/b")],

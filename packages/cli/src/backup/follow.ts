@@ -34,7 +34,7 @@ export async function follow(flags: TakeFlags, terminal: Terminal): Promise<numb
       sources = await findSources(flags, terminal);
       return sources;
     },
-    isSiteCluster: async (database, clusterId) => clusterCheck(sources.site, terminal)?.(database, clusterId),
+    isSiteCluster: async (database, clusterId) => clusterCheck(sources.site, terminal.signal)?.(database, clusterId),
     signal: terminal.signal,
     onEvent: (event) => {
       if (event.type !== "synced") (flags.json === true ? printEventJson : printEvent)(terminal, event);

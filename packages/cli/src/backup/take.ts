@@ -69,7 +69,7 @@ async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOpti
   return {
     ...sources,
     optionalDatabases: isSelected ? [] : ["ic-nb", "ic-sb"].map(databaseName),
-    isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, terminal),
+    isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, signal),
     // The folder of the site file has been there before; if it is missing, so is its disk.
     createFolder: flags.into !== undefined && terminal.isDeprecated !== true,
     gzip: flags.gzip,

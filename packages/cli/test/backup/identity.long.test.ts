@@ -1,7 +1,8 @@
 /** Random histories on real servers and a real bucket. Every command must agree with the generator about whose data is whose. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { Keeper, type KeeperDecision } from "@ovnha/operations";
+import { Keeper } from "@ovnha/operations";
+import type { KeeperDecision } from "@ovnha/operations/core";
 import { stateFolder } from "@ovnha/operations/site";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback } from "@ovnha/testkit/loopback";
@@ -72,7 +73,7 @@ class History {
     if (isOwn) this.lastWrite = `write-${this.backups.size}`;
     const names = isOwn ? ["edge", this.lastWrite] : ["edge"];
     await server.transact([remove, ...names.map((name) => ({ op: "insert", table, row: { name } }))]);
-    const taken = await this.run("backup take", lab);
+    const taken = await this.run(lab === this.lab ? "backup take" : "backup take --accept rows-lost", lab);
     await server.transact([remove]);
     this.backups.set(basename(taken.json.backups[0].path), lab === this.lab ? this.runningData : -1);
     return taken;

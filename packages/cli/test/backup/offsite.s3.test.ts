@@ -175,7 +175,10 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await loseEverything();
     const copy = `${(await listBucket(bucket)).backups[0]?.manifest.file.name}.site.yaml`;
     await bucket.put(copy, () => [Buffer.from(readFileSync(lab.path, "utf8").replaceAll("tcp:127.", "tcp:10."))]);
-    expect(await exits(1, "restore --dry-run")).toContain("is from another site");
+    expect(await exits(1, "restore --dry-run")).toMatch(/skipping a newer backup: .* a site with other members/);
+    expect(await exits(1, `restore ${bucket.address}/${basename(copy, ".site.yaml")} --dry-run`)).toContain(
+      "is from another site",
+    );
     await bucket.put(copy, () => [readFileSync(lab.path)]);
   });
 

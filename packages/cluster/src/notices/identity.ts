@@ -6,10 +6,6 @@ export function doubtText({ database, clusterId, reason }: ClusterDoubt): string
   return `${database} cluster ${clusterId.slice(0, 8)} ${reason}`;
 }
 
-/** The remedy for a cluster that is meant to be new. */
-export const ACCEPT_REINSTALLATION: string =
-  "If you reinstalled OVN on purpose, run `ovnha doctor --accept content-lost`.";
-
 export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
   {
     code: "data-replaced",
@@ -17,7 +13,8 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     title: "the running cluster does not continue the data in the site's backups",
     explanation:
       "Wiped members may have bootstrapped an empty cluster. It looks healthy, and controllers may have refilled a part of it. Its backups do not count as good.",
-    remedy: `To get the earlier data back, run \`ovnha recover\`. ${ACCEPT_REINSTALLATION}`,
+    remedy:
+      "To get the earlier data back, run `ovnha recover`. If you reinstalled OVN on purpose, run `ovnha doctor --accept content-lost`.",
     command: ["ovnha", "recover"],
     check({ doubts = [] }) {
       const replaced = doubts.filter(({ answer }) => answer === "no");
@@ -29,10 +26,10 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     severity: "warning",
     title: "the backups do not show whether the running cluster has the site's data",
     explanation:
-      "The off-site copy cannot be read, or has only much older data of another cluster. New backups do not count as good, and none is deleted. On a machine without the bucket's keys, the severity is info.",
+      "The off-site copy cannot be read, or has other data that may be from an earlier installation or another site. On a machine without the bucket's keys, the severity is info.",
     remedy:
-      "Check that the cluster has your switches and ports. If it does, run `ovnha doctor --accept content-lost`. Otherwise restore a backup.",
-    command: ["ovnha", "backup", "list"],
+      "Check that the cluster has your switches and ports. If it does, run `ovnha doctor --accept content-lost`. Otherwise run `ovnha recover`.",
+    command: ["ovnha", "recover", "--dry-run"],
     check({ doubts = [] }) {
       const doubt = doubts.find(({ answer }) => answer === "unknown");
       if (doubt === undefined) return undefined;

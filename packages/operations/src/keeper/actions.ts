@@ -7,14 +7,9 @@ import {
   onlyAbsentHostsOpen,
   votersHaveLastCommit,
 } from "./preconditions/absent-hosts.ts";
-import {
-  identityConfirmed,
-  knownClusterKept,
-  noMaintenance,
-  planIsAutomatic,
-  podsAdmitted,
-} from "./preconditions/common.ts";
+import { knownClusterKept, noMaintenance, planIsAutomatic, podsAdmitted } from "./preconditions/common.ts";
 import { noInterruptedRebuild, northdNotPaused, stopsOtherNorthbound } from "./preconditions/containment.ts";
+import { identityConfirmed } from "./preconditions/identity.ts";
 import type { Precondition } from "./preconditions/precondition.ts";
 import {
   filesIntact,

@@ -35,7 +35,7 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly observed?: ObservedClusters | undefined;
   /** The running clusters that may not continue the data in the backups. The keeper is not idle while there is one. */
   readonly doubts?: readonly ClusterDoubt[] | undefined;
-  /** The keeper began without state, and has not confirmed a cluster since. It then does not repair one that is in doubt. */
+  /** The keeper began without state, and has not confirmed a cluster since. */
   readonly isNew?: boolean | undefined;
   /** A reading of the Kube-OVN masters that is newer than the one in `site.platform`. */
   readonly kubernetes?: RepairObstacles | undefined;

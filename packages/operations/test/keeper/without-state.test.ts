@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { replacedOriginals } from "../../src/keeper/without-state.ts";
 import { DAY_MS, NEXT, remembers, rivals, spares, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER, SB, type State } from "../rehearse/states.ts";
-import { type Case, last } from "./rounds.ts";
+import { type Case, firstAlone, last, twoWiped } from "./rounds.ts";
 
 const offsite = "s3://ovn/site";
 const allWiped = (state: State) => state.with("wiped", 1, 2, 3);
@@ -72,4 +72,25 @@ test.each([
   ["the bucket is unreadable", [doubt(NB, "unknown"), doubt(SB, "unknown")], []],
 ])("the clusters that it takes from the bucket if %s", (_name, doubts, expected) => {
   expect([...replacedOriginals(surveyOf(bootstrapped).observation, remembers(OTHER), doubts).keys()]).toEqual(expected);
+});
+
+const bornAt = (bornMs: number): Case => {
+  const { rows, clusters } = rivals();
+  const dated = { ...clusters?.nb, [CLUSTER]: { ...clusters!.nb![CLUSTER]!, bornMs } };
+  return { rows, clusters: { nb: dated, sb: dated } };
+};
+
+test.each<[string, (state: State) => State, Case, object]>([
+  ["starts a stopped server", (state) => state.with("dead", 3), {}, { state: "acting" }],
+  ["ends the split brain of an old cluster", firstAlone, bornAt(-2 * DAY_MS), { action: "contain" }],
+  ["does not choose between two new clusters", firstAlone, bornAt(-1), { code: "identity-confirmed" }],
+  ["does not rebuild", twoWiped, { doubts: [] }, { code: "identity-confirmed" }],
+])("while the bucket is unreadable, it %s", (_name, fault, given, expected) => {
+  const decision = last(fault, {
+    settings: { offsite },
+    isNew: true,
+    doubts: [doubt(NB, "unknown", CLUSTER)],
+    ...given,
+  });
+  expect(decision, decision.text).toMatchObject(expected);
 });

@@ -42,3 +42,20 @@ test("a young Southbound that an undo has put back is the site's own after the f
 test("if it has a small part of the rows, it was an accident itself", () => {
   expect(identified(100).clusterId).toBe("restored");
 });
+
+test("a cluster that was rebuilt from an interrupted plan's file descends from that plan's source", () => {
+  const record = (stage: string, from: string, to: string) => ({
+    stage,
+    successions: [{ database: "sb", from: [from], to, source: { clusterId: from } }],
+  });
+  const records = [
+    record("done", "prepared", "rebuilt"),
+    record("moved", "own", "prepared"),
+    record("moved", "own", "unused"),
+  ];
+  expect(new Lineage(records as unknown as PlanRecord[], "sb").generations("rebuilt")).toEqual([
+    "own",
+    "prepared",
+    "rebuilt",
+  ]);
+});

@@ -21,9 +21,12 @@ type Cluster = Omit<RunningCluster, "database">;
 const FIRST_BUCKET_MS = 4_000;
 /** The pause between two attempts to settle a doubt doubles within these limits, in ms. */
 const RETRY_MS = { min: 2_000, max: 60_000 };
+/** The pause if every store was read, and only an operator can settle the doubt. In ms. */
+const LASTING_MS = 600_000;
 
 export class ClusterGuard {
   readonly #job: FollowJob;
+  #lastQuestion: string | undefined;
   #retryMs: number = RETRY_MS.min;
   #retryAtMs: number = 0;
 
@@ -48,10 +51,13 @@ export class ClusterGuard {
   /** Identifies the cluster of the current file again if it has a doubt, or if a keeper's note contradicts its label. */
   async review(state: StreamState): Promise<Identity | undefined> {
     const noted = await readNote(this.#job.backups, state.clusterId);
-    const isSettled = state.doubt === undefined && noted !== false;
-    if (isSettled || (noted !== true && performance.now() < this.#retryAtMs)) return undefined;
+    const question = `${state.clusterId} ${noted}`;
+    const isDue = question !== this.#lastQuestion || performance.now() >= this.#retryAtMs;
+    if (!isDue || (state.doubt === undefined && noted !== false)) return undefined;
+    this.#lastQuestion = question;
     const identity = await this.#identify(state, undefined);
-    this.#retryAtMs = performance.now() + this.#retryMs;
+    this.#retryAtMs =
+      performance.now() + (identity.unread === undefined && identity.answer === "unknown" ? LASTING_MS : this.#retryMs);
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS.max);
     return this.#job.signal.aborted ? undefined : identity;
   }

@@ -69,7 +69,9 @@ export async function identifyCluster(cluster: RunningCluster, options: Identify
   const noted = await readNote(directories[0], clusterId);
   const quick = judge(local, noted);
   // A scheduled backup of an unchanged cluster waits for neither the members' hosts nor the bucket.
-  const isUnchanged = entries.some((entry) => entry.clusterId === clusterId && entry.trust === "verified");
+  const isUnchanged = entries.some(
+    (entry) => entry.clusterId === clusterId && entry.trust === "verified" && entry.kind !== "emergency",
+  );
   if (quick.answer === "yes" && isUnchanged && !isThorough) return quick;
   if (quick.evidence === "same-data" && options.isUrgent === true) return quick;
 

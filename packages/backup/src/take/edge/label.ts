@@ -14,6 +14,9 @@ type LabelOptions = Partial<Pick<IdentifyOptions, "site" | "isSiteCluster" | "si
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
 };
 
+/** The first backup of a cluster waits this long for the bucket, and is then stored with a doubt. In ms. */
+const BUCKET_MS = 60_000;
+
 /** Returns the label for a manifest. A file needs none, because the caller has chosen it, and nor does a standalone database. */
 export async function findLabel(
   { database, cluster, globalRow, source }: Taken,
@@ -27,7 +30,7 @@ export async function findLabel(
   const openBucket = usesBucket ? siteBucket(offsite, env) : undefined;
   const identity = await identifyCluster(
     { database, clusterId: cluster.cid, globalRow, index: cluster.index },
-    { site, directories: [backups, into], openBucket, isSiteCluster, signal },
+    { site, directories: [backups, into], openBucket, isSiteCluster, bucketMs: BUCKET_MS, signal },
   );
   return labelFor(cluster.cid, identity);
 }

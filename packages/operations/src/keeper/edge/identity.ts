@@ -5,16 +5,22 @@ import { Source } from "../../examine/edge/source.ts";
 import { findClusterDoubts, presumedClusters } from "../../memory/edge/identity.ts";
 import type { MemoryOptions } from "./memory.ts";
 
-/** The pause between two comparisons while there is a doubt, in ms. */
-const RETRY_MS = 20_000;
+/** The pause between two comparisons: while the bucket is unreadable, and while only an operator can settle a doubt. In ms. */
+const RETRY_MS = { unread: 15_000, lasting: 600_000 };
 /** How long a round waits for the comparison, which then continues in the background. In ms. */
 const PATIENCE_MS = 5_000;
 
+/** The comparison of one set of clusters. `settled` is its answer once every store was read. */
+type Comparison = {
+  readonly question: string;
+  readonly source: Source<ClusterDoubt[]>;
+  settled?: { readonly doubts: ClusterDoubt[]; readonly untilMs: number };
+  failure?: string;
+};
+
 export class IdentityCheck {
   readonly #options: MemoryOptions;
-  #last:
-    | { readonly question: string; readonly source: Source<ClusterDoubt[]>; isConfirmed: boolean; failure?: string }
-    | undefined;
+  #last: Comparison | undefined;
 
   constructor(options: MemoryOptions) {
     this.#options = options;
@@ -31,15 +37,18 @@ export class IdentityCheck {
       const onFailure = (reason: string): void => {
         if (this.#last?.question === question) this.#last.failure = reason;
       };
-      this.#last = { question, source: new Source(RETRY_MS, onFailure), isConfirmed: false };
+      this.#last = { question, source: new Source(RETRY_MS.unread, onFailure) };
     }
     const last = this.#last;
-    if (last.isConfirmed) return [];
+    if (last.settled !== undefined && performance.now() < last.settled.untilMs) return last.settled.doubts;
 
-    const compare = (): Promise<ClusterDoubt[]> =>
-      findClusterDoubts(site, observation, { history, stateFolder, signal });
+    const compare = async (): Promise<ClusterDoubt[]> => {
+      const doubts = await findClusterDoubts(site, observation, { history, stateFolder, signal });
+      if (!doubts.some(({ isUnread }) => isUnread))
+        last.settled = { doubts, untilMs: performance.now() + RETRY_MS.lasting };
+      return doubts;
+    };
     const { value } = await last.source.get(compare, isNew ? PATIENCE_MS : 0);
-    last.isConfirmed = value?.length === 0;
     if (value !== undefined || !isNew) return value ?? [];
     const reason = `has not been compared with the earlier backups yet (${last.failure ?? "waiting for an answer"})`;
     return clusters.map(({ database, clusterId }) => ({

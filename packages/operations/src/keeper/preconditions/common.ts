@@ -1,5 +1,4 @@
 /** Preconditions that actions of several kinds share. */
-import { doubtText } from "@ovnha/cluster/internal";
 import type { StepEffect } from "../../plan/effect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { isByHand } from "../../plan/step.ts";
@@ -25,15 +24,6 @@ export const knownClusterKept: Precondition<unknown> = {
             `a recovery would discard cluster ${id.slice(0, 8)}, which the keeper has recorded as the original cluster`,
         ),
     ),
-};
-
-export const identityConfirmed: Precondition<unknown> = {
-  code: "identity-confirmed",
-  rule: "A keeper that began without saved state has compared the cluster with the site's backups, including the off-site copy. Otherwise a repair could establish an empty cluster as the site's own.",
-  violations: ({ recovery, facts: { doubts = [], isNew } }) =>
-    isNew === true
-      ? doubts.filter((doubt) => recovery.some(({ clusterId }) => clusterId === doubt.clusterId)).map(doubtText)
-      : [],
 };
 
 export const planIsAutomatic: Precondition = {

@@ -16,6 +16,7 @@ import { readRecords } from "../../survey/edge/records.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { acceptedClusters } from "../../survey/shared-identity.ts";
 import { checkMount } from "./mount.ts";
+import { SiteMemory } from "./site-memory.ts";
 import { readState, writeState } from "./state-files.ts";
 
 export type IdentityOptions = {
@@ -108,12 +109,12 @@ async function identify(
   offsite: string | undefined,
   cluster: WorkingCluster,
   observation: Observation,
-  { history, isQuick, bucketMs, env, signal = new AbortController().signal }: IdentityOptions,
+  { stateFolder, isQuick, bucketMs, env, signal = new AbortController().signal }: IdentityOptions,
 ): Promise<Identity> {
   const { key, database, clusterId } = cluster;
   const isSiteCluster = async (): Promise<true | undefined> => {
-    if (history.databases[database]?.acceptedMs !== undefined || acceptedClusters(observation).includes(clusterId))
-      return true;
+    const here = stateFolder === undefined ? [] : (await new SiteMemory(site, stateFolder).recall()).accepted;
+    if ([...here, ...acceptedClusters(observation)].includes(clusterId)) return true;
     return new Lineage(await readRecords(placesOf(site, undefined, signal)), key).wasChosen(clusterId) || undefined;
   };
   const globalRow = await readGlobalRowId(reachOf(site, signal, [database]), observation, database, clusterId);

@@ -15,6 +15,7 @@ import {
 import { z } from "zod";
 import type { Plan } from "../../plan/plan.ts";
 import { followClusters } from "../../survey/edge/records.ts";
+import { acceptanceOf } from "../../survey/shared-identity.ts";
 import type { DrillRecord } from "../drill-record.ts";
 import { decisionSchema, drillsSchema, knownSchema, type LastDecision } from "../formats.ts";
 import { newAcceptance } from "../member-updates.ts";
@@ -130,7 +131,10 @@ export class SiteMemory {
           `${database}, for the keeper and other machines: no member could store the accepted cluster ID (${reason}). Repeat the command with write access to the members, or on the machine that runs ovnha keep`,
         );
       const ancestors = saved?.clusterId === clusterId ? saved.ancestors : undefined;
-      if (!(await this.#write(database, { ...running, ancestors, acceptedMs: acceptance.acceptedMs })))
+      // A keeper passes this time on to the backups, which would publish a local acceptance.
+      const shared = isLocal ? acceptanceOf(seen) : acceptance;
+      const acceptedMs = shared?.clusterId === clusterId ? shared.acceptedMs : undefined;
+      if (!(await this.#write(database, { ...running, ancestors, acceptedMs })))
         failures.push(`${database}: cannot write to ${this.folder}. Set XDG_STATE_HOME to a writable directory`);
     }
     const ids = Object.values(history.databases).flatMap(({ clusterId }) => clusterId ?? []);

@@ -4,8 +4,7 @@ import { DATABASE_KEYS, emptyHistory, type Observation, type Site } from "@ovnha
 import { placesOf } from "../../survey/edge/places.ts";
 import { followClusters, readRecords } from "../../survey/edge/records.ts";
 import { Lineage } from "../../survey/lineage.ts";
-import { acceptedClusters, presentClusters, siteRecordOf } from "../../survey/shared-identity.ts";
-import type { SiteMemory } from "./site-memory.ts";
+import { acceptedClusters, siteRecordOf } from "../../survey/shared-identity.ts";
 
 /**
  * Returns the IDs of the clusters that a keeper has found in place of the site's own, and that no operator or plan has accepted.
@@ -17,24 +16,14 @@ export async function findUnacceptedClusters(site: Site, signal?: AbortSignal): 
 
 /**
  * Returns true if an operator or a plan has chosen this cluster, and false if a keeper has found it in place of the site's own.
- * Returns undefined if the members have no such record. With `memory`, it is also false if this machine knows another cluster.
- * Pass this check to `followBackup`.
+ * Returns undefined if the members have no such record. Pass this check to `followBackup`.
  */
-export async function isSiteCluster(
-  site: Site,
-  clusterId: string,
-  signal?: AbortSignal,
-  memory?: SiteMemory,
-): Promise<boolean | undefined> {
+export async function isSiteCluster(site: Site, clusterId: string, signal?: AbortSignal): Promise<boolean | undefined> {
   const observation = await observeDisks(site, signal);
   if ((await unacceptedIn(site, observation, signal)).includes(clusterId)) return false;
   if (acceptedClusters(observation).includes(clusterId)) return true;
   const records = await readRecords(placesOf(site, undefined, signal));
-  if (DATABASE_KEYS.some((key) => new Lineage(records, key).wasChosen(clusterId))) return true;
-  const { history } = (await memory?.recall()) ?? {};
-  const seen = observation.databases.find((each) => presentClusters(each).includes(clusterId));
-  const knownId = seen && history?.databases[seen.database]?.clusterId;
-  return knownId === undefined || knownId === clusterId ? undefined : false;
+  return DATABASE_KEYS.some((key) => new Lineage(records, key).wasChosen(clusterId)) ? true : undefined;
 }
 
 function observeDisks(site: Site, signal: AbortSignal | undefined): Promise<Observation> {

@@ -36,7 +36,7 @@ async function identifySource(
   const limit = AbortSignal.any([AbortSignal.timeout(BUCKET_MS), ...(signal ? [signal] : [])]);
   const catalogue = await siteCatalogue(site, situation, [], openBucket && [bucketStore(openBucket, limit)]);
 
-  const rejection = catalogue.rejectionOf({ clusterId });
+  const rejection = catalogue.rejectionOf({ clusterId }, isRecorded);
   if (rejection !== undefined) return { ...source, doubt: describeDoubt(rejection) };
   return {
     ...source,

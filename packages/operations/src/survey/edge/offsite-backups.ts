@@ -153,6 +153,10 @@ export class OffsiteBackups {
       return requests.some((request) => isUseful(entry, request));
     };
     const { entries, problems } = await downloadBucket(this.#open(), { into, filter, siteCopies: true, signal });
+    const current = [...this.#downloaded, ...entries].map(({ path }) => path);
+    // An earlier download may be the last intact copy of what the bucket has lost.
+    if (entries.length > 0 && problems.length === 0)
+      for (const { path } of await entriesIn(into)) if (!current.includes(path)) await removeBackup(path);
     for (const request of requests) {
       const intact = [...entries, ...verifiedLocally(request)];
       const own = problemsHidingData(problems, intact).filter((one) => one.database === request.situation.database);
@@ -170,10 +174,6 @@ export class OffsiteBackups {
       if (problems.length === 0 && this.#downloaded.length === 0) onNote?.(noDownloadNote(this.#address, hasBackups));
       return false;
     }
-    const current = [...this.#downloaded, ...entries].map(({ path }) => path);
-    // An earlier download may be the last intact copy of what the bucket has lost.
-    if (problems.length === 0)
-      for (const { path } of await entriesIn(into)) if (!current.includes(path)) await removeBackup(path);
     this.#downloaded.push(...entries);
     onNote?.(`note: downloaded the most recent backups from ${this.#address}`);
     return true;
