@@ -116,14 +116,24 @@ export class KubernetesLab implements AsyncDisposable {
   }
 
   /** Resets all connections to the API server, and refuses new ones: those of operators, kubelets and the scheduler. */
-  async withoutApi(meanwhile: () => Promise<unknown>): Promise<void> {
+  withoutApi(meanwhile: () => Promise<unknown>): Promise<void> {
+    return this.#without("the API server", "ip daddr { 10.77.0.1, 10.78.0.1, 10.96.0.1 } tcp dport 443", meanwhile);
+  }
+
+  /** Resets all connections to the S3 server, and refuses new ones. */
+  async withoutBucket(meanwhile: () => Promise<unknown>): Promise<void> {
+    const { hostname, port } = new URL((await this.startBucket()).env.AWS_ENDPOINT_URL);
+    await this.#without("the bucket", `ip daddr ${hostname} tcp dport ${port}`, meanwhile);
+  }
+
+  async #without(service: string, match: string, meanwhile: () => Promise<unknown>): Promise<void> {
     const nft = (rules: string): Promise<string> => succeeded(enter(this.#hub.pid, ["nft", "-f", "-"]), rules);
-    const rule = "ip daddr { 10.77.0.1, 10.78.0.1, 10.96.0.1 } tcp dport 443 reject with tcp reset";
+    const rule = `${match} reject with tcp reset`;
     await nft(`table ip lab {\nchain arriving {\ntype filter hook input priority 0\n${rule}\n}\n}\n`);
-    this.note("the API server is away");
+    this.note(`${service} is away`);
     await meanwhile();
     await nft("flush ruleset\n");
-    this.note("the API server is back");
+    this.note(`${service} is back`);
   }
 
   /** Cuts a node's power, and empties its folder of the databases. */

@@ -15,7 +15,7 @@ import type { Oracle } from "./oracle.ts";
 import { Replacement } from "./replacement.ts";
 import type { Trial } from "./trial.ts";
 
-const CHECK = ["protect", "--check", "--namespace", NAMESPACE];
+export const CHECK: readonly string[] = ["protect", "--check", "--namespace", NAMESPACE];
 
 export const REPLACE_MASTERS: Trial = {
   about: "clients write, all masters and ovnha's node are replaced as the manual says, and then all are wiped",
@@ -81,15 +81,20 @@ export const NEW_FIRST_MASTER: Trial = {
 };
 
 /** Installs the chart with every service and action, and without a named node. */
-export async function installOvnha(lab: KubernetesLab): Promise<void> {
+export function installOvnha(lab: KubernetesLab): Promise<void> {
+  return installOnAnyNode(lab, "gate.enabled=true");
+}
+
+/** Installs the chart with an off-site copy, every action, and these further values. */
+export async function installOnAnyNode(lab: KubernetesLab, ...values: readonly string[]): Promise<void> {
   await createOffsiteSecret(lab);
   await install(lab, [
     `offsite=s3://${(await lab.startBucket()).bucket}/site`,
     "hostPath.anyNode=true",
     "backups.continuous=true",
-    "gate.enabled=true",
     "keeper.may={start,remove-ids,remove-retired,rejoin,hand-over,contain,rebuild,restore}",
     "keeper.restoreMaxLostEntries=1000",
+    ...values,
   ]);
 }
 
@@ -190,7 +195,7 @@ async function mustBeHealthy(lab: KubernetesLab, oracle: Oracle): Promise<void> 
 }
 
 /** Waits for a Ready pod on a node that still exists, and returns the node's name. */
-function nodeOf(lab: KubernetesLab, app: string): Promise<string> {
+export function nodeOf(lab: KubernetesLab, app: string): Promise<string> {
   const isWanted = (pod: Item): boolean =>
     pod.metadata.labels?.["app"] === app && isReady(pod) && lab.nodes.some(({ name }) => name === pod.spec?.nodeName);
   return lab.until(`a Ready pod of ${app}`, async () => (await lab.api.list("pods")).find(isWanted)?.spec?.nodeName);

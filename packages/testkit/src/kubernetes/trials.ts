@@ -17,6 +17,7 @@ import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
+import { KEEPER_MOVES } from "./keeper-moves.ts";
 import { KEEPER_REBOOTS_FIRST, KEEPER_RESTORES } from "./keeper-restores.ts";
 import { OFFSITE } from "./offsite.ts";
 import { NEW_FIRST_MASTER, REPLACE_MASTERS } from "./replace-masters.ts";
@@ -183,6 +184,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "keeper-fences": KEEPER_FENCES,
   "keeper-restores": KEEPER_RESTORES,
   "keeper-reboots-first": KEEPER_REBOOTS_FIRST,
+  ...KEEPER_MOVES,
   "replace-masters": REPLACE_MASTERS,
   "new-first-master": NEW_FIRST_MASTER,
   offsite: OFFSITE,
