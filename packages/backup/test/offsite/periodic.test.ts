@@ -48,7 +48,28 @@ test("a shell reads the same upload records from another host", async () => {
   await expect(upload()).rejects.toMatchObject({ code: "IO" });
   expect(await read()).toMatchObject([{ hasUploaded: false, error: "the store is down" }]);
   await upload();
-  expect(await read()).toEqual([{ kind: "periodic", database: "Lab", lagMs: 0, hasUploaded: true }]);
+  expect(await read()).toEqual([
+    { kind: "periodic", database: "Lab", lagMs: 0, hasUploaded: true, readBack: { ok: true } },
+  ]);
+});
+
+test("keys that cannot read still upload, and the record says so until they can", async () => {
+  const lags = () => readUploadLags(site.backups, bucket.address);
+  bucket.before = (method) => {
+    if (method === "get") throw new BackupError("REFUSED", "access is denied");
+  };
+  const { uploaded, readError } = await upload();
+  expect(uploaded).toHaveLength(3);
+  expect(readError).toMatch(/access is denied.*s3:GetObject.*kms:Decrypt.*kms:GenerateDataKey/);
+  expect(await lags()).toMatchObject([{ lagMs: 0, readBack: { ok: false, error: readError } }]);
+  bucket.before = undefined;
+  await upload();
+  expect(await lags()).toMatchObject([{ readBack: { ok: true } }]);
+});
+
+test("a store that returns other bytes than it was given fails the read-back", async () => {
+  bucket.after = (_, key) => void bucket.objects.get(key)?.reverse();
+  expect((await upload()).readError).toContain("is damaged");
 });
 
 test.each([1, 2, 3, 4, 5, 6])("an upload that fails at request %i is completed by the next", async (failing) => {

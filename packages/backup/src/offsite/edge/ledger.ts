@@ -11,16 +11,22 @@ import { z } from "zod";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { replaceText } from "../../store/edge/replacement.ts";
 
+/** The result of downloading an uploaded backup with the same keys. */
+export type ReadBack = { readonly ok: boolean; readonly error?: string | undefined };
+
 export type UploadStatus = {
   /** For a continuous backup, the time up to which the bucket has all local data, in ms since 1970. */
   readonly uploadedMs?: number | undefined;
   /** Why the last attempt failed. */
   readonly error?: string | undefined;
+  /** For the periodic backups, since version 0.5.0. */
+  readonly readBack?: ReadBack | undefined;
 };
 
 const statusSchema: z.ZodType<UploadStatus> = z.object({
   uploadedMs: z.number().optional(),
   error: z.string().optional(),
+  readBack: z.object({ ok: z.boolean(), error: z.string().optional() }).optional(),
 });
 export const LEDGER_DIRECTORY = ".offsite";
 const RECEIPT_SUFFIX = ".uploaded";

@@ -2,7 +2,7 @@
 import { entriesIn } from "../../catalogue/edge/read.ts";
 import { type CatalogueEntry, hasManifest, isContinuous } from "../../catalogue/entry.ts";
 import { parseBucketAddress } from "../address.ts";
-import { Ledger } from "./ledger.ts";
+import { Ledger, type ReadBack } from "./ledger.ts";
 import { isUploadable } from "./upload.ts";
 
 export type UploadLag = {
@@ -14,6 +14,8 @@ export type UploadLag = {
   readonly hasUploaded: boolean;
   /** Why the last upload failed. */
   readonly error?: string | undefined;
+  /** Undefined for a continuous backup, and if the last upload has read nothing back. */
+  readonly readBack?: ReadBack | undefined;
 };
 
 type UploadSource = {
@@ -64,12 +66,12 @@ async function periodicLags(entries: readonly CatalogueEntry[], source: UploadSo
     .filter(isUploadable)
     .map(({ manifest }) => manifest);
   const receipts = await ledger.receipts();
-  const { error } = await ledger.readStatus();
+  const { error, readBack } = await ledger.readStatus();
   return [...new Set(manifests.map(({ database }) => database))].map((database) => {
     const all = manifests.filter((manifest) => manifest.database === database);
     const waiting = all.filter((manifest) => !receipts.has(manifest.file.name));
     const lagMs = Math.max(0, ...waiting.map(({ createdAt }) => nowMs - Date.parse(createdAt)));
-    return { kind: "periodic", database, lagMs, hasUploaded: waiting.length < all.length, error };
+    return { kind: "periodic", database, lagMs, hasUploaded: waiting.length < all.length, error, readBack };
   });
 }
 

@@ -11,6 +11,7 @@ import { parseBackupName } from "../layout.ts";
 import { systemCodeOf } from "../s3-errors.ts";
 import { Ledger } from "./ledger.ts";
 import { damagedFile, isAboutFile } from "./pieces.ts";
+import { readBackupBack } from "./read-back.ts";
 import { listStoredBackups, type StoredBackup } from "./stored-backups.ts";
 
 export type BucketUploadOptions = {
@@ -22,21 +23,23 @@ export type BucketUploadOptions = {
 /**
  * Uploads the periodic and emergency backups that a bucket lacks, the newest first, and returns their `s3://` paths. It deletes
  * nothing, and a later call completes a failed one. If the listing times out, it uploads those that were never uploaded.
+ * It then reads one backup back, and returns `readError` if that fails.
  * @throws BackupError if the bucket fails. An unreadable or `DAMAGED` local backup is reported after the others are uploaded.
  */
 export async function uploadBackups(
   bucket: Bucket,
   options: BucketUploadOptions,
-): Promise<{ readonly uploaded: readonly string[] }> {
+): Promise<{ readonly uploaded: readonly string[]; readonly readError?: string }> {
   const ledger = new Ledger(options.from, bucket.address);
   try {
     const listing = await listUnlessSlow(bucket, options.signal);
-    const uploaded = await uploadMissing(bucket, ledger, listing, options);
+    const { uploaded, newest } = await uploadMissing(bucket, ledger, listing, options);
     if (listing.timeout !== undefined && uploaded.length === 0) throw listing.timeout;
-    await ledger.writeStatus({ error: listing.timeout?.message });
-    return { uploaded };
+    const readBack = newest === undefined ? undefined : await readBackupBack(bucket, newest, options.signal);
+    await ledger.writeStatus({ error: listing.timeout?.message, readBack });
+    return readBack?.error === undefined ? { uploaded } : { uploaded, readError: readBack.error };
   } catch (error) {
-    await ledger.writeStatus({ error: (error as Error).message });
+    await ledger.writeStatus({ ...(await ledger.readStatus()), error: (error as Error).message });
     throw error;
   }
 }
@@ -58,16 +61,18 @@ async function listUnlessSlow(bucket: Bucket, signal: AbortSignal | undefined): 
   }
 }
 
+/** `newest` names the most recent local backup that is known to be in the bucket. */
 async function uploadMissing(
   bucket: Bucket,
   ledger: Ledger,
   { stored, timeout }: Listing,
   { from, signal }: BucketUploadOptions,
-): Promise<string[]> {
+): Promise<{ uploaded: string[]; newest: string | undefined }> {
   const backups = (await listBackups(from)).backups.filter((backup) => isUploadable(manifestEntry(backup)));
   if (timeout === undefined) await ledger.pruneReceipts((name) => stored.has(name));
   const receipts = await ledger.receipts();
   const uploaded: string[] = [];
+  let newest: ListedBackup["manifest"] | undefined;
   let localError: BackupError | undefined;
   for (const backup of alternatingDatabases(backups)) {
     const { name } = backup.manifest.file;
@@ -75,6 +80,7 @@ async function uploadMissing(
     try {
       if (await uploadBackup(bucket, backup, stored.get(name), signal)) uploaded.push(pathIn(bucket, name));
       if (!receipts.has(name)) await ledger.addReceipt(name);
+      if (backup.manifest.createdAt > (newest?.createdAt ?? "")) newest = backup.manifest;
     } catch (error) {
       if (!isAboutFile(error, backup.path)) throw error;
       // A rotation can delete the backup meanwhile.
@@ -82,7 +88,7 @@ async function uploadMissing(
     }
   }
   if (localError !== undefined) throw localError;
-  return uploaded;
+  return { uploaded, newest: newest?.file.name };
 }
 
 /** Interleaves the catalogue's order, so that the newest backup of each database comes before all older ones. */
