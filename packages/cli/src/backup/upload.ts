@@ -36,9 +36,10 @@ export async function upload(
   progress.setWork?.(`uploading to ${address}`);
   try {
     const bucket = openBucket(address, { env });
-    const { uploaded } = await uploadBackups(bucket, { from, signal });
+    const { uploaded, readError } = await uploadBackups(bucket, { from, signal });
     if (adopts) await adoptBackups(bucket, { from, site, signal });
-    return { address, uploaded };
+    if (readError === undefined) return { address, uploaded };
+    return { address, uploaded, error: `the backup was uploaded, but could not be read back: ${readError}` };
   } catch (error) {
     if (!(error instanceof BackupError) || signal.aborted) throw error;
     await recordUploadError(from, address, error.message).catch(() => {});
