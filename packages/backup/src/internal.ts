@@ -31,6 +31,7 @@ export { backupOf } from "./catalogue/edge/search.ts";
 export { aboutFile, isFolder, storedPieces } from "./store/edge/stored.ts";
 export { receiveArchive, removedAtExit, type Scratch, scratchFolder } from "./archive/edge/archive.ts";
 export { BatchedSnapshot } from "./take/edge/batched-snapshot.ts";
+export { bytesToStartFile } from "./follow/edge/space.ts";
 export { UuidList } from "./take/edge/uuid-list.ts";
 export { readLiveRows } from "./take/edge/live-rows.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";

@@ -20,13 +20,17 @@ export function snapshotBytesMax(freeBytes: number): number {
   return Math.floor((freeBytes - RESERVE_BYTES) / 3);
 }
 
+/** Returns the free space with which the backup can start a new file, even if the database has grown by a quarter. */
+export function bytesToStartFile(snapshotBytes: number): number {
+  const grownBytes = Math.ceil(1.25 * snapshotBytes);
+  return grownBytes + reserveBytes(grownBytes);
+}
+
 export class LowSpaceError extends BackupError {
-  /** The free space with which the backup can start a new file, even if the database has grown by a quarter. */
   readonly neededBytes: number;
 
   constructor(directory: string, freeBytes: number, snapshotBytes: number) {
-    const grownBytes = Math.ceil(1.25 * snapshotBytes);
-    const neededBytes = grownBytes + reserveBytes(grownBytes);
+    const neededBytes = bytesToStartFile(snapshotBytes);
     const [free, needed] = [Math.floor(freeBytes / 2 ** 20), Math.ceil(neededBytes / 2 ** 20)];
     super(
       "IO",
