@@ -108,6 +108,8 @@ export interface LastDecision {
   /** The text of the notice `pods-rejected`. The keeper stays idle with it for as long as the databases are healthy. */
   readonly podRejection?: string | undefined;
   readonly hasExited?: boolean | undefined;
+  /** The keeper's ovnha version. Versions before 0.5.0 do not record it. */
+  readonly version?: string | undefined;
 }
 
 export const setAsideSchema: z.ZodType<SetAsideWrites> = z.object({
@@ -128,4 +130,5 @@ export const decisionSchema: z.ZodType<LastDecision> = z.object({
   lostProtection: z.array(z.string()).optional(),
   podRejection: z.string().optional(),
   hasExited: z.boolean().optional(),
+  version: z.string().optional(),
 });
