@@ -231,6 +231,7 @@ export const newKeeper: CallSignature = {
       onNotices: { kinds: ["function", "undefined"] },
       onProgress: { kinds: ["function", "undefined"] },
       onQuorum: { kinds: ["function", "undefined"] },
+      onWipe: { kinds: ["function", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       stateFolder: { kinds: ["string", "undefined"] },
       track: { kinds: ["function", "undefined"] },

@@ -13,6 +13,7 @@ import { option, time } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { VERSION } from "../version.ts";
 import { KeeperLog } from "./log.ts";
 import { ProtectionWatch } from "./protection.ts";
 
@@ -64,7 +65,7 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
   const save = async (decision: NonNullable<typeof saved>): Promise<void> => {
     const setAside = await keeper.setAsideWrites();
     log.setAside(setAside);
-    saved = { ...decision, setAside, podRejection, lostProtection: protection.lost };
+    saved = { ...decision, setAside, podRejection, lostProtection: protection.lost, version: VERSION };
     await memory
       .recordDecision(saved)
       .catch((error: Error) =>
@@ -99,6 +100,10 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
       void log.flush(site);
     },
     onQuorum: (database, hasQuorum) => log.quorum(database, hasQuorum),
+    onWipe: (database, members) => {
+      log.wipe(database, members);
+      void log.flush(site);
+    },
     onNotices: (notices) => {
       log.notices(notices);
       protection.notices(notices);

@@ -1,13 +1,36 @@
 /** Turns the keeper's events into Kubernetes Events. */
 import type { Site } from "@ovnha/cluster";
-import { type PodSpec, publishEvent } from "@ovnha/cluster/internal";
+import { describeSetAside, type PodSpec, publishEvent } from "@ovnha/cluster/internal";
+import type { KeeperEvent } from "@ovnha/operations/watch";
 import { RunnerError } from "@ovnha/runner";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { Failure } from "./post.ts";
 
 export type PostedEvent = { readonly at: string; readonly event: string; readonly text: string };
 
-const NORMAL_EVENTS = ["idle", "acting", "done", "quorum", "rescued", "protection-restored"];
+const NORMAL_EVENTS = ["idle", "acting", "done", "quorum", "rescued", "backed-up", "protection-restored"];
+
+type Warning = Omit<PostedEvent, "at">;
+
+/** Returns the Warning for members that have lost their data. */
+export function wipeWarning(database: string, members: readonly string[]): Warning {
+  return {
+    event: "member-wiped",
+    text: `Lost: the ${database} database on ${members.join(", ")}. Its files were wiped, or their disk is not mounted`,
+  };
+}
+
+/** Returns the Warning that precedes the `Done` of a costly action. It begins with the loss, because dashboards truncate messages. */
+export function lossWarning({ event, text, action, losses = [], setAside = [] }: KeeperEvent): Warning | undefined {
+  if (event !== "done") return undefined;
+  if (action === "contain")
+    return {
+      event: "cluster-stopped",
+      text: `Stopped database servers that have lost the site's data. Action: ${text}`,
+    };
+  const lost = [...losses, ...setAside.map(describeSetAside)];
+  return lost.length === 0 ? undefined : { event: "data-lost", text: `Lost: ${lost.join("; ")}` };
+}
 
 /** Returns the cluster of the database pods, if this process runs in a pod too. */
 export function ownCluster({ members }: Site, environment: Terminal["environment"]): PodSpec | undefined {

@@ -11,7 +11,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 import { withAdvice } from "./advice.ts";
 import { Alertmanager } from "./alertmanager.ts";
-import { ownCluster, type PostedEvent, sendToKubernetes } from "./kubernetes-events.ts";
+import { lossWarning, ownCluster, type PostedEvent, sendToKubernetes, wipeWarning } from "./kubernetes-events.ts";
 import { Outbox } from "./outbox.ts";
 import { post } from "./post.ts";
 import type { ProtectionEvent } from "./protection.ts";
@@ -58,7 +58,16 @@ export class KeeperLog {
     }
     this.line(event, text, decision?.code);
     if (isRepeat || event === "waiting" || (event === "idle" && !this.#hasPostedProblem)) return;
-    this.#post(event, text);
+    const warning = lossWarning(reported);
+    if (warning !== undefined) this.#kubernetes.add({ at: new Date().toISOString(), ...warning });
+    // A backup is no change of state, so no `idle` follows it.
+    if (event === "backed-up") this.#enqueue(event, text);
+    else this.#post(event, text);
+  }
+
+  /** Publishes a wipe to Kubernetes, whose Events would otherwise show only a lost quorum. */
+  wipe(database: string, members: readonly string[]): void {
+    this.#kubernetes.add({ at: new Date().toISOString(), ...wipeWarning(database, members) });
   }
 
   /** Updates the alert in every round. It keeps firing while the keeper waits or retries, so that one outage pages once. */

@@ -70,9 +70,13 @@ describe.sequential("on Kubernetes", { timeout: 60_000 }, () => {
     expect(parts).toContainEqual({ name, state, text: expect.stringContaining(text) });
   });
 
-  async function report(environment: Record<string, string>): Promise<{ created: unknown[]; printed: string }> {
+  async function report(
+    environment: Record<string, string>,
+    first?: (log: KeeperLog) => void,
+  ): Promise<{ created: unknown[]; printed: string }> {
     const terminal = fakeTerminal({ environment });
     const log = new KeeperLog({}, terminal);
+    first?.(log);
     log.event({ event: "done", text: "start master1" }, site);
     log.protection({ event: "protection-lost", text: "see https://hooks.invalid/secret" });
     await log.flush(site);
@@ -86,6 +90,21 @@ describe.sequential("on Kubernetes", { timeout: 60_000 }, () => {
     expect((await report({ KUBERNETES_SERVICE_HOST: "mock" })).created).toMatchObject([
       { type: "Normal", reason: "Done", involvedObject: { uid: "u1" } },
       { type: "Warning", reason: "ProtectionLost", message: "see (URL)" },
+    ]);
+  });
+
+  test("a wipe, a containment and lost writes are Warnings that begin with the loss", async () => {
+    const { created } = await report({ KUBERNETES_SERVICE_HOST: "mock" }, (log) => {
+      log.wipe("OVN_Northbound", ["master1"]);
+      log.event({ event: "done", text: "stop the cluster", action: "contain" }, site);
+      log.event({ event: "done", text: "restore", action: "restore", losses: ["writes since noon"] }, site);
+    });
+    expect(created.slice(0, 5)).toMatchObject([
+      { type: "Warning", reason: "MemberWiped", message: expect.stringMatching(/^Lost: .* on master1/) },
+      { type: "Warning", reason: "ClusterStopped" },
+      { type: "Normal", reason: "Done" },
+      { type: "Warning", reason: "DataLost", message: "Lost: writes since noon" },
+      { type: "Normal", reason: "Done", message: "restore" },
     ]);
   });
 

@@ -1,5 +1,5 @@
 /** The last stage of a round: turns what happened into events, one for each change of state. */
-import type { ActingDecision, KeeperDecision, KeeperResult } from "./types.ts";
+import type { ActingDecision, ActionName, KeeperDecision, KeeperResult } from "./types.ts";
 
 export interface KeeperEvent {
   readonly event:
@@ -8,11 +8,17 @@ export interface KeeperEvent {
     | "no-quorum"
     | "quorum"
     | "rescued"
+    | "backed-up"
     | "warning"
     | "error";
   readonly text: string;
   /** For an event that is named after a state: the decision. */
   readonly decision?: KeeperDecision | undefined;
+  /** For the result of an action: its name. */
+  readonly action?: ActionName | undefined;
+  /** For `done`: what the action has lost, apart from the writes in `setAside`. The text has both too. */
+  readonly losses?: readonly string[] | undefined;
+  readonly setAside?: KeeperResult["setAside"];
   /** The event belongs to a retry, and was reported for an earlier attempt in this outage. */
   readonly isRepeat?: boolean | undefined;
 }
@@ -22,6 +28,8 @@ export interface ReportOptions {
   readonly onEvent?: ((event: KeeperEvent) => void) | undefined;
   /** Called without any wait for evidence when a database has lost its quorum, and when it has one again. */
   readonly onQuorum?: ((database: string, hasQuorum: boolean) => void) | undefined;
+  /** Called once in an outage for the members whose lost files have cost a database its quorum, or caused a split brain. */
+  readonly onWipe?: ((database: string, members: readonly string[]) => void) | undefined;
 }
 
 const REPORTED_MAX = 100;
@@ -29,6 +37,8 @@ const REPORTED_MAX = 100;
 export class Reporter {
   readonly #options: ReportOptions;
   readonly #withoutQuorum = new Set<string>();
+  /** The members that were reported as wiped, by database. */
+  readonly #wiped = new Map<string, readonly string[]>();
   /** The states and reasons that were reported since the site was last healthy or an action succeeded. */
   #reported: readonly string[] = [];
 
@@ -48,13 +58,24 @@ export class Reporter {
     if (!isRepeat || state === "acting") this.#options.onEvent?.({ event: state, text, decision, isRepeat });
   }
 
-  result({ key }: ActingDecision, { outcome, text }: KeeperResult): void {
+  result({ key, action, losses }: ActingDecision, { outcome, text, setAside }: KeeperResult): void {
     if (outcome === "done") this.#reported = [];
-    this.#options.onEvent?.({ event: outcome, text, isRepeat: this.#remember(`${outcome} ${key}`) });
+    const lost = outcome === "done" ? { losses, setAside } : {};
+    this.#options.onEvent?.({ event: outcome, text, action, ...lost, isRepeat: this.#remember(`${outcome} ${key}`) });
+  }
+
+  /** Reports the wiped members that are new in this outage. */
+  wiped(database: string, members: readonly string[]): void {
+    const reported = this.#wiped.get(database) ?? [];
+    const added = members.filter((member) => !reported.includes(member));
+    if (added.length === 0) return;
+    this.#wiped.set(database, [...reported, ...added]);
+    this.#options.onWipe?.(database, added);
   }
 
   /** Forgets what was reported, because the databases are healthy. The current decision is still not reported twice in a row. */
   endOutage(current: KeeperDecision): void {
+    this.#wiped.clear();
     this.#reported = this.#reported.slice(-1).filter((topic) => topic === topicOf(current));
   }
 

@@ -3,7 +3,7 @@ import type { FileFacts } from "@ovnha/cluster/core";
 import { clustersOf } from "../survey/clusters.ts";
 import type { Server } from "../survey/server.ts";
 import type { Situation } from "../survey/situation.ts";
-import { hasQuorum } from "./quorum.ts";
+import { hasOtherCluster, hasQuorum } from "./quorum.ts";
 
 /** The newest surviving file of one database. */
 export interface RescueSource {
@@ -31,6 +31,12 @@ export function rescueNeed(situations: readonly Situation[]): RescueNeed | undef
   // After a power cut, the member with the newest file may be the last to boot.
   const survivors = situations.flatMap((one) => survivorsOf(one).map(({ name }) => `${one.clusterId} on ${name}`));
   return { sources: situations.flatMap(newestFile), triggers: [...dangers, ...survivors] };
+}
+
+/** Returns the wiped members behind a lost quorum or a split brain. At other times, a member without data may simply be new. */
+export function wipedMembers(situation: Situation): string[] {
+  if (!situation.isKnown || (hasQuorum(situation) !== false && !hasOtherCluster(situation))) return [];
+  return situation.servers.filter((server) => isWiped(situation, server)).map(({ name }) => name);
 }
 
 function survivorsOf({ servers, clusterId }: Situation): Server[] {

@@ -3,13 +3,15 @@ import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { KeeperExaminer } from "../../src/keeper/edge/examine.ts";
 import { executeAction } from "../../src/keeper/edge/execute.ts";
+import { FullBackup } from "../../src/keeper/edge/full-backup.ts";
 import { Keeper } from "../../src/keeper/edge/keeper.ts";
 import { decideKeeper } from "../../src/keeper/policy.ts";
-import { site } from "../recovery/surveys.ts";
-import { did, healthy } from "./rounds.ts";
+import { site, surveyOf } from "../recovery/surveys.ts";
+import { did, healthy, seen } from "./rounds.ts";
 
 vi.mock("../../src/keeper/edge/examine.ts");
 vi.mock("../../src/keeper/edge/execute.ts");
+vi.mock("../../src/keeper/edge/full-backup.ts");
 vi.mock("../../src/keeper/policy.ts");
 vi.mock("../../src/execute/edge/rehearse-survey.ts", () => ({ rehearseInSurvey: async () => ({ blockers: [] }) }));
 
@@ -49,4 +51,37 @@ test.each([
 
   await new Keeper({ workFolder }).round(site);
   expect(examiner.addFiles).toHaveBeenLastCalledWith(expect.anything(), facts, isSurveyed);
+});
+
+/** Runs two rounds with the same facts and decision. Returns the members of each reported wipe. */
+async function twoRounds(facts: object, state: string): Promise<(readonly string[])[]> {
+  const workFolder = temporaryFolder();
+  onTestFinished(() => removeFolder(workFolder));
+  vi.mocked(KeeperExaminer.prototype).examine.mockResolvedValue({ ...facts, actions: [] } as never);
+  vi.mocked(KeeperExaminer.prototype).addFiles.mockResolvedValue({ ...facts, actions: [] } as never);
+  vi.mocked(decideKeeper).mockReturnValue({ decision: { state, text: "" } } as never);
+  const wipes: (readonly string[])[] = [];
+  const keeper = new Keeper({ workFolder, onWipe: (_database, members) => wipes.push(members) });
+  await keeper.round(site);
+  await keeper.round(site);
+  return wipes;
+}
+
+test.each([
+  ["idle", undefined, 2],
+  ["idle", "a restore", 0],
+  ["needs-person", undefined, 0],
+])(
+  "in the state %s, during %s, %i rounds start a full backup without waiting",
+  async (state, otherOperation, rounds) => {
+    const takeIfDue = vi.mocked(FullBackup.prototype).takeIfDue.mockClear();
+    takeIfDue.mockReturnValue(new Promise(() => {}));
+    await twoRounds({ ...healthy, otherOperation }, state);
+    expect(takeIfDue).toHaveBeenCalledTimes(rounds);
+  },
+);
+
+test("a wipe that costs the quorum is reported once for each database", async () => {
+  const facts = surveyOf((state) => state.with("wiped", 1, 2), { history: seen() });
+  expect(await twoRounds(facts, "waiting")).toEqual(Array(2).fill(["m1", "m2"]));
 });

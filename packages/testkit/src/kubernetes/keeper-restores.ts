@@ -105,6 +105,7 @@ async function mustRestore(
   const complaints = await oracle.judge(TIDY_MS);
   assert.deepEqual(complaints, [], complaints.join("; "));
   await keeper.says(/^idle/, result.atMs);
+  await keeper.says(/^backed-up/, result.atMs);
   mustLackNothing(lab);
 }
 

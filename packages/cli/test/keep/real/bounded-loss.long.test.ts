@@ -1,7 +1,7 @@
 /** The keeper after every real server was wiped while the continuous backup was down. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { followBackup } from "@ovnha/backup";
+import { followBackup, listBackups } from "@ovnha/backup";
 import { listStreams } from "@ovnha/backup/internal";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback, writesOn } from "@ovnha/testkit/loopback";
@@ -49,5 +49,9 @@ describe.skipIf(realOvs() === "skip")("a continuous backup that lacks the last w
     configure(lab, { may: ["restore"], restoreMaxLostEntries: 100 });
     expect(await keeper.until("done")).toMatch(/Lost: \[nb\] at least \d+ committed Raft log entries/);
     expect(await writesOn(await lab.leader())).toEqual(expect.arrayContaining(backedUp));
+    await keeper.until("backed-up");
+    expect((await listBackups(join(lab.folder, "backups"))).backups).toMatchObject([
+      { verified: { level: "verified" } },
+    ]);
   });
 });

@@ -20,11 +20,12 @@ import { decideKeeper } from "../policy.ts";
 import { hasOtherCluster, hasQuorum } from "../quorum.ts";
 import { replacementOf } from "../replacement.ts";
 import { Reporter, type ReportOptions } from "../report.ts";
-import { rescueNeed } from "../rescue.ts";
+import { rescueNeed, wipedMembers } from "../rescue.ts";
 import { backoffOf, simulationKey } from "../retry.ts";
 import type { ActingDecision, KeeperDecision, KeeperResult, PastAction } from "../types.ts";
 import { type Facts, KeeperExaminer } from "./examine.ts";
 import { executeAction } from "./execute.ts";
+import { FullBackup } from "./full-backup.ts";
 import type { MemoryOptions } from "./memory.ts";
 import { Rescuer } from "./rescue.ts";
 import { SavedState } from "./saved-state.ts";
@@ -62,6 +63,7 @@ export class Keeper {
   readonly #examiner: KeeperExaminer;
   readonly #rescuer: Rescuer;
   readonly #uploads: PendingUploads;
+  readonly #fullBackup: FullBackup;
   readonly #reporter: Reporter;
   #evidence: KeeperEvidence | undefined;
   /** The last examination, if it found a healthy site. */
@@ -85,16 +87,19 @@ export class Keeper {
     this.#examiner = new KeeperExaminer(options, this.#state);
     this.#rescuer = new Rescuer(options, this.#state);
     this.#uploads = new PendingUploads(options.signal);
+    this.#fullBackup = new FullBackup(options, () => this.#uploads.request());
     this.#reporter = new Reporter(options);
   }
 
   /**
    * Runs one round with the site as it is now. Returns a result if it began an action. Call it every few seconds.
-   * An emergency backup or an upload may continue after the round, until it is complete or the signal is raised.
+   * A backup or an upload may continue after the round, until it is complete or the signal is raised.
    */
   async round(written: Site): Promise<KeeperResult | undefined> {
     this.#nextRoundMs = Infinity;
     const examined = (await this.#lastIfUnchanged(written)) ?? (await this.#examine(written));
+    if (hasOutage(examined) || examined.facts.otherOperation !== undefined) this.#fullBackup.cancel();
+    else if (examined.decision.state === "idle") void this.#fullBackup.takeIfDue(written, examined.facts);
     if (examined.decision.state === "acting") return this.#act(examined.site, examined.decision);
     await this.#announce(examined);
     void this.#uploads.upload(written);
@@ -185,6 +190,7 @@ export class Keeper {
       this.#reporter.quorum(situation.database, hasQuorum(situation), hasOtherCluster(situation));
     // A plan moves files on purpose, and keeps them. A reboot inside the gate can wipe a disk like any other.
     if (facts.otherOperation !== undefined && facts.isGateHeld !== true) return;
+    for (const situation of situations) this.#reporter.wiped(situation.database, wipedMembers(situation));
     await removeStaleCopies(this.#options.workFolder);
     this.#rescuer.start(site, rescueNeed(situations));
   }
