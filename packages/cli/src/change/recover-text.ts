@@ -168,11 +168,23 @@ export function printEnd(
   if (plan.questions.length === 0 && result.shortfalls === undefined) say("Recovered.");
   printNeutronSync(terminal, plan.warnings);
   if (plan.rebuilt.length > 0 && plan.questions.every(({ code }) => code === "LEFT_OUT"))
-    terminal.out(
-      `Take a backup of the new cluster now:\n  ovnha backup take${siteArguments(flags)}${intoOption(site)}\n`,
-    );
+    terminal.out(backupAdvice(site, flags));
   else if (plan.questions.length === 0) printStatusCommand(terminal, flags);
   printQuestions(terminal, plan.questions, flags);
+}
+
+/** On Kube-OVN, the site's backups are normally on the chart's volume, which a backup on this machine would not reach. */
+function backupAdvice(site: Site, flags: Flags): string {
+  const take = `ovnha backup take${siteArguments(flags)}`;
+  const mayHaveChart = site.profile.name === "kube-ovn" && site.members.some(({ tools }) => tools.kind === "pod");
+  if (!mayHaveChart || site.backups !== undefined)
+    return `Take a backup of the new cluster now:\n  ${take}${intoOption(site)}\n`;
+  return [
+    "The keeper of ovnha's chart will back up the new cluster. To check on it, run:\n",
+    `  ovnha protect --check${siteArguments(flags)}\n`,
+    "If the chart is not installed, take a backup yourself:\n",
+    `  ${take} --into ovn-backups\n`,
+  ].join("");
 }
 
 /** A new machine lacks the site's backup directory, which `backup take` creates only with `--into`. */

@@ -1,6 +1,6 @@
 /** The command that `ovnha recover` offers next is one that is not refused for the same reason. */
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
-import type { Site } from "@ovnha/cluster";
+import { parseSite, type Site } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import { printEnd, printQuestions } from "../../src/change/recover-text.ts";
 import { fakeTerminal } from "../support/terminal.ts";
@@ -49,4 +49,13 @@ test("a plan that a keeper has overtaken at the prompt leaves no task besides a 
   };
   printEnd(terminal, plan, {} as Site, result as unknown as Result, {});
   expect(terminal.text()).toMatch(/again:\n {2}ovnha recover\n$/);
+});
+
+test("on Kube-OVN, the chart's keeper takes the backup of the new cluster", () => {
+  const terminal = fakeTerminal();
+  const site = parseSite("profile: kube-ovn\nmembers: [{ name: master1, address: 192.0.2.1 }]", "site.yaml");
+  const plan = { steps: [], questions: [], warnings: [], rebuilt: ["OVN_Northbound"] } as unknown as RecoveryPlan;
+  printEnd(terminal, plan, site, { outcome: "done", notes: [] } as unknown as Result, { namespace: "ovn" });
+  expect(terminal.text()).toContain("\n  ovnha protect --check --namespace ovn\n");
+  expect(terminal.text()).not.toContain("--into .");
 });
