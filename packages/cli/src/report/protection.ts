@@ -15,7 +15,7 @@ export const PART_LABELS: Readonly<Record<ProtectionPart["name"], string>> = {
 
 /** Returns the whole screen of `ovnha protect --check`. */
 export function checkText(check: ProtectionCheck): string {
-  const { parts, unprotected } = check;
+  const { parts, unprotected, warnings = [] } = check;
   const inState = (...states: readonly string[]): ProtectionPart[] =>
     parts.filter(({ state }) => states.includes(state));
   const working = inState("working").map(({ name, text }) => `  ${PART_LABELS[name].padEnd(19)}${visibleLine(text)}\n`);
@@ -28,6 +28,10 @@ export function checkText(check: ProtectionCheck): string {
     `History: ${historyText(check)}.\n\n`,
     section("Working", working),
     absent.length === 0 ? "" : `Not set up: ${labelsOf(absent)}.\n`,
+    section(
+      "Warnings",
+      warnings.map(({ text }) => `  ${visibleLine(text)}\n`),
+    ),
     problemsText(parts),
     absent.some(({ name }) => name === "keeper") && install !== undefined
       ? `To set up protection, run \`${install}\`.\n`
@@ -56,11 +60,18 @@ function labelsOf(parts: readonly ProtectionPart[]): string {
   return parts.map(({ name }) => PART_LABELS[name]).join(", ");
 }
 
-function headline({ state, parts, backups }: ProtectionCheck): string {
+function headline({ state, parts, backups, repair, warnings = [] }: ProtectionCheck): string {
+  if (state === "protected" && warnings.some(({ code }) => code === "backups-on-member"))
+    return "Protected: everything works, but the only backups are on a member";
   if (state === "protected") return "Protected: everything that was set up is working";
   if (state === "unknown") return "Unknown: some of the protection could not be checked";
   if (backups === "none") return "NOT PROTECTED: found no backup of the running databases";
   if (parts.some((part) => part.state === "failing")) return "NOT PROTECTED: something that was set up is not working";
+  if (
+    repair.blockedForMs !== undefined &&
+    parts.every((part) => part.state === "working" || part.state === "not-set-up")
+  )
+    return `NOT PROTECTED: everything works, but automatic restores resume in ${duration(repair.blockedForMs)}`;
   return "NOT PROTECTED: the keeper could not use its allowed actions now";
 }
 
@@ -79,9 +90,11 @@ function lossText({ backups, parts }: ProtectionCheck): string {
   return `${loss}\n  That requires the backups on ${backups.host}, a member, to survive. ${otherwise}.`;
 }
 
-function repairText({ repair: { wouldRestore, reasons } }: ProtectionCheck): string {
+function repairText({ repair: { wouldRestore, reasons, blockedForMs } }: ProtectionCheck): string {
   if (wouldRestore === true) return "The keeper would restore the site by itself.";
-  return `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
+  const outlook = `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
+  if (blockedForMs === undefined) return outlook;
+  return `${outlook}\n  That limit ends in ${duration(blockedForMs)}. In an outage before then, run \`ovnha recover\`.`;
 }
 
 function historyText({ backups, parts }: ProtectionCheck): string {

@@ -1,4 +1,5 @@
 /** The POSIX shell scripts of `protect`, and what the first of them reports. Paths and texts are arguments, never code. */
+import { KEY_FILE } from "@ovnha/backup/internal";
 import { PROGRAM, UNIT_FOLDER, type UnitSet } from "./units.ts";
 
 /** A unit finds Node.js only in systemd's own path. */
@@ -16,6 +17,7 @@ echo "user $(id -u)"
 echo machine $(uname -n; cat /etc/machine-id /proc/sys/kernel/random/boot_id)
 node --version | tag node
 sha256sum < ${PROGRAM} | cut -c-64 | tag program
+date -r ${KEY_FILE} +%s | tag keys
 tag identity < "$1"
 systemctl list-units --state=active --plain --no-legend 'ovn*' | cut -d' ' -f1 | tag active
 systemctl list-units --state=failed --plain --no-legend 'ovnha-*' | cut -d' ' -f1 | tag failed
@@ -41,6 +43,8 @@ export type HostState = {
   readonly node: string | undefined;
   /** The SHA-256 of the installed program. */
   readonly program: string | undefined;
+  /** When the off-site key file last changed, to the second. Undefined without the file. */
+  readonly keysModifiedMs?: number | undefined;
   /** The text of the identity file; empty without one. */
   readonly identity: string;
   readonly active: readonly string[];
@@ -67,6 +71,7 @@ export function readHostState(output: string): HostState {
     machine: lines("machine")[0],
     node: lines("node")[0],
     program: lines("program")[0],
+    keysModifiedMs: lines("keys").map((seconds) => Number(seconds) * 1_000)[0],
     identity: lines("identity").join("\n"),
     active: lines("active"),
     failed: lines("failed"),
@@ -154,7 +159,7 @@ for unit; do systemctl start --quiet "$unit" || fail "$unit" 'did not succeed'; 
 
 /** Arguments: the backup's unit, which has just run, and its status file. The unit tolerates a failed upload; an installation does not. */
 export const CHECK_UPLOADED: string = `${FAIL}
-if [ ! -e "$2" ] || grep -q '"error"' "$2"; then fail "$1" 'could not upload its backups'; fi`;
+if [ ! -e "$2" ] || grep -q '"error"' "$2"; then fail "$1" 'could not upload its backups and read one back'; fi`;
 
 /** Arguments: guard units that have just run. A guard also succeeds if its check crashes, but with another exit status. */
 export const CHECK_GUARD_RAN: string = `${FAIL}

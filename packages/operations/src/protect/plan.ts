@@ -54,6 +54,8 @@ export type ProtectionFacts = {
 
 export type InstallFacts = ProtectionFacts & {
   readonly shipped: ProtectionFiles & { readonly sha256: string };
+  /** The versions of the installed and the new programs, by SHA-256. */
+  readonly versions?: ReadonlyMap<string, string> | undefined;
   readonly observation: Observation;
   readonly verdict: Verdict;
   readonly continuous?: boolean | undefined;
@@ -132,11 +134,22 @@ function missingNodeText({ name, node, member, isHere }: ProtectedHost): string 
   return `${name}: found ${found} in systemd's PATH. Skipped on this host: ${skipped.join(", ")}. ${remedy}`;
 }
 
-function putProgram({ shipped }: InstallFacts, host: ProtectedHost): InstallStep[] {
+function putProgram({ shipped, versions }: InstallFacts, host: ProtectedHost): InstallStep[] {
   if (host.program === shipped.sha256) return [];
   const commands = [script(PUT_PROGRAM, PROGRAM, shipped.sha256)];
   const replaces = host.program === undefined ? [] : [PROGRAM];
-  return [{ at: host.name, title: `Install ovnha as ${PROGRAM}`, commands, input: shipped.program, replaces }];
+  const title =
+    host.program === undefined
+      ? `Install ovnha as ${PROGRAM}`
+      : updateTitle(versions?.get(host.program), versions?.get(shipped.sha256));
+  return [{ at: host.name, title, commands, input: shipped.program, replaces }];
+}
+
+function updateTitle(from: string | undefined, to: string | undefined): string {
+  if (to === undefined) return `Update ${PROGRAM}`;
+  return from === to
+    ? `Update ovnha ${to} to another build`
+    : `Update ovnha from ${from ?? "an unknown version"} to ${to}`;
 }
 
 type Installation = UnitSet & {
@@ -179,7 +192,9 @@ function install({ shipped }: InstallFacts, host: ProtectedHost, wanted: Install
   const onFailure = [...wanted.cleanUp, ...(replaces.length === 0 ? [removeUnits(wanted)] : [])];
   // The servers require a guard, so a guard is never restarted.
   const resume = wanted.isWorking && !wanted.isGuard ? [script(RESTART_UNITS, ...units)] : [];
-  return { steps: [{ at, title, commands, onFailure, replaces, resume }] };
+  const isUpdate = host.program !== shipped.sha256 && isEnabled && wanted.isWorking && wanted.needsRestart !== true;
+  const update = wanted.isGuard ? "Update the disk guard" : `Update and restart ${units.join(" and ")}`;
+  return { steps: [{ at, title: isUpdate ? update : title, commands, onFailure, replaces, resume }] };
 }
 
 /** A start of the guard never affects a server that runs. A stop would, so no plan has one. */
@@ -227,6 +242,13 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
     [BACKUPS]: folder,
     "[Service]\n": `[Service]\n${siteLine(site.path)}${USING_BUCKET.includes(set) ? keyLines : ""}`,
   });
+  // One backup that fails must not cost a timer that has worked before, with the same directory and bucket.
+  const hasTimer =
+    BACKUP.units.every((unit) => host.enabled.includes(unit)) &&
+    [`=${folder}\n`, offsite === undefined ? "" : offsiteComment(offsite)].every((line) =>
+      host.own["ovnha-backup.service"]?.includes(line),
+    );
+  const backsUpNow = !hasTimer || lacksBackupDirectory;
   const start = (set: UnitSet, title: string, proof: Command[], leftovers: Command[] = []): PlanPart => {
     const isWorking = set.units.every((unit) => host.active.includes(unit));
     const stop = ["systemctl", "stop", ...set.units];
@@ -235,7 +257,7 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
       title,
       changes: changesFor(set),
       isWorking,
-      needsRestart: set === BACKUP && lacksBackupDirectory,
+      needsRestart: set === BACKUP && backsUpNow,
       // Otherwise an interrupted update would leave the earlier program running behind a current unit.
       before: isWorking ? [stop, ...leftovers] : leftovers,
       proof: [["systemctl", "restart", ...set.units], ...proof],
@@ -245,13 +267,6 @@ function startServices(facts: InstallFacts, host: ProtectedHost): PlanPart {
   const keeperDecides = [script(AWAIT_UNIT, ...KEEPER.units, decisionFile)];
   const firstBackup = [["mkdir", "-p", "-m", "750", folder], script(RUN_UNITS, "ovnha-backup.service")];
   if (offsite !== undefined) firstBackup.push(script(CHECK_UPLOADED, "ovnha-backup.service", offsite.statusFile));
-  // One backup that fails must not cost a timer that has worked before, with the same directory and bucket.
-  const hasTimer =
-    BACKUP.units.every((unit) => host.enabled.includes(unit)) &&
-    [`=${folder}\n`, offsite === undefined ? "" : offsiteComment(offsite)].every((line) =>
-      host.own["ovnha-backup.service"]?.includes(line),
-    );
-  const backsUpNow = !hasTimer || lacksBackupDirectory;
   const missing = `The backup directory ${folder} is missing, and will be created. If it is on a volume, mount that instead.`;
   const targets = offsite === undefined ? folder : `${folder} and ${offsite.address}`;
   const backupTitle = `Back up to ${targets} ${backsUpNow ? "now and " : ""}nightly; keep only 7 daily, 4 weekly and 12 monthly backups`;

@@ -1,10 +1,17 @@
 /** The answer of the protection check, for one change at a time to a protected site. */
+import { VERSION } from "@ovnha/backup/core";
 import type { RemoteCatalogue, UploadLag } from "@ovnha/backup/internal";
 import { parseSite } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import type { LastDecision } from "../../src/memory/formats.ts";
 import { evaluateProtection } from "../../src/protect/check/evaluate.ts";
-import { type CheckFacts, failing, type Installation, working } from "../../src/protect/check/facts.ts";
+import {
+  type CheckFacts,
+  failing,
+  type Installation,
+  type ServiceFiles,
+  working,
+} from "../../src/protect/check/facts.ts";
 
 type Entry = RemoteCatalogue["entries"][number];
 type Change = {
@@ -14,6 +21,8 @@ type Change = {
   readonly periodic?: Partial<Entry>;
   readonly stream?: Partial<Entry>;
   readonly upload?: Partial<UploadLag>;
+  readonly periodicUpload?: Partial<UploadLag>;
+  readonly files?: Partial<ServiceFiles>;
   readonly decision?: Partial<LastDecision> | null;
   readonly installation?: Partial<Installation>;
   readonly facts?: Partial<CheckFacts>;
@@ -43,7 +52,10 @@ function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<t
     { ...common, kind: "periodic", startMs: ago(900), endMs: ago(900), covered: [], ...change.periodic },
     { ...common, kind: "continuous", startMs: ago(600), endMs: ago(2), covered, ...change.stream },
   ];
-  const uploads: UploadLag[] = [{ kind: "continuous", database, lagMs: 5_000, hasUploaded: true, ...change.upload }];
+  const uploads: UploadLag[] = [
+    { kind: "continuous", database, lagMs: 5_000, hasUploaded: true, ...change.upload },
+    { kind: "periodic", database, lagMs: 0, hasUploaded: true, readBack: { ok: true }, ...change.periodicUpload },
+  ];
   const installation: Installation = {
     host: "h",
     isOnMember: false,
@@ -55,10 +67,19 @@ function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<t
       decision:
         change.decision === null
           ? undefined
-          : { atMs: ago(5), state: "idle", text: "", actionsToday: 0, actionsPerDay: 6, ...change.decision },
+          : {
+              atMs: ago(5),
+              state: "idle",
+              text: "",
+              actionsToday: 0,
+              actionsPerDay: 6,
+              version: VERSION,
+              ...change.decision,
+            },
       volumes: Object.fromEntries([database, "OVN_Southbound"].map((name) => [`${name} ${change.seen ?? "m1"}`, DISK])),
       known: { [database]: { clusterId: "a" } },
       catalogue: { nowMs, entries, uploads },
+      ...change.files,
     },
     ...change.installation,
   };
@@ -67,6 +88,7 @@ function evaluate({ may = "contain, restore", ...change }: Change): ReturnType<t
 }
 
 const FOREIGN = { clusterId: "b", globalRow: "other" };
+const NEVER_TRIED = { hasUploaded: false, lagMs: 420_000 };
 const UNREAD = new Error("unread");
 const ALL = "keeper backups continuous-backup offsite";
 
@@ -90,10 +112,34 @@ test.each<[string, Change, string, string, boolean | undefined]>([
   ["a disconnected member's backup", { periodic: { trust: "stale" } }, "unprotected", "backups", true],
   ["only an emergency backup", { periodic: { kind: "emergency" } }, "unprotected", "backups", true],
   ["an old backup", { periodic: { endMs: ago(27 * 3_600) } }, "unprotected", "backups", true],
-  ["a lag", { stream: { endMs: ago(31) } }, "unprotected", "continuous-backup", false],
-  ["a date in the future", { stream: { endMs: ago(-600) } }, "unprotected", "continuous-backup", false],
+  ["a lag", { stream: { endMs: ago(31) } }, "unprotected", "continuous-backup offsite", false],
+  ["a date in the future", { stream: { endMs: ago(-600) } }, "unprotected", "continuous-backup offsite", false],
   ["a failed upload", { upload: { error: "denied" } }, "unprotected", "offsite", true],
   ["no upload yet", { upload: { hasUploaded: false } }, "unknown", "offsite", true],
+  [
+    "a bucket that was just added",
+    { upload: NEVER_TRIED, files: { siteModifiedMs: ago(60) } },
+    "unknown",
+    "offsite",
+    true,
+  ],
+  [
+    "a bucket that stays unused",
+    { upload: NEVER_TRIED, files: { siteModifiedMs: ago(400) } },
+    "unprotected",
+    "offsite",
+    true,
+  ],
+  [
+    "keys that cannot read",
+    { periodicUpload: { readBack: { ok: false, error: "denied" } } },
+    "unprotected",
+    "offsite",
+    true,
+  ],
+  ["an upload by version 0.4.0", { periodicUpload: { readBack: undefined } }, "unknown", "offsite", true],
+  ["a starting keeper", { decision: null }, "unknown", "keeper", undefined],
+  ["a restarting keeper", { decision: { hasExited: true } }, "unknown", "keeper", undefined],
   ["a member that the keeper has not seen yet", { seen: "m0" }, "unknown", "", undefined],
   ["a hung keeper", { decision: { atMs: ago(301) } }, "unprotected", "keeper", false],
   ["an alert", { decision: { state: "needs-person" } }, "unprotected", "keeper", false],
@@ -126,4 +172,33 @@ test.each<[string, Change, string, string, boolean | undefined]>([
     .filter((part) => part.state !== "working" && part.state !== "not-set-up")
     .map(({ name }) => name);
   expect([state, faulty.join(" "), repair.wouldRestore]).toEqual(expected);
+});
+
+test("a full disk is named as the cause of a stalled continuous backup", () => {
+  const textWith = (freeBytes: number): string | undefined =>
+    evaluate({ stream: { endMs: ago(60) }, files: { freeBytes } }).parts.find(({ state }) => state === "failing")?.text;
+  expect(textWith(2 ** 20)).toContain("only 1 MiB free");
+  expect(textWith(2 ** 30)).toContain("Check the log");
+});
+
+test("the daily restore limit has an end, unless something else blocks the keeper too", () => {
+  const facts = { actions: [{ key: "rebuild", outcome: "done", ageMs: 3_600_000 }] } as const;
+  expect(evaluate({ facts }).repair.blockedForMs).toBe(23 * 3_600_000);
+  expect(evaluate({ facts, installation: { denial: "no" } }).repair.blockedForMs).toBeUndefined();
+});
+
+const LOCAL_SITE = parseSite(
+  "members: [{ name: m1, address: 192.0.2.1 }]\nbackups: /b\nkeeper: { webhook: 'https://hooks.invalid' }",
+  "site.yaml",
+);
+
+test.each<[string[], Change]>([
+  [[], { files: { site: LOCAL_SITE } }],
+  [["backups-on-member"], { files: { site: LOCAL_SITE }, installation: { isOnMember: true } }],
+  [["no-alerts"], { installation: { isOnMember: true } }],
+  [["no-alerts", "older-version"], { decision: { version: undefined } }],
+  [["no-alerts"], { decision: { version: "0.100.0" } }],
+])("a protected site has the warnings %j", (codes, change) => {
+  const { state, warnings } = evaluate(change);
+  expect([state, warnings?.map(({ code }) => code)]).toEqual(["protected", codes]);
 });

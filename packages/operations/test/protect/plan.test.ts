@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { assess, parseSite } from "@ovnha/cluster";
 import { changeRow, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
+import { keyFileStatus } from "../../src/protect/check/key-file.ts";
 import {
   CHECK_UPLOADED,
   MARK_STOPPED,
@@ -317,4 +318,29 @@ describe("the undo", () => {
       expect.stringMatching(/^node3: .* is not running/),
     ]);
   });
+});
+
+test("the plan of an update names the versions, and what it restarts", () => {
+  const facts = installed(factsOf());
+  const versions = new Map([
+    ["ab", "0.4.0"],
+    ["cd", "0.5.0"],
+  ]);
+  const { steps } = planInstall({ ...facts, versions, shipped: { ...facts.shipped, sha256: "cd" } });
+  expect(
+    steps
+      .filter(({ at }) => at === "here")
+      .map(({ title }) => title)
+      .slice(0, 2),
+  ).toEqual(["Update ovnha from 0.4.0 to 0.5.0", "Update and restart ovnha-keep.service"]);
+});
+
+test.each([
+  ["keys 1700000000", undefined],
+  ["keys 1700000001", "unknown"],
+  ["", "failing"],
+])("the check compares the survey's %j with the key file that was tested: %s", (output, state) => {
+  const offsite = { address: "s3://ovn/site", keysModifiedMs: 1_700_000_000_900, statusFile: "/srv/status" };
+  const own = written(planInstall({ ...factsOf(), offsite }), "here");
+  expect(keyFileStatus({ ...readHostState(output), own, name: "here", isHere: true })?.state).toBe(state);
 });

@@ -1,11 +1,12 @@
 /** Evaluates the backups of one installation. Only those that hold the data of the running clusters count. */
-import { backupReachOf, type RemoteCatalogue, SiteCatalogue } from "@ovnha/backup/internal";
+import { backupReachOf, bytesToStartFile, type RemoteCatalogue, SiteCatalogue } from "@ovnha/backup/internal";
 import { formatDuration } from "@ovnha/cluster/core";
-import { BACKUP_LAG_S, isUploadLate } from "@ovnha/cluster/internal";
+import { BACKUP_LAG_S } from "@ovnha/cluster/internal";
 import { backupAgeMaxMs } from "../../examine/backup-age.ts";
-import type { CheckFacts, Installation, RunningCluster, Status, Statuses } from "./facts.ts";
+import type { CheckFacts, Installation, RunningCluster, ServiceFiles, Status, Statuses } from "./facts.ts";
 import { failing, unknown, working } from "./facts.ts";
 import type { ProtectionCheck } from "./types.ts";
+import { type UploadFacts, uploadStatus } from "./uploads.ts";
 
 type Entries = RemoteCatalogue["entries"];
 type BackedUp = RunningCluster & { readonly entries: Entries };
@@ -35,15 +36,17 @@ export function evaluateBackups(installation: Installation, clusters: CheckFacts
     const own = [clusterId, ...(ancestors ?? [])];
     return { database, clusterId, entries: new SiteCatalogue(entries, { own }, nowMs).good() };
   });
-  const stream = continuousStatus(databases, nowMs);
+  const stream = continuousStatus(databases, nowMs, diskShortage(databases, files) ?? CHECK_STREAM);
   const isCurrent = stream.state === "working";
   const hasStream = isCurrent || services["continuous-backup"] !== undefined;
-  const periodic = periodicStatus(databases, nowMs, backupAgeMaxMs(site), services.backups !== undefined);
+  const periodic = periodicStatus(databases, nowMs, backupAgeMaxMs(site), installation);
   const hasService = hasStream || services.backups !== undefined || files.decision !== undefined;
+  const siteAgeMs = Math.abs(nowMs - (files.siteModifiedMs ?? 0));
+  const uploads = { uploads: catalogue.uploads, stream: hasStream ? stream : undefined, siteAgeMs };
   const statuses = {
     backups: periodic.state === "working" && !hasService ? NO_SCHEDULE : periodic,
     "continuous-backup": hasStream ? stream : undefined,
-    offsite: site.offsite === undefined ? undefined : offsiteStatus(databases, catalogue, hasStream),
+    offsite: site.offsite === undefined ? undefined : offsiteStatus(databases, uploads),
   };
   return { statuses, summary: summarize(installation, databases, nowMs, isCurrent) };
 }
@@ -77,9 +80,15 @@ function furthestBehind(
   return ages.reduce((worst, each) => (each.ageMs > worst.ageMs ? each : worst));
 }
 
-function periodicStatus(databases: readonly BackedUp[], nowMs: number, ageMaxMs: number, isScheduled: boolean): Status {
+function periodicStatus(
+  databases: readonly BackedUp[],
+  nowMs: number,
+  ageMaxMs: number,
+  { services, backupAdvice }: Installation,
+): Status {
+  const isScheduled = services.backups !== undefined;
   const { database, ageMs } = furthestBehind(databases, nowMs, ({ kind }) => kind !== "continuous");
-  const remedy = isScheduled ? "Run the scheduled backup job now, and check its log." : "Run `ovnha backup take`.";
+  const remedy = backupAdvice ?? "Run `ovnha backup take`.";
   if (ageMs === Infinity) return failing(`The running ${database} cluster has no verified periodic backup. ${remedy}`);
   const age = formatDuration(ageMs);
   return ageMs > ageMaxMs
@@ -87,32 +96,31 @@ function periodicStatus(databases: readonly BackedUp[], nowMs: number, ageMaxMs:
     : working(`last taken ${age} ago${isScheduled ? "" : "; not scheduled by ovnha"}`);
 }
 
-function continuousStatus(databases: readonly BackedUp[], nowMs: number): Status {
+function continuousStatus(databases: readonly BackedUp[], nowMs: number, remedy: string): Status {
   const { database, ageMs } = furthestBehind(
     databases,
     nowMs,
     ({ kind, clusterId }, running) => kind === "continuous" && clusterId === running.clusterId,
   );
-  if (ageMs === Infinity) return failing(`The running ${database} cluster is not being recorded. ${CHECK_STREAM}`);
+  if (ageMs === Infinity) return failing(`The running ${database} cluster is not being recorded. ${remedy}`);
   const lag = formatDuration(ageMs);
   return ageMs > BACKUP_LAG_S * 1_000
-    ? failing(`${database} was last recorded ${lag} ago. ${CHECK_STREAM}`)
+    ? failing(`${database} was last recorded ${lag} ago. ${remedy}`)
     : working(`${lag} behind`);
 }
 
-function offsiteStatus(databases: readonly BackedUp[], { uploads }: RemoteCatalogue, hasStream: boolean): Status {
+/** Returns a sentence if the disk has too little space for the continuous backup, which then pauses. */
+function diskShortage(databases: readonly BackedUp[], { site, freeBytes }: ServiceFiles): string | undefined {
+  const snapshots = databases.flatMap(({ entries }) => entries.map(({ state }) => state?.snapshotBytes ?? 0));
+  const neededBytes = bytesToStartFile(Math.max(0, ...snapshots));
+  if (freeBytes === undefined || freeBytes >= neededBytes) return undefined;
+  const [free, needed] = [Math.floor(freeBytes / 2 ** 20), Math.ceil(neededBytes / 2 ** 20)];
+  return `${site.backups} has only ${free} MiB free, and ${needed} MiB are needed. Free some space on that disk.`;
+}
+
+function offsiteStatus(databases: readonly BackedUp[], facts: UploadFacts): Status {
   const empty = databases.find(({ entries }) => entries.length === 0);
-  if (empty !== undefined) return failing(`There is no backup of ${empty.database} to upload.`);
-  const expected = uploads.filter(({ kind }) => kind === "periodic" || hasStream);
-  const late = expected.find(isUploadLate);
-  if (late !== undefined) {
-    const cause = late.error === undefined ? "Check the bucket and its keys" : `Last error: ${late.error}`;
-    return failing(`The upload of the ${late.kind} backup is ${formatDuration(late.lagMs)} behind. ${cause}.`);
-  }
-  if (!databases.every(({ database }) => expected.some((each) => each.database === database && each.hasUploaded)))
-    return unknown("The first upload has not finished yet.");
-  const lagMs = Math.max(...expected.map((upload) => upload.lagMs));
-  return working(lagMs === 0 ? "every backup was uploaded" : `${formatDuration(lagMs)} behind`);
+  return empty === undefined ? uploadStatus(facts) : failing(`There is no backup of ${empty.database} to upload.`);
 }
 
 function summarize(

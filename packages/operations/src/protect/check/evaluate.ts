@@ -5,6 +5,7 @@ import { type CheckFacts, type Installation, type RunningCluster, type Statuses,
 import { keeperStatus, repairOutlook } from "./keeper.ts";
 import { admissionFault } from "./kubernetes.ts";
 import type { PartName, ProtectionCheck, ProtectionPart, RepairOutlook } from "./types.ts";
+import { keeperWarnings, locationWarnings } from "./warnings.ts";
 
 const PARTS: readonly PartName[] = [
   "keeper",
@@ -49,7 +50,9 @@ export function evaluateProtection(facts: CheckFacts): Answer {
   });
   const isComplete = facts.others.keeper === undefined;
   const found = { parts, backups: bestBackups(evaluated, isComplete), repair: bestRepair(evaluated, isComplete) };
-  return { state: stateOf(found), ...found };
+  const holders = facts.installations.filter((_installation, at) => typeof evaluated[at]?.backups === "object");
+  const warnings = [...locationWarnings(holders), ...facts.installations.flatMap(keeperWarnings)];
+  return { state: stateOf(found), ...found, warnings };
 }
 
 function evaluateInstallation(installation: Installation, { clusters, actions }: CheckFacts): Evaluated {

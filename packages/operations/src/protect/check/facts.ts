@@ -17,6 +17,8 @@ export type Installation = {
   /** What systemd or Kubernetes says of each service that is set up. A running service must still show that it works. */
   readonly services: Statuses;
   readonly files: ServiceFiles | Error;
+  /** How to take a backup now, if a schedule is installed. */
+  readonly backupAdvice?: string | undefined;
   /** A failure for each part whose files a reboot would erase. */
   readonly inRam?: Statuses | undefined;
   /** Why Kubernetes may not let the keeper make a repair. */
@@ -28,6 +30,9 @@ export type ServiceFiles = {
   readonly nowMs: number;
   /** The services' own site file, which can differ from the operator's. */
   readonly site: Site;
+  readonly siteModifiedMs?: number | undefined;
+  /** The free space in the backup directory. */
+  readonly freeBytes?: number | undefined;
   /** The absolute path of the keeper's saved state on that host. */
   readonly stateFolder: string;
   readonly decision: LastDecision | undefined;

@@ -2,7 +2,7 @@
 import { DATABASE_NAMES, formatDuration, type SiteMember } from "@ovnha/cluster/core";
 import { isKeeperSilent } from "@ovnha/cluster/internal";
 import { ACTIONS } from "../../keeper/actions.ts";
-import { KEYS } from "../../keeper/attempts.ts";
+import { attemptsToday, DAY_MS, KEYS } from "../../keeper/attempts.ts";
 import { limitsOf, mayDo } from "../../keeper/limits.ts";
 import type { CheckFacts, Installation, ServiceFiles, Status, Statuses } from "./facts.ts";
 import { failing, unknown, working } from "./facts.ts";
@@ -15,7 +15,7 @@ export function keeperStatus(installation: Installation, clusters: CheckFacts["c
   const { decision, nowMs, known } = files;
   const keeper = `The keeper on ${host}`;
   if (decision === undefined || (decision.hasExited === true && services.keeper !== undefined))
-    return services.keeper && failing(`${keeper} has not finished its first check. If that lasts, read its log.`);
+    return services.keeper && unknown(`${keeper} has not finished its first check. If that lasts, read its log.`);
   const { state, text, atMs, hasExited } = decision;
   const ageMs = Math.abs(nowMs - atMs);
   const age = formatDuration(ageMs);
@@ -45,7 +45,8 @@ export function repairOutlook(
   const missing = [ACTIONS.contain, ACTIONS.restore].flatMap(({ allowedBy }) =>
     mayDo(site, ...allowedBy) ? [] : allowedBy[0],
   );
-  const obstacles = [...reachedLimits(files, actions), ...(typeof denial === "string" ? [denial] : [])];
+  const waitMs = restoreWaitMs(actions);
+  const obstacles = [...reachedActionLimit(files), ...(typeof denial === "string" ? [denial] : [])];
   const lacksStream = stream === undefined || stream.state === "failing";
   const wasRolledBack = Object.values(files.known).some((known) => known?.committed?.cutTo !== undefined);
   const reasons = [
@@ -53,10 +54,13 @@ export function repairOutlook(
     ...(lacksStream ? ["it needs a working continuous backup"] : []),
     ...(wasRolledBack ? ["the cluster has lost committed log entries before"] : []),
     ...obstacles,
+    ...(waitMs === undefined ? [] : ["it has used its one rebuild or restore in 24 hours"]),
   ];
-  const isBlocked =
-    (mayDo(site, "rebuild", "restore") && obstacles.length > 0) || (mayDo(site, "restore") && lacksStream);
-  if (reasons.length > 0) return { wouldRestore: false, reasons, isBlocked };
+  const mayRecover = mayDo(site, "rebuild", "restore");
+  const hasObstacle = (mayRecover && obstacles.length > 0) || (mayDo(site, "restore") && lacksStream);
+  const blockedForMs = mayRecover && !hasObstacle ? waitMs : undefined;
+  const isBlocked = hasObstacle || blockedForMs !== undefined;
+  if (reasons.length > 0) return { wouldRestore: false, reasons, isBlocked, blockedForMs };
 
   const doubts = [actions, denial].flatMap((read) => (read instanceof Error ? read.message : []));
   if (keeper?.state !== "working" || stream?.state !== "working") doubts.push("its services could not be verified");
@@ -73,9 +77,20 @@ function unseenMembers({ site, volumes }: ServiceFiles): string[] {
   return site.members.filter(isUnseen).map(({ name }) => name);
 }
 
-function reachedLimits({ site, decision }: ServiceFiles, actions: CheckFacts["actions"]): string[] {
+function reachedActionLimit({ site, decision }: ServiceFiles): string[] {
   const { actionsPerDay } = limitsOf(site);
-  if ((decision?.actionsToday ?? 0) >= actionsPerDay) return [`it has reached keeper.actionsPerDay (${actionsPerDay})`];
-  const isExhausted = !(actions instanceof Error) && ACTIONS.restore.retry.isExhausted(KEYS.rebuild, actions);
-  return isExhausted ? ["it has used its one rebuild or restore in 24 hours"] : [];
+  if ((decision?.actionsToday ?? 0) < actionsPerDay) return [];
+  return [`it has reached keeper.actionsPerDay (raise it above ${actionsPerDay}, or wait up to 24 hours)`];
+}
+
+/** Returns the time until the keeper may rebuild or restore again, or undefined if it may now. */
+function restoreWaitMs(actions: CheckFacts["actions"]): number | undefined {
+  if (actions instanceof Error) return undefined;
+  const isAllowedIn = (waitMs: number): boolean => {
+    const aged = actions.map((action) => ({ ...action, ageMs: action.ageMs + waitMs }));
+    return !ACTIONS.restore.retry.isExhausted(KEYS.rebuild, aged);
+  };
+  if (isAllowedIn(0)) return undefined;
+  const expiries = attemptsToday(KEYS.rebuild, actions).map(({ ageMs }) => Math.ceil(DAY_MS - ageMs));
+  return Math.min(...expiries.filter(isAllowedIn));
 }

@@ -34,6 +34,8 @@ export type RepairOutlook = {
   readonly reasons: readonly string[];
   /** `keeper.may` allows a rebuild or a restore, but the keeper could not run it now. */
   readonly isBlocked: boolean;
+  /** Set if it is blocked only by the limit of one rebuild or restore in 24 hours: the time until that ends. */
+  readonly blockedForMs?: number | undefined;
 };
 
 export type ProtectionCheck = {
@@ -43,6 +45,10 @@ export type ProtectionCheck = {
   /** `none`: a database has no backup of its running cluster. */
   readonly backups: BackupSummary | "none" | "unknown";
   readonly repair: RepairOutlook;
+  /** Weaknesses that do not change the state. The codes are stable. */
+  readonly warnings?:
+    | readonly { readonly code: "backups-on-member" | "no-alerts" | "older-version"; readonly text: string }[]
+    | undefined;
   /** The result of `findUnprotected`, which also suggests protection that was never set up. */
   readonly unprotected: readonly Unprotected[];
 };

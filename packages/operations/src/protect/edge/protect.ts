@@ -21,6 +21,7 @@ import { guardOf, type ProtectionFiles } from "../units.ts";
 import { hostAt, isForPractice, readHosts } from "./hosts.ts";
 import { checkDisks, checkOffsite } from "./storage.ts";
 import { INSTALL_CHART } from "./unprotected.ts";
+import { readVersions } from "./versions.ts";
 
 const SURVEY_MS = 30_000;
 /** The unit of the backup has the longest limit, one hour. */
@@ -70,6 +71,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   const disks = await checkDisks(facts, acceptInRam);
   const { offsite, ...bucket } = await checkOffsite(facts, signal);
   const shipped = { ...install, sha256: (await digestFile(install.program, signal)).sha256 };
+  const versions = await readVersions({ site, hosts, shipped }, signal);
   const { observation, verdict } = await examine(site, {
     depth: "databases",
     databases: databasesOf(site),
@@ -80,7 +82,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   const plan = joinPlans([
     disks,
     bucket,
-    planInstall({ ...facts, shipped, observation, verdict, continuous, offsite, lacksBackupDirectory }),
+    planInstall({ ...facts, shipped, versions, observation, verdict, continuous, offsite, lacksBackupDirectory }),
   ]);
   if (plan.blockers.length > 0) return plan;
   const changed = hosts.filter(({ name }) => plan.steps.some(({ at }) => at === name));

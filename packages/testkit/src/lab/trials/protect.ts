@@ -220,7 +220,7 @@ async function onMember(lab: Lab): Promise<void> {
   const keeper = (): Promise<string> => m1.run("systemctl", "show", "-P", "MainPID", "ovnha-keep");
   const first = await keeper();
   await m1.run("sh", "-c", "{ cat /usr/local/lib/ovnha/ovnha.mjs; echo // newer; } >newer.mjs");
-  assert.equal((await run("node", "newer.mjs", ...PROTECT)).match(/^ +\d+\. .*Install ovnha as/gm)?.length, 3);
+  assert.equal((await run("node", "newer.mjs", ...PROTECT)).match(/^ +\d+\. .*Update ovnha \d/gm)?.length, 3);
   assert.notEqual(await keeper(), first);
   await run("node", "newer.mjs", ...UNDO);
   await expectNothingInstalled(lab);

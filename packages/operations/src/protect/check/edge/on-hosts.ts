@@ -9,6 +9,7 @@ import { hostAt } from "../../edge/hosts.ts";
 import { readHostState, SURVEY_SCRIPT } from "../../host-scripts.ts";
 import type { ProtectedHost } from "../../plan.ts";
 import { type FoundServices, type Installation, type ServiceFiles, servicesNotFound, working } from "../facts.ts";
+import { keyFileStatus } from "../key-file.ts";
 import { guardStatus, type HostSurvey, placeOf, servicesOn } from "../systemd.ts";
 import {
   cannotRead,
@@ -105,7 +106,17 @@ async function readUnits(search: Search, reached: Reached): Promise<Installation
   if (!(files instanceof Error) && !isSameSite(search, files)) return undefined;
   const broken = await findBrokenServices(at, files, services);
   const inRam = isQuick ? undefined : await findStorageInRam(at, files);
-  return { host, isOnMember: member !== undefined, services: { ...services, ...broken, exporter }, files, inRam };
+  const offsite = files instanceof Error || files.site.offsite === undefined ? undefined : keyFileStatus(reached);
+  const backupAdvice =
+    services.backups && `To take one now, run as root on ${host}:\nsystemctl start ovnha-backup.service`;
+  return {
+    host,
+    isOnMember: member !== undefined,
+    services: { ...services, ...broken, exporter, offsite },
+    files,
+    inRam,
+    backupAdvice,
+  };
 }
 
 /** Two site files can spell the addresses differently, so a common cluster ID counts too. */

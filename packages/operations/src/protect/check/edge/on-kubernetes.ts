@@ -96,6 +96,7 @@ async function readChart(
     isOnMember: site.members.some(({ tools }) => tools.kind === "pod" && tools.node === host),
     services,
     files: fault === undefined ? files : new Error(fault.text),
+    backupAdvice: `To take one now, run:\nkubectl exec -n ${at.namespace ?? "kube-system"} deployment/ovnha -- ovnha backup take --gzip`,
     inRam: isProbed ? await findStorageInRam(inside, files) : undefined,
     denial: isProbed && mayDo(files.site, "rebuild", "restore") ? await findDenial(inside) : undefined,
   };

@@ -22,7 +22,7 @@ for name in keeper ${KEEPER_STATE_FILE} ${DATABASE_OF.nb} ${DATABASE_OF.sb}; do
   [ ! -e "$2/$name.json" ] || cat "$2/$name.json"
   printf '\\0'
 done
-printf '%s\\0' "$PWD"
+printf '%s\\0' "$PWD" "$([ ! -f "$1" ] || date -r "$1" +%s)"
 date +%s`;
 
 /** A Node.js program, because the image has no other HTTP client. Its argument is the URL. */
@@ -60,9 +60,11 @@ async function read(
 ): Promise<ServiceFiles> {
   const args = ["-c", SERVICE_FILES_SCRIPT, "ovnha", siteFile ?? "/dev/null", state];
   const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs: READ_MS, signal });
-  const [siteText = "", decision = "", saved = "", nb = "", sb = "", directory = "", seconds] = stdout.split("\0");
+  const [siteText = "", decision = "", saved = "", nb = "", sb = "", directory = "", modified, seconds] =
+    stdout.split("\0");
   if (exitCode !== 0 || seconds === undefined) throw new Error(stderr.trim() || "the answer is incomplete");
   const site = siteFile === undefined ? given : parseSite(siteText, siteFile);
+  const freeBytes = site.backups === undefined ? undefined : await readFreeBytes(runner, site.backups, signal);
   const catalogue =
     site.backups === undefined
       ? undefined
@@ -72,12 +74,24 @@ async function read(
   return {
     nowMs: (Number(seconds) + 1) * 1_000,
     site,
+    siteModifiedMs: modified ? Number(modified) * 1_000 : undefined,
+    freeBytes,
     stateFolder: posix.resolve(directory, state),
     decision: parseText(decision, decisionSchema),
     volumes: parseText(saved, keeperStateSchema)?.volumes,
     known: { [DATABASE_OF.nb]: parseText(nb, knownSchema), [DATABASE_OF.sb]: parseText(sb, knownSchema) },
     catalogue,
   };
+}
+
+async function readFreeBytes(
+  runner: Runner,
+  directory: string,
+  signal: AbortSignal | undefined,
+): Promise<number | undefined> {
+  const asked = runner.run("stat", ["-f", "-c", "%a %S", "--", directory], { timeoutMs: READ_MS, signal });
+  const [, blocks, blockBytes] = /^(\d+) (\d+)/.exec((await asked.catch(() => undefined))?.stdout ?? "") ?? [];
+  return blocks === undefined ? undefined : Number(blocks) * Number(blockBytes);
 }
 
 /** Returns the installed services that cannot work, because their site file is invalid or their backup directory is missing. */

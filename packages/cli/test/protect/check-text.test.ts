@@ -1,0 +1,25 @@
+/** The screen of `ovnha protect --check`. */
+import type { ProtectionCheck } from "@ovnha/operations/watch";
+import { expect, test } from "vitest";
+import { checkText } from "../../src/report/protection.ts";
+
+const PROTECTED: ProtectionCheck = {
+  state: "protected",
+  parts: [{ name: "keeper", state: "working", text: "" }],
+  backups: { host: "m1", isOnMember: true, lossMs: 1_000, historyMs: 1_000 },
+  repair: { wouldRestore: true, reasons: [], isBlocked: false },
+  unprotected: [],
+};
+
+test("the headline says if the only backups are on a member", () => {
+  const text = checkText({ ...PROTECTED, warnings: [{ code: "backups-on-member", text: "Add a bucket." }] });
+  expect(text).toMatch(/^Protected: .*the only backups are on a member\.\n/);
+  expect(text).toContain("Warnings:\n  Add a bucket.\n");
+});
+
+test("the daily restore limit is shown with its end and a remedy", () => {
+  const repair = { wouldRestore: false, reasons: ["limit"], isBlocked: true, blockedForMs: 5 * 3_600_000 };
+  const text = checkText({ ...PROTECTED, state: "unprotected", repair });
+  expect(text).toMatch(/^NOT PROTECTED: everything works, but .* 5(\.0)? h\.\n/);
+  expect(text).toContain("`ovnha recover`");
+});
