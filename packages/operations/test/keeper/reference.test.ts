@@ -90,13 +90,14 @@ The keeper logs each state and reason once per outage. It also logs these events
 |---|---|
 | \`no-quorum\`, \`quorum\` | A database has lost or regained its quorum. This is reported immediately. |
 | \`rescued\` | An emergency backup was saved and verified. |
+| \`backed-up\` | The [first full backup of a new cluster](../operate/keeper.md#the-backup-of-a-new-cluster) was taken and verified. |
 | \`step\` | A repair step begins. This event is not sent to the webhook. |
 | \`done\` | An action succeeded. The text says what was lost. |
 | \`refused\` | An action stopped before it changed a server or a file, or was undone. It will be retried. |
 | \`failed\` | An action stopped after a change. A server may be left stopped. |
 | \`protection-lost\`, \`protection-restored\` | A [service that protects the site](../operate/monitoring.md#check-the-protection) has stopped working, or works again. |
 | \`warning\` | The backup directory or the keeper's state directory is in RAM, so a reboot erases it. |
-| \`error\` | The keeper itself has a problem, such as an unwritable directory, or an emergency backup that failed verification. |
+| \`error\` | The keeper itself has a problem, such as an unwritable directory, or a backup of its own that has failed. |
 
 \`keeper.webhook\` receives the keeper's events and every [state](../operate/keeper.md#states) except \`waiting\`. Retries of an action do not
 send them again. The endpoint must accept any JSON object, because the keeper drops an event that is rejected as malformed.
@@ -110,6 +111,14 @@ and \`ProtectionLost\`. If its chart is too old to grant the permission, it logs
 \`\`\`sh
 kubectl get events --namespace kube-system --field-selector source=ovnha-keeper
 \`\`\`
+
+Three more Events, of the type \`Warning\`, begin with what was lost:
+
+| reason | meaning |
+|---|---|
+| \`MemberWiped\` | The named members have lost a database, which has cost its quorum or caused a split brain. |
+| \`ClusterStopped\` | The keeper has stopped a newly bootstrapped cluster. \`Done\` follows. |
+| \`DataLost\` | A repair has lost writes or set them aside, as a restore does. \`Done\` follows. |
 
 Alertmanager receives \`OvnClusterNoQuorum\`, \`OvnBackupLagging\`, \`OvnOffsiteBackupLagging\`, \`OvnKeeperNeedsPerson\` and \`OvnKeeperWritesSetAside\` directly, without
 Prometheus. The label \`site\` has the members' names. If the keeper exits, its alerts expire after 15 minutes.
