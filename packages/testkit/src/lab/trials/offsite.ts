@@ -1,11 +1,12 @@
 /** A trial in which the members and the backup host are lost together, and only the bucket has the data. */
 import assert from "node:assert/strict";
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import type { S3Server } from "../../s3.ts";
 import { assignments, OFFSITE_LOSS_MS } from "../bucket.ts";
 import { reinstall } from "../damage.ts";
 import type { Lab } from "../lab.ts";
 import { cutPowerDuringWrites, mustHaveWrites, type PowerCut } from "../timed-writes.ts";
+import { untilCheck } from "./protect-check.ts";
 import type { Trial } from "./trial.ts";
 
 const KEY_FILE = "etc/ovnha/offsite.env";
@@ -22,6 +23,7 @@ export const OFFSITE: Trial = {
     const s3 = await lab.startBucket();
     operator.siteText += `offsite: s3://${s3.bucket}/site\n`;
     await install(lab, s3);
+    await mustDoubtEditedKeys(lab);
     await mustRotateWithoutKeys(lab);
     colleague.siteText = operator.siteText;
     colleague.variables = assignments(s3.env);
@@ -62,6 +64,12 @@ async function install({ operator }: Lab, s3: S3Server): Promise<void> {
   assert(!environment.includes("HTTPS_PROXY="), "the keeper's child processes inherit the bucket's proxy");
   const visible = await host.run("sh", "-ec", "journalctl; ps -eww -o args; systemctl show 'ovnha-*'");
   assert(!(plan + visible).includes(s3.env.AWS_SECRET_ACCESS_KEY), "a plan, log, unit or process shows the secret key");
+}
+
+async function mustDoubtEditedKeys({ operator }: Lab): Promise<void> {
+  await untilCheck(operator, 0, /^Protected.*a backup was read back/s);
+  appendFileSync(operator.host.path(KEY_FILE), "AWS_ACCESS_KEY_ID=mistyped\n");
+  await untilCheck(operator, 3, /has changed since its keys were tested/);
 }
 
 /** The running services keep their keys, so only the nightly job fails to upload. */

@@ -8,7 +8,12 @@ import type { Operator } from "../operator.ts";
 const CHECK = ["protect", "--check"];
 
 /** Waits until the check prints this pattern, and verifies its exit code. */
-async function untilCheck(from: Operator, code: number, pattern: RegExp, ...flags: readonly string[]): Promise<void> {
+export async function untilCheck(
+  from: Operator,
+  code: number,
+  pattern: RegExp,
+  ...flags: readonly string[]
+): Promise<void> {
   const matches = async (): Promise<boolean> => {
     const ran = await from.ovnha([...CHECK, ...flags]);
     if (pattern.test(ran.output)) assert.equal(ran.code, code);
@@ -21,7 +26,7 @@ async function untilCheck(from: Operator, code: number, pattern: RegExp, ...flag
 export async function loseProtection(lab: Lab): Promise<void> {
   const { operator, colleague } = lab;
   const [m1, m2] = [lab.member("m1"), lab.member("m2")];
-  await untilCheck(operator, 0, /^Protected.*keeper\.may lacks contain and restore/s);
+  await untilCheck(operator, 0, /^Protected.*only backups are on a member.*keeper\.may lacks contain and restore/s);
   appendFileSync(m1.path("etc/ovnha/site.yaml"), "keeper: { may: [contain, rebuild, restore] }\n");
   assert.match(await m1.run("ovnha", ...CHECK), /would restore the site by itself/);
 
