@@ -40,7 +40,7 @@ export class FullBackup {
     this.#running = new AbortController();
     const signal = AbortSignal.any([this.#running.signal, this.#options.signal].filter((each) => each !== undefined));
     try {
-      if (!(await hasBackups(backups, rebuilt))) await this.#take(site, facts, signal);
+      if (!(await hasBackups(backups, rebuilt))) await this.#take(site, signal);
       this.#covered = rebuilt;
       this.#failures = 0;
     } catch (error) {
@@ -57,12 +57,9 @@ export class FullBackup {
     this.#running?.abort();
   }
 
-  async #take(site: Site, { history }: Facts, reading: AbortSignal): Promise<void> {
+  async #take(site: Site, reading: AbortSignal): Promise<void> {
     const { onEvent, signal } = this.#options;
-    // The members may have been wiped again since the examination.
-    const isSiteCluster = async (database: string, clusterId: string): Promise<boolean> =>
-      history?.databases[database]?.clusterId === clusterId;
-    const { backups } = await takeBackup({ site, gzip: true, isSiteCluster, signal: reading });
+    const { backups } = await takeBackup({ site, gzip: true, signal: reading });
     const failed: string[] = [];
     // A new fault does not cancel the verification, because the repair may need this backup.
     for (const { path } of backups) if (!(await verifyBackup(path, { record: true, signal })).ok) failed.push(path);
