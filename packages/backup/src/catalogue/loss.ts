@@ -4,6 +4,8 @@
  */
 import { isLearnedTable } from "@ovnha/cluster/core";
 import { type Described, previousOf } from "./baseline.ts";
+import type { Subject } from "./clusters.ts";
+import { hasSameData } from "./identity.ts";
 import { rowCount } from "../counts.ts";
 import type { Manifest } from "../store/manifest.ts";
 
@@ -22,8 +24,15 @@ export function findLosses(manifest: Manifest, verified: readonly Manifest[]): L
   const previous = previousOf(manifest, verified);
   return [
     ...(doubt === undefined || verified.some((other) => settlesDoubt(other, manifest)) ? [] : [{ message: doubt }]),
-    ...(previous === undefined ? [] : lossesSince(previous, manifest)),
+    ...(previous === undefined || wasReinstalled(previous, manifest) ? [] : lossesSince(previous, manifest)),
   ];
+}
+
+/** An operator who has accepted a cluster with other data has also accepted that it lacks the earlier rows. */
+function wasReinstalled(previous: Manifest, backup: Manifest): boolean {
+  const subjectOf = ({ cluster, globalRow }: Manifest): Subject => ({ clusterId: cluster?.cid, globalRow });
+  const isComparable = backup.identity === "accepted" && previous.globalRow !== undefined;
+  return isComparable && !hasSameData(subjectOf(previous), subjectOf(backup));
 }
 
 /** A verified backup confirms its cluster, unless the doubt arose later and no operator has accepted the cluster. */

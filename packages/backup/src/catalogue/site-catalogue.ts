@@ -114,12 +114,13 @@ export class SiteCatalogue {
     return all.find((entry) => this.#isOwn(entry) && findLosses(entry.manifest, verified).length === 0);
   }
 
-  /** Returns the full backups without known damage or a wrong date, whichever cluster they are of. The last one taken is first. */
+  /** Returns the full backup that was taken last, of any cluster, and the site's earlier ones. None is damaged or dated wrongly. */
   intact(): ManifestEntry[] {
     return this.#entries
       .filter(hasManifest)
       .filter(({ trust, endMs }) => trust !== "damaged" && !isFromFuture({ createdMs: endMs }, this.#nowMs))
-      .sort((a, b) => b.endMs - a.endMs);
+      .sort((a, b) => b.endMs - a.endMs)
+      .filter((entry, rank) => rank === 0 || this.identifyBackup(entry).answer !== "no");
   }
 
   /** Returns the site's verified backups of every kind. */

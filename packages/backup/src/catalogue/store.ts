@@ -4,7 +4,7 @@ import { parseSite, sharesAddress } from "@ovnha/cluster/internal";
 import { type CatalogueEntry, hasManifest, isContinuous } from "./entry.ts";
 import { byCluster } from "./order.ts";
 
-/** A local directory, an archive, a directory on another host, or a bucket. */
+/** A directory, an archive or a bucket. The backups of another host are copied to a directory first. */
 export type BackupStore = {
   /** Lists the backups of a database, the most recent first. */
   list(database: string): Promise<readonly CatalogueEntry[]>;

@@ -128,7 +128,7 @@ const EVENTS = {
     await history.repair("recover --accept second-cluster");
   },
   async reinstall(history) {
-    await history.wipe(SWITCHES);
+    await history.wipe(SWITCHES / 3);
     await history.run("doctor --samples 1 --accept content-lost");
     history.siteData = history.runningData;
     const { code, output } = await history.take();

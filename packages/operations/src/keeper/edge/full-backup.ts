@@ -1,4 +1,4 @@
-/** Takes the first full backup of a cluster that a restore or a rebuild has created, whether the keeper or an operator ran it. */
+/** Takes the first full backup of a cluster that a restore or a rebuild has created, or that an operator has accepted. */
 import { listBackups, takeBackup, verifyBackup } from "@ovnha/backup";
 import { type Site, serverRowOf } from "@ovnha/cluster/core";
 import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
@@ -35,7 +35,7 @@ export class FullBackup {
   async #attempt(site: Site, facts: Facts): Promise<void> {
     const { backups } = site;
     if (backups === undefined || this.#running !== undefined || performance.now() < this.#dueMs) return;
-    const rebuilt = rebuiltClusters(facts);
+    const rebuilt = successors(facts);
     if (rebuilt.every((id) => this.#covered.includes(id))) return;
     this.#running = new AbortController();
     const signal = AbortSignal.any([this.#running.signal, this.#options.signal].filter((each) => each !== undefined));
@@ -75,12 +75,12 @@ export class FullBackup {
 }
 
 /** Returns the IDs of the site's own running clusters that have replaced earlier ones. Without saved state, the log index shows that. */
-function rebuiltClusters({ observation, history }: Facts): string[] {
+function successors({ observation, history }: Facts): string[] {
   return observation.databases.flatMap(({ database, members }) => {
-    const { clusterId, ancestors = [] } = history?.databases[database] ?? {};
+    const { clusterId, ancestors = [], acceptedMs } = history?.databases[database] ?? {};
     const row = members.map(serverRowOf).find((each) => each?.connected === true && each.cid === clusterId);
     if (clusterId === undefined || row === undefined) return [];
-    return ancestors.length > 0 || (row.index ?? 0) >= REBUILT_INDEX_MIN ? [clusterId] : [];
+    return ancestors.length > 0 || acceptedMs !== undefined || (row.index ?? 0) >= REBUILT_INDEX_MIN ? [clusterId] : [];
   });
 }
 

@@ -1,7 +1,7 @@
 /** Evaluates the backups of one installation. Only those that hold the data of the running clusters count. */
 import { backupReachOf, bytesToStartFile, type RemoteCatalogue, SiteCatalogue } from "@ovnha/backup/internal";
 import { formatDuration } from "@ovnha/cluster/core";
-import { BACKUP_LAG_S } from "@ovnha/cluster/internal";
+import { BACKUP_LAG_S, doubtText } from "@ovnha/cluster/internal";
 import { backupAgeMaxMs } from "../../examine/backup-age.ts";
 import type { CheckFacts, Installation, RunningCluster, ServiceFiles, Status, Statuses } from "./facts.ts";
 import { failing, unknown, working } from "./facts.ts";
@@ -20,7 +20,11 @@ const NO_SCHEDULE: Status = {
 };
 
 /** Returns the status of each kind of backup that is set up, and what the backups can restore. */
-export function evaluateBackups(installation: Installation, clusters: CheckFacts["clusters"]): BackupEvidence {
+export function evaluateBackups(
+  installation: Installation,
+  clusters: CheckFacts["clusters"],
+  doubts: CheckFacts["doubts"] = [],
+): BackupEvidence {
   const { host, files, services } = installation;
   if (files instanceof Error) return withoutEvidence(installation, files.message);
   const { catalogue, known, site } = files;
@@ -28,6 +32,14 @@ export function evaluateBackups(installation: Installation, clusters: CheckFacts
     return withoutEvidence(installation, `Set "backups" in the site file on ${host}.`, "none");
   if (catalogue instanceof Error) return withoutEvidence(installation, catalogue.message);
   if (clusters instanceof Error) return withoutEvidence(installation, clusters.message);
+  // The services may reach a bucket that this machine cannot read. If they cannot either, they verify no backup.
+  const doubt = doubts.find(({ answer, isUnread }) => answer === "no" || !isUnread);
+  if (doubt !== undefined)
+    return withoutEvidence(
+      installation,
+      `${doubtText(doubt)}. Run \`ovnha doctor\`.`,
+      doubt.answer === "no" ? "none" : "unknown",
+    );
 
   const { nowMs } = catalogue;
   const databases = clusters.map(({ database, clusterId }): BackedUp => {

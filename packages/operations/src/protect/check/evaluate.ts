@@ -55,8 +55,8 @@ export function evaluateProtection(facts: CheckFacts): Answer {
   return { state: stateOf(found), ...found, warnings };
 }
 
-function evaluateInstallation(installation: Installation, { clusters, actions }: CheckFacts): Evaluated {
-  const { statuses: ofBackups, summary } = evaluateBackups(installation, clusters);
+function evaluateInstallation(installation: Installation, { clusters, actions, doubts }: CheckFacts): Evaluated {
+  const { statuses: ofBackups, summary } = evaluateBackups(installation, clusters, doubts);
   const keeper = worstOf([keeperStatus(installation, clusters), admissionFault(installation)]);
   const evidence: Statuses = { ...ofBackups, keeper };
   const statuses: Statuses = Object.fromEntries(

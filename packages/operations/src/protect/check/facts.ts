@@ -1,6 +1,7 @@
 /** What the check reads. An `Error` in place of a value says why it could not be read. */
 import type { RemoteCatalogue } from "@ovnha/backup/internal";
 import type { KnownCluster, Site } from "@ovnha/cluster/core";
+import type { ClusterDoubt } from "@ovnha/cluster/internal";
 import type { PastAction } from "../../keeper/types.ts";
 import type { Volumes } from "../../keeper/volumes.ts";
 import type { LastDecision } from "../../memory/formats.ts";
@@ -54,6 +55,8 @@ export type FoundServices = {
 
 export type CheckFacts = FoundServices & {
   readonly clusters: readonly RunningCluster[] | Error;
+  /** From this machine's own comparison of the clusters with the backups. */
+  readonly doubts?: readonly ClusterDoubt[] | undefined;
   readonly actions: readonly PastAction[] | Error;
 };
 

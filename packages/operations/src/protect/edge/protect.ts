@@ -7,6 +7,9 @@ import { checkDirectories, digestFile } from "@ovnha/backup";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, type Site } from "@ovnha/cluster/core";
 import { withRemedy } from "@ovnha/ovsdb/internal";
+import { KEY_FILE, KEY_FILE_VARIABLE } from "@ovnha/backup/internal";
+import { type ClusterDoubt, doubtText } from "@ovnha/cluster/internal";
+import { findClusterDoubts } from "../../memory/edge/identity.ts";
 import { examine } from "../../examine/edge/examine.ts";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
 import type { SiteMemory } from "../../memory/edge/site-memory.ts";
@@ -72,7 +75,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   const { offsite, ...bucket } = await checkOffsite(facts, signal);
   const shipped = { ...install, sha256: (await digestFile(install.program, signal)).sha256 };
   const versions = await readVersions({ site, hosts, shipped }, signal);
-  const { observation, verdict } = await examine(site, {
+  const { observation, verdict, history } = await examine(site, {
     depth: "databases",
     databases: databasesOf(site),
     memory,
@@ -85,9 +88,26 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
     planInstall({ ...facts, shipped, versions, observation, verdict, continuous, offsite, lacksBackupDirectory }),
   ]);
   if (plan.blockers.length > 0) return plan;
+  const comparison = {
+    history,
+    stateFolder: memory?.folder ?? stateFolder(site),
+    env: { ...process.env, [KEY_FILE_VARIABLE]: KEY_FILE },
+    signal,
+  };
+  const [doubt] = plan.steps.length === 0 ? [] : await findClusterDoubts(site, observation, comparison);
+  if (doubt !== undefined) return joinPlans([plan, { blockers: [unconfirmedText(doubt)] }]);
   const changed = hosts.filter(({ name }) => plan.steps.some(({ at }) => at === name));
   const refusals = await Promise.all(changed.map((host) => askGuard(site, host, signal)));
   return { ...joinPlans([plan, { blockers: refusals.flat() }]), serverIds: serverIdsOf(observation) };
+}
+
+/** The guard would record an empty cluster as the real one, and the keeper could replace a reinstalled one. */
+function unconfirmedText(doubt: ClusterDoubt): string {
+  const remedy =
+    doubt.isUnread && doubt.answer === "unknown"
+      ? "Check the bucket and its keys."
+      : "If the members were wiped, run `ovnha recover`. If this cluster is the right one, run `ovnha doctor --accept content-lost`.";
+  return `${doubtText(doubt)}. ${remedy}`;
 }
 
 function refusalOf(site: Site): string | undefined {

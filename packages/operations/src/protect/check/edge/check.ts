@@ -1,7 +1,15 @@
 /** `ovnha protect --check` for programs. */
 import { observe } from "@ovnha/cluster";
-import { ClusterError, databaseName, databasesOf, type Observation, type Site } from "@ovnha/cluster/core";
+import {
+  ClusterError,
+  databaseName,
+  databasesOf,
+  emptyHistory,
+  type Observation,
+  type Site,
+} from "@ovnha/cluster/core";
 import { readLedger } from "../../../keeper/edge/ledger.ts";
+import { findClusterDoubts } from "../../../memory/edge/identity.ts";
 import { SiteMemory } from "../../../memory/edge/site-memory.ts";
 import { listUnprotected, surveySetup, type UnprotectedOptions } from "../../edge/unprotected.ts";
 import { evaluateProtection, runningClusters } from "../evaluate.ts";
@@ -9,6 +17,7 @@ import type { CheckFacts } from "../facts.ts";
 import type { ProtectionCheck } from "../types.ts";
 import { findOnHosts } from "./on-hosts.ts";
 import { findOnKubernetes } from "./on-kubernetes.ts";
+import { READ_MS } from "./service-files.ts";
 
 export type CheckProtectionOptions = UnprotectedOptions & {
   /** `[USER@]HOST[:PORT]` of the host that runs the services, if that is neither this machine nor a member. */
@@ -37,13 +46,15 @@ export async function checkProtection(site: Site, options: CheckProtectionOption
   if (ssh !== undefined && setup.chart !== undefined)
     throw new ClusterError("INVALID_CONFIG", "ssh names a systemd host, but this site runs in Kubernetes. Omit it");
   const search = { site, observation, memory, hasDecided: setup.hasDecided, isQuick, signal };
-  const [found, actions, unprotected] = await Promise.all([
+  const comparison = { history: emptyHistory(), stateFolder: memory.folder, bucketMs: READ_MS, signal };
+  const [found, actions, unprotected, doubts] = await Promise.all([
     setup.chart === undefined ? findOnHosts(search, setup, ssh) : findOnKubernetes(search, setup.chart),
     isQuick ? new Error("a quick check does not read its past actions") : readActions(site),
     listUnprotected(site, setup, memory, signal),
+    isQuick ? [] : findClusterDoubts(site, observation, comparison).catch(() => []),
   ]);
   if (signal?.aborted === true) throw new ClusterError("ABORTED", "the check was interrupted");
-  const answer = evaluateProtection({ ...found, actions, clusters: runningClusters(databases, observation) });
+  const answer = evaluateProtection({ ...found, actions, doubts, clusters: runningClusters(databases, observation) });
   // On hosts, the gate is a command and not a service.
   const parts = answer.parts.filter(({ name }) => name !== "gate" || setup.chart !== undefined);
   return { ...answer, parts, state: isQuick && answer.state === "protected" ? "unknown" : answer.state, unprotected };
