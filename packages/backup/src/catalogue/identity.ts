@@ -11,7 +11,7 @@ export type ClusterIdentity = Pick<StreamState, "clusterId" | "globalRow">;
 
 /** What is known besides the backups. Each list has cluster IDs. */
 export type SiteRecords = {
-  /** The site's cluster, and those that records connect to it. Without them, the backups show which data is the site's. */
+  /** The site's cluster and those that records connect to it, the oldest first. Without them, the backups decide. */
   readonly own?: readonly (string | undefined)[] | undefined;
   /** The site file names them, or an operator or a plan has chosen them. */
   readonly accepted?: readonly (string | undefined)[] | undefined;

@@ -149,9 +149,13 @@ export class SiteCatalogue {
     return periodicBackups(this.history(), this.#nowMs).filter(({ endMs }) => endMs <= atMs);
   }
 
-  /** Returns the backups that a recovery may choose from. */
+  /** Returns the backups that a recovery may choose from. Between full backups, the records count before the clocks. */
   sources(): Sources {
-    return this.#sourcesAmong(this.#entries.filter((entry) => this.#exclusion(entry) === undefined));
+    const { own = [] } = this.#records;
+    const { continuous, full } = this.#sourcesAmong(
+      this.#entries.filter((entry) => this.#exclusion(entry) === undefined),
+    );
+    return { continuous, full: full.toSorted((a, b) => own.indexOf(b.clusterId) - own.indexOf(a.clusterId)) };
   }
 
   /**

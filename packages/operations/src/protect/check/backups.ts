@@ -45,7 +45,7 @@ export function evaluateBackups(
   const databases = clusters.map(({ database, clusterId }): BackedUp => {
     const ancestors = known[database]?.clusterId === clusterId ? known[database]?.ancestors : [];
     const entries = catalogue.entries.filter((entry) => entry.database === database);
-    const own = [clusterId, ...(ancestors ?? [])];
+    const own = [...(ancestors ?? []), clusterId];
     return { database, clusterId, entries: new SiteCatalogue(entries, { own }, nowMs).good() };
   });
   const stream = continuousStatus(databases, nowMs, diskShortage(databases, files) ?? CHECK_STREAM);

@@ -48,7 +48,6 @@ export async function ownBackup(
   if (clusterId === undefined && all.some((cid) => !family.includes(cid))) return undefined;
   const newer = backups
     .filter((backup) => family.includes(cidOf(backup)))
-    .sort((a, b) => family.indexOf(cidOf(b)) - family.indexOf(cidOf(a)))
     .filter((backup) => isAheadOfMembers(situation, family, cidOf(backup), backup.index ?? 0));
   const failed: string[] = [];
   for (const backup of newer.slice(0, BACKUPS_MAX)) {
