@@ -75,6 +75,14 @@ const keeper = (state: string, agoMs = 0) => ({
 const masterNode = (number: number) => ({ name: `m${number}`, addresses: [`10.0.0.${number}`], isReady: true });
 const MASTERS = { nodeIps: ["10.0.0.1", "10.0.0.2", "10.0.0.3"], labelled: undefined, clients: [] };
 
+const DOUBT = {
+  database: "OVN_Northbound",
+  clusterId: "abcd",
+  answer: "unknown",
+  reason: "is new",
+  isUnread: true,
+} as const;
+
 const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
   ["critical southbound-erased", watched(() => [ACTIVE], erased)],
   ["critical northd-down", watched(() => [{ state: "stopped" }, { state: "paused" }])],
@@ -162,6 +170,9 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
     },
   ],
   ["warning backup-shrank", backups(backup(10, 0), backup(100, DAY_MS))],
+  ["critical data-replaced", { doubts: [{ ...DOUBT, answer: "no" }] }],
+  ["warning identity-unknown", { doubts: [DOUBT] }],
+  ["info identity-unknown", { doubts: [{ ...DOUBT, lacksKeys: true }] }],
   ["warning pods-rejected", { kubernetes: { podRejection: "exceeded quota" } }],
   [
     "warning leader-checker-unsafe",

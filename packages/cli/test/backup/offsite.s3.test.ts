@@ -1,6 +1,6 @@
 /** The commands with a real S3 server and real database servers. Each test continues from the state of the one before. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { type Bucket, followBackup, listBucket, openBucket, uploadBackups } from "@ovnha/backup";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback, writesOn } from "@ovnha/testkit/loopback";
@@ -173,6 +173,11 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
 
   test("another site's backups are refused", async () => {
     await loseEverything();
+    // The members' records would show that the backup's cluster was made here.
+    for (const { file } of lab.servers("nb")) {
+      rmSync(dirname(file), { recursive: true });
+      mkdirSync(dirname(file));
+    }
     const copy = `${(await listBucket(bucket)).backups[0]?.manifest.file.name}.site.yaml`;
     await bucket.put(copy, () => [Buffer.from(readFileSync(lab.path, "utf8").replaceAll("tcp:127.", "tcp:10."))]);
     expect(await exits(1, "restore --dry-run")).toMatch(/skipping a newer backup: .* a site with other members/);
