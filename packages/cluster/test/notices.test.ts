@@ -270,7 +270,7 @@ test.each([
 test.each(FAULTS)("%s leads from doctor back to doctor only to wait", (_name, more) => {
   const [forStatus, forDoctor] = [false, true].map((isForDoctor) => noticesOf(factsOf({ ...more, isForDoctor }))[0]);
   expect(forStatus?.command).not.toEqual([]);
-  if (`${forDoctor?.remedy} ${forDoctor?.command.join(" ")}`.includes("ovnha doctor"))
+  if (/ovnha doctor(?! --accept)/.test(`${forDoctor?.remedy} ${forDoctor?.command.join(" ")}`))
     expect(forDoctor?.remedy).toMatch(/check again in/i);
   if (forStatus?.command[1] !== "doctor") expect(forDoctor).toEqual(forStatus);
 });

@@ -48,7 +48,7 @@ export function chooseOwn(
   isNamed: boolean,
   atMs?: number,
 ): Choice {
-  const reasons = new Map(catalogues.flatMap((catalogue) => [...catalogue.excluded()]));
+  const reasons = new Map(catalogues.flatMap((catalogue) => [...catalogue.excluded(atMs)]));
   const isOwn = ({ path }: { readonly path: string }): boolean => !reasons.has(path);
   const own = { ...found, backups: found.backups.filter(isOwn), continuous: found.continuous?.filter(isOwn) ?? [] };
   const choice = choose(own, wanted, isNamed, atMs);

@@ -122,8 +122,9 @@ function compareWithStores(
   // A later cluster may be the real one, and must not be passed over.
   const latest = unconfirmedAfter(original, others, records) ?? original;
   if (cluster.label === "rejected") return because(latest === undefined ? "disowned" : "other-data", latest);
+  const hasRival = original !== undefined && others.some((other) => other.hasVerified && hasSameData(other, original));
   if (cluster.hasVerified && cluster.lastSnapshotMs > 0)
-    return original?.hasVerified === true ? because("unconfirmed", original) : because("backed-up");
+    return hasRival ? because("unconfirmed", original) : because("backed-up");
   if (latest !== undefined) return because(endedLongBefore(latest, cluster) ? "old-data" : "other-data", latest);
 
   if (isRebuilt(cluster)) return because("rebuilt");
@@ -197,7 +198,7 @@ function because(evidence: Identity["evidence"], original?: BackedUpCluster): Id
 
 /** Returns the rest of a sentence that begins with the cluster, and says why it may not be the site's. */
 export function describeDoubt({ evidence, original, unread }: Identity): string {
-  if (evidence === "unread") return `could not be compared with the earlier backups (${unread})`;
+  if (evidence === "unread") return `could not be compared with the earlier backups: ${unread}`;
   if (evidence === "other-site") return "belongs to a site with other members";
   if (evidence === "copy") return "has a copy of the site's data, but no operator or recovery has accepted it";
   if (original?.path === undefined) return "was recorded as not being your original cluster";

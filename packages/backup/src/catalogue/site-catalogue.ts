@@ -182,8 +182,10 @@ export class SiteCatalogue {
   }
 
   /** Returns the reason for each backup that must not be chosen by default, by path. It is empty if no other backup exists. */
-  excluded(): Map<string, string> {
+  excluded(atMs: number | undefined): Map<string, string> {
     const reasons = this.#entries.flatMap((entry) => {
+      if (atMs === undefined && this.#wasUndone(entry))
+        return [[entry.path, "the site went back to an earlier cluster afterwards"] as const];
       const identity = this.#exclusion(entry);
       return identity === undefined ? [] : [[entry.path, `its cluster ${describeDoubt(identity)}`] as const];
     });
@@ -242,6 +244,13 @@ export class SiteCatalogue {
     if (identity.evidence === "other-site") return identity;
     const { label, hasDoubt, hasVerified } = this.#summaryOf(entry);
     return label === "rejected" || (hasDoubt && !hasVerified) ? identity : undefined;
+  }
+
+  /** Returns whether the site's last cluster was backed up both before and after this one, as around an undone restore. */
+  #wasUndone(entry: CatalogueEntry): boolean {
+    const { firstMs, lastMs } = this.#summaryOf(entry);
+    const last = this.#last;
+    return last !== undefined && last.firstMs < firstMs && lastMs < last.lastSnapshotMs && hasSameData(entry, last);
   }
 
   /** Returns a lost cluster whose backups were verified without a comparison with the site's earlier data. */

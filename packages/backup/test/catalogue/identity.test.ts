@@ -110,6 +110,16 @@ test.each<[string, CatalogueEntry[], SiteRecords, string]>([
     {},
     "yes",
   ],
+  [
+    "a verified backup after an unaccepted manual restore",
+    [
+      yesterday,
+      backup("copy", "real", NOW_MS - HOUR_MS, { doubt: "?", identity: "unknown" }),
+      backup("new", "row", NOW_MS, {}, "/b"),
+    ],
+    {},
+    "unknown",
+  ],
   ["a keeper's rejection", [backup("new", "row", NOW_MS)], { disowned: ["new"] }, "no"],
   [
     "a keeper's rejection after a manual restore",
@@ -160,4 +170,11 @@ test("backups that keep failing the loss check do not count as good", () => {
   });
   const catalogue = new SiteCatalogue(nightly, {}, NOW_MS);
   expect([catalogue.lastSound(), ...catalogue.good()]).toEqual([nightly[0], nightly[0]]);
+});
+
+test("the backup of an undone restore is chosen only for its own time", () => {
+  const undone = backup("b", "row", HOUR_MS);
+  const catalogue = new SiteCatalogue([backup("a", "row", 0), undone, backup("a", "row", DAY_MS)], {}, NOW_MS);
+  expect([...catalogue.excluded(undefined).keys()]).toEqual([undone.path]);
+  expect(catalogue.excluded(HOUR_MS).size).toBe(0);
 });

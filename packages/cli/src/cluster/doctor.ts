@@ -69,9 +69,7 @@ const AFTER_REJECTION = "first follow the advice under pods-rejected at the top,
 
 async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const site = await resolveSite(flags, terminal);
-  if (flags.accept?.includes("content-lost") === true)
-    for (const failure of await memoryOf(site, terminal).acceptClusters(flags.db, terminal.signal))
-      print({ ...terminal, out: terminal.err }, `ovnha: --accept content-lost failed for ${failure}\n`);
+  if (flags.accept?.includes("content-lost") === true) await accept(site, flags, terminal);
   const earlier = await readHistory(flags.history);
   const { samples, probe, content } = flags;
   const found = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier });
@@ -114,6 +112,17 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     if (protection !== undefined) printProtection(terminal, protection, notices, flags);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
+}
+
+async function accept(site: Site, { db, json }: Flags, terminal: Terminal): Promise<void> {
+  const failures = await memoryOf(site, terminal).acceptClusters(db, terminal.signal);
+  for (const failure of failures)
+    print({ ...terminal, out: terminal.err }, `ovnha: --accept content-lost failed for ${failure}\n`);
+  if (failures.length === 0 && json !== true)
+    printNote(
+      terminal,
+      "note: accepted the running databases as the site's own. Earlier backups can still be restored by name.",
+    );
 }
 
 function adviseShown(site: Site, examination: Examination, terminal: Terminal): Promise<AdvisedExamination> {

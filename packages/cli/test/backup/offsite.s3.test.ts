@@ -1,5 +1,5 @@
 /** The commands with a real S3 server and real database servers. Each test continues from the state of the one before. */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type Bucket, followBackup, listBucket, openBucket, uploadBackups } from "@ovnha/backup";
 import { realOvs, waitFor } from "@ovnha/testkit";
@@ -136,6 +136,9 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     await loseEverything();
     expect(await exits(1, "recover --yes", WRONG_KEY)).toContain(`cannot read ${bucket.address}`);
     expect(await exits(1, "restore --dry-run")).toContain(`ovnha restore ${bucket.address}/continuous/`);
+    for (const member of lab.members) await fault(lab, "second-bootstrap", member);
+    expect(await exits(0, "recover --dry-run")).toContain("data lost");
+    await loseEverything();
     await bootstrap();
     expect(await exits(1, `backup take --into ${backups}`)).toContain("ovnha doctor --accept content-lost");
     expect(await exits(0, `backup list ${bucket.address}`)).toContain("MAY BE EMPTY");
@@ -145,6 +148,8 @@ describe.skipIf(realOvs() === "skip" || realS3() === "skip")("the off-site copy"
     const unaware = join(lab.folder, "unaware");
     rmSync(backups, { recursive: true });
     await exits(0, `backup take --into ${unaware}`);
+    cpSync(unaware, backups, { recursive: true });
+    expect(await exits(0, "status")).toContain("identity-unknown");
     const { uploaded } = await uploadBackups(bucket, { from: unaware });
     expect(await exits(1, `restore ${bucket.address} --dry-run`)).toMatch(/REFUSED SOURCE_CLUSTER.*ovnha recover/);
     const advice = `ovnha restore ${bucket.address} --at `;

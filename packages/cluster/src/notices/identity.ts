@@ -17,8 +17,8 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
       "To get the earlier data back, run `ovnha recover`. If you reinstalled OVN on purpose, run `ovnha doctor --accept content-lost`.",
     command: ["ovnha", "recover"],
     check({ doubts = [] }) {
-      const replaced = doubts.filter(({ answer }) => answer === "no");
-      return replaced.length === 0 ? undefined : { text: replaced.map((doubt) => `${doubtText(doubt)}.`).join(" ") };
+      const doubt = doubts.find(({ answer }) => answer === "no");
+      return doubt && { text: `${doubtText(doubt)}.` };
     },
   },
   {
@@ -35,9 +35,8 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
       if (doubt === undefined) return undefined;
       const text = `${doubtText(doubt)}.`;
       if (!doubt.isUnread) return { text };
-      const remedy =
-        "An empty cluster on wiped members would look just as healthy. Make the bucket readable, and check again.";
-      return { text, remedy, command: ["ovnha", "doctor"], severity: doubt.lacksKeys === true ? "info" : "warning" };
+      const remedy = "An empty cluster on wiped members would look just as healthy. Check the bucket and its keys.";
+      return { text, remedy, severity: doubt.lacksKeys === true ? "info" : "warning" };
     },
   },
 ];

@@ -45,8 +45,9 @@ export function identify(candidates: Candidates): Identity {
     known ?? (present.size > 0 ? likeliestCluster(servers, evidence.rows?.[key] ?? {}) : movedCluster(key, evidence));
   const assumed = first === undefined ? undefined : lineage.follow(first, present);
   // A machine that sees the site for the first time learns the id of whichever cluster runs, so what it remembers can be wrong.
-  const real =
-    assumed === undefined || pinned !== undefined ? undefined : replacedCluster(assumed, present, candidates);
+  const suspects = assumed === undefined ? [...present] : [assumed];
+  const originals = new Set(pinned === undefined ? suspects.map((id) => replacedCluster(id, present, candidates)) : []);
+  const [real] = originals.size === 1 ? originals : [];
   const clusterId = real ?? assumed;
   const accidental = [...present].filter((id) => clusterId !== undefined && isAccident(id, clusterId, candidates));
   return { clusterId, isKnown: known !== undefined || real !== undefined, accidental };

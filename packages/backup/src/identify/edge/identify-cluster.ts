@@ -2,10 +2,12 @@
 import type { Site } from "@ovnha/cluster";
 import type { Subject } from "../../catalogue/clusters.ts";
 import { directoryStore, withGlobalRows } from "../../catalogue/edge/read.ts";
+import { type CatalogueEntry, hasManifest } from "../../catalogue/entry.ts";
 import type { Identity, SiteRecords } from "../../catalogue/identity.ts";
 import { SiteCatalogue } from "../../catalogue/site-catalogue.ts";
 import { listedStore, readStores, type StoreContents } from "../../catalogue/store.ts";
 import type { Bucket } from "../../offsite/bucket.ts";
+import { Ledger } from "../../offsite/edge/ledger.ts";
 import { bucketStore } from "../../offsite/edge/list.ts";
 import { openBucket } from "../../offsite/edge/s3.ts";
 import { readClusterNotes } from "../../store/edge/cluster-notes.ts";
@@ -55,7 +57,7 @@ export function hasBucketKeys(...settings: Parameters<typeof siteBucket>): boole
 /** Returns whether a running cluster continues the site's data. What cannot be read affects the answer, and is not an error. */
 export async function identifyCluster(cluster: RunningCluster, options: IdentifyOptions): Promise<Identity> {
   const { database, clusterId } = cluster;
-  const { site, directories, openBucket, isSiteCluster, isThorough = false, signal } = options;
+  const { site, directories, openBucket, isSiteCluster, signal } = options;
   const directory = directoryStore(directories);
   const entries = await withGlobalRows(await directory.list(database), clusterId, signal);
   const listed = listedStore(directory, entries);
@@ -66,6 +68,7 @@ export async function identifyCluster(cluster: RunningCluster, options: Identify
     );
 
   if (site?.expected?.clusterIds?.[database] === clusterId) return judge(local, true);
+  const isThorough = options.isThorough === true || (await mayPredateBucket(cluster, entries, options));
   const noted = await readNote(directories[0], clusterId);
   const quick = judge(local, noted);
   // A scheduled backup of an unchanged cluster waits for neither the members' hosts nor the bucket.
@@ -87,6 +90,24 @@ export async function identifyCluster(cluster: RunningCluster, options: Identify
   const unread =
     all.unread && deadline.aborted ? `the off-site copy was not read within ${bucketMs / 1_000} s` : all.unread;
   return { ...judge({ ...all, unread }, isOwn), unread };
+}
+
+/** Returns whether a cluster's backups may have been verified without the bucket, as under a mistyped prefix. */
+async function mayPredateBucket(
+  { database, clusterId }: RunningCluster,
+  entries: readonly CatalogueEntry[],
+  { openBucket, directories: [directory] }: IdentifyOptions,
+): Promise<boolean> {
+  if (openBucket === undefined || directory === undefined) return false;
+  if (entries.find((entry) => entry.clusterId === clusterId && hasManifest(entry))?.trust === "doubtful") return true;
+  try {
+    const { address } = openBucket();
+    const ledgers = [new Ledger(directory, address), new Ledger(directory, address, database)];
+    return (await Promise.all(ledgers.map((ledger) => ledger.receipts()))).every(({ size }) => size === 0);
+  } catch {
+    // Without the keys or the receipts, nothing can be uploaded either.
+    return false;
+  }
 }
 
 /** Returns what the notes in a backup directory say about a cluster, in the form of a {@link ClusterCheck}. */

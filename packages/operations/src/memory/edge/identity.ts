@@ -83,6 +83,8 @@ export async function findClusterDoubts(
     const identity = await identify(site, offsite, cluster, observation, options);
     const { answer, original, unread } = identity;
     if (answer !== "yes") {
+      // An earlier quick confirmation no longer holds.
+      if (stateFolder !== undefined) await writeState(stateFolder, fileOf(cluster), {}).catch(() => {});
       const lacksKeys = identity.evidence === "unread" && !hasBucketKeys(offsite, options.env);
       return [
         {

@@ -33,7 +33,10 @@ export function evaluateBackups(
   if (catalogue instanceof Error) return withoutEvidence(installation, catalogue.message);
   if (clusters instanceof Error) return withoutEvidence(installation, clusters.message);
   // The services may reach a bucket that this machine cannot read. If they cannot either, they verify no backup.
-  const doubt = doubts.find(({ answer, isUnread }) => answer === "no" || !isUnread);
+  const hasNoVerified = catalogue.entries.every(({ trust }) => trust !== "verified");
+  const doubt = doubts.find(
+    ({ answer, isUnread, lacksKeys }) => answer === "no" || !isUnread || (!lacksKeys && hasNoVerified),
+  );
   if (doubt !== undefined)
     return withoutEvidence(
       installation,

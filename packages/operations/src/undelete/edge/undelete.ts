@@ -76,6 +76,7 @@ type LiveDatabase = {
 };
 
 const DATABASE = DATABASE_NAMES.nb;
+const GLOBAL = "NB_Global";
 /** A switch may come back with thousands of ports. In ms. */
 const TRANSACTION_MS = 120_000;
 
@@ -104,8 +105,10 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
     throw new PlanError("ARGUMENT", `${DATABASE} has no table ${JSON.stringify(table)}`, { remedy });
   }
   const columns = tables.get(table)?.columns.has("name") === true ? ["name"] : [];
-  const present =
-    (await readLive(database, new Map([[table, columns]]))).tables.get(table) ?? new Map<string, AnyRow>();
+  const wanted = new Map<string, string[]>(tables.has(GLOBAL) ? [[GLOBAL, []]] : []).set(table, columns);
+  const live = await readLive(database, wanted);
+  const present = live.tables.get(table) ?? new Map<string, AnyRow>();
+  const [globalRow] = live.tables.get(GLOBAL)?.keys() ?? [];
   const exists = stillThere(table, row, [...present.values()]);
   const partial: Planned[] = [];
   let untimely: UndeleteBlocker | undefined;
@@ -135,7 +138,8 @@ export async function planUndelete(site: Site, request: UndeleteRequest): Promis
   const place = plan.found?.place;
   const isFile = place !== undefined && (from !== undefined || backups.some(({ path }) => path === place));
   const originId = isFile ? (await readSource(place, { verify: false, signal })).cid : undefined;
-  const { blockers, warnings } = checkOrigin(catalogue, originId, request.accept);
+  const running = catalogue.identifyRunning({ clusterId, globalRow, index: situation.leader?.log.index });
+  const { blockers, warnings } = checkOrigin(catalogue, running, originId, request.accept);
   return {
     ...plan,
     clusterId,
