@@ -130,7 +130,12 @@ export class SiteCatalogue {
 
   /** Returns the verified full backup whose row counts a source should resemble: the last other one, preferably of its cluster. */
   baselineFor({ path, clusterId }: Pick<CatalogueEntry, "path" | "clusterId">): ManifestEntry | undefined {
-    const others = this.sources().full.filter((entry) => entry.path !== path && isVerified(entry));
+    const source = this.#summaryOf({ clusterId });
+    // After an accepted reinstallation, the size of the earlier installation says nothing.
+    const isComparable = (entry: CatalogueEntry): boolean => source.label !== "accepted" || hasSameData(entry, source);
+    const others = this.sources().full.filter(
+      (entry) => entry.path !== path && isVerified(entry) && isComparable(entry),
+    );
     return others.find((entry) => entry.clusterId === clusterId) ?? others[0];
   }
 
@@ -183,11 +188,11 @@ export class SiteCatalogue {
 
   /** Returns the reason for each backup that must not be chosen by default, by path. It is empty if no other backup exists. */
   excluded(atMs: number | undefined): Map<string, string> {
-    const reasons = this.#entries.flatMap((entry) => {
+    const reasons = this.#entries.flatMap((entry): [string, string][] => {
       if (atMs === undefined && this.#wasUndone(entry))
-        return [[entry.path, "the site went back to an earlier cluster afterwards"] as const];
+        return [[entry.path, "the site went back to an earlier cluster afterwards"]];
       const identity = this.#exclusion(entry);
-      return identity === undefined ? [] : [[entry.path, `its cluster ${describeDoubt(identity)}`] as const];
+      return identity === undefined ? [] : [[entry.path, `its cluster ${describeDoubt(identity)}`]];
     });
     return new Map(reasons.length < this.#entries.length ? reasons : []);
   }
