@@ -23,6 +23,7 @@ class History {
   /** Numbers the data on the members. Each bootstrap begins new data. */
   runningData = 0;
   bootstraps = 0;
+  switches = SWITCHES;
   /** The data of each backup, by file name, the oldest first. */
   readonly backups = new Map<string, number>();
   /** The last write that a backup of the site's data has. */
@@ -109,7 +110,7 @@ class History {
 
 const EVENTS = {
   wipe: (history) => history.wipe(1),
-  "wipe and refill": (history) => history.wipe(SWITCHES),
+  "wipe and refill": (history) => history.wipe(history.switches),
   restore: (history) => history.repair(history.restoreCommand()),
   async recover(history) {
     if (!history.isReplaced) await history.wipe(1);
@@ -128,7 +129,8 @@ const EVENTS = {
     await history.repair("recover --accept second-cluster");
   },
   async reinstall(history) {
-    await history.wipe(SWITCHES / 3);
+    history.switches = SWITCHES / 3;
+    await history.wipe(history.switches);
     await history.run("doctor --samples 1 --accept content-lost");
     history.siteData = history.runningData;
     const { code, output } = await history.take();
