@@ -121,7 +121,7 @@ async function accept(site: Site, { db, json }: Flags, terminal: Terminal): Prom
   if (failures.length === 0 && json !== true)
     printNote(
       terminal,
-      "note: accepted the running databases as the site's own. Earlier backups can still be restored by name.",
+      "accepted the running databases as the site's own. Earlier backups can still be restored by name.",
     );
 }
 

@@ -1,4 +1,5 @@
 /** Compares the running clusters with the site's backups, and remembers those that were confirmed. */
+import { existsSync } from "node:fs";
 import { describeDoubt, hasBucketKeys, type Identity, identifyCluster, siteBucket } from "@ovnha/backup/internal";
 import {
   DATABASE_KEYS,
@@ -74,9 +75,11 @@ export async function findClusterDoubts(
     if (!isConfirmed) open.push(cluster);
   }
   if (open.length === 0) return [];
-  const offsite = isQuick ? site.offsite : await findOffsiteAddress(site, signal);
-  if (offsite === undefined && site.backups === undefined) return [];
   if (site.backups !== undefined) await checkMount(site.backups, signal);
+  // The chart's own pods have its settings in their site file, and may not read its Deployment.
+  const hasBackupsHere = site.backups !== undefined && existsSync(site.backups);
+  const offsite = isQuick || hasBackupsHere ? site.offsite : await findOffsiteAddress(site, signal);
+  if (offsite === undefined && site.backups === undefined) return [];
 
   const doubts = open.map(async (cluster): Promise<ClusterDoubt[]> => {
     const { database, clusterId } = cluster;
