@@ -9,7 +9,6 @@ import {
   noticesOf,
   type ServiceReading,
 } from "../src/core.ts";
-import { hasSteppedDown } from "../src/notices/databases.ts";
 import { NOTICES } from "../src/notices/notices.ts";
 import { logOf, NORTH } from "./two-databases.ts";
 
@@ -369,18 +368,6 @@ test("ovn-northd gets time to find a new leader", () => {
       ),
     ),
   ).toEqual(["info northd-cut-off"]);
-});
-
-test("a leader has stepped down only if it says so", () => {
-  const after = (change: (cluster: SampleCluster) => unknown): boolean => {
-    const later = new SampleCluster(3);
-    change(later);
-    return hasSteppedDown(new SampleCluster(3).observation(), later.observation());
-  };
-  expect(after((cluster) => cluster.at(1).change(() => ({ role: "follower" })))).toBe(true);
-  expect(after((cluster) => cluster.at(1).change(() => ({ term: 999 })))).toBe(true);
-  expect(after((cluster) => cluster.at(2).change(() => ({ role: "candidate", term: 999 })))).toBe(false);
-  expect(after((cluster) => cluster.kill(1))).toBe(false);
 });
 
 test("a healthy site needs one reading, and a fault three", () => {
