@@ -24,7 +24,7 @@ export function readKeyFile(path: string): KeyFile {
     const stats = statSync(path);
     if (!stats.isFile() || stats.size > BYTES_MAX)
       refuse("must be a small text file with lines of the form NAME=value");
-    // Whoever can change the endpoint receives the backups.
+    // A user who can change the endpoint could redirect the backups.
     if ((stats.mode & 0o022) !== 0) refuse(`is writable by other users. Run \`chmod 600 ${path}\``);
     const bytes = readFileSync(path);
     const needsDecoding = bytes.includes(0) || bytes.includes("\uFEFF");

@@ -7,7 +7,7 @@ import type { LocalStream } from "./local-streams.ts";
 import type { StreamCopy } from "./stream-copy.ts";
 
 export type ExpiryContext = {
-  /** The size in bytes of each of the database's files in the bucket, whoever has uploaded it. */
+  /** The size in bytes of each of the database's files in the bucket, from any uploader. */
   readonly fileSizes: readonly number[];
   readonly signal: AbortSignal | undefined;
 };
