@@ -56,7 +56,7 @@ export type Identity = {
   readonly evidence: keyof typeof ANSWERS;
   /** The cluster whose data it does not continue. */
   readonly original?: BackedUpCluster | undefined;
-  /** See {@link SiteRecords.unread}. */
+  /** Why a store could not be read. */
   readonly unread?: string | undefined;
 };
 
