@@ -1,7 +1,7 @@
 /** Keeps a continuous backup from preventing a rebuild. The backup follows the leader, so it is often ahead of a survivor. */
 import type { Site } from "@ovnha/cluster/core";
 import { continuousBackupOf } from "../planners/recover/continuous.ts";
-import type { Decision } from "../steps/decision.ts";
+import { type Decision, isSavedFile } from "../steps/decision.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import type { KeeperContext } from "./context.ts";
 import { mayDo } from "./limits.ts";
@@ -23,14 +23,14 @@ export function chooseContext(site: Site, facts: KeeperFacts): KeeperContext {
 
 /** Adds the entries that only the continuous backup has to the losses, so that the operator can find them. */
 function withUnusedEntries(decision: Decision, files: readonly SourceFacts[]): Decision {
-  const { key, rebuild, losses } = decision;
-  if (rebuild === undefined) return decision;
-  const { index: lastIndex = 0 } = "takenMs" in rebuild.source ? rebuild.source : rebuild.source.log;
+  const { key, outcome } = decision;
+  if (outcome.kind !== "rebuild") return decision;
+  const { index: lastIndex = 0 } = isSavedFile(outcome.source) ? outcome.source : outcome.source.log;
   const unused = files
     .filter(({ database, index = 0 }) => database === key && index > lastIndex)
     .map(
       ({ path, index }) =>
         `the changes after Raft log entry ${lastIndex} (${path} still has them, up to entry ${index})`,
     );
-  return { ...decision, losses: [...losses, ...unused] };
+  return { ...decision, outcome: { ...outcome, losses: [...outcome.losses, ...unused] } };
 }

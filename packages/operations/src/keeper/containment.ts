@@ -6,7 +6,7 @@ import { northdSituation } from "../northd/state.ts";
 import { PATIENCE_MS } from "../plan/step.ts";
 import { pictureOf } from "../planners/recover/picture.ts";
 import { planRepair } from "../planners/recover/plan.ts";
-import type { Decision } from "../steps/decision.ts";
+import { type Decision, discardOf } from "../steps/decision.ts";
 import { namesOf, type Server } from "../survey/server.ts";
 import { KEYS } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
@@ -15,8 +15,8 @@ import { keeperPlan } from "./repair-plans.ts";
 import type { Candidate } from "./types.ts";
 
 /** Returns the running servers of the clusters that a recovery would discard. */
-export function runningDiscarded({ givenUp = [] }: Decision): Server[] {
-  return givenUp.filter(({ state }) => state !== "stopped");
+export function runningDiscarded(decision: Decision): Server[] {
+  return discardOf(decision).servers.filter(({ state }) => state !== "stopped");
 }
 
 /** Proposes to stop the servers of newly bootstrapped clusters. No file is moved. */
@@ -25,8 +25,8 @@ export function proposeContainment(context: KeeperContext): Candidate[] {
   if (containment.flatMap(runningDiscarded).length === 0) return [];
   const decisions = containment.map(onlyStopping);
   const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions);
-  if (picture.accidental.length === 0) return [];
-  const members = namesOf([...new Set(picture.accidental.map(({ member }) => member))]);
+  if (picture.discarded.length === 0) return [];
+  const members = namesOf([...new Set(picture.discarded.map(({ member }) => member))]);
   const repair = planRepair(picture, northdSituation(site, facts, decisions));
   // The keeper retries by itself, and cannot alert while a step waits for its conditions.
   const steps = repair.steps.map((step) => ({ ...step, patienceMs: PATIENCE_MS }));
@@ -39,9 +39,11 @@ export function proposeContainment(context: KeeperContext): Candidate[] {
 
 /** Returns the part of a decision that stops newly bootstrapped clusters. */
 function onlyStopping(decision: Decision): Decision {
-  const { repair: _repair, rebuild: _rebuild, proved: _proved, ...rest } = decision;
+  const { outcome } = decision;
+  if (!("discard" in outcome)) return decision;
+  const { discard, questions } = outcome;
   // The files stay in place, so rows that clients write meanwhile are no reason to cancel the plan.
-  const empty = (rest.empty ?? []).filter(({ clusterId = "" }) => !rest.accidental?.includes(clusterId));
-  const givenUp = (rest.givenUp ?? []).filter((server) => isAccidental(decision, server));
-  return { ...rest, empty, givenUp };
+  const empty = discard.empty.filter(({ clusterId = "" }) => !discard.bootstrapped.includes(clusterId));
+  const servers = discard.servers.filter((server) => isAccidental(decision, server));
+  return { ...decision, outcome: { kind: "contain", discard: { ...discard, servers, empty }, questions } };
 }

@@ -1,6 +1,6 @@
 /** The last commit that the keeper has observed, against which it measures files and backups. */
 import type { KnownCluster } from "@ovnha/cluster/core";
-import { asBackup } from "../planners/recover/continuous.ts";
+import { restoredBackup } from "../planners/recover/continuous.ts";
 import type { Decision } from "../steps/decision.ts";
 import type { KeeperContext } from "./context.ts";
 
@@ -14,7 +14,7 @@ export function knownOf({ database }: Decision, { facts }: KeeperContext): Known
 
 /** Returns how many of the entries that the keeper saw committed are missing from the backup that a recovery would restore. */
 export function lostEntries(decision: Decision, context: KeeperContext): number {
-  const backup = asBackup(decision.rebuild?.source);
+  const backup = restoredBackup(decision);
   const { clusterId, committed } = knownOf(decision, context);
   return backup === undefined || committed === undefined || clusterId !== decision.clusterId
     ? 0

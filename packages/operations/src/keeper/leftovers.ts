@@ -30,7 +30,7 @@ export function proposeResume(context: KeeperContext): Candidate[] {
 /** Proposes to close the records of failed or interrupted actions once the databases are healthy. `ovnha doctor` reports open ones. */
 export function proposeClosingRecords(context: KeeperContext): Candidate[] {
   const supersedes = unfinishedKeeperPlans(context).map(({ plan }) => plan);
-  const isHealthy = context.recovery.every(({ works, problems }) => works && problems.length === 0);
+  const isHealthy = context.recovery.every(({ works, report }) => works && report.problems.length === 0);
   if (supersedes.length === 0 || !isHealthy) return [];
   const plan = keeperPlan(context, context.recovery, "mark the keeper's earlier repair attempts as finished", {
     steps: [],

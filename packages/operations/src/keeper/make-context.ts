@@ -2,7 +2,7 @@
 import { diskOf, hostOf, type Observation, type Site, statusOf } from "@ovnha/cluster/core";
 import { unfinishedRecords } from "../plan/record.ts";
 import { decide } from "../planners/recover/decide.ts";
-import type { Decision } from "../steps/decision.ts";
+import { type Decision, isInDoubt } from "../steps/decision.ts";
 import { type RestoreFacts, uuidsFor } from "../survey/facts.ts";
 import { strangersOf } from "../survey/situation.ts";
 import type { KeeperContext } from "./context.ts";
@@ -24,7 +24,7 @@ export function contextOf(site: Site, given: KeeperFacts): KeeperContext {
   const recovery = hasSameInput ? repairs : decide(site, observation, facts);
   const replacement = replacementOf(site, facts);
   const stopped = [...recovery.flatMap(absentHosts), ...(replacement?.retired ?? [])];
-  const isBlocked = stopped.length > 0 && recovery.some(({ isOpen }) => isOpen);
+  const isBlocked = stopped.length > 0 && recovery.some(isInDoubt);
   const containment = isBlocked ? decide(withoutMasters(site), observation, { ...facts, stopped }) : recovery;
 
   const unfinished = [...halfDone, ...unfinishedRecords(hosts.records ?? []).map(({ plan }) => plan)];

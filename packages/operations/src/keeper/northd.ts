@@ -3,7 +3,7 @@ import { pausedBy, recoveryNeeds } from "../northd/needs.ts";
 import { type Instance, instancesOf, mayRun, type NorthdSituation } from "../northd/state.ts";
 import { openRecords, type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { isAwaited } from "../planners/northbound-first.ts";
-import type { Decision } from "../steps/decision.ts";
+import { connectedAfter, type Decision } from "../steps/decision.ts";
 import { namesOf } from "../survey/server.ts";
 import type { KeeperContext } from "./context.ts";
 import { mayDo } from "./limits.ts";
@@ -19,7 +19,7 @@ export function northdToStart(
     repairs.some(({ servers }) => servers.some((server) => server.name === name && server.state === "stopped"));
   // The unit of ovn-northd can start both databases of its host, so both must be running by then.
   return (recoveryNeeds(situation, facts, part).start ?? []).filter(
-    ({ name }) => wasStopped(name) && part.every(({ proved = [] }) => proved.includes(name)),
+    ({ name }) => wasStopped(name) && part.every((decision) => connectedAfter(decision).includes(name)),
   );
 }
 
@@ -50,7 +50,7 @@ export function describeLeftPause({
   const isLeft = paused.some((one) => one.pausedBy !== undefined && open.includes(one.pausedBy));
   // The record may be on an unreachable member, and the examination skips ovn-northd while a database has a fault.
   const isUnreported =
-    paused.length > 0 && !instances.some(mayRun) && recovery.some(({ problems }) => problems.length > 0);
+    paused.length > 0 && !instances.some(mayRun) && recovery.some(({ report }) => report.problems.length > 0);
   if (isLeft || isUnreported) return `ovn-northd is still paused on ${namesOf(paused)}`;
   // A keeper that does not survey the hosts has only the notices.
   const [unfinished, down] = ["plan-unfinished", "northd-down"].map((code) => notices.find((one) => one.code === code));

@@ -1,7 +1,8 @@
 /** Describes a fault that no action of the keeper can repair. */
 import { folderOf, weightOf } from "@ovnha/cluster/core";
+import { restoredBackup } from "../planners/recover/continuous.ts";
 import { summarize } from "../planners/recover/summary.ts";
-import type { Decision } from "../steps/decision.ts";
+import { type Decision, hasQuestion, isInDoubt, isRebuilt } from "../steps/decision.ts";
 import { ALWAYS } from "./actions.ts";
 import type { KeeperContext } from "./context.ts";
 import { membersVisible } from "./preconditions/absent-hosts.ts";
@@ -55,7 +56,7 @@ function describeProblem(context: KeeperContext, refusal: Refusal | undefined): 
 
 /** Returns whether a refusal says only what the symptoms already say, such as `m2: disk full`. */
 function repeatsSymptom({ recovery }: KeeperContext, { text }: Refusal, symptoms: string): boolean {
-  const subject = recovery.flatMap(({ questions }) => questions).find((one) => one.text === text)?.subject;
+  const subject = recovery.flatMap(({ outcome }) => outcome.questions).find((one) => one.text === text)?.subject;
   return subject !== undefined && symptoms.includes(`: ${subject.cause}`);
 }
 
@@ -66,16 +67,15 @@ export function adviceFor({ recovery, facts }: KeeperContext): Pick<Problem, "ne
   const isRefused = facts.hosts.members.length > 0 && actions.length === 0 && questions.length > 0;
   const tasks = isRefused ? { tasks: questions } : {};
   // Southbound is left open for as long as Northbound has no source.
-  const isLost = recovery.some(needsBackup) && recovery.every((one) => needsBackup(one) || one.isOpen);
+  const isLost = recovery.some(needsBackup) && recovery.every((one) => needsBackup(one) || isInDoubt(one));
   const backup = facts.backups?.find(({ kind }) => kind === "backup");
   return isLost
     ? { nextCommand: "restore", backups: backup && folderOf(backup.path), ...tasks }
     : { nextCommand: "recover", ...tasks };
 }
 
-function needsBackup({ rebuild, questions }: Decision): boolean {
-  if (rebuild === undefined) return questions.some(({ code }) => code === "NO_FILE");
-  return "kind" in rebuild.source && rebuild.source.kind === "backup";
+function needsBackup(decision: Decision): boolean {
+  return isRebuilt(decision) ? restoredBackup(decision)?.kind === "backup" : hasQuestion(decision, "NO_FILE");
 }
 
 /** Returns the first critical result of the examination, so that the keeper is never idle while `ovnha doctor` exits with 2. */

@@ -1,8 +1,8 @@
 /** The second stage of a round: turns the recovery planner's decisions into candidate actions. */
-import { asBackup } from "../planners/recover/continuous.ts";
-import { clientOutagesOf, planRecovery } from "../planners/recover/plan.ts";
-import { summarize } from "../planners/recover/summary.ts";
-import type { Decision } from "../steps/decision.ts";
+import { restoredBackup } from "../planners/recover/continuous.ts";
+import { planRecovery } from "../planners/recover/plan.ts";
+import { clientOutagesOf, summarize } from "../planners/recover/summary.ts";
+import { type Decision, isRebuilt } from "../steps/decision.ts";
 import { ACTIONS } from "./actions.ts";
 import { checkPreconditions } from "./authorize.ts";
 import { proposeContainment } from "./containment.ts";
@@ -29,13 +29,13 @@ export function propose(context: KeeperContext): Candidate[] {
 /** Returns the repairs that the site needs, without the urgent actions. */
 export function proposeRecovery(context: KeeperContext): Candidate[] {
   const { site, recovery, repairs, interruptedRebuilds } = context;
-  const needsRebuild = interruptedRebuilds.length > 0 || recovery.some(({ rebuild }) => rebuild !== undefined);
-  const needsBackup = recovery.some(({ rebuild }) => asBackup(rebuild?.source) !== undefined);
+  const needsRebuild = interruptedRebuilds.length > 0 || recovery.some(isRebuilt);
+  const needsBackup = recovery.some((decision) => restoredBackup(decision) !== undefined);
   if (needsBackup && mayDo(site, "restore")) return [proposeRebuild(context, "restore")];
   if (needsRebuild && mayDo(site, "rebuild")) return [proposeRebuild(context, "rebuild")];
   // An interrupted restore is finished from the files that it has already sent to the members.
   if (interruptedRebuilds.length > 0 && mayDo(site, "restore")) return [proposeRebuild(context, "restore")];
-  if (repairs.every(({ problems }) => problems.length === 0)) return proposeHandOvers(context);
+  if (repairs.every(({ report }) => report.problems.length === 0)) return proposeHandOvers(context);
   return repairParts(repairs).map((part) => proposeRepair(context, part));
 }
 
@@ -85,6 +85,8 @@ function knownLoss(decision: Decision, context: KeeperContext): string[] {
 
 /** Leaves out the losses that name a discarded cluster. The result reports its rows, counted after it was stopped. */
 function withoutSetAside(decision: Decision): Decision {
-  const { losses, accidentalLosses = [] } = decision;
-  return { ...decision, losses: losses.filter((loss) => !accidentalLosses.includes(loss)) };
+  const { outcome } = decision;
+  if (!("losses" in outcome)) return decision;
+  const losses = outcome.losses.filter((loss) => !outcome.discard.bootstrappedLosses.includes(loss));
+  return { ...decision, outcome: { ...outcome, losses } };
 }

@@ -5,7 +5,7 @@ import { makePlan, type Plan } from "../plan/plan.ts";
 import { pictureOf } from "../planners/recover/picture.ts";
 import { clusterFields, missingCommands, planRepair } from "../planners/recover/plan.ts";
 import { summarize } from "../planners/recover/summary.ts";
-import type { Decision } from "../steps/decision.ts";
+import { connectedAfter, type Decision } from "../steps/decision.ts";
 import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
 import { proofSteps } from "../steps/proof.ts";
 import { expectedBy, judge } from "../survey/conditions.ts";
@@ -46,7 +46,7 @@ export function proposeRepair(context: KeeperContext, part: RepairPart): Candida
   const changed = decisions.filter(({ database }) =>
     steps.some(({ effects }) => effects?.some((one) => one.database === database && !one.type.endsWith("northd"))),
   );
-  const members = Object.fromEntries(changed.map(({ key: of, proved = [] }) => [of, proved]));
+  const members = Object.fromEntries(changed.map((decision) => [decision.key, connectedAfter(decision)]));
   const proof = proofSteps(site, { members, databasesOnly: true });
   const blockers = [...missingCommands(site, decisions), ...repair.blockers];
   const title = summarize(decisions).actions.join("; ");
@@ -57,7 +57,7 @@ export function proposeRepair(context: KeeperContext, part: RepairPart): Candida
 export function proposeHandOvers(context: KeeperContext): Candidate[] {
   const { site, repairs: decisions } = context;
   const { observation, history } = context.facts;
-  if (decisions.every(({ warnings = [] }) => warnings.length === 0)) return [];
+  if (decisions.every(({ report }) => report.warnings.length === 0)) return [];
   const judged = judge(observation, expectedBy(site, { history }));
   return decisions.flatMap(({ key, database }): Candidate[] => {
     const { view, verdict } = judged.get(database) ?? {};

@@ -1,6 +1,6 @@
 /** Tells a disk that was wiped from one that is not mounted yet. In both cases the folder is empty, but the second still has the rows. */
 import { type DiskFacts, diskOf, type History, type Observation } from "@ovnha/cluster/core";
-import type { Decision } from "../steps/decision.ts";
+import { changesOf, type Decision } from "../steps/decision.ts";
 import { isSameAddress, type Server } from "../survey/server.ts";
 
 type Volume = NonNullable<DiskFacts["volume"]>;
@@ -64,8 +64,10 @@ export function changedVolume(
 }
 
 /** Returns why an id that the repair removes may come back with a disk. Unlike `changedVolume`, it needs a sign of that. */
-export function unmountedId({ database, servers, repair }: Decision, volumes: Volumes): string | undefined {
-  const removed = [...(repair?.ghosts ?? []), ...(repair?.renewals ?? []).flatMap(({ ids }) => ids)];
+export function unmountedId(decision: Decision, volumes: Volumes): string | undefined {
+  const { database, servers } = decision;
+  const { staleIds, rejoins } = changesOf(decision);
+  const removed = [...staleIds, ...rejoins.flatMap(({ ids }) => ids)];
   const [reason] = servers.flatMap((server) => {
     const ids = removed.filter(({ address }) => isSameAddress(address, server.address));
     const [known, now] = [volumes[`${database} ${server.name}`], server.disk?.volume];

@@ -1,7 +1,16 @@
 /** Decides which instances of ovn-northd each kind of operation wants to pause, resume, start or reset. */
 import type { PlanFinding } from "../plan/plan.ts";
 import { openRecords, type PlanRecord, unfinishedRecords } from "../plan/record.ts";
-import type { Decision } from "../steps/decision.ts";
+import {
+  awaitsResync,
+  connectedAfter,
+  type Decision,
+  discardOf,
+  endsWorking,
+  isInDoubt,
+  isRebuilt,
+  isSavedFile,
+} from "../steps/decision.ts";
 import type { NorthdState } from "../survey/facts.ts";
 import type { Survey } from "../survey/survey.ts";
 import type { NorthdIntent } from "./plan.ts";
@@ -62,16 +71,16 @@ export function recoveryNeeds(
   { resetClients = false, hasStaleClients = false }: ResetOptions = {},
 ): NorthdNeeds {
   const [north, south] = decisions;
-  if (decisions.some(({ isHeld }) => isHeld)) {
+  if (awaitsResync(decisions)) {
     // After the first stage, only a control socket shows that an instance has been restarted.
-    const isFirstStage = north?.rebuild !== undefined;
+    const isFirstStage = north?.outcome.kind === "rebuild";
     return { ...NO_NEEDS, hold: instances.filter((one) => (one.folder === undefined ? isFirstStage : mayRun(one))) };
   }
   const erased = isErased ? [HOLDER_UNSEEN] : [];
-  const members = decisions.flatMap(({ proved = [] }) => proved);
-  const isSettled = decisions.every(({ proved, isOpen, rebuild }) => proved && isOpen !== true && !rebuild);
+  const members = decisions.flatMap(connectedAfter);
+  const isSettled = decisions.every((one) => endsWorking(one) && !isInDoubt(one) && !isRebuilt(one));
   const owedReset = hasStaleClients && isSettled ? { members, runs: resetClients } : undefined;
-  if (north?.proved === undefined || south?.proved === undefined || north.isOpen === true)
+  if (north === undefined || south === undefined || !decisions.every(endsWorking) || isInDoubt(north))
     return { ...NO_NEEDS, reset: owedReset, questions: erased };
   const inState = (...states: readonly NorthdState[]): Instance[] =>
     instances.filter(({ state }) => states.includes(state));
@@ -88,7 +97,7 @@ export function recoveryNeeds(
   const missing = (excluded.includes("northd-down") ? [] : inState("stopped")).filter(
     ({ name, member: { northd } }) =>
       (hadNorthd ?? northd !== undefined) &&
-      north.proved?.includes(name) &&
+      connectedAfter(north).includes(name) &&
       (startsAll || owed.includes(name) || isStarted(north, name)),
   );
   const stopped = missing.filter(({ member }) => member.northd !== undefined);
@@ -123,7 +132,7 @@ export function recoveryNeeds(
   const isOnlyNorthd = !isUndone && notices?.every(({ code }) => code !== "northd-stale") === true;
   const reset = owedReset ?? (isStale ? { members, runs: resetClients, isOnlyNorthd } : undefined);
   return {
-    start: [...stopped, ...(north.givenUp?.length ? unobservable(instances) : [])],
+    start: [...stopped, ...(discardOf(north).servers.length > 0 ? unobservable(instances) : [])],
     resume: paused,
     deferred,
     reset,
@@ -132,10 +141,10 @@ export function recoveryNeeds(
   };
 }
 
-function isLargeRebuild({ rebuild }: Decision): boolean {
-  if (rebuild === undefined) return false;
-  const { source } = rebuild;
-  return ("takenMs" in source ? source.contentBytes : (source.file?.sizeBytes ?? 0)) >= LARGE_SOUTHBOUND_BYTES;
+function isLargeRebuild({ outcome }: Decision): boolean {
+  if (outcome.kind !== "rebuild") return false;
+  const { source } = outcome;
+  return (isSavedFile(source) ? source.contentBytes : (source.file?.sizeBytes ?? 0)) >= LARGE_SOUTHBOUND_BYTES;
 }
 
 /** The host of such a member may have come up without its services. */
@@ -144,9 +153,10 @@ function isStarted({ servers }: Decision, name: string): boolean {
 }
 
 /** A discarded cluster does not count, because the plan stops it before a reset. */
-function hasOneCluster({ servers, clusterId, givenUp = [] }: Decision): boolean {
+function hasOneCluster(decision: Decision): boolean {
+  const { servers, clusterId } = decision;
   return servers
-    .filter((server) => !givenUp.includes(server))
+    .filter((server) => !discardOf(decision).servers.includes(server))
     .every((server) => server.state !== "unknown" && (server.clusterId ?? clusterId) === clusterId);
 }
 

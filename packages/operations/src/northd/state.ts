@@ -2,7 +2,7 @@
 import { type DatabaseKey, majorityOf, northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { openRecords, type PlanRecord, pausingRecords } from "../plan/record.ts";
 import { serving } from "../steps/context.ts";
-import type { Decision } from "../steps/decision.ts";
+import { type Decision, discardOf } from "../steps/decision.ts";
 import { hostFacts, type NorthdState, type RestoreFacts } from "../survey/facts.ts";
 import { otherClusterServers } from "../survey/northbounds.ts";
 import type { Survey } from "../survey/survey.ts";
@@ -105,9 +105,9 @@ export function names(items: readonly { readonly name: string }[]): string[] {
 }
 
 function membershipIn(decision: Decision): Membership {
-  const { works, servers, clusterId, givenUp = [], unverified = [] } = decision;
+  const { works, servers, clusterId, unverified } = decision;
   const running = servers.filter(({ state }) => state !== "stopped");
-  const other = [...givenUp, ...otherClusterServers(decision)];
+  const other = [...discardOf(decision).servers, ...otherClusterServers(decision)];
   return {
     works,
     own: names(servers.filter((server) => clusterId !== undefined && server.clusterId === clusterId)),

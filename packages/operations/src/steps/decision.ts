@@ -1,39 +1,87 @@
-/** What is to happen to one database, without commands. Planners make decisions, and the step library turns them into steps. */
+/** What happens to one database, without commands. Planners make decisions, and the step library turns them into steps. */
 import type { DatabaseKey } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import type { Listed, Server } from "../survey/server.ts";
 
-/** A member that gets a new file and a new id. */
-export interface Renewal {
+/** What a plan does to a database. Whatever the outcome, its `questions` are left for the operator. */
+export type Outcome = { readonly questions: readonly Question[] } & (
+  | { readonly kind: "healthy"; readonly voters: readonly Server[] }
+  | Repair
+  | Rebuild
+  /** Other clusters are stopped, and the site's own is left as it is. */
+  | { readonly kind: "contain"; readonly discard: Discard }
+  /** The database is standalone, or an active-standby pair. */
+  | { readonly kind: "not-clustered" }
+  /** The site's cluster is known, but its repair needs manual action. */
+  | { readonly kind: "needs-operator" }
+  /** Nothing changes until the operator has settled with which data the site continues. */
+  | { readonly kind: "undecided" }
+  /** Southbound is left as it is, because Northbound is in doubt. */
+  | { readonly kind: "wait-for-northbound" }
+  /** Southbound is left as it is, and ovn-northd paused, until the operator has resynchronized Northbound. */
+  | { readonly kind: "wait-for-resync"; readonly bootstrapped: Discard["bootstrapped"] }
+);
+
+/** The changes to the members of a cluster that keeps its ID, in the order in which they happen. */
+export interface MemberChanges {
+  /** Started or restarted before there is a leader. Only a member with the newest log can win their election. */
+  readonly startFirst: readonly Server[];
+  /** Started or restarted once there is a leader. */
+  readonly startLater: readonly Server[];
+  /** Removed from the Raft configuration, because no server has them any more. */
+  readonly staleIds: readonly Listed[];
+  readonly rejoins: readonly Rejoin[];
+}
+
+/** A member that gets a new database file, and joins under a new server ID. */
+export interface Rejoin {
   readonly server: Server;
-  /** The ids that the cluster may list for it. */
+  /** Its old server IDs, which are removed first. */
   readonly ids: readonly Listed[];
-  /** Its present server still counts for the majority. */
+  /** Its present server still counts toward the quorum. */
   readonly isVoting: boolean;
 }
 
-/** The cluster keeps its id. */
-export interface ClusterRepair {
-  /** Started or restarted before there is a leader. Only a member with the newest log can win their election. */
-  readonly first: readonly Server[];
-  /** Started or restarted when there is a leader. */
-  readonly later: readonly Server[];
-  /** Listed ids that no machine has. */
-  readonly ghosts: readonly Listed[];
-  readonly renewals: readonly Renewal[];
-  /** The members that work after the starts. */
+/** The cluster keeps its ID. */
+export interface Repair extends MemberChanges {
+  readonly kind: "repair";
+  /** The members that vote after the starts. */
   readonly voters: readonly Server[];
+  /** The members that must be connected at the end. */
+  readonly connected: readonly string[];
+  readonly discard: Discard;
+  readonly losses: readonly string[];
 }
 
-/** A new cluster takes the place of the old one. */
+/** A new cluster replaces the old one. */
 export interface Rebuild {
-  readonly source: Server | SourceFacts;
+  readonly kind: "rebuild";
+  readonly source: Source;
   readonly members: readonly Server[];
   /** The members that are left out, because the operator has confirmed that they stay stopped. */
   readonly away: readonly string[];
-  /** The highest log index of which anything is known. */
+  /** The highest log index that a client may have seen. */
   readonly highestIndex: number;
+  readonly discard: Discard;
+  readonly losses: readonly string[];
+}
+
+/** A member's current database file, or a saved file: a backup, or a file that an earlier plan has set aside. */
+export type Source = Server | SourceFacts;
+
+/** The data that a plan takes out of service. Its steps check again that this data is dispensable. */
+export interface Discard {
+  /** The servers of other clusters than the site's. They are stopped before anything else. */
+  readonly servers: readonly Server[];
+  /** Those of `servers` whose rows an earlier rebuild has carried over. They must not have accepted a write since. */
+  readonly superseded: readonly Server[];
+  /** The IDs of the discarded clusters that wiped members have bootstrapped. */
+  readonly bootstrapped: readonly string[];
+  /** The entries of the outcome's `losses` that describe the `bootstrapped` clusters. */
+  readonly bootstrappedLosses: readonly string[];
+  /** The members on which clients have stored nothing. */
+  readonly empty: readonly Server[];
 }
 
 /** Something that an operator must repair or decide. */
@@ -42,43 +90,99 @@ export interface Question extends PlanFinding {
   readonly subject?: { readonly member: string; readonly cause: string };
 }
 
+/** The description of a database's state for the operator. */
+export interface Report {
+  /** What is wrong, a few words each. */
+  readonly problems: readonly string[];
+  /** A table of the clusters that were found, if there are several. */
+  readonly comparison: readonly string[];
+  /** Why no client can connect to a working cluster. This needs manual action, but must not delay the repair of another database. */
+  readonly clientOutages: readonly Question[];
+  /** Problems of a cluster that needs no recovery. */
+  readonly warnings: readonly Question[];
+}
+
+/** An outcome, with the facts about its database that the steps need. */
 export interface Decision {
   readonly key: DatabaseKey;
   readonly database: string;
   readonly clusterId: string | undefined;
   readonly servers: readonly Server[];
-  /** It has a leader and a quorum now. */
-  readonly works: boolean;
-  readonly timerMs: number;
-  /** What is wrong, a few words each. */
-  readonly problems: readonly string[];
-  /** The members on which clients have stored nothing. */
-  readonly empty?: readonly Server[];
-  /** The servers of other clusters than the site's own that are given up. They are stopped before anything else. */
-  readonly givenUp?: readonly Server[];
-  /** Those among them whose rows a rebuild has taken over. They must not take another write. */
-  readonly superseded?: readonly Server[];
-  /** The ids of their clusters that wiped members have created. */
-  readonly accidental?: readonly string[];
   /** The servers that ovnha cannot inspect, and that may be running in another cluster. */
-  readonly unverified?: readonly Server[];
-  /** Of Northbound: it is not settled which one is the real one, so nothing is done to Southbound or to ovn-northd. */
-  readonly isOpen?: boolean;
-  /** Of Southbound: it is left as it is, and ovn-northd paused, until the operator has resynchronized Northbound. */
-  readonly isHeld?: boolean;
-  /** A table of the clusters that were found, if there are several. */
-  readonly comparison?: readonly string[];
-  readonly repair?: ClusterRepair;
-  readonly rebuild?: Rebuild;
-  /** The members that must be connected at the end. Undefined: the database cannot be made to work. */
-  readonly proved?: readonly string[];
-  readonly losses: readonly string[];
-  /** Those of `losses` that describe the `accidental` clusters. */
-  readonly accidentalLosses?: readonly string[];
-  /** Why no client can connect to a working cluster. This needs manual action, but must not delay the repair of another database. */
-  readonly clientOutages?: readonly Question[];
-  /** Problems of a cluster that needs no recovery. */
-  readonly warnings?: readonly Question[];
-  /** What only a person can repair or decide. */
-  readonly questions: readonly Question[];
+  readonly unverified: readonly Server[];
+  /** The cluster has a leader and a quorum now. */
+  readonly works: boolean;
+  /** The cluster has lost rows, or a second cluster may have the site's data. */
+  readonly isContested: boolean;
+  readonly timerMs: number;
+  readonly outcome: Outcome;
+  readonly report: Report;
+}
+
+export type Rebuilt = Decision & { readonly outcome: Rebuild };
+
+export const NO_CHANGES: MemberChanges = { startFirst: [], startLater: [], staleIds: [], rejoins: [] };
+export const NO_DISCARD: Discard = { servers: [], superseded: [], bootstrapped: [], bootstrappedLosses: [], empty: [] };
+export const NO_REPORT: Report = { problems: [], comparison: [], clientOutages: [], warnings: [] };
+
+export function isRebuilt(decision: Decision): decision is Rebuilt {
+  return decision.outcome.kind === "rebuild";
+}
+
+export function isSavedFile(source: Source): source is SourceFacts {
+  return "takenMs" in source;
+}
+
+/** Returns whether it is still open with which data the site continues. */
+export function isInDoubt({ isContested, outcome: { kind } }: Decision): boolean {
+  return isContested || kind === "undecided" || kind === "wait-for-northbound" || kind === "wait-for-resync";
+}
+
+/** Returns whether the plan gives a leader to a cluster that keeps its ID. */
+export function needsElection({ outcome, works }: Decision): boolean {
+  return outcome.kind === "repair" && !works;
+}
+
+export function awaitsResync(decisions: readonly Decision[]): boolean {
+  return decisions.some(({ outcome }) => outcome.kind === "wait-for-resync");
+}
+
+/** Returns whether the plan ends with a verified, working cluster. */
+export function endsWorking({ outcome: { kind } }: Decision): boolean {
+  return kind === "healthy" || kind === "repair" || kind === "rebuild";
+}
+
+/** Returns the members that must be connected at the end of the plan. */
+export function connectedAfter(decision: Decision): readonly string[] {
+  const { outcome } = decision;
+  if (outcome.kind === "repair") return outcome.connected;
+  return (outcome.kind === "rebuild" ? outcome.members : votersOf(decision)).map(({ name }) => name);
+}
+
+export function votersOf({ outcome }: Decision): readonly Server[] {
+  return "voters" in outcome ? outcome.voters : [];
+}
+
+export function changesOf({ outcome }: Decision): MemberChanges {
+  return outcome.kind === "repair" ? outcome : NO_CHANGES;
+}
+
+/** Returns the servers that are started or restarted with their own files. */
+export function startedBy(decision: Decision): Server[] {
+  const { startFirst, startLater } = changesOf(decision);
+  return [...startFirst, ...startLater];
+}
+
+export function discardOf({ outcome }: Decision): Discard {
+  return "discard" in outcome ? outcome.discard : NO_DISCARD;
+}
+
+/** Returns the IDs of the clusters that the plan records as bootstrapped on wiped disks. */
+export function bootstrappedIn(decision: Decision): readonly string[] {
+  const { outcome } = decision;
+  return outcome.kind === "wait-for-resync" ? outcome.bootstrapped : discardOf(decision).bootstrapped;
+}
+
+export function hasQuestion({ outcome }: Decision, code: Question["code"]): boolean {
+  return outcome.questions.some((question) => question.code === code);
 }

@@ -12,7 +12,7 @@ import { startStep, stopStep } from "./servers.ts";
 import { isInPod, podActions } from "./pods.ts";
 import { isLeaving, type Listed, type Server } from "../survey/server.ts";
 import { newFileAddress } from "../survey/protocol.ts";
-import type { Renewal, Decision } from "./decision.ts";
+import { type Decision, discardOf, type Rejoin, votersOf } from "./decision.ts";
 
 /** How long several rounds of an election may take, in ms. A server connects again after at most 8 s. */
 export const electionMs = ({ timerMs }: Decision): number => 30_000 + 10 * timerMs;
@@ -83,14 +83,16 @@ export function electionStep(decision: Decision): Step {
 
 /** Removes an id that no server has any more. `of`: the member that had it, whose server is stopped. */
 export function removeStep({ site }: PlanContext, decision: Decision, { id, address }: Listed, of?: Target): Step {
-  const { key, database, repair, timerMs } = decision;
+  const { key, database, timerMs } = decision;
   return removeIdStep(site, {
     id: `remove.${key}.${id.slice(0, 8)}`,
     title: `Remove stale server ID ${id.slice(0, 4)} (${of?.member.name ?? address}) from ${database}`,
     database,
     serverId: id,
     address,
-    through: (repair?.voters ?? []).map(({ name }) => name).filter((name) => name !== of?.member.name),
+    through: votersOf(decision)
+      .map(({ name }) => name)
+      .filter((name) => name !== of?.member.name),
     evidence: [
       ...(of === undefined ? [] : [unlocked(of)]),
       ...observed({ type: "unheard", database, server: `${id.slice(0, 4)}@${address}` }),
@@ -101,16 +103,16 @@ export function removeStep({ site }: PlanContext, decision: Decision, { id, addr
   });
 }
 
-/** The renewals of one member, in one database or both. They are done together, because one pod may run both servers. */
-export type MemberRenewal = readonly (Renewal & Target & { readonly decision: Decision })[];
+/** The rejoins of one member, in one database or both. They are done together, because one pod may run both servers. */
+export type MemberRejoin = readonly (Rejoin & Target & { readonly decision: Decision })[];
 
 /** Stops the member's servers. Every database in which they vote must keep its majority. */
-function retireStep(context: PlanContext, decisions: readonly Decision[], name: string, parts: MemberRenewal): Step {
+function retireStep(context: PlanContext, decisions: readonly Decision[], name: string, parts: MemberRejoin): Step {
   const own = parts.map(({ decision }) => decision.database);
   const beside = own.flatMap((database) => alsoDown(context.site, "stop", name, database));
   const voting = decisions.filter(
-    ({ database, repair }) =>
-      [...own, ...beside].includes(database) && repair?.voters.some((voter) => voter.name === name) === true,
+    (decision) =>
+      [...own, ...beside].includes(decision.database) && votersOf(decision).some((voter) => voter.name === name),
   );
   const unseen = beside.filter((of) => !decisions.some(({ database }) => database === of));
   const before = [
@@ -136,7 +138,7 @@ function retireStep(context: PlanContext, decisions: readonly Decision[], name: 
 }
 
 /** The file may have come back since the plan was made, for example with a disk that was mounted late. */
-function unchanged({ decision: { database, clusterId = "" }, server, isVoting }: MemberRenewal[number]): Check[] {
+function unchanged({ decision: { database, clusterId = "" }, server, isVoting }: MemberRejoin[number]): Check[] {
   if (isVoting) return [];
   const isOwn = server.clusterId === clusterId;
   // A running server at a new address connects to the others as soon as they run. Its file then grows, and its vote counts.
@@ -148,11 +150,12 @@ function unchanged({ decision: { database, clusterId = "" }, server, isVoting }:
 
 /** Since the plan was made, clients may have written to a new database, or another operator may have rebuilt the cluster. */
 export function stillDispensable(decision: Decision, server: Server): Check[] {
-  const { key, database, servers, empty = [], accidental = [], superseded = [] } = decision;
+  const { key, database, servers } = decision;
+  const { empty, bootstrapped, superseded } = discardOf(decision);
   const { name: member, disk, file } = server;
   // The plan names the loss of all rows that follow, however many they become. It names no loss for an empty Northbound.
   const mayGrow = (other: Server): boolean =>
-    accidental.includes(other.clusterId ?? "") && (key === "sb" || !empty.includes(other));
+    bootstrapped.includes(other.clusterId ?? "") && (key === "sb" || !empty.includes(other));
   // A member without a cluster may join the one that is given up. An ID that a joining server has only heard is lost at its restart.
   const hasNoCluster = (server.isJoining ? file?.clusterId : server.clusterId) === undefined;
   const growing = (hasNoCluster ? servers : [server]).find(mayGrow)?.clusterId;
@@ -167,14 +170,14 @@ export function stillDispensable(decision: Decision, server: Server): Check[] {
 }
 
 /** Keeps the old files, removes the old ids, and lets the member join. Until an id is removed, all of it can be undone. */
-export function renewSteps(
+export function rejoinSteps(
   context: PlanContext,
   decisions: readonly Decision[],
   name: string,
-  parts: MemberRenewal,
+  parts: MemberRejoin,
 ): Step[] {
   const files = parts.map((part) => ({ ...part, from: memberFile(context, part) }));
-  const others = ({ repair }: Decision): Server[] => (repair?.voters ?? []).filter((voter) => voter.name !== name);
+  const others = (decision: Decision): Server[] => votersOf(decision).filter((voter) => voter.name !== name);
   const join = files.map(
     ({ key, decision, server, from }): Action => ({
       kind: "join-cluster",
@@ -182,7 +185,7 @@ export function renewSteps(
       member: name,
       to: from,
       address: newFileAddress(server, key),
-      // A voter at a new address is asked at both: it may have been renewed by now.
+      // A voter at a new address is asked at both: it may have rejoined by now.
       remotes: others(decision).flatMap(({ address, movedTo }) => [address ?? [], movedTo ?? []].flat()),
       cid: decision.clusterId ?? "",
       sid: context.ids.sid(key, name),

@@ -8,6 +8,7 @@ import { podMayNotReturn } from "../../src/plan/obstacles.ts";
 import { countActionsToday } from "../../src/keeper/past-actions.ts";
 import { planKick } from "../../src/planners/kick.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
+import { changesOf } from "../../src/steps/decision.ts";
 import { leaderless, surveyed, wipe, withFile } from "../recovery/sample.ts";
 import { siteWith } from "../support/planned.ts";
 
@@ -179,15 +180,15 @@ describe("a retired master with a successor", () => {
   ])("with the labelled nodes %s, recover starts %d servers", (labelled, count) => {
     const [site, facts] = surveyed(voters(3, 3).observation(), SITE);
     const [decision] = decide(onKubernetes(site, { masters: mastersOf(labelled) }), facts.observation, facts);
-    expect(decision?.repair?.later).toHaveLength(count);
+    expect(changesOf(decision!).startLater).toHaveLength(count);
   });
 
   test("without a quorum, recover rebuilds without it only after a confirmation", () => {
     const [site, facts] = surveyed(leaderless(wipe(voters(3, 3), 2), 1).observation(), SITE);
     const decided = (stopped: string[]) =>
       decide(onKubernetes(site, { masters }), facts.observation, { ...facts, stopped })[0];
-    expect(decided([])?.repair ?? decided([])?.rebuild).toBeUndefined();
-    expect(decided(["node3"])?.rebuild?.away).toEqual(["node3"]);
+    expect(decided([])?.outcome.kind).toBe("needs-operator");
+    expect(decided(["node3"])?.outcome).toMatchObject({ kind: "rebuild", away: ["node3"] });
   });
 
   test("a restart is refused while the labels differ from NODE_IPS", () => {

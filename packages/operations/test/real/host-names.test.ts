@@ -108,7 +108,7 @@ describe.skipIf(realOvs() === "skip")("a host name with several addresses", () =
     const named = siteOfRemotes(remote, undefined);
     const listed = siteOfRemotes(MEMBERS.map((address) => `tcp:${address}:${port}`).join(), undefined);
     const observation = await observe(named);
-    expect(decide(named, observation)[0]?.problems).toEqual(decide(listed, observation)[0]?.problems);
+    expect(decide(named, observation)[0]?.report.problems).toEqual(decide(listed, observation)[0]?.report.problems);
     expect(outlineRecovery(listed, observation)).toMatchObject({ problems: [], questions: [{ code: "NO_COMMANDS" }] });
   });
 

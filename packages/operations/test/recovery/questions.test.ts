@@ -3,7 +3,7 @@ import { type FindingCode, FINDINGS } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
 import { aboutMembers, manualRemedy } from "../../src/planners/recover/repair.ts";
 import { summarize } from "../../src/planners/recover/summary.ts";
-import type { Decision, Question } from "../../src/steps/decision.ts";
+import { type Decision, NO_REPORT, type Question } from "../../src/steps/decision.ts";
 
 test("equal causes are merged, and no key reaches the plan that its stored format rejects", () => {
   const about = (member: string): Question => ({ code: "NOT_HEALTHY", ...aboutMembers([member], "slow") });
@@ -14,10 +14,14 @@ test("equal causes are merged, and no key reaches the plan that its stored forma
     servers: [],
     works: true,
     timerMs: 1000,
-    problems: [],
-    losses: [],
-    questions: [about("m1"), { code: "NOT_HEALTHY", text: "network: slow" }, about("m2")],
-    warnings: [about("m3")],
+    unverified: [],
+    isContested: false,
+    outcome: {
+      kind: "healthy",
+      voters: [],
+      questions: [about("m1"), { code: "NOT_HEALTHY", text: "network: slow" }, about("m2")],
+    },
+    report: { ...NO_REPORT, warnings: [about("m3")] },
   };
   const { questions, warnings } = summarize([decision]);
   expect([...questions, ...warnings]).toEqual(

@@ -1,5 +1,5 @@
 /** Preconditions about hosts that the keeper cannot read. They forbid most actions, but not those that keep every file and vote. */
-import type { Decision, Question } from "../../steps/decision.ts";
+import { type Decision, type Question, votersOf } from "../../steps/decision.ts";
 import { isSameAddress, type Server } from "../../survey/server.ts";
 import { knownOf } from "../last-commit.ts";
 import { aboutMembers, type Precondition } from "./precondition.ts";
@@ -49,7 +49,7 @@ export const onlyAbsentHostsOpen: Precondition<unknown> = {
   rule: "Nothing needs manual action, except for hosts that are down or no longer part of the site.",
   violations: ({ repairs }) =>
     repairs
-      .flatMap(({ questions }) => questions)
+      .flatMap(({ outcome }) => outcome.questions)
       .filter((question) => !isAboutAbsentHost(question))
       .map(({ text }) => text),
 };
@@ -63,7 +63,7 @@ export const votersHaveLastCommit: Precondition = {
   rule: "If the quorum returns without some of the servers, one of the others has the last commit that the keeper observed. Otherwise a disk has lost entries, and the new leader would overwrite them on the absent server too.",
   violations: (context, { decisions }) =>
     decisions.flatMap((decision) => {
-      const voters = decision.repair?.voters ?? [];
+      const voters = votersOf(decision);
       if (decision.works || voters.every(({ listed }) => listed.length <= voters.length)) return [];
       const { clusterId, committed } = knownOf(decision, context);
       if (clusterId !== decision.clusterId || committed === undefined) return [];

@@ -2,13 +2,16 @@
 import type { StepEffect } from "../../plan/effect.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { isByHand } from "../../plan/step.ts";
+import { bootstrappedIn, isRebuilt } from "../../steps/decision.ts";
 import type { Precondition } from "./precondition.ts";
 
 export const podsAdmitted: Precondition<unknown> = {
   code: "pods-admitted",
   rule: "On Kubernetes, the API server admits the pods that a repair needs. An admission webhook can fail together with the pod network.",
   violations: ({ repairs }) =>
-    repairs.flatMap(({ questions }) => questions).flatMap(({ code, text }) => (code === "PODS_REJECTED" ? text : [])),
+    repairs
+      .flatMap(({ outcome }) => outcome.questions)
+      .flatMap(({ code, text }) => (code === "PODS_REJECTED" ? text : [])),
 };
 
 export const knownClusterKept: Precondition<unknown> = {
@@ -16,9 +19,9 @@ export const knownClusterKept: Precondition<unknown> = {
   rule: "The recovery does not discard the cluster that the keeper's saved state records as the original one. Only an operator may override the saved state.",
   violations: ({ recovery, containment, facts }) =>
     // A recovery that waits for a dead host discards nothing, but the containment does not wait.
-    [...recovery, ...containment].flatMap(({ database, accidental = [] }) =>
-      accidental
-        .filter((id) => id === facts.history?.databases[database]?.clusterId)
+    [...recovery, ...containment].flatMap((decision) =>
+      bootstrappedIn(decision)
+        .filter((id) => id === facts.history?.databases[decision.database]?.clusterId)
         .map(
           (id) =>
             `a recovery would discard cluster ${id.slice(0, 8)}, which the keeper has recorded as the original cluster`,
@@ -41,7 +44,7 @@ export const noMaintenance: Precondition = {
   violations({ site: { platform } }, { decisions, plan }) {
     if ((platform?.scaleUp.length ?? 0) > 0)
       return ["the keeper does not make repairs while the database Deployment is scaled to 0"];
-    const affectsAll = decisions.some(({ rebuild }) => rebuild !== undefined);
+    const affectsAll = decisions.some(isRebuilt);
     return (platform?.unlabelled ?? [])
       .filter((name) => affectsAll || serverEffects(plan).some(({ member }) => member === name))
       .map((name) => `${name} has no database pod. Check whether its node has the label that the pod requires`);

@@ -1,6 +1,6 @@
 /** Keeps a new keeper from establishing an empty cluster as the site's own. The record of its plan would count as a choice. */
 import { doubtText } from "@ovnha/cluster/internal";
-import type { Decision } from "../../steps/decision.ts";
+import { type Decision, discardOf, isRebuilt } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { DAY_MS } from "../attempts.ts";
 import type { KeeperContext } from "../context.ts";
@@ -17,15 +17,16 @@ export const identityConfirmed: Precondition<unknown> = {
 };
 
 function unconfirmedChoice(decision: Decision, { facts }: KeeperContext): string[] {
-  const { key, database, servers, clusterId = "", rebuild, givenUp = [] } = decision;
+  const { key, database, servers, clusterId = "" } = decision;
+  const discarded = discardOf(decision).servers;
   if (!clustersOf(servers).has(clusterId)) return [];
   const { began, bornMs } = facts.clusters?.[key]?.[clusterId] ?? {};
-  if (givenUp.length > 0 && (began === "with rows" || facts.observation.endedMs - (bornMs ?? Infinity) > DAY_MS))
+  if (discarded.length > 0 && (began === "with rows" || facts.observation.endedMs - (bornMs ?? Infinity) > DAY_MS))
     return [];
   // Without an observed commit, another precondition refuses the rebuild.
-  if (rebuild !== undefined && facts.history?.databases[database]?.committed !== undefined)
+  if (isRebuilt(decision) && facts.history?.databases[database]?.committed !== undefined)
     return [`this keeper has not confirmed that the surviving ${database} file has the site's data`];
-  return givenUp.length === 0
+  return discarded.length === 0
     ? []
     : (facts.doubts ?? []).filter((doubt) => doubt.clusterId === clusterId).map(doubtText);
 }

@@ -1,6 +1,6 @@
 /** Preconditions for replacing a lost cluster with a new one. Together they show that no newer data exists than the source file. */
-import { asBackup } from "../../planners/recover/continuous.ts";
-import { isRebuilt, type Rebuilt } from "../../planners/recover/rebuild-steps.ts";
+import { restoredBackup } from "../../planners/recover/continuous.ts";
+import { discardOf, isRebuilt, isSavedFile, type Rebuilt } from "../../steps/decision.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import type { KeeperContext } from "../context.ts";
 import { mayDo } from "../limits.ts";
@@ -39,10 +39,10 @@ export const sourceIsMemberFile: Precondition = {
 
 /** Returns why the source does not count as a member's file. */
 export function notMemberFile(
-  { database, rebuild: { source } }: Rebuilt,
+  { database, outcome: { source } }: Rebuilt,
   { interruptedRebuilds }: KeeperContext,
 ): string[] {
-  if (!("takenMs" in source)) return [];
+  if (!isSavedFile(source)) return [];
   if (source.isContinuous === true)
     return [`the newest ${database} data is only in the continuous backup, and keeper.may does not allow a restore`];
   if (source.kind === "backup")
@@ -69,7 +69,7 @@ export const sourceHasLastCommit: Precondition = {
   code: "source-has-last-commit",
   rule: "This keeper has seen the cluster working. A member file that the rebuild uses must contain the last commit that the keeper observed.",
   violations: eachRebuilt((decision, context) => {
-    if (asBackup(decision.rebuild.source) !== undefined || wasCheckedBefore(decision, context)) return [];
+    if (restoredBackup(decision) !== undefined || wasCheckedBefore(decision, context)) return [];
     const { database, clusterId } = decision;
     const { member, index, term } = sourceOf(decision);
     const { clusterId: knownId, committed } = knownOf(decision, context);
@@ -109,9 +109,9 @@ export const noNewerCluster: Precondition = {
   rule: "No backup from after the last observed commit has an unknown cluster ID. Such a backup shows that someone has rebuilt the cluster since.",
   violations: eachRebuilt((decision, context) => {
     if (wasCheckedBefore(decision, context)) return [];
-    const { key, clusterId, givenUp = [] } = decision;
-    const backup = reliesOnBucket(decision, context) ? asBackup(decision.rebuild.source) : undefined;
-    const knownIds = [clusterId ?? backup?.cid, ...givenUp.map((server) => server.clusterId)];
+    const { key, clusterId } = decision;
+    const backup = reliesOnBucket(decision, context) ? restoredBackup(decision) : undefined;
+    const knownIds = [clusterId ?? backup?.cid, ...discardOf(decision).servers.map((server) => server.clusterId)];
     const committedMs = backup?.takenMs ?? knownOf(decision, context).committed?.atMs ?? 0;
     return (context.facts.backups ?? [])
       .filter(({ database, cid, takenMs }) => database === key && !knownIds.includes(cid) && takenMs > committedMs)
@@ -181,8 +181,8 @@ interface SourcePosition {
   readonly term: number;
 }
 
-function sourceOf({ rebuild: { source } }: Rebuilt): SourcePosition {
-  if ("takenMs" in source)
+function sourceOf({ outcome: { source } }: Rebuilt): SourcePosition {
+  if (isSavedFile(source))
     return { member: source.at, clusterId: source.cid, index: source.index ?? 0, term: source.term ?? 0 };
   return { member: source.name, clusterId: source.clusterId, index: source.log.index, term: source.log.term ?? 0 };
 }

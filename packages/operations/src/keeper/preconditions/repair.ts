@@ -1,8 +1,17 @@
 /** Preconditions for repairs that keep the cluster. Most of them look at the whole recovery, and not only at one part of it. */
 import { majorityOf } from "@ovnha/cluster/core";
-import { asBackup } from "../../planners/recover/continuous.ts";
+import { restoredBackup } from "../../planners/recover/continuous.ts";
 import { summarize } from "../../planners/recover/summary.ts";
-import type { ClusterRepair, Decision, Renewal } from "../../steps/decision.ts";
+import {
+  changesOf,
+  type Decision,
+  discardOf,
+  isRebuilt,
+  needsElection,
+  type Rejoin,
+  startedBy,
+  votersOf,
+} from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
 import { isInterrupted } from "../attempts.ts";
 import { mayDo } from "../limits.ts";
@@ -15,9 +24,9 @@ export const majorityHasFiles: Precondition<unknown> = {
   code: "majority-has-files",
   rule: "A majority of the members still have their database files. Otherwise the cluster needs a rebuild.",
   violations({ site, recovery, repairs }) {
-    const rebuilt = [recovery, repairs].find((decisions) => decisions.some(({ rebuild }) => rebuild !== undefined));
+    const rebuilt = [recovery, repairs].find((decisions) => decisions.some(isRebuilt));
     if (rebuilt === undefined) return [];
-    const right = rebuilt.some(({ rebuild }) => asBackup(rebuild?.source) !== undefined) ? "restore" : "rebuild";
+    const right = rebuilt.some((decision) => restoredBackup(decision) !== undefined) ? "restore" : "rebuild";
     const reason = mayDo(site, right) ? "" : `, and keeper.may does not list "${right}"`;
     const proposal = summarize(rebuilt).actions.join("; ");
     return [`the quorum can be restored only by rebuilding the cluster${reason}. Proposed repair: ${proposal}`];
@@ -27,7 +36,7 @@ export const majorityHasFiles: Precondition<unknown> = {
 const noOpenQuestion: Precondition<unknown> = {
   code: "no-open-question",
   rule: "Nothing needs manual action, such as a full disk or a choice between two clusters.",
-  violations: ({ repairs }) => repairs.flatMap(({ questions }) => questions.map(({ text }) => text)),
+  violations: ({ repairs }) => repairs.flatMap(({ outcome }) => outcome.questions.map(({ text }) => text)),
 };
 
 export const noSplitBrain: Precondition<unknown> = {
@@ -36,7 +45,7 @@ export const noSplitBrain: Precondition<unknown> = {
   violations: ({ repairs }) =>
     aboutMembers(
       repairs
-        .filter(({ repair, works }) => repair !== undefined && !works)
+        .filter(needsElection)
         .flatMap((decision) => decision.servers.filter((server) => servesOtherCluster(decision, server))),
       (names) =>
         `a second cluster is running on ${names} (split brain), and must be stopped before the original cluster starts`,
@@ -48,9 +57,7 @@ export const noRestart: Precondition<unknown> = {
   rule: "No running server needs a restart. A server that seems to hang may be loading a large file, and would have to start over.",
   violations: ({ repairs }) =>
     aboutMembers(
-      repairs
-        .flatMap(({ repair }) => (repair === undefined ? [] : [...repair.first, ...repair.later]))
-        .filter(({ state }) => state !== "stopped"),
+      repairs.flatMap(startedBy).filter(({ state }) => state !== "stopped"),
       (names) => `${names} would need a restart, and the keeper does not restart running servers`,
     ),
 };
@@ -82,7 +89,7 @@ const quorumNotRaised: Precondition<unknown> = {
   violations: ({ repairs, attempts }) =>
     aboutMembers(
       repairs
-        .flatMap(({ repair }) => repair?.renewals.filter((renewal) => raisesQuorum(repair, renewal)) ?? [])
+        .flatMap((decision) => changesOf(decision).rejoins.filter((rejoin) => raisesQuorum(decision, rejoin)))
         .map(({ server }) => server)
         .filter(({ name }) => !isInterrupted(`rejoin ${name}`, attempts)),
       (names) => `the keeper will not add ${names} to the cluster, because that would increase the quorum size`,
@@ -93,10 +100,11 @@ const retiredHostsGone: Precondition<unknown> = {
   code: "retired-hosts-gone",
   rule: "No host in `keeper.retired` is still an active member. The entry may be a mistake, and the host's next reboot would remove it.",
   violations: ({ repairs, retired }) =>
-    repairs.flatMap(({ servers, repair }) =>
-      (servers.find(({ view }) => view.status?.role === "leader")?.listed ?? [])
+    repairs.flatMap((decision) =>
+      (decision.servers.find(({ view }) => view.status?.role === "leader")?.listed ?? [])
         .filter(
-          ({ id, address }) => retired.includes(address) && !repair?.ghosts.some((stale) => stale.id.startsWith(id)),
+          ({ id, address }) =>
+            retired.includes(address) && !changesOf(decision).staleIds.some((stale) => stale.id.startsWith(id)),
         )
         .map(
           ({ address }) =>
@@ -122,10 +130,13 @@ export const noSideEffect: Precondition = {
   rule: "If one command controls both databases on a member, the repair must not stop the other server while it has data, and may start it only if `start` is allowed.",
   violations: ({ site, repairs }, { action, plan, decisions }) =>
     serverEffects(plan).flatMap(({ type, database, member }) => {
-      const repairIn = (all: readonly Decision[]): Decision["repair"] =>
-        all.find((decision) => decision.database === database)?.repair;
-      if (repairIn(decisions)?.renewals.some(({ server }) => server.name === member) === true) return [];
-      const server = repairIn(repairs)?.voters.find(({ name }) => name === member);
+      const isAffected = (decision: Decision): boolean => decision.database === database;
+      const rejoins = decisions.filter(isAffected).flatMap((decision) => changesOf(decision).rejoins);
+      if (rejoins.some(({ server }) => server.name === member)) return [];
+      const server = repairs
+        .filter(isAffected)
+        .flatMap(votersOf)
+        .find(({ name }) => name === member);
       const isHarmless =
         server?.state === "answers"
           ? type === "start"
@@ -137,13 +148,16 @@ export const noSideEffect: Precondition = {
 };
 
 /** Returns the members that would get a new file although they vote or have rows. */
-function replacedWithData({ repair, empty = [] }: Decision): Server[] {
-  const hasNoData = ({ server, isVoting }: Renewal): boolean =>
+function replacedWithData(decision: Decision): Server[] {
+  const { empty } = discardOf(decision);
+  const hasNoData = ({ server, isVoting }: Rejoin): boolean =>
     !isVoting && server.state !== "hung" && (server.isJoining || empty.includes(server));
-  return (repair?.renewals ?? []).filter((renewal) => !hasNoData(renewal)).map(({ server }) => server);
+  return changesOf(decision)
+    .rejoins.filter((rejoin) => !hasNoData(rejoin))
+    .map(({ server }) => server);
 }
 
-function raisesQuorum(repair: ClusterRepair, renewal: Renewal): boolean {
-  if (repair.ghosts.length > 0 || hasPlace(repair, renewal)) return false;
-  return repair.voters.some(({ listed }) => majorityOf(listed.length + 1) > majorityOf(listed.length));
+function raisesQuorum(decision: Decision, rejoin: Rejoin): boolean {
+  if (changesOf(decision).staleIds.length > 0 || hasPlace(decision, rejoin)) return false;
+  return votersOf(decision).some(({ listed }) => majorityOf(listed.length + 1) > majorityOf(listed.length));
 }

@@ -1,8 +1,8 @@
 /** Preconditions for restoring the continuous backup. Together they show that it has the most recent data that is left. */
 import { hostOf } from "@ovnha/cluster/core";
-import { asBackup, continuousBackupOf } from "../../planners/recover/continuous.ts";
-import type { Rebuilt } from "../../planners/recover/rebuild-steps.ts";
+import { asBackup, continuousBackupOf, restoredBackup } from "../../planners/recover/continuous.ts";
 import { timeText } from "../../planners/recover/time-text.ts";
+import type { Rebuilt } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { isSameAddress } from "../../survey/server.ts";
@@ -30,7 +30,7 @@ export const hasContinuousBackup: Precondition = {
   code: "has-continuous-backup",
   rule: "Each database that needs a backup has an intact continuous backup of the lost cluster. That includes Southbound, because an older copy would take newer ports offline. An ordinary backup is used only if it is even more recent.",
   violations: eachRebuilt((decision, context) => {
-    if (asBackup(decision.rebuild.source) === undefined) return notMemberFile(decision, context);
+    if (restoredBackup(decision) === undefined) return notMemberFile(decision, context);
     if (fileFor(decision, context) !== undefined) return [];
     return [`the lost ${decision.database} cluster has no intact continuous backup`];
   }),
@@ -133,8 +133,8 @@ function addressesOutsideSite(
   return addresses?.filter((address) => !servers.some((server) => isSameAddress(server.address, address)));
 }
 
-function fileFor({ key, clusterId, rebuild }: Rebuilt, { facts }: KeeperContext): SourceFacts | undefined {
-  const backup = asBackup(rebuild.source);
+function fileFor({ key, clusterId, outcome }: Rebuilt, { facts }: KeeperContext): SourceFacts | undefined {
+  const backup = asBackup(outcome.source);
   return backup && continuousBackupOf(facts, key, clusterId ?? backup.cid);
 }
 

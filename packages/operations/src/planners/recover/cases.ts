@@ -1,14 +1,15 @@
 /**
  * What `recover` can repair, in the order in which it does so: danger first, then service, then tolerance of the next fault.
- * A plan consists of the steps of every case that applies, and ends with the proofs. `northd/plan.ts` adds the steps for ovn-northd.
+ * A plan consists of the steps of every case that applies, and ends with a verification. `northd/plan.ts` adds the steps for ovn-northd.
  */
 import { databasesOf } from "@ovnha/cluster/core";
 import type { Step } from "../../plan/step.ts";
-import { electionStep, removeStep, renewSteps } from "../../steps/members.ts";
+import { changesOf, endsWorking, isInDoubt, isRebuilt, needsElection, startedBy } from "../../steps/decision.ts";
+import { electionStep, removeStep, rejoinSteps } from "../../steps/members.ts";
 import { thawStep } from "../../steps/new-cluster.ts";
 import { namesOf } from "../../survey/server.ts";
 import { AWAIT_STEP, isAwaited } from "../northbound-first.ts";
-import { type Picture, rebuildOf, renewalsOf, startsOf, stopAccidental } from "./picture.ts";
+import { type Picture, rebuildOf, rejoinsByMember, startsOf, stopDiscarded } from "./picture.ts";
 import { hasNoPod, releaseStep, scaleStep } from "./pods.ts";
 
 export interface RecoveryCase {
@@ -21,17 +22,17 @@ export interface RecoveryCase {
 
 const rebuild = (isLate: boolean): RecoveryCase => ({
   name: isLate ? "too few files, and one command stops both databases" : "too few files for a majority",
-  applies: ({ decisions, shared }) => decisions.some(({ rebuild }) => rebuild) && (shared.key !== undefined) === isLate,
+  applies: ({ decisions, shared }) => decisions.some(isRebuilt) && (shared.key !== undefined) === isLate,
   steps: rebuildOf,
 });
 
 export const CASES: readonly RecoveryCase[] = [
   {
-    name: "a cluster that is given up still serves clients",
-    applies: ({ accidental }) => accidental.length > 0,
-    steps: (picture) => [stopAccidental(picture)],
-    says: ({ accidental }) =>
-      `stop the conflicting cluster on ${namesOf([...new Set(accidental.map(({ member }) => member))])}`,
+    name: "a discarded cluster is still serving clients",
+    applies: ({ discarded }) => discarded.length > 0,
+    steps: (picture) => [stopDiscarded(picture)],
+    says: ({ discarded }) =>
+      `stop the conflicting cluster on ${namesOf([...new Set(discarded.map(({ member }) => member))])}`,
   },
   {
     name: "the platform runs no database pod",
@@ -40,29 +41,30 @@ export const CASES: readonly RecoveryCase[] = [
   },
   {
     name: "members are down or hung",
-    applies: ({ decisions }) => decisions.some(({ repair }) => repair && repair.first.length + repair.later.length > 0),
-    steps: (picture) => picture.decisions.flatMap((one) => startsOf(picture, one, one.works ? "later" : "first")),
+    applies: ({ decisions }) => decisions.flatMap(startedBy).length > 0,
+    steps: (picture) =>
+      picture.decisions.flatMap((one) => startsOf(picture, one, one.works ? "startLater" : "startFirst")),
   },
   rebuild(false),
   {
     name: "a majority has no leader yet",
-    applies: ({ decisions }) => decisions.some(({ repair, works }) => repair && !works),
+    applies: ({ decisions }) => decisions.some(needsElection),
     steps: (picture) =>
-      picture.decisions.flatMap((one) =>
-        one.works || !one.repair ? [] : [electionStep(one), ...startsOf(picture, one, "later")],
-      ),
+      picture.decisions
+        .filter(needsElection)
+        .flatMap((one) => [electionStep(one), ...startsOf(picture, one, "startLater")]),
   },
   {
-    name: "the cluster lists ids that no machine has",
-    applies: ({ decisions }) => decisions.some(({ repair }) => repair?.ghosts.length),
+    name: "the cluster lists stale server IDs",
+    applies: ({ decisions }) => decisions.some((one) => changesOf(one).staleIds.length > 0),
     steps: ({ context, decisions }) =>
-      decisions.flatMap((one) => (one.repair?.ghosts ?? []).map((ghost) => removeStep(context, one, ghost))),
+      decisions.flatMap((one) => changesOf(one).staleIds.map((staleId) => removeStep(context, one, staleId))),
   },
   {
     name: "members need a new file",
-    applies: ({ decisions }) => renewalsOf(decisions).length > 0,
+    applies: ({ decisions }) => rejoinsByMember(decisions).length > 0,
     steps: ({ context, decisions }) =>
-      renewalsOf(decisions).flatMap(([name, parts]) => renewSteps(context, decisions, name, parts)),
+      rejoinsByMember(decisions).flatMap(([name, parts]) => rejoinSteps(context, decisions, name, parts)),
   },
   rebuild(true),
   {
@@ -73,8 +75,7 @@ export const CASES: readonly RecoveryCase[] = [
   },
   {
     name: "an earlier plan has left the controllers stopped",
-    applies: ({ isFrozen, decisions }) =>
-      isFrozen && decisions.every(({ rebuild, isOpen }) => !rebuild && isOpen !== true),
+    applies: ({ isFrozen, decisions }) => isFrozen && !decisions.some(isRebuilt) && !decisions.some(isInDoubt),
     steps: ({ context }) => [thawStep(context)],
     says: () => "start the controllers again",
   },
@@ -87,7 +88,7 @@ export const CASES: readonly RecoveryCase[] = [
   {
     name: "an earlier plan was interrupted",
     applies: ({ unfinished, decisions, context }) =>
-      unfinished.length > 0 && decisions.filter(({ proved }) => proved).length === databasesOf(context.site).length,
+      unfinished.length > 0 && decisions.filter(endsWorking).length === databasesOf(context.site).length,
     steps: () => [],
     says({ unfinished, hosts: { records } }) {
       const hasEnded = records?.some(
@@ -97,3 +98,13 @@ export const CASES: readonly RecoveryCase[] = [
     },
   },
 ];
+
+/** Returns the lines of the cases under "Plan": those before the lines about the databases, and those after them. */
+export function describeCases(cases: readonly RecoveryCase[], picture: Picture): Record<"before" | "after", string[]> {
+  const firstOfDatabase = Math.max(
+    0,
+    cases.findIndex(({ says }) => says === undefined),
+  );
+  const lines = cases.map(({ says }) => says?.(picture) ?? []);
+  return { before: lines.slice(0, firstOfDatabase).flat(), after: lines.slice(firstOfDatabase).flat() };
+}

@@ -1,14 +1,19 @@
 /** What a recovery says about the continuous backup. */
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { type Decision, isSavedFile, type Source } from "../../steps/decision.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
-import type { Server } from "../../survey/server.ts";
 import type { Evidence } from "../../survey/survey.ts";
 import { timeText } from "./time-text.ts";
 
 /** Returns the source if it is an ordinary backup or a file of the continuous backup. */
-export function asBackup(source: Server | SourceFacts | undefined): SourceFacts | undefined {
-  if (source === undefined || !("takenMs" in source)) return undefined;
+export function asBackup(source: Source | undefined): SourceFacts | undefined {
+  if (source === undefined || !isSavedFile(source)) return undefined;
   return source.kind === "backup" || source.isContinuous === true ? source : undefined;
+}
+
+/** Returns the backup that a decision restores. */
+export function restoredBackup({ outcome }: Decision): SourceFacts | undefined {
+  return outcome.kind === "rebuild" ? asBackup(outcome.source) : undefined;
 }
 
 /** Returns the intact file of the continuous backup that the survey has read for a cluster. */

@@ -3,7 +3,7 @@ import { folderOf } from "@ovnha/cluster/core";
 import { quote } from "../../plan/text.ts";
 import { isSameAddress, namesOf, ownerOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation } from "../../survey/situation.ts";
-import { ask, type MemberRepair } from "./repair.ts";
+import { ask, type ManualRepair } from "./repair.ts";
 
 /** Whether ssh, sudo or Kubernetes has refused this user. */
 export function isDenied({ view: { seen } }: Server): boolean {
@@ -41,7 +41,7 @@ function replacementSteps({ name, member }: Server, isListed: boolean): string {
 }
 
 /** Returns the question for a person, or undefined if the member can be judged. */
-export function findContradiction(situation: Situation, server: Server): MemberRepair | undefined {
+export function findContradiction(situation: Situation, server: Server): ManualRepair | undefined {
   const { key, database, servers } = situation;
   const { name, state, disk, file, view, member } = server;
   const double = servers.find((other) => other !== server && other.place !== undefined && other.place === server.place);
@@ -51,7 +51,7 @@ export function findContradiction(situation: Situation, server: Server): MemberR
     const text = `${pair}: both site file entries point to the same database file on the same machine`;
     return {
       server,
-      kind: "person",
+      kind: "needs-operator",
       problem: "duplicate site file entry",
       question: { code: "AMBIGUOUS", text, remedy },
     };

@@ -76,7 +76,7 @@ export function guardOldRows(
   lost: readonly PlanFinding[],
   repair: MemberRepair,
 ): MemberRepair {
-  const { server, problem = "down" } = repair;
+  const { server } = repair;
   if (lost.length === 0 || repair.kind !== "start" || server.state === "answers") return repair;
   // A file with entries of a later term has followed a log that was cut.
   const { cutTo, term = 0 } = options.history?.databases[database]?.committed ?? {};
@@ -84,7 +84,7 @@ export function guardOldRows(
   const remedy = `do not start this server. Copy ${server.file?.path} to this machine, and check it with \`ovnha file inspect FILE\``;
   return ask(
     server,
-    problem,
+    repair.problem,
     "NEWER_FILE",
     remedy,
     "the database file may still have the rows that the other members have lost",

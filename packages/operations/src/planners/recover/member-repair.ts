@@ -21,7 +21,7 @@ import { connectionCause } from "@ovnha/cluster/internal";
 
 export function chooseRepair(situation: Situation, server: Server): MemberRepair {
   const repair = findContradiction(situation, server) ?? repairByIdentity(situation, server);
-  const isDoubtful = repair.question !== undefined && repair.question.code !== "CUT_OFF";
+  const isDoubtful = repair.kind === "needs-operator" && repair.question.code !== "CUT_OFF";
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
   if (isDoubtful || !isFull) return repair;
   const folder = folderOf(server.member.databases[situation.key].file);
@@ -31,30 +31,30 @@ export function chooseRepair(situation: Situation, server: Server): MemberRepair
     "SPACE",
     `free up space in ${folder}. Do not restart the server until you have done so`,
   );
-  return { ...full, isGivenUp: repair.isGivenUp };
+  return { ...full, discards: repair.discards && "other" };
 }
 
 function repairByIdentity(situation: Situation, server: Server): MemberRepair {
   const { clusterId, isJoining, flaw, state } = server;
   const isMember = isListed(situation, server);
   if (isJoining && !(isMember && state === "answers")) return repairOfJoiner(situation, server);
-  if (clusterId === undefined) return renewWithoutData(situation, server, flaw ?? "not in the cluster");
+  if (clusterId === undefined) return rejoinWithoutData(situation, server, flaw ?? "not in the cluster");
   if (clusterId !== situation.clusterId) return repairOfOutsider(situation, server, clusterId);
   // Its address is part of its file, and it cannot listen there any more.
-  if (server.movedTo !== undefined) return { server, kind: "renew", problem: "address changed" };
+  if (server.movedTo !== undefined) return { server, kind: "rejoin", problem: "address changed" };
   if (isMember && hasFailed(situation, server))
     return {
       server,
-      kind: flaw === undefined && !missesWrites(situation, server) ? "start" : "renew",
+      kind: flaw === undefined && !missesWrites(situation, server) ? "start" : "rejoin",
       problem: "disk write failed",
     };
   // A new server could not join through a broken link.
-  if (flaw !== undefined) return cutOff(situation, server) ?? { server, kind: "renew", problem: flaw };
+  if (flaw !== undefined) return cutOff(situation, server) ?? { server, kind: "rejoin", problem: flaw };
   if (isMember) return repairOfMember(situation, server);
   // The members answer at different moments, and this one may have joined in between.
   if (server.view.row?.connected === true && !hasFinding(situation, server, "removed-while-down", "not-a-member"))
     return { server, kind: "wait", problem: "not yet in the Raft configuration" };
-  return { server, kind: "renew", problem: "removed from the cluster" };
+  return { server, kind: "rejoin", problem: "removed from the cluster" };
 }
 
 function repairOfMember(situation: Situation, server: Server): MemberRepair {
@@ -71,11 +71,11 @@ function repairOfMember(situation: Situation, server: Server): MemberRepair {
   const quorumSurvivesWithout = leader !== undefined || sound.length >= majorityOf(situation.listed.length);
   // Otherwise its vote is needed, and the order of the starts keeps it from winning.
   if (state === "stopped" && quorumSurvivesWithout && file?.isTorn !== true && has("state-went-backwards"))
-    return { server, kind: "renew", problem: "outdated database file" };
+    return { server, kind: "rejoin", problem: "outdated database file" };
   // The server would refuse such a file at every start.
   const isUnlisted = file?.serverId !== undefined && file.servers !== undefined && !(file.serverId in file.servers);
   if (state === "stopped" && leader !== undefined && isUnlisted)
-    return { server, kind: "renew", problem: "missing from the Raft configuration in its own file" };
+    return { server, kind: "rejoin", problem: "missing from the Raft configuration in its own file" };
   if (state !== "answers") return { server, kind: "start", problem: state === "hung" ? "hung" : "down" };
   // Before 3.6 it starts no election, and it leaves as soon as there is a leader. A restart cancels the request.
   if (view.status?.state === "leaving cluster" && leader === undefined)
@@ -84,10 +84,10 @@ function repairOfMember(situation: Situation, server: Server): MemberRepair {
     isInconsistent(server) ||
     (has("storage-inconsistent") && leader?.view.seen.storage?.ok === true && leader.view.seen.storage.value.ok)
   )
-    return { server, kind: "renew", problem: "cannot apply Raft log entries" };
+    return { server, kind: "rejoin", problem: "cannot apply Raft log entries" };
   if (has("leader-while-joining", "stuck-candidate") && !has("slow-disk") && file?.format === "clustered")
     return { server, kind: "start", problem: "stuck" };
-  return cutOff(situation, server) ?? { server, kind: "nothing" };
+  return cutOff(situation, server) ?? { server, kind: "healthy" };
 }
 
 /** After a failed write, a server may acknowledge nothing more, even when its disk has room again. */
@@ -136,7 +136,7 @@ function cutOff(situation: Situation, server: Server): MemberRepair | undefined 
 function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   const { servers, judged, clusterId } = situation;
   const has = (...codes: readonly string[]): boolean => hasFinding(situation, server, ...codes);
-  if (server.state !== "answers") return renewWithoutData(situation, server, "never finished joining");
+  if (server.state !== "answers") return rejoinWithoutData(situation, server, "never finished joining");
   const isAdded = [...arrivalsOf(judged.view.voices).values()].some(({ short }) => server.id?.startsWith(short));
   const members = servers.filter((other) => isListed(situation, other));
   const asksMember = (server.view.status?.remotesForJoining ?? []).some(
@@ -145,7 +145,7 @@ function repairOfJoiner(situation: Situation, server: Server): MemberRepair {
   );
   const isMisled = !isAdded && (!asksMember || (server.clusterId ?? clusterId) !== clusterId);
   if (isMisled || (has("catchup-stuck") && !has("slow-disk")))
-    return renewWithoutData(situation, server, "cannot join the cluster");
+    return rejoinWithoutData(situation, server, "cannot join the cluster");
   const isCutOff = has("remotes-unreachable") || (!isAdded && missesLeader(situation, server));
   if (situation.leader !== undefined && isCutOff && !asksReturning(situation, server))
     return ask(
@@ -176,18 +176,18 @@ function asksReturning(situation: Situation, { view }: Server): boolean {
     (other) =>
       other.state !== "answers" &&
       view.status?.remotesForJoining?.some((remote) => isSameAddress(other.address, remote)) === true &&
-      chooseRepair(situation, other).kind !== "person",
+      chooseRepair(situation, other).kind !== "needs-operator",
   );
 }
 
 /** A member without data joins, unless there are signs that the site file does not describe this cluster. */
-function renewWithoutData(situation: Situation, server: Server, problem: string): MemberRepair {
+function rejoinWithoutData(situation: Situation, server: Server, problem: string): MemberRepair {
   // The recovery removes an id that the operator has given up before any member joins.
   const strangers = strangersOf(situation)
     .filter((line) => isHeard(situation, line) || !isDeclaredStopped(situation.options.stopped, line.address))
     .map(({ address }) => address);
   if (server.address !== undefined && (strangers.length === 0 || lists(situation.listed, server.address)))
-    return { server, kind: "renew", problem };
+    return { server, kind: "rejoin", problem };
   if (strangers.length > 0 && isOneWorkload(situation.servers))
     return ask(server, problem, "ADDRESS", "it joins the cluster once the servers of former members have been removed");
   const hint = strangers.length === 0 ? "" : `. The Raft configuration lists ${[...new Set(strangers)].join(", ")}`;
@@ -199,4 +199,21 @@ function renewWithoutData(situation: Situation, server: Server, problem: string)
     `set the member's Raft address in the site file. If it is a relay, set "relay: true" instead${hint}`,
     detail,
   );
+}
+
+/** Returns whether the server is running and counts toward the quorum, even if it could not start again. */
+export function isVoting(situation: Situation, { server, kind }: MemberRepair): boolean {
+  return (
+    kind !== "needs-operator" &&
+    server.view.status !== undefined &&
+    isListed(situation, server) &&
+    !hasFailed(situation, server) &&
+    (server.movedTo === undefined || isHeardByLeader(situation, server))
+  );
+}
+
+/** A server at a new address cannot listen, but it can still connect to the others. */
+function isHeardByLeader(situation: Situation, server: Server): boolean {
+  const line = situation.listed.find((other) => isListedAs(server, other));
+  return situation.leader !== undefined && line !== undefined && voterOf(situation, line)?.liveness === "live";
 }

@@ -1,17 +1,18 @@
 /** Finds a file with committed entries that the rest of the cluster lacks. A start would overwrite them, and a new file hide them. */
 import { plural } from "../../plan/plural.ts";
 import { sharedUntil } from "../../survey/file-conditions.ts";
+import type { Server } from "../../survey/server.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** `lastIndex`: the end of the log with which the cluster goes on. */
 export function guardNewerFile(situation: Situation, repair: MemberRepair, lastIndex: number): MemberRepair {
   const { server } = repair;
-  if ((repair.kind !== "start" && repair.kind !== "renew") || server.clusterId !== situation.clusterId) return repair;
+  if ((repair.kind !== "start" && repair.kind !== "rejoin") || server.clusterId !== situation.clusterId) return repair;
   const missing = server.committed - sharedUntil(situation.leader?.view.status, server.log.term, lastIndex);
   if (missing <= 0) return repair;
   const loss = `${plural(missing, "committed log entry", "committed log entries")} that only ${server.name} has`;
-  if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...repair, kind: "renew", loss };
+  if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...repair, kind: "rejoin", loss };
   const keep =
     server.state === "answers"
       ? "do not stop this server. Save its data with `ovsdb-client backup`, then run `ovnha restore FILE`"
@@ -25,4 +26,9 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
     `the Raft log has ${plural(missing, "committed entry", "committed entries")} that a repair would lose`,
     ["--accept", "newer-file"],
   );
+}
+
+/** Returns the end of a server's log, which can be further in its memory than in its file. */
+export function lastIndexOf({ log, view }: Server): number {
+  return Math.max(log.index, (view.status?.log?.end ?? 0) - 1);
 }

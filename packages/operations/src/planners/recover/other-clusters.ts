@@ -1,13 +1,13 @@
-/** Members that have another cluster than the site's own: when it is given up, and what a person needs to decide otherwise. */
+/** Members that have another cluster than the site's own: when it is discarded, and what the operator must decide otherwise. */
 import { plural } from "../../plan/plural.ts";
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
 import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
-import { ask, type MemberRepair } from "./repair.ts";
+import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";
 import { askAboutReplacement, hasSetAsideFile } from "./replaced-cluster.ts";
 import { timeText } from "./time-text.ts";
 
-/** How many of the rows that are given up are named in the summary. */
+/** How many of the rows that are discarded are named in the summary. */
 const NAMED_MAX = 8;
 
 export function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
@@ -34,35 +34,35 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       `the database file holds ${what}, not this site's cluster`,
     );
   }
-  const giveUp = (problem: string, loss?: string): MemberRepair => ({
+  const discard = (problem: string, loss?: string): MemberRepair => ({
     server,
-    kind: "renew",
+    kind: "rejoin",
     problem,
     loss,
-    isGivenUp: true,
+    discards: "other",
   });
   // Clients store nothing in Southbound that counts, so an old one has no such rows either.
   const isNew = key === "nb" || accidental.includes(clusterId) || options.clusters?.sb?.[clusterId]?.totalRows === 0;
   if (kind === "empty")
-    return giveUp(
+    return discard(
       isNew ? "newly bootstrapped empty database" : "in a different cluster, whose data ovn-northd can regenerate",
     );
   if (accidental.includes(clusterId))
-    return giveUp("bootstrapped a new cluster after a disk wipe", strayRows(situation, clusterId));
+    return discard("bootstrapped a new cluster after a disk wipe", strayRows(situation, clusterId));
   const present = clustersOf(servers);
   const hasOwn = present.has(situation.clusterId ?? "");
-  // A cluster that could still work needs each of its members for that, so they are given up only together.
+  // A cluster that could still work needs each of its members for that, so they are discarded only together.
   // Without the term of the source, an entry that they have committed cannot be told from one that the source had.
   const isProved = (one: Server): boolean =>
     one.flaw === undefined && lineage.carriedBy(clusterId)?.term !== undefined && isCarriedOver(situation, one);
   const isSuperseded =
     kind === "ended" ? isCarriedOver(situation, server) : hasOwn && present.get(clusterId)?.every(isProved) === true;
-  if (isSuperseded) return { ...giveUp("database file predates a cluster rebuild"), isSuperseded };
+  if (isSuperseded) return { ...discard("database file predates a cluster rebuild"), discards: "superseded" };
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
   const count = rows[clusterId];
   const content = count === undefined ? "the rows" : plural(count, "row");
   if (options.accept?.includes("SECOND_CLUSTER") === true)
-    return giveUp("in a second cluster (split brain)", `${content} of ${what}`);
+    return discard("in a second cluster (split brain)", `${content} of ${what}`);
   // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
   const isFormer = lineage.follow(clusterId, new Set(present.keys())) !== clusterId;
   const keep =
@@ -120,13 +120,10 @@ function strayRows({ key, options }: Situation, clusterId: string): string {
   );
 }
 
-/** Whether a cluster that is not given up could serve clients beside the site's own, or in its place. */
-export function mayRival(
-  { servers, listed, options, key, leader }: Situation,
-  { server, question }: MemberRepair,
-): boolean {
-  if (question?.code !== "SECOND_CLUSTER") return false;
-  return leader === undefined || judgeOther(server, servers, listed, options.rows?.[key] ?? {}) !== "ended";
+/** Returns whether a cluster that is not discarded could serve clients beside the site's own, or in its place. */
+export function mayCompete({ servers, listed, options, key, leader }: Situation, repair: MemberRepair): boolean {
+  if (!isBlockedBy(repair, "SECOND_CLUSTER")) return false;
+  return leader === undefined || judgeOther(repair.server, servers, listed, options.rows?.[key] ?? {}) !== "ended";
 }
 
 /** Returns a table of the clusters, if there are several with known rows. The site's own is first. */

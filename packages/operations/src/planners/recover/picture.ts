@@ -4,16 +4,16 @@ import { openRecords } from "../../plan/record.ts";
 import { alsoDown } from "../../plan/site.ts";
 import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, type Target, targetText } from "../../steps/context.ts";
-import type { Decision } from "../../steps/decision.ts";
-import { electionMs, type MemberRenewal, stillDispensable, wakeStep } from "../../steps/members.ts";
+import { awaitsResync, changesOf, connectedAfter, type Decision, discardOf, isRebuilt } from "../../steps/decision.ts";
+import { electionMs, type MemberRejoin, stillDispensable, wakeStep } from "../../steps/members.ts";
 import { stopStep } from "../../steps/servers.ts";
 import type { RestoreFacts } from "../../survey/facts.ts";
 import type { Server } from "../../survey/server.ts";
-import { isRebuilt, rebuildSteps } from "./rebuild-steps.ts";
+import { rebuildSteps } from "./rebuild-steps.ts";
 import { type SharedStop, sharedStop, withSharedEffects } from "./shared-stop.ts";
 import { estimateMs } from "./summary.ts";
 
-type Accidental = Target & { readonly server: Server; readonly decision: Decision };
+type Discarded = Target & { readonly server: Server; readonly decision: Decision };
 
 export interface Picture {
   readonly context: PlanContext;
@@ -21,8 +21,8 @@ export interface Picture {
   readonly decisions: readonly Decision[];
   /** Northbound is restored first, and ovn-northd stays paused. */
   readonly isFirstStage: boolean;
-  /** The running servers of clusters that are given up, as far as they can be stopped alone. */
-  readonly accidental: readonly Accidental[];
+  /** The running servers of discarded clusters, as far as they can be stopped alone. */
+  readonly discarded: readonly Discarded[];
   readonly shared: SharedStop;
   /** The ids of interrupted plans. */
   readonly unfinished: readonly string[];
@@ -48,11 +48,11 @@ export function pictureOf(
   // Such a platform ends every server and every ovn-northd with the one command of the rebuild.
   const stopsAll = site.profile.control === "together" && decisions.some(isRebuilt);
   const running = decisions.flatMap((decision) =>
-    (stopsAll ? [] : (decision.givenUp ?? []))
+    (stopsAll ? [] : discardOf(decision).servers)
       .filter(({ state }) => state !== "stopped")
-      .map((server): Accidental => ({ member: server.member, key: decision.key, server, decision })),
+      .map((server): Discarded => ({ member: server.member, key: decision.key, server, decision })),
   );
-  const accidental = running.filter(({ member, decision }) =>
+  const discarded = running.filter(({ member, decision }) =>
     alsoDown(site, "stop", member.name, decision.database).every((database) =>
       running.some((other) => other.member === member && other.decision.database === database),
     ),
@@ -62,26 +62,25 @@ export function pictureOf(
   const wasFrozen = more.isFrozen === true || records.some(({ isFrozen }) => isFrozen);
   const context = {
     ...contextOf(wasFrozen ? withScaledThaw(site) : site, hosts, connectMs),
-    staysStopped: accidental,
+    staysStopped: discarded,
     seenRunning: decisions.flatMap(runningServers),
   };
   const north = decisions.find(({ key }) => key === "nb");
   const shared = sharedStop(site, decisions);
-  const isHeld = decisions.some((decision) => decision.isHeld);
-  const isFirstStage = north?.rebuild !== undefined && isHeld;
+  const isFirstStage = north?.outcome.kind === "rebuild" && awaitsResync(decisions);
   return {
     context,
     hosts,
     decisions,
     isFirstStage,
-    accidental,
+    discarded,
     shared,
     unfinished: [...new Set([...records.map(({ plan }) => plan), ...(more.unfinished ?? [])])],
     isFrozen: wasFrozen,
     held: site.members.filter(
       ({ name, serves }) =>
         more.held?.includes(name) === true &&
-        serves.every((key) => decisions.find((one) => one.key === key)?.proved?.includes(name) === true),
+        serves.every((key) => decisions.some((one) => one.key === key && connectedAfter(one).includes(name))),
     ),
   };
 }
@@ -101,27 +100,31 @@ function withScaledThaw(site: Site): Site {
 }
 
 /** Clients must never have two databases to write to. */
-export function stopAccidental({ context, accidental, decisions }: Picture): Step {
-  const before = accidental.flatMap(({ decision, server }) => stillDispensable(decision, server));
-  const stop = stopStep({ ...context, staysStopped: [] }, "stop-accidental", accidental, before);
+export function stopDiscarded({ context, discarded, decisions }: Picture): Step {
+  const before = discarded.flatMap(({ decision, server }) => stillDispensable(decision, server));
+  const stop = stopStep({ ...context, staysStopped: [] }, "stop-accidental", discarded, before);
   return {
     ...stop,
-    title: `Stop the conflicting cluster: ${targetText(accidental)}`,
+    title: `Stop the conflicting cluster: ${targetText(discarded)}`,
     patienceMs: Math.max(...decisions.map(electionMs)),
   };
 }
 
 /** Starts or restarts the members of one database that have their own files. */
-export function startsOf({ context, decisions }: Picture, decision: Decision, when: "first" | "later"): Step[] {
+export function startsOf(
+  { context, decisions }: Picture,
+  decision: Decision,
+  when: "startFirst" | "startLater",
+): Step[] {
   // One command may start both servers. The one without a usable file must not run before it has its new file.
-  const startsRenewed = (name: string): boolean =>
-    renewalsOf(decisions).some(
-      ([renewed, parts]) =>
-        renewed === name &&
+  const startsRejoining = (name: string): boolean =>
+    rejoinsByMember(decisions).some(
+      ([rejoining, parts]) =>
+        rejoining === name &&
         parts.some((part) => alsoDown(context.site, "start", name, part.decision.database).includes(decision.database)),
     );
-  return (decision.repair?.[when] ?? [])
-    .filter(({ name }) => when === "first" || !startsRenewed(name))
+  return changesOf(decision)
+    [when].filter(({ name }) => when === "startFirst" || !startsRejoining(name))
     .map((server) => wakeStep(context, decisions, decision, server));
 }
 
@@ -131,17 +134,17 @@ export function rebuildOf({ context, hosts, decisions, shared }: Picture): Step[
   );
 }
 
-/** Returns the renewals by member. Members that vote nowhere come first: each of them adds a vote. */
-export function renewalsOf(decisions: readonly Decision[]): (readonly [name: string, parts: MemberRenewal])[] {
+/** Returns the rejoins by member. Members that vote nowhere come first: each of them adds a vote. */
+export function rejoinsByMember(decisions: readonly Decision[]): (readonly [name: string, parts: MemberRejoin])[] {
   const all = decisions.flatMap((decision) =>
-    (decision.repair?.renewals ?? []).map((renewal) => ({
-      ...renewal,
+    changesOf(decision).rejoins.map((rejoin) => ({
+      ...rejoin,
       decision,
       key: decision.key,
-      member: renewal.server.member,
+      member: rejoin.server.member,
     })),
   );
-  const votes = (parts: MemberRenewal): number => parts.filter(({ isVoting }) => isVoting).length;
+  const votes = (parts: MemberRejoin): number => parts.filter(({ isVoting }) => isVoting).length;
   return [...new Set(all.map(({ server }) => server.name))]
     .map((name) => [name, all.filter(({ server }) => server.name === name)] as const)
     .sort(([, a], [, b]) => votes(a) - votes(b));

@@ -9,7 +9,18 @@ import { unfinishedRecords } from "../../plan/record.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import { hasOnlyAddresses, NEEDS_HOST_ACCESS, withSiteFileHints } from "../../plan/site-file-advice.ts";
 import type { Step } from "../../plan/step.ts";
-import type { Decision } from "../../steps/decision.ts";
+import {
+  awaitsResync,
+  bootstrappedIn,
+  changesOf,
+  connectedAfter,
+  type Decision,
+  discardOf,
+  endsWorking,
+  isRebuilt,
+  isSavedFile,
+  startedBy,
+} from "../../steps/decision.ts";
 import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
@@ -18,15 +29,14 @@ import { memberTimers, timerWarnings } from "../../survey/election-timer.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
 import { neutronWarnings } from "../neutron.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
-import { CASES } from "./cases.ts";
-import { asBackup, isBehindLastCommit } from "./continuous.ts";
+import { CASES, describeCases } from "./cases.ts";
+import { isBehindLastCommit, restoredBackup } from "./continuous.ts";
 import { decide } from "./decide.ts";
 import { erasedSouth, uncheckedLosses } from "./lost-content.ts";
 import { otherDatabaseQuestions } from "./other-databases.ts";
 import { type Picture, pictureOf } from "./picture.ts";
 import { oncePerPod, startsBesideHold } from "./pods.ts";
-import { isRebuilt } from "./rebuild-steps.ts";
-import { type RecoverySummary, summarize } from "./summary.ts";
+import { clientOutagesOf, type RecoverySummary, summarize } from "./summary.ts";
 
 /** What a recovery is planned from; `surveyRecovery` collects it. */
 export type RecoveryFacts = Survey;
@@ -83,28 +93,30 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     isFrozen: options.thaw === true || site.platform?.isFrozen,
     held: site.platform?.held,
   });
+
   const cases = CASES.filter((one) => one.applies(picture));
-  const own = summarize(decisions);
+  const summary = summarize(decisions);
   const repair = planRepair(picture, situation, needs);
   // A plan without steps only closes records. That is pointless if they are open for a pause that it cannot end.
   const isInterrupted = unfinishedRecords(hosts.records ?? []).length + (options.unfinished?.length ?? 0) > 0;
   const closesRecords = cases.length > 0 && (isInterrupted || repair.fields.leftPaused === undefined);
-  const isIdle = repair.steps.length + own.actions.length === 0 && !closesRecords;
+  const isIdle = repair.steps.length + summary.actions.length === 0 && !closesRecords;
   const outages = clientOutagesOf(decisions);
   const steps = isIdle ? [] : [...repair.steps, ...proofsOf(picture, repair)];
+
   // Only a step that starts a server can reopen the client ports.
   const mayReopen = steps.some(({ effects = [] }) =>
     effects.some(({ type }) => type === "start" || type === "restart"),
   );
   // Starting the databases may start ovn-northd too. The proof at the end shows that.
   const open = [
-    ...own.questions,
+    ...summary.questions,
     ...(mayReopen ? [] : outages),
     ...repair.questions,
     ...(isIdle ? needs.questions : []),
     ...otherDatabaseQuestions(site, facts),
   ];
-  const lacksAccess = lacksHostAccess(site, own);
+  const lacksAccess = lacksHostAccess(site, summary);
   const questions = lacksAccess ? [NEEDS_HOST_ACCESS] : withSiteFileHints(site, open);
   const refusals = [
     ...missingCommands(site, decisions),
@@ -112,8 +124,10 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     ...repair.blockers,
     ...picture.shared.blockers,
   ];
-  const restoresNorthbound = decisions.some((decision) => decision.key === "nb" && isFromBackup(decision));
-  const unstaged = stageBlockers(site, hosts.records, options, { databases: only, restoresNorthbound });
+  const restoresNorthbound = decisions.some(
+    (decision) => decision.key === "nb" && restoredBackup(decision) !== undefined,
+  );
+  const stageRefusals = stageBlockers(site, hosts.records, options, { databases: only, restoresNorthbound });
   const plan = makePlan(observation, {
     id: hosts.id,
     kind: "recovery",
@@ -123,30 +137,31 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     ...repair.fields,
     ...(picture.unfinished.length === 0 ? {} : { supersedes: picture.unfinished }),
     isDone: isIdle && questions.length === 0,
-    blockers: isIdle ? questions : withSiteFileHints(site, unstaged.length > 0 ? unstaged : refusals),
+    blockers: isIdle ? questions : withSiteFileHints(site, stageRefusals.length > 0 ? stageRefusals : refusals),
     steps,
   });
-  const sources = decisions.flatMap(({ rebuild }) => (rebuild && "kind" in rebuild.source ? [rebuild.source] : []));
-  const firstOfDatabase = cases.findIndex(({ says }) => says === undefined);
-  const said = (some: typeof cases): string[] => (isIdle ? [] : some.flatMap(({ says }) => says?.(picture) ?? []));
+
+  const rebuilt = decisions.filter(isRebuilt);
+  const sources = rebuilt.map(({ outcome }) => outcome.source).filter(isSavedFile);
+  const { before, after } = describeCases(isIdle ? [] : cases, picture);
   const line = (...parts: readonly string[]): string[] => [parts.join("; ")].filter(Boolean);
   return {
     ...plan,
-    ...own,
-    problems: lacksAccess ? [] : [...own.problems, ...erasedSouth(facts, decisions), ...needs.problems],
+    ...summary,
+    problems: lacksAccess ? [] : [...summary.problems, ...erasedSouth(facts, decisions), ...needs.problems],
     actions: [
-      ...line(...said(cases.slice(0, Math.max(0, firstOfDatabase))), ...repair.summary.before),
-      ...own.actions,
+      ...line(...before, ...repair.summary.before),
+      ...summary.actions,
       ...keptSettingsWarnings(sources).map(({ text }) => text),
       ...picture.shared.actions,
-      ...line(...repair.summary.after, ...said(cases.slice(Math.max(0, firstOfDatabase)))),
+      ...line(...repair.summary.after, ...after),
     ],
-    losses: [...own.losses, ...trafficLoss(site, facts, decisions)],
-    questions: isIdle || unstaged.length === 0 ? questions : [],
+    losses: [...summary.losses, ...trafficLoss(site, facts, decisions)],
+    questions: isIdle || stageRefusals.length === 0 ? questions : [],
     kind: "recovery",
     warnings: [
       ...(isIdle ? uncheckedLosses(facts) : []),
-      ...own.warnings,
+      ...summary.warnings,
       ...repair.warnings,
       ...(mayReopen ? outages : []),
       ...keptSettingsWarnings(sources),
@@ -154,25 +169,16 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...neutronWarnings(site, sources),
     ],
     workFolder: hosts.workFolder,
-    rebuilt: decisions.filter(isRebuilt).map(({ database }) => database),
+    rebuilt: rebuilt.map(({ database }) => database),
   };
 }
 
-/** Returns the findings about databases that work, but that no network client can reach. */
-export function clientOutagesOf(decisions: readonly Decision[]): RecoveryPlan["questions"] {
-  return summarize(decisions.map((one) => ({ ...one, questions: one.clientOutages ?? [] }))).questions;
-}
-
-function isFromBackup({ rebuild }: Decision): boolean {
-  return asBackup(rebuild?.source) !== undefined;
-}
-
 function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decision[]): string[] {
-  const first = decisions.find(({ rebuild }) => {
-    const backup = asBackup(rebuild?.source);
+  const first = decisions.find((decision) => {
+    const backup = restoredBackup(decision);
     return backup !== undefined && (backup.isContinuous !== true || isBehindLastCommit(backup, facts));
   });
-  if (first === undefined || decisions.some(({ isHeld }) => isHeld)) return [];
+  if (first === undefined || awaitsResync(decisions)) return [];
   return [first.key === "nb" ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
 }
 
@@ -184,7 +190,7 @@ export function planRepair(picture: Picture, situation: NorthdSituation, intent?
 
 function proofsOf({ context, decisions }: Picture, { afterProof, staysDown }: NorthdPlan): Step[] {
   return proofSteps(context.site, {
-    members: Object.fromEntries(decisions.flatMap(({ key, proved }) => (proved === undefined ? [] : [[key, proved]]))),
+    members: Object.fromEntries(decisions.filter(endsWorking).map((one) => [one.key, connectedAfter(one)])),
     counted: Object.fromEntries(
       decisions.filter(isRebuilt).map(({ key }) => [key, rowsIn(standaloneFile(context, key))]),
     ),
@@ -194,14 +200,13 @@ function proofsOf({ context, decisions }: Picture, { afterProof, staysDown }: No
   });
 }
 
-/** Which clusters a plan is about, and which it gives up. */
+/** Returns which clusters a plan is about, and which it discards. */
 export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clusterIds" | "givesUp" | "accidental"> {
-  const givesUp = decisions.flatMap(({ database, givenUp = [] }) =>
-    givenUp.length === 0
-      ? []
-      : [[database, [...new Set(givenUp.flatMap(({ clusterId }) => clusterId ?? []))]] as const],
-  );
-  const accidental = decisions.flatMap((decision) => decision.accidental ?? []);
+  const givesUp = decisions.flatMap((decision) => {
+    const ids = new Set(discardOf(decision).servers.flatMap(({ clusterId }) => clusterId ?? []));
+    return ids.size === 0 ? [] : [[decision.database, [...ids]] as const];
+  });
+  const accidental = decisions.flatMap(bootstrappedIn);
   return {
     clusterIds: Object.fromEntries(
       decisions.flatMap(({ database, clusterId }) => (clusterId ? [[database, clusterId]] : [])),
@@ -213,19 +218,22 @@ export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clust
 
 /** Files are exchanged while a server is stopped, so the plan must be able to stop it and to reach its host without it. */
 export function missingCommands({ profile }: Site, decisions: readonly Decision[]): PlanFinding[] {
-  const woken = decisions.flatMap(({ repair }) => [...(repair?.first ?? []), ...(repair?.later ?? [])]);
-  const names = decisions.flatMap(({ key, repair, rebuild }) =>
-    (rebuild?.members ?? repair?.renewals.map(({ server }) => server) ?? []).flatMap(({ name, member }) => {
-      const isTogether = rebuild !== undefined && profile.control === "together";
+  const started = decisions.flatMap(startedBy);
+  const names = decisions.flatMap((decision) => {
+    const { key, outcome } = decision;
+    const replaced =
+      outcome.kind === "rebuild" ? outcome.members : changesOf(decision).rejoins.map(({ server }) => server);
+    const isTogether = outcome.kind === "rebuild" && profile.control === "together";
+    return replaced.flatMap(({ name, member }) => {
       const { stop, start } = isTogether ? { stop: profile.stopAll, start: profile.startAll } : member.databases[key];
       return stop.length === 0 || start.length === 0 || isInDatabasePod(member) || member.host.kind === "none"
         ? [name]
         : [];
-    }),
-  );
-  if (names.length === 0 && woken.length > 0 && profile.pods?.onlyRestarts === true) {
+    });
+  });
+  if (names.length === 0 && started.length > 0 && profile.pods?.onlyRestarts === true) {
     const text =
-      `${woken.map(({ name }) => name).join(", ")} would need a new pod, ` +
+      `${started.map(({ name }) => name).join(", ")} would need a new pod, ` +
       "which might fail to start while the cluster is unhealthy";
     return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];
   }

@@ -5,43 +5,48 @@ import { isInPod } from "../../steps/pods.ts";
 import { type Step, step } from "../../plan/step.ts";
 import { control, type PlanContext, run, unlocked } from "../../steps/context.ts";
 import { newestFirst, type Server } from "../../survey/server.ts";
-import type { Decision } from "../../steps/decision.ts";
+import { changesOf, type Decision, type Outcome, startedBy, votersOf } from "../../steps/decision.ts";
 
 /**
- * A pod that needs a new file of one database must not start before it has that file: its server would join under an id that
- * the plan does not know. So the renewal starts the pod. If an election needs the pod earlier, the renewal is left to the next run.
+ * Orders the repairs of a pod that must be started for one database, and needs a new file for the other. The rejoin starts such a pod,
+ * because an earlier start would join under an ID that the plan does not know. If an election needs the pod, the rejoin is left to
+ * the next run instead.
  */
 export function fitPods(site: Site, decisions: readonly Decision[]): Decision[] {
-  const renewed = decisions.flatMap(({ repair }) => repair?.renewals ?? []).map(({ server }) => server.name);
-  const postponed = new Set<string>();
-  const fitted = decisions.map((decision): Decision => {
-    if (decision.repair === undefined) return decision;
-    const { first, later, voters } = decision.repair;
-    const isHeld = (server: Server): boolean => renewed.includes(server.name) && isInPod(site, decision, server);
-    const held = first.filter(isHeld);
-    const rest = voters.filter((server) => !later.includes(server) && !held.includes(server));
-    const canElect = held.every(
-      (server) =>
-        rest.length >= majorityOf(server.listed.length) && rest.some((other) => newestFirst(other, server) <= 0),
-    );
-    if (!canElect) for (const { name } of held) postponed.add(name);
-    const without = (servers: readonly Server[]): Server[] => servers.filter((server) => !isHeld(server));
-    return {
-      ...decision,
-      repair: { ...decision.repair, first: canElect ? without(first) : first, later: without(later) },
+  const rejoining = decisions.flatMap((decision) => changesOf(decision).rejoins).map(({ server }) => server.name);
+  const startedByRejoin = (decision: Decision): Server[] =>
+    startedBy(decision).filter((server) => rejoining.includes(server.name) && isInPod(site, decision, server));
+  const needed = decisions.flatMap((decision) => neededForElection(decision, startedByRejoin(decision)));
+  return decisions.map((decision) => {
+    const { outcome } = decision;
+    if (outcome.kind !== "repair") return decision;
+    const isStarted = (server: Server): boolean =>
+      needed.includes(server) || !startedByRejoin(decision).includes(server);
+    const postponed = outcome.rejoins
+      .map(({ server }) => server.name)
+      .filter((name) => needed.some((server) => server.name === name));
+    const fitted: Outcome = {
+      ...outcome,
+      startFirst: outcome.startFirst.filter(isStarted),
+      startLater: outcome.startLater.filter(isStarted),
+      rejoins: outcome.rejoins.filter(({ server }) => !postponed.includes(server.name)),
+      connected: outcome.connected.filter((name) => !postponed.includes(name)),
+      questions: [...outcome.questions, ...postponed.map(nextRun)],
     };
+    return { ...decision, outcome: fitted };
   });
-  return fitted.map((decision) => {
-    const { repair, proved = [], questions } = decision;
-    const left = (repair?.renewals ?? []).map(({ server }) => server.name).filter((name) => postponed.has(name));
-    if (repair === undefined || left.length === 0) return decision;
-    return {
-      ...decision,
-      repair: { ...repair, renewals: repair.renewals.filter(({ server }) => !left.includes(server.name)) },
-      proved: proved.filter((name) => !left.includes(name)),
-      questions: [...questions, ...left.map(nextRun)],
-    };
-  });
+}
+
+/** Returns those of the servers that must start early, because the other voters lack a majority or the newest log. */
+function neededForElection(decision: Decision, servers: readonly Server[]): Server[] {
+  const { startFirst, startLater } = changesOf(decision);
+  const early = startFirst.filter((server) => servers.includes(server));
+  const others = votersOf(decision).filter((server) => !startLater.includes(server) && !early.includes(server));
+  const canElect = early.every(
+    (server) =>
+      others.length >= majorityOf(server.listed.length) && others.some((other) => newestFirst(other, server) <= 0),
+  );
+  return canElect ? [] : early;
 }
 
 function nextRun(name: string): PlanFinding {
@@ -60,7 +65,7 @@ export function oncePerPod(steps: readonly Step[]): Step[] {
 export function hasNoPod(decisions: readonly Decision[]): boolean {
   const isMissing = ({ view: { seen } }: Server): boolean =>
     seen.status?.ok === false && seen.status.error.reason === "NO_POD";
-  const hasStarts = decisions.some(({ repair }) => (repair?.first.length ?? 0) > 0);
+  const hasStarts = decisions.some((decision) => changesOf(decision).startFirst.length > 0);
   return hasStarts && decisions.every(({ servers }) => servers.every(isMissing));
 }
 

@@ -1,5 +1,6 @@
-/** The way out when too few usable files are left for a majority: a new cluster from the newest content (ovsdb(7)). */
+/** Creates a new cluster from the newest data, if too few usable files are left for a quorum. See ovsdb(7). */
 import { HERE } from "@ovnha/cluster/core";
+import { tooFewServers } from "../../plan/obstacles.ts";
 import { quote } from "../../plan/text.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
@@ -8,72 +9,114 @@ import type { SourceFacts } from "../../survey/facts.ts";
 import { withoutBackup } from "../neutron.ts";
 import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.ts";
 import { isDenied } from "./contradictions.ts";
-import { askAboutStranger } from "./keep-cluster.ts";
 import { clientRows } from "../../survey/client-rows.ts";
-import { ask, type MemberRepair } from "./repair.ts";
+import { type Diagnosis, refuse } from "./diagnosis.ts";
+import { ask, isBlockedBy, type MemberRepair, questionsOf } from "./repair.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { backupLocation } from "./replaced-cluster.ts";
-import { chooseSource } from "./source.ts";
+import { chooseSource, type Chosen } from "./source.ts";
+import { askAboutUnknownAddress } from "./stale-ids.ts";
 import { timeText } from "./time-text.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation, strangersOf } from "../../survey/situation.ts";
 import { isDeclaredStopped, isNamedStopped, mayBeStopped } from "../../survey/stopped.ts";
 import type { UnreadFile } from "../../survey/survey.ts";
 import { unknownServerIds } from "../../survey/unknown-servers.ts";
-import type { Decision } from "../../steps/decision.ts";
+import { isSavedFile, type Outcome, type Question, type Source } from "../../steps/decision.ts";
 
-export function rebuildCluster(situation: Situation, given: readonly MemberRepair[]): Partial<Decision> {
-  const { options } = situation;
-  const { source, lastIndex, highestIndex, restore } = chooseSource(situation);
-  const isSpare = (server: Server): boolean =>
-    server.state === "stopped" && server !== source && server.committed <= lastIndex;
-  const isAway = ({ server }: MemberRepair): boolean =>
-    isNamedStopped(situation, server) && (isSpare(server) || mayBeStopped(situation, server));
-  const isForeign = ({ question }: MemberRepair): boolean => question?.code === "NOT_THE_MEMBER";
-  const present = given.filter((repair) => !isAway(repair) && !isForeign(repair));
-  const repairs = present.map((repair) => guardNewerFile(situation, mustBeKnown(situation, repair), lastIndex));
-  const strangers = strangersOf(situation);
-  const missed = missedFiles(situation, source);
-  const needed = missed.filter(({ isDispensable }) => isDispensable !== true);
-  const open = [
-    ...(needed.length === 0 || options.accept?.includes("NEWER_FILE") === true ? [] : [askAboutUnread(needed)]),
-    ...repairs.flatMap(({ question }) => question ?? []),
-    ...strangers
-      .filter((line) => !isDeclaredStopped(options.stopped, line.address) || isHeard(situation, line))
-      .map((line) => askAboutStranger(situation, line)),
-  ];
-  const foreign = given.filter(isForeign);
-  const aboutForeign = foreign.flatMap(({ question }) => question ?? []);
-  // The server that really has a listed address may be elsewhere, and run.
-  const isMisled = foreign.some(({ server }) => idsAt(situation, server).length > 0) || repairs.length === 0;
-  if (open.length > 0 || (isMisled && foreign.length > 0)) return { questions: [...open, ...aboutForeign] };
-  if (source === undefined || repairs.length === 0) return { questions: [noContent(situation), ...aboutForeign] };
+export function rebuildCluster(diagnosis: Diagnosis): Outcome {
+  const { leaderChecker, discard, lostRows } = diagnosis;
+  const chosen = chooseSource(diagnosis);
+  const { source, highestIndex } = chosen;
+  const groups = groupMembers(diagnosis, chosen);
+  const { included, away, foreign } = groups;
+  const refuseFor = (reasons: readonly Question[]): Outcome => refuse(diagnosis, [...reasons, ...questionsOf(foreign)]);
+
+  const doubts = askAboutNewerData(diagnosis, source, included);
+  // If a listed address leads to an unrelated cluster, the server that really has it may be running elsewhere.
+  const hasWrongHost = foreign.some(({ server }) => included.length === 0 || idsAt(diagnosis, server).length > 0);
+  if (doubts.length > 0 || hasWrongHost) return refuseFor(doubts);
+  if (source === undefined || included.length === 0) return refuseFor([noContent(diagnosis)]);
   const backup = asBackup(source);
-  const later = backup === undefined ? [] : laterBackup(situation, backup);
-  if (later.length > 0) return { questions: [...later, ...aboutForeign] };
-  const members = repairs.map(({ server }) => server);
-  const away = given.filter(isAway).map(({ server }) => server);
+  const later = backup === undefined ? [] : laterBackup(diagnosis, backup);
+  if (later.length > 0) return refuseFor(later);
+  if (leaderChecker !== undefined && included.length < leaderChecker.serversMin)
+    return refuse(diagnosis, [tooFewServers(leaderChecker, "the rebuild", included.length)]);
+
+  return {
+    kind: "rebuild",
+    source,
+    members: included.map(({ server }) => server),
+    away: away.map(({ name }) => name),
+    highestIndex,
+    discard,
+    losses: rebuildLosses(diagnosis, source, chosen.restore, groups),
+    questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...questionsOf(foreign), ...lostRows],
+  };
+}
+
+interface MemberGroups {
+  /** The members of the new cluster. A question about one of them prevents the rebuild. */
+  readonly included: readonly MemberRepair[];
+  /** The members that the operator has named with `--stopped`, and that the rebuild can do without. */
+  readonly away: readonly Server[];
+  /** The members that belong to an unrelated cluster, which is never changed. */
+  readonly foreign: readonly MemberRepair[];
+}
+
+function groupMembers(diagnosis: Diagnosis, { source, lastIndex }: Chosen): MemberGroups {
+  const { servers, repairs } = diagnosis;
+  const isDispensable = (server: Server): boolean =>
+    server.state === "stopped" && server !== source && server.committed <= lastIndex;
+  const away = servers.filter(
+    (server) => isNamedStopped(diagnosis, server) && (isDispensable(server) || mayBeStopped(diagnosis, server)),
+  );
+  const foreign = repairs.filter((repair) => isBlockedBy(repair, "NOT_THE_MEMBER"));
+  const included = repairs
+    .filter((repair) => !away.includes(repair.server) && !foreign.includes(repair))
+    .map((repair) => guardNewerFile(diagnosis, requireAccess(diagnosis, repair), lastIndex));
+  return { included, away, foreign };
+}
+
+/** Returns the questions about the files, members and listed servers that could have newer data, or could keep the old cluster running. */
+function askAboutNewerData(
+  situation: Situation,
+  source: Source | undefined,
+  included: readonly MemberRepair[],
+): Question[] {
+  const { accept = [], stopped } = situation.options;
+  const unread = missedFiles(situation, source).filter(({ isDispensable }) => isDispensable !== true);
+  return [
+    ...(unread.length === 0 || accept.includes("NEWER_FILE") ? [] : [askAboutUnread(unread)]),
+    ...questionsOf(included),
+    ...strangersOf(situation)
+      .filter((line) => !isDeclaredStopped(stopped, line.address) || isHeard(situation, line))
+      .map((line) => askAboutUnknownAddress(situation, line)),
+  ];
+}
+
+/** `restore`: the interrupted restore that has prepared the source. */
+function rebuildLosses(
+  situation: Situation,
+  source: Source,
+  restore: string | undefined,
+  { included, away }: MemberGroups,
+): string[] {
   const unread = [
     ...away.filter(({ disk }) => disk === undefined),
-    ...strangers.map(({ address }) => ({ name: address })),
+    ...strangersOf(situation).map(({ address }) => ({ name: address })),
   ];
-  return {
-    rebuild: { source, members, away: away.map(({ name }) => name), highestIndex },
-    proved: members.map(({ name }) => name),
-    losses: [
-      ...(restore === undefined ? lossesOf(situation, source, unread) : [restoreLoss(restore)]),
-      ...missed.map((file) => `any newer writes in ${placeOf(file)}`),
-      ...("takenMs" in source ? (source.passedOver ?? []) : []).map(
-        (newer) => `the writes in a newer backup that is unusable (${newer})`,
-      ),
-      ...damagedContinuousFiles(situation.key, options),
-      ...newerHandMade(situation, source),
-      ...behindDamage(members),
-      ...onUnknownServers(situation),
-      ...new Set(repairs.flatMap(({ loss }) => loss ?? [])),
-    ],
-    questions: [...(away.length === 0 ? [] : [keepStopped(away)]), ...aboutForeign],
-  };
+  const passedOver = isSavedFile(source) ? (source.passedOver ?? []) : [];
+  return [
+    ...(restore === undefined ? lossesOf(situation, source, unread) : [restoreLoss(restore)]),
+    ...missedFiles(situation, source).map((file) => `any newer writes in ${placeOf(file)}`),
+    ...passedOver.map((newer) => `the writes in a newer backup that is unusable (${newer})`),
+    ...damagedContinuousFiles(situation.key, situation.options),
+    ...newerHandMade(situation, source),
+    ...behindDamage(included.map(({ server }) => server)),
+    ...onUnknownServers(situation),
+    ...new Set(included.flatMap(({ loss }) => loss ?? [])),
+  ];
 }
 
 /** Such a server has probably joined after the last entry of the surviving files. */
@@ -90,9 +133,9 @@ function restoreLoss(plan: string): string {
 }
 
 /** Returns the set-aside files and the backups that could not be read, and that may be newer than the source. */
-function missedFiles({ key, options }: Situation, source: Server | SourceFacts | undefined): UnreadFile[] {
+function missedFiles({ key, options }: Situation, source: Source | undefined): UnreadFile[] {
   const unfinished = unfinishedRecords(options.hosts?.records ?? []).map(({ plan }) => plan);
-  const isInUse = source !== undefined && !("takenMs" in source);
+  const isInUse = source !== undefined && !isSavedFile(source);
   return (options.unread ?? []).filter(
     ({ database, plan, isDispensable }) => database === key && (!isInUse || isDispensable || unfinished.includes(plan)),
   );
@@ -158,8 +201,8 @@ function handMadeNames({ options, key }: Situation, sinceMs: number): string | u
   return names.join(", ") + (files.length > names.length ? ` and ${files.length - names.length} more` : "");
 }
 
-function newerHandMade(situation: Situation, source: Server | SourceFacts): string[] {
-  const names = "takenMs" in source ? handMadeNames(situation, source.takenMs) : undefined;
+function newerHandMade(situation: Situation, source: Source): string[] {
+  const names = isSavedFile(source) ? handMadeNames(situation, source.takenMs) : undefined;
   if (names === undefined) return [];
   return [
     `any newer writes in ${names} (no backup manifest; to restore such a file instead, run \`ovnha restore FILE\`)`,
@@ -178,35 +221,33 @@ function laterBackup({ options, key, lineage, accidental }: Situation, own: Sour
   return [{ code: "AMBIGUOUS", text, remedy: "choose the backup that holds your data, and run `ovnha restore FILE`" }];
 }
 
-/** Every old server is stopped by the plan, and every log is compared. */
-function mustBeKnown(situation: Situation, repair: MemberRepair): MemberRepair {
-  const { server, question } = repair;
-  if (question !== undefined && mayBeStopped(situation, server) && !isDenied(server)) {
+/** Asks about a member that ovnha cannot read, because a rebuild must stop every old server and compare every log. */
+function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair {
+  const { server } = repair;
+  if (repair.kind === "needs-operator") {
+    if (!mayBeStopped(situation, server) || isDenied(server)) return repair;
+    const { question } = repair;
     const remedy =
       `${question.remedy}. The member may still be running and have newer data. ` +
       `Add --stopped ${server.name} only if it is powered off and will stay off`;
     return { ...repair, question: { ...question, remedy, flags: ["--stopped", server.name] } };
   }
-  if (question !== undefined) return repair;
   const { disk } = server.view.seen;
   if (disk?.ok === true) return repair;
   const problem = `cannot read the database file (${disk?.error.message ?? "no access to its host"})`;
   return ask(server, problem, "NO_FILE", "check the member's host, and that this machine can run commands on it");
 }
 
-function lossesOf(
-  { options }: Situation,
-  source: Server | SourceFacts,
-  away: readonly { readonly name: string }[],
-): string[] {
-  if ("takenMs" in source && source.isContinuous === true) return [continuousLoss(source, options)];
-  if ("takenMs" in source && source.kind === "backup") {
+function lossesOf({ options }: Situation, source: Source, away: readonly { readonly name: string }[]): string[] {
+  if (isSavedFile(source) && source.isContinuous === true) return [continuousLoss(source, options)];
+  if (isSavedFile(source) && source.kind === "backup") {
     const rows = Object.values(source.rows ?? {}).reduce((sum, count) => sum + count, 0);
     return [`writes since ${timeText(source.takenMs)} (the backup has ${plural(rows, "row")})`];
   }
   // A server without a leader goes on writing votes, so the time of its file can be much later than that of its rows.
-  const { modifiedMs = 0, lastWriteMs = modifiedMs } =
-    "takenMs" in source ? { modifiedMs: source.takenMs, lastWriteMs: undefined } : (source.file ?? {});
+  const { modifiedMs = 0, lastWriteMs = modifiedMs } = isSavedFile(source)
+    ? { modifiedMs: source.takenMs, lastWriteMs: undefined }
+    : (source.file ?? {});
   const holder = away.length === 0 ? "other members" : namesOf(away);
   // A survivor can lag behind the members that were lost, whose last writes the chassis may have seen.
   return [

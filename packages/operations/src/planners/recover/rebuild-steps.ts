@@ -2,18 +2,12 @@
 import type { Site } from "@ovnha/cluster/core";
 import { type Check, observed, type Step } from "../../plan/step.ts";
 import type { PlanContext } from "../../steps/context.ts";
-import type { Decision, Rebuild } from "../../steps/decision.ts";
+import { isSavedFile, type Rebuilt } from "../../steps/decision.ts";
 import { electionMs, stillDispensable } from "../../steps/members.ts";
 import { newClusterSteps } from "../../steps/new-cluster.ts";
 import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
 import { keepAwaySteps } from "./pods.ts";
 import { newFileAddress } from "../../survey/protocol.ts";
-
-export type Rebuilt = Decision & { readonly rebuild: Rebuild };
-
-export function isRebuilt(decision: Decision): decision is Rebuilt {
-  return decision.rebuild !== undefined;
-}
 
 export function rebuildSteps(
   context: PlanContext,
@@ -26,14 +20,14 @@ export function rebuildSteps(
     clusters: decisions.map((decision) => ({
       source: sourceOf(decision),
       includeUncommitted: true,
-      highestIndex: decision.rebuild.highestIndex,
+      highestIndex: decision.outcome.highestIndex,
       atMs: hosts.atMs,
     })),
     cleared: [],
     freezes: true,
     onceReady: keepAwaySteps(
       context,
-      decisions.flatMap(({ rebuild }) => rebuild.away),
+      decisions.flatMap(({ outcome }) => outcome.away),
     ),
     lost: decisions.flatMap(stillLost),
     // A leader without a majority needs two election timers to give up.
@@ -47,8 +41,8 @@ export function rebuildSteps(
 /** The members of the new clusters, at the Raft addresses that they have. */
 function siteOf(site: Site, decisions: readonly Rebuilt[]): Site {
   const members = site.members.flatMap((member) => {
-    const own = decisions.flatMap(({ key, rebuild }) =>
-      rebuild.members
+    const own = decisions.flatMap(({ key, outcome }) =>
+      outcome.members
         .filter(({ name }) => name === member.name)
         .map((server) => [key, newFileAddress(server, key)] as const),
     );
@@ -67,20 +61,20 @@ function siteOf(site: Site, decisions: readonly Rebuilt[]): Site {
 
 /** A cluster whose members cannot apply its log has a leader, and still commits nothing. */
 function stillLost(decision: Rebuilt): Check[] {
-  const { database, clusterId = "", rebuild, works } = decision;
+  const { database, clusterId = "", outcome, works } = decision;
   return [
-    ...(works ? [] : observed({ type: "no-leader", database, clusterId, away: rebuild.away })),
-    ...rebuild.members.flatMap((server) => stillDispensable(decision, server)),
+    ...(works ? [] : observed({ type: "no-leader", database, clusterId, away: outcome.away })),
+    ...outcome.members.flatMap((server) => stillDispensable(decision, server)),
   ];
 }
 
-function hasSource({ database, rebuild: { source } }: Rebuilt): Check[] {
-  return "takenMs" in source
+function hasSource({ database, outcome: { source } }: Rebuilt): Check[] {
+  return isSavedFile(source)
     ? []
     : observed({ type: "has-file", database, member: source.name, serverId: source.id ?? "" });
 }
 
-function noNewerFile({ database, clusterId: known, rebuild: { source, members } }: Rebuilt): Check[] {
+function noNewerFile({ database, clusterId: known, outcome: { source, members } }: Rebuilt): Check[] {
   const clusterId = known ?? ("cid" in source ? source.cid : undefined) ?? "";
   return members.flatMap((server) => {
     const isOwn = server.clusterId === clusterId;
@@ -91,14 +85,14 @@ function noNewerFile({ database, clusterId: known, rebuild: { source, members } 
       member: server.name,
       clusterId,
       index: isOwn ? server.log.index : 0,
-      ...("takenMs" in source || server === source ? {} : { than: source.name }),
+      ...(isSavedFile(source) || server === source ? {} : { than: source.name }),
       ...(lastWriteMs === undefined ? {} : { lastWriteMs }),
     });
   });
 }
 
-function sourceOf({ key, database, timerMs, rebuild: { source } }: Rebuilt): SourceFacts {
-  if ("takenMs" in source) return { ...source, electionTimerMs: timerMs };
+function sourceOf({ key, database, timerMs, outcome: { source } }: Rebuilt): SourceFacts {
+  if (isSavedFile(source)) return { ...source, electionTimerMs: timerMs };
   const { sizeBytes = 0, modifiedMs = 0, lastWriteMs = modifiedMs } = source.file ?? {};
   return {
     database: key,

@@ -4,21 +4,38 @@ import type { PlanCode } from "../../plan/plan.ts";
 import type { Question } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
 
-export interface MemberRepair {
+export type MemberRepair = {
   readonly server: Server;
-  /** `start` also stands for a restart. `renew`: a new file and a new id. `wait`: it is joining. */
-  readonly kind: "nothing" | "start" | "renew" | "wait" | "person";
-  /** In a few words. */
-  readonly problem?: string;
-  readonly question?: Question;
+  /** Set if the member has another cluster than the site's, which is discarded. `superseded`: a rebuild has carried over all its rows. */
+  readonly discards?: "other" | "superseded" | undefined;
+  /** What is lost with the member's present file. */
   readonly loss?: string | undefined;
-  /** It has another cluster than the site's own, and that cluster is given up. */
-  readonly isGivenUp?: boolean | undefined;
-  /** That cluster is given up because a rebuild has taken over all its rows. */
-  readonly isSuperseded?: boolean | undefined;
+} & (
+  | { readonly kind: "healthy" }
+  /** The server is started or restarted with its own file. */
+  | { readonly kind: "start"; readonly problem: string }
+  /** The member gets a new file, and joins under a new server ID. */
+  | { readonly kind: "rejoin"; readonly problem: string }
+  /** The server is joining by itself. */
+  | { readonly kind: "wait"; readonly problem: string }
+  | { readonly kind: "needs-operator"; readonly problem: string; readonly question: Question }
+);
+
+export type ManualRepair = Extract<MemberRepair, { readonly kind: "needs-operator" }>;
+
+export function questionsOf(repairs: readonly MemberRepair[]): Question[] {
+  return repairs.flatMap((repair) => (repair.kind === "needs-operator" ? repair.question : []));
 }
 
-/** Leaves the member to a person. `flags` let the next run go on, if the person agrees. */
+export function isBlockedBy(repair: MemberRepair, code: PlanCode): boolean {
+  return repair.kind === "needs-operator" && repair.question.code === code;
+}
+
+export function serversOf(repairs: readonly MemberRepair[], kind: MemberRepair["kind"]): Server[] {
+  return repairs.filter((repair) => repair.kind === kind).map(({ server }) => server);
+}
+
+/** Leaves the member to the operator. `flags` let the next run continue, if the operator agrees. */
 export function ask(
   server: Server,
   problem: string,
@@ -26,9 +43,9 @@ export function ask(
   remedy: string,
   detail: string = problem,
   flags?: readonly string[],
-): MemberRepair {
+): ManualRepair {
   const question = { code, ...aboutMembers([server.name], detail), remedy, ...(flags && { flags }) };
-  return { server, kind: "person", problem, question };
+  return { server, kind: "needs-operator", problem, question };
 }
 
 /** Returns the text of a question, such as `m1, m2: disk full`, and its parts if it is about one member. */

@@ -6,7 +6,7 @@ import { ask, type MemberRepair } from "./repair.ts";
 
 /** Replaces the repair of a retired master with a question. Its pod cannot start, because the successor has taken that replica. */
 export function leaveRetired({ platform }: Site, { judged }: Situation, repair: MemberRepair): MemberRepair {
-  if (platform?.masters === undefined || repair.kind === "nothing" || repair.isGivenUp === true) return repair;
+  if (platform?.masters === undefined || repair.kind === "healthy" || repair.discards !== undefined) return repair;
   const { stage, retired, waiting } = compareMasters(platform.masters, [judged.verdict]);
   // Without a successor, the label may have been removed only to stop the member.
   const hasSuccessor = waiting.length > 0 || stage === "remove" || stage === "upgrade";
@@ -21,7 +21,7 @@ export function leaveRetired({ platform }: Site, { judged }: Situation, repair: 
   return ask(
     repair.server,
     "retired (its Node was deleted or has lost the master label)",
-    repair.question?.code ?? "ADDRESS",
+    repair.kind === "needs-operator" ? repair.question.code : "ADDRESS",
     remedy,
   );
 }

@@ -4,7 +4,7 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import { type Check, observed, type Step } from "../../plan/step.ts";
 import { stoppedWith } from "../../survey/facts.ts";
 import { serving } from "../../steps/context.ts";
-import type { Decision } from "../../steps/decision.ts";
+import { changesOf, type Decision, endsWorking, isRebuilt } from "../../steps/decision.ts";
 
 export interface SharedStop {
   /** The database that restarts without being rebuilt. */
@@ -19,7 +19,7 @@ export interface SharedStop {
 const HARMLESS = ["MEMBER_UNREACHABLE", "ADDRESS", "NOT_THE_MEMBER", "CUT_OFF"];
 
 export function sharedStop(site: Site, decisions: readonly Decision[]): SharedStop {
-  const rebuilt = decisions.filter(({ rebuild }) => rebuild !== undefined).map(({ key }) => key);
+  const rebuilt = decisions.filter(isRebuilt).map(({ key }) => key);
   const isTogether = site.profile.control === "together" && rebuilt.length > 0;
   const key = databasesOf(site).find(
     (other) => !rebuilt.includes(other) && (isTogether || stoppedWith(site.members, rebuilt).includes(other)),
@@ -27,13 +27,16 @@ export function sharedStop(site: Site, decisions: readonly Decision[]): SharedSt
   if (key === undefined) return { actions: [], blockers: [], checks: [] };
   const database = DATABASE_NAMES[key];
   const decision = decisions.find((other) => other.key === key);
-  const renewed = decision?.repair?.renewals.map(({ server }) => server) ?? [];
+  const rejoining = decision === undefined ? [] : changesOf(decision).rejoins.map(({ server }) => server);
   const checks = (decision?.servers ?? [])
     .filter(
-      (server) => server.disk !== undefined && server.clusterId === decision?.clusterId && !renewed.includes(server),
+      (server) => server.disk !== undefined && server.clusterId === decision?.clusterId && !rejoining.includes(server),
     )
     .flatMap(({ name: member, id: serverId = "" }) => observed({ type: "has-file", database, member, serverId }));
-  const isSafe = decision?.repair !== undefined && decision.questions.every(({ code }) => HARMLESS.includes(code));
+  const isSafe =
+    decision !== undefined &&
+    endsWorking(decision) &&
+    decision.outcome.questions.every(({ code }) => HARMLESS.includes(code));
   const text = `the rebuild would also restart all ${database} servers, and ovnha cannot confirm that this is safe`;
   const remedy = decision === undefined ? "run the command without --db" : `fix the ${database} problems first`;
   return {

@@ -1,12 +1,13 @@
 /** Chooses the file from which a lost cluster is made again. Every file counts: in use, set aside, prepared, or a backup. */
 import { unfinishedRecords } from "../../plan/record.ts";
+import type { Source } from "../../steps/decision.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { sparesOf } from "../../survey/own-cluster.ts";
-import { isSameAddress, newestFirst, type Server } from "../../survey/server.ts";
+import { isSameAddress, newestFirst } from "../../survey/server.ts";
 import { type Situation, validUntil } from "../../survey/situation.ts";
 
 export interface Chosen {
-  readonly source: Server | SourceFacts | undefined;
+  readonly source: Source | undefined;
   /** Up to this index, the source has the log of the site's cluster. */
   readonly lastIndex: number;
   /** The highest log index of any cluster that was found. */
@@ -16,7 +17,7 @@ export interface Chosen {
 }
 
 interface Ranked {
-  readonly source: Server | SourceFacts;
+  readonly source: Source;
   /** The place of its cluster among those that have come from each other. The oldest is 0. */
   readonly generation: number;
   /** Of the last entry. Undefined for a backup. */

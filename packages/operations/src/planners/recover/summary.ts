@@ -2,7 +2,7 @@
 import { baseName } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
-import type { Decision, Question } from "../../steps/decision.ts";
+import { changesOf, type Decision, isRebuilt, isSavedFile, type Question } from "../../steps/decision.ts";
 import { aboutMembers } from "./repair.ts";
 
 /** One text for each database, or one for both if they are equal. */
@@ -26,14 +26,19 @@ export function summarize(decisions: readonly Decision[]): RecoverySummary {
       ({ text }) => text,
     );
   return {
-    problems: lines(({ problems }) => problems),
-    comparison: [...new Set(decisions.flatMap(({ comparison = [] }) => comparison))],
+    problems: lines(({ report }) => report.problems),
+    comparison: [...new Set(decisions.flatMap(({ report }) => report.comparison))],
     actions: lines(actionsOf),
-    losses: lines(({ losses }) => losses, ". Also lost: "),
+    losses: lines(({ outcome }) => ("losses" in outcome ? outcome.losses : []), ". Also lost: "),
     estimatedMs: estimateMs(decisions) + (decisions.some(replacesPods) ? PODS_MS : 0),
-    questions: merged(decisions, ({ questions }) => byCause(questions)),
-    warnings: merged(decisions, ({ warnings = [] }) => warnings.map(({ subject: _subject, ...warning }) => warning)),
+    questions: merged(decisions, ({ outcome }) => byCause(outcome.questions)),
+    warnings: merged(decisions, ({ report }) => report.warnings.map(({ subject: _subject, ...warning }) => warning)),
   };
+}
+
+/** Returns the findings about databases that work, but that no network client can reach. */
+export function clientOutagesOf(decisions: readonly Decision[]): PlanFinding[] {
+  return merged(decisions, ({ report }) => byCause(report.clientOutages));
 }
 
 /** Makes one question of those that differ only in their member: `m1, m2: disk full`. */
@@ -69,18 +74,18 @@ function merged<T extends { readonly text: string }>(
   return [...found.values()].map(({ item, keys }) => ({ ...item, text: `[${keys.join(", ")}] ${item.text}` }));
 }
 
-export function actionsOf({ repair, rebuild, works, servers, proved }: Decision): string[] {
-  if (rebuild !== undefined) {
-    const { source } = rebuild;
-    if (!("takenMs" in source)) return [`rebuild the cluster from the database file on ${source.name}`];
+function actionsOf({ outcome, works, servers }: Decision): string[] {
+  if (outcome.kind === "rebuild") {
+    const { source } = outcome;
+    if (!isSavedFile(source)) return [`rebuild the cluster from the database file on ${source.name}`];
     if (source.isContinuous === true) return [`restore the continuous backup ${baseName(source.path)}`];
     if (source.kind === "backup") return [`restore ${baseName(source.path)}`];
     return [
       `rebuild the cluster from the database file in ${source.path.split("/").slice(-3, -1).join("/")} on ${source.at}`,
     ];
   }
-  if (repair === undefined) return [];
-  const { first, later, ghosts, renewals } = repair;
+  if (outcome.kind !== "repair") return [];
+  const { startFirst, startLater, staleIds, rejoins, connected } = outcome;
   const say = (verb: string, of: readonly Server[]): string[] => (of.length === 0 ? [] : [`${verb} ${namesOf(of)}`]);
   const wake = (of: readonly Server[]): string[] => [
     ...say(
@@ -92,20 +97,20 @@ export function actionsOf({ repair, rebuild, works, servers, proved }: Decision)
       of.filter(({ state }) => state === "stopped"),
     ),
   ];
-  const renewed = renewals.map(({ server }) => server);
+  const rejoining = rejoins.map(({ server }) => server);
   return [
-    ...wake(first),
-    ...(works || (first.length > 0 && later.length === 0) ? [] : ["wait for a leader"]),
-    ...wake(later),
-    ...(ghosts.length === 0
+    ...wake(startFirst),
+    ...(works || (startFirst.length > 0 && startLater.length === 0) ? [] : ["wait for a leader"]),
+    ...wake(startLater),
+    ...(staleIds.length === 0
       ? []
       : [
-          `remove stale server ${ghosts.length === 1 ? "ID" : "IDs"} ${ghosts.map(({ id }) => id.slice(0, 4)).join(", ")}`,
+          `remove stale server ${staleIds.length === 1 ? "ID" : "IDs"} ${staleIds.map(({ id }) => id.slice(0, 4)).join(", ")}`,
         ]),
-    ...say("replace", renewed),
+    ...say("replace", rejoining),
     ...say(
       "wait for",
-      servers.filter((server) => server.isJoining && proved?.includes(server.name) && !renewed.includes(server)),
+      servers.filter((server) => server.isJoining && connected.includes(server.name) && !rejoining.includes(server)),
     ),
   ];
 }
@@ -116,9 +121,10 @@ const BYTES_PER_MS = 10_000;
 /** A pod needs about this long to end, and its successor to start its servers. */
 const PODS_MS = 40_000;
 
-function replacesPods({ repair, rebuild, servers }: Decision): boolean {
-  const starts = rebuild !== undefined || (repair !== undefined && repair.first.length + repair.renewals.length > 0);
-  return starts && servers.some(({ member }) => member.tools.kind === "pod");
+function replacesPods(decision: Decision): boolean {
+  const { startFirst, rejoins } = changesOf(decision);
+  const starts = isRebuilt(decision) || startFirst.length + rejoins.length > 0;
+  return starts && decision.servers.some(({ member }) => member.tools.kind === "pod");
 }
 
 export function estimateMs(decisions: readonly Decision[]): number {
@@ -126,15 +132,15 @@ export function estimateMs(decisions: readonly Decision[]): number {
 }
 
 function databaseMs(decision: Decision): number {
-  const { repair, rebuild, works, servers, timerMs } = decision;
+  const { outcome, works, servers, timerMs } = decision;
   if (actionsOf(decision).length === 0) return 0;
-  const backupBytes = rebuild !== undefined && "takenMs" in rebuild.source ? rebuild.source.contentBytes : 0;
+  const backupBytes = outcome.kind === "rebuild" && isSavedFile(outcome.source) ? outcome.source.contentBytes : 0;
   const loadMs = 1_000 + Math.max(backupBytes, ...servers.map(({ file }) => file?.sizeBytes ?? 0)) / BYTES_PER_MS;
-  if (repair === undefined) return 2 * timerMs + 4 * loadMs;
-  const { first, later, ghosts, renewals } = repair;
+  if (outcome.kind !== "repair") return 2 * timerMs + 4 * loadMs;
+  const { startFirst, startLater, staleIds, rejoins } = outcome;
   return (
     (works ? 0 : 2 * timerMs) +
-    (first.length + later.length + 2 * renewals.length) * loadMs +
-    (ghosts.length + 1) * 1_000
+    (startFirst.length + startLater.length + 2 * rejoins.length) * loadMs +
+    (staleIds.length + 1) * 1_000
   );
 }

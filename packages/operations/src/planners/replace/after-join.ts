@@ -1,7 +1,7 @@
 /** What the operator still has to do after a join, which starts only the new member's database servers. */
 import type { Site } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import type { Decision } from "../../steps/decision.ts";
+import { connectedAfter, type Decision } from "../../steps/decision.ts";
 import type { RestoreFacts } from "../../survey/facts.ts";
 
 /** Returns one warning for each remaining task. */
@@ -14,14 +14,14 @@ export function tasksAfterJoin(
   const tasks: PlanFinding[] = [];
   const add = (text: string, remedy: string): void => void tasks.push({ code: "AFTER_JOIN", text, remedy });
   const expected = site.expected?.members;
-  const outgrown = decisions.find(({ database, proved = [] }) => {
-    const count = typeof expected === "object" ? expected[database] : expected;
-    return count !== undefined && proved.length > count;
+  const outgrown = decisions.find((decision) => {
+    const count = typeof expected === "object" ? expected[decision.database] : expected;
+    return count !== undefined && connectedAfter(decision).length > count;
   });
   if (outgrown !== undefined)
     add(
       "the cluster will have more members than the site file expects",
-      `set expected.members to ${outgrown.proved?.length} in the site file`,
+      `set expected.members to ${connectedAfter(outgrown).length} in the site file`,
     );
   // A pod starts its own ovn-northd, and `protect` works only on hosts.
   if (site.profile.pods !== undefined) return tasks;

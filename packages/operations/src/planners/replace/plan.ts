@@ -12,7 +12,7 @@ import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
 import { withSiteFileHints } from "../../plan/site-file-advice.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
-import type { Decision } from "../../steps/decision.ts";
+import { changesOf, connectedAfter, type Decision } from "../../steps/decision.ts";
 import { diskNeeds } from "../../steps/disk-needs.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import { backupStep, preflightStep, togetherStep } from "../../steps/servers.ts";
@@ -134,7 +134,7 @@ function planForMember(
   findings.blockers.push(...repair.blockers);
   findings.warnings.push(...repair.warnings, ...repair.questions);
   const { context } = picture;
-  if (decisions.some(({ repair }) => repair?.renewals.some(({ ids }) => ids.length > 0)))
+  if (decisions.some((decision) => changesOf(decision).rejoins.some(({ ids }) => ids.length > 0)))
     findings.warn(
       "POINT_OF_NO_RETURN",
       "once the old server ID is removed from the cluster, the old database file can never be used again",
@@ -162,17 +162,17 @@ function planForMember(
       ),
       ...repair.steps,
       // Other members of the site may be down, or may not have joined yet.
-      ...decisions.map(({ key, clusterId, proved = [] }) =>
+      ...decisions.map((decision) =>
         togetherStep(
           context,
-          key,
-          clusterId,
-          site.members.filter((member) => proved.includes(member.name)),
+          decision.key,
+          decision.clusterId,
+          site.members.filter((member) => connectedAfter(decision).includes(member.name)),
         ),
       ),
       backupStep(context, databases),
       ...proofSteps(site, {
-        members: Object.fromEntries(decisions.map(({ key, proved }) => [key, proved])),
+        members: Object.fromEntries(decisions.map((decision) => [decision.key, connectedAfter(decision)])),
         databasesOnly: true,
       }),
     ],
@@ -202,8 +202,8 @@ function addressesAfter(
 ): SiteMember["addresses"] {
   const addresses = { ...member.addresses };
   for (const { key, servers } of situations) {
-    const { renewals = [] } = decisions.find((decision) => decision.key === key)?.repair ?? {};
-    const server = [...renewals.map((renewal) => renewal.server), ...servers].find(({ name }) => name === member.name);
+    const rejoins = decisions.flatMap((decision) => (decision.key === key ? changesOf(decision).rejoins : []));
+    const server = [...rejoins.map((rejoin) => rejoin.server), ...servers].find(({ name }) => name === member.name);
     if (server?.address !== undefined) addresses[key] = newFileAddress(server, key);
   }
   return addresses;

@@ -2,7 +2,7 @@
 import { majorityOf, type SiteMember } from "@ovnha/cluster/core";
 import { plural } from "../../plan/plural.ts";
 import { commandText } from "../../plan/text.ts";
-import type { Decision } from "../../steps/decision.ts";
+import { type Decision, NO_CHANGES, NO_DISCARD, NO_REPORT } from "../../steps/decision.ts";
 import { judgeOther } from "../../survey/clusters.ts";
 import {
   hasAddress,
@@ -18,7 +18,7 @@ import type { Findings } from "../findings.ts";
 import { whyNoLeaderStatus } from "../no-leader.ts";
 import { findContradiction } from "../recover/contradictions.ts";
 import { isRiskyToGrow, releaseConflict } from "../recover/new-voter.ts";
-import { guardNewerFile } from "../recover/newer-file.ts";
+import { guardNewerFile, lastIndexOf } from "../recover/newer-file.ts";
 import { isCarriedOver } from "../recover/other-clusters.ts";
 import { joinAddress } from "./protocol.ts";
 
@@ -94,12 +94,19 @@ export function decideRenewal(
     servers,
     works: true,
     timerMs,
-    givenUp: isOther ? [server] : [],
-    repair: { first: [], later: [], ghosts: [], renewals: [{ server, ids, isVoting }], voters },
-    proved: [...new Set([...voters.map((voter) => voter.name), name])],
-    problems: [],
-    losses: [],
-    questions: [],
+    unverified: [],
+    isContested: false,
+    outcome: {
+      kind: "repair",
+      ...NO_CHANGES,
+      rejoins: [{ server, ids, isVoting }],
+      voters,
+      connected: [...new Set([...voters.map((voter) => voter.name), name])],
+      discard: { ...NO_DISCARD, servers: isOther ? [server] : [] },
+      losses: [],
+      questions: [],
+    },
+    report: NO_REPORT,
   };
 }
 
@@ -189,12 +196,11 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
       `make sure that ovnha can read ${server.member.databases[key].file} on ${name}, then try again`,
     );
   } else if (clusterId === own) {
-    const lastIndex = Math.max(leader.log.index, (leader.view.status?.log?.end ?? 0) - 1);
-    const { question } = guardNewerFile(situation, { server, kind: "renew" }, lastIndex);
-    if (question !== undefined && server.view.row?.connected !== true)
+    const repair = guardNewerFile(situation, { server, kind: "rejoin", problem: "replaced" }, lastIndexOf(leader));
+    if (repair.kind === "needs-operator" && server.view.row?.connected !== true)
       findings.refuse(
         "NEWER_FILE",
-        `${database} on ${question.text}`,
+        `${database} on ${repair.question.text}`,
         "run `ovnha recover` to see how to keep or discard these entries",
       );
   } else if (!isJoining && server.file?.hasLeft !== true) {

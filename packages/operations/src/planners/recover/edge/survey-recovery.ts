@@ -3,13 +3,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, emptyHistory, majorityOf, type Site, track } from "@ovnha/cluster/core";
 import { forwarded } from "../../../arguments.ts";
-import type { Decision } from "../../../steps/decision.ts";
+import { changesOf, type Decision, hasQuestion, isRebuilt } from "../../../steps/decision.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { withKeptSettings } from "../../../survey/edge/server-settings.ts";
 import { SAMPLES_LEAST, type SiteSurveyOptions, surveySite } from "../../../survey/edge/survey-site.ts";
 import { readUniqueRows } from "../../../survey/edge/unique-rows.ts";
 import type { Survey } from "../../../survey/survey.ts";
-import { asBackup } from "../continuous.ts";
+import { restoredBackup } from "../continuous.ts";
 import { decide } from "../decide.ts";
 import type { RecoveryFacts } from "../plan.ts";
 
@@ -25,7 +25,7 @@ type Options = Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "
 export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
   const [survey, otherDatabases] = await Promise.all([surveyForRepair(site, options), sampleOthers(site, options)]);
   const needsChoice = decide(site, survey.observation, survey).some(
-    ({ key, questions }) => key === "nb" && questions.some(({ code }) => code === "SECOND_CLUSTER"),
+    (decision) => decision.key === "nb" && hasQuestion(decision, "SECOND_CLUSTER"),
   );
   const uniqueRows = needsChoice ? await readUniqueRows(site, survey, options.signal) : undefined;
   return { ...survey, otherDatabases, uniqueRows };
@@ -43,10 +43,11 @@ async function withCurrentSettings(site: Site, survey: Survey, signal: AbortSign
   const places = placesOf(site, undefined, signal);
   const decisions = decide(site, survey.observation, survey, survey.hosts.databases);
   const backups = survey.backups.map((backup) => {
-    const { servers = [], rebuild, questions = [] } = decisions.find(({ key }) => key === backup.database) ?? {};
+    const decision = decisions.find(({ key }) => key === backup.database);
+    if (decision === undefined) return backup;
     // The operator's answer to a question can still lead to any backup.
-    const mayBeUsed = questions.length > 0 || asBackup(rebuild?.source)?.path === backup.path;
-    const candidates = servers.map(({ member, view }) => ({ member, connected: view.row?.connected }));
+    const mayBeUsed = decision.outcome.questions.length > 0 || restoredBackup(decision)?.path === backup.path;
+    const candidates = decision.servers.map(({ member, view }) => ({ member, connected: view.row?.connected }));
     return mayBeUsed ? withKeptSettings(places, backup, candidates, signal) : backup;
   });
   return { ...survey, backups: await Promise.all(backups) };
@@ -74,8 +75,8 @@ function samplesFor(site: Site, survey: Survey): number {
   const decisions = decide(site, survey.observation, survey, survey.hosts.databases);
   if (decisions.length > 0 && decisions.every(isProvedLost)) return 1;
   if (decisions.some(isChanging)) return SAMPLES.most;
-  const isUrgent = decisions.some(({ repair, rebuild }) => rebuild !== undefined || (repair?.first.length ?? 0) > 0);
-  const hasCut = decisions.some(({ questions }) => questions.some(({ code }) => code === "CUT_OFF"));
+  const isUrgent = decisions.some((one) => isRebuilt(one) || changesOf(one).startFirst.length > 0);
+  const hasCut = decisions.some((one) => hasQuestion(one, "CUT_OFF"));
   const northd = Object.values(survey.hosts.northd ?? {});
   const mayBeStale = northd.includes("cut off") && !northd.includes("active") && decisions.every(({ works }) => works);
   if ((hasCut || mayBeStale) && !isUrgent) return SAMPLES.links;
@@ -87,22 +88,23 @@ function samplesFor(site: Site, survey: Survey): number {
 }
 
 /** The disks show that the cluster cannot come back: each member still answers, or has neither a process nor a file. */
-function isProvedLost({ works, servers, rebuild, questions }: Decision): boolean {
+function isProvedLost({ works, servers, outcome }: Decision): boolean {
+  if (outcome.kind !== "rebuild") return false;
   const gone = servers.filter(
     ({ state, disk }) => state === "stopped" && disk !== undefined && disk.file === undefined,
   );
   const left = servers.filter(
     ({ state, disk, flaw }) => state === "answers" && disk !== undefined && flaw === undefined,
   );
-  const isPlain = !works && questions.length === 0 && gone.length + left.length === servers.length;
-  return isPlain && left.length < majorityOf(servers.length) && left.some((server) => server === rebuild?.source);
+  const isPlain = !works && outcome.questions.length === 0 && gone.length + left.length === servers.length;
+  return isPlain && left.length < majorityOf(servers.length) && left.some((server) => server === outcome.source);
 }
 
 /** A server is joining, or one has only just gone silent. */
-function isChanging({ works, servers, repair, questions }: Decision): boolean {
-  const isJoining = servers.some(
-    (server) =>
-      server.isJoining && server.state === "answers" && !repair?.renewals.some((one) => one.server === server),
+function isChanging(decision: Decision): boolean {
+  const { rejoins } = changesOf(decision);
+  const isJoining = decision.servers.some(
+    (server) => server.isJoining && server.state === "answers" && !rejoins.some((one) => one.server === server),
   );
-  return (works && isJoining) || questions.some(({ code }) => code === "NOT_SILENT");
+  return (decision.works && isJoining) || hasQuestion(decision, "NOT_SILENT");
 }
