@@ -1,29 +1,21 @@
 /** Whether the members have newer rows than the source. As in a rebuild, a later cluster ranks first, and then the log index. */
-import type { PlanCode } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import { hostFacts, type RestoreFacts, type RowReference, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import type { Findings } from "../findings.ts";
-import { isAlive, serversOf } from "./check-cluster.ts";
+import type { Restore } from "./decide.ts";
 
 type File = Pick<RowReference, "what" | "cid" | "index" | "isSetAside">;
 
 const REMEDY = "run `ovnha recover` instead, which finds the newest database file and may avoid any data loss";
 
-/** `size`: how many members serve the database. */
-export function checkBehind(
-  facts: RestoreFacts,
-  findings: Findings,
-  source: SourceFacts,
-  size: number,
-  accept: readonly PlanCode[],
-): void {
+export function checkBehind({ facts, current, options }: Restore, findings: Findings, source: SourceFacts): void {
   const { database: key, path, cid, index } = source;
   if (cid === undefined) return;
-  const servers = serversOf(facts, key).filter(({ server }) => server.cid === cid);
+  const servers = current[key].servers.filter((server) => server.cid === cid);
   // The member that is furthest ahead has all the entries that the others would lose.
-  const applied = Math.max(0, ...servers.map(({ server }) => server.index ?? 0));
-  const ahead = servers.find(({ server }) => server.index === applied);
+  const applied = Math.max(0, ...servers.map((server) => server.index ?? 0));
+  const ahead = servers.find((server) => server.index === applied);
   if (ahead !== undefined && index !== undefined && applied > index)
     findings.warn(
       "SOURCE_BEHIND",
@@ -42,7 +34,7 @@ export function checkBehind(
         "All writes since that rebuild will be lost";
   // A restore over a cluster that works, or over one with a later id, needs a flag that already accepts this loss.
   const isReplaced = newer.some((file) => file.cid !== cid && file.isSetAside !== true);
-  const isCovered = isAlive(facts, key, size) || (isReplaced && accept.includes("SOURCE_CLUSTER"));
+  const isCovered = current[key].quorum !== "lost" || (isReplaced && options.accept?.includes("SOURCE_CLUSTER"));
   if (!isCovered && (isReplaced || newer.some(({ isSetAside }) => isSetAside)))
     findings.refuse("SOURCE_BEHIND", text, REMEDY);
   else if (newest.cid !== cid || servers.length === 0) findings.warn("SOURCE_BEHIND", text, REMEDY);

@@ -1,25 +1,20 @@
 /** Judges whether the cluster may be restored now. */
 import { plural } from "../../plan/plural.ts";
 import { CONVERT_TO_CLUSTER } from "../../survey/unclustered.ts";
-import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
-import { hasQuorum, isWorking, type ServerFacts, serverRef } from "../../plan/server.ts";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { isWorking } from "../../plan/server.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
-import type { Check } from "../../plan/step.ts";
-import { hostFacts, type RestoreFacts } from "../../survey/facts.ts";
+import { hostFacts } from "../../survey/facts.ts";
 import { namesOf } from "../../survey/server.ts";
 import type { Findings } from "../findings.ts";
-import { type PlanContext, serving } from "../../steps/context.ts";
+import { serving } from "../../steps/context.ts";
+import type { Restore } from "./decide.ts";
 
 /** Judges the cluster as a whole: its size, its commands and its layout. */
-export function judgeCluster(
-  context: PlanContext,
-  facts: RestoreFacts,
-  findings: Findings,
-  restored: readonly DatabaseKey[],
-  cleared: readonly DatabaseKey[],
-): void {
-  const { profile, members } = context.site;
-  if (restored.length === 0)
+export function judgeCluster(restore: Restore, findings: Findings): void {
+  const { site, sources, cleared, databases } = restore;
+  const { profile, members } = site;
+  if (sources.length === 0)
     findings.refuse(
       "SOURCE_MISMATCH",
       "no file to restore from was specified",
@@ -27,7 +22,7 @@ export function judgeCluster(
     );
   if (members.length === 0)
     findings.refuse("MEMBER_COUNT", "the site file lists no members", "add the members to the site file");
-  for (const size of new Set(restored.map((key) => serving(context.site, key).length)))
+  for (const size of new Set(sources.map(({ database }) => serving(site, database).length)))
     if (size % 2 === 0 && size > 0)
       findings.warn(
         "MEMBER_COUNT",
@@ -40,8 +35,8 @@ export function judgeCluster(
       `the ${profile.name} profile cannot create an empty Southbound database`,
       "restore a Southbound backup too, or keep the current Southbound and let ovn-northd update it",
     );
-  for (const key of [...restored, ...cleared])
-    for (const member of serving(context.site, key)) {
+  for (const key of databases)
+    for (const member of serving(site, key)) {
       const { stop, start } = member.databases[key];
       const isBare =
         profile.control === "each"
@@ -62,14 +57,14 @@ export function judgeCluster(
             : noFilesRemedy(profile),
         );
     }
-  for (const key of [...restored, ...cleared]) {
-    judgeLayout(facts, findings, key);
-    checkCertificates(context.site, facts, findings, key);
+  for (const key of databases) {
+    judgeLayout(restore, findings, key);
+    checkCertificates(restore, findings, key);
   }
 }
 
 /** This is only a warning, because the restore starts the servers again, and their start options may have changed since. */
-function checkCertificates({ members }: Site, facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
+function checkCertificates({ site: { members }, facts }: Restore, findings: Findings, key: DatabaseKey): void {
   const lacking = members.filter(({ name }) => hostFacts(facts, name, key)?.certificates === "none");
   if (lacking.length === 0 || !members.some(({ addresses }) => addresses[key]?.startsWith("ssl:"))) return;
   findings.warn(
@@ -80,10 +75,8 @@ function checkCertificates({ members }: Site, facts: RestoreFacts, findings: Fin
 }
 
 /** A restore makes a cluster of all members. Servers that run in another way would not start as its members. */
-function judgeLayout(facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
-  const servers = serversOf(facts, key);
-  const named = (model: string): string =>
-    servers.flatMap(({ name, server }) => (server.model === model ? [name] : [])).join(", ");
+function judgeLayout({ current }: Restore, findings: Findings, key: DatabaseKey): void {
+  const named = (model: string): string => namesOf(current[key].servers.filter((server) => server.model === model));
   if (named("relay") !== "")
     findings.refuse(
       "NOT_CLUSTERED",
@@ -101,39 +94,13 @@ function judgeLayout(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
     );
 }
 
-const DAY_MS = 24 * 3_600_000;
-
-export function serversOf(
-  facts: RestoreFacts,
-  key: DatabaseKey,
-): { readonly name: string; readonly server: ServerFacts }[] {
-  return facts.members.flatMap((member) => {
-    const server = member.reachable ? member.databases[key]?.server : undefined;
-    return server === undefined ? [] : [{ name: member.name, server }];
-  });
-}
-
-/** What must hold before servers are stopped or files are moved: no cluster works that did not work when the plan was made. */
-export function lostChecks(
-  { site }: PlanContext,
-  facts: RestoreFacts,
-  keys: readonly DatabaseKey[],
-  nowMs: number,
-): Check[] {
-  return keys.map((key) => {
-    const servers = serving(site, key).map((member) => serverRef(member, key));
-    // A plan for a cluster that works, or may work, is refused unless the operator has accepted that.
-    const isAccepted = isAlive(facts, key, servers.length);
-    return { kind: "lost", servers, ...(isAccepted ? { acceptedUntilMs: nowMs + DAY_MS } : {}) };
-  });
-}
-
 /** A cluster that still has its quorum has newer data than any backup. */
-export function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: Findings, key: DatabaseKey): void {
-  const connected = serversOf(facts, key).filter(({ server }) => isWorking(server));
-  const leader = connected.find(({ server }) => server.leader);
-  const size = serving(context.site, key).length;
-  if (hasQuorum(connected, size))
+export function judgeAlive({ site, current }: Restore, findings: Findings, key: DatabaseKey): void {
+  const { servers, silent, quorum } = current[key];
+  const connected = servers.filter(isWorking);
+  const leader = connected.find((server) => server.leader);
+  const size = serving(site, key).length;
+  if (quorum === "present")
     findings.refuse(
       "STILL_ALIVE",
       `${DATABASE_NAMES[key]} still has a quorum ` +
@@ -142,25 +109,12 @@ export function judgeAlive(context: PlanContext, facts: RestoreFacts, findings: 
         "A restore loses all writes newer than the restored file",
       "if only one member is broken, run `ovnha replace NAME` instead. If you do want to roll back, take a backup first",
     );
-  else if (isAlive(facts, key, size))
+  else if (quorum === "possible")
     findings.refuse(
       "STILL_ALIVE",
       `${DATABASE_NAMES[key]} may still be working: ` +
-        `ovsdb-server is running on ${silentMembers(facts, key).join(", ")}, but is not responding to ovnha`,
+        `ovsdb-server is running on ${silent.join(", ")}, but is not responding to ovnha`,
       "check the client addresses, the certificates and the server load. " +
         "If you still want to restore, stop these servers first",
     );
-}
-
-/** Whether a majority of `size` members is connected, or may be. */
-export function isAlive(facts: RestoreFacts, key: DatabaseKey, size: number): boolean {
-  const connected = serversOf(facts, key).filter(({ server }) => isWorking(server));
-  return hasQuorum([...connected, ...silentMembers(facts, key)], size);
-}
-
-function silentMembers(facts: RestoreFacts, key: DatabaseKey): string[] {
-  return facts.members.flatMap(({ name }) => {
-    const found = hostFacts(facts, name, key);
-    return found?.lock === "held" && found.server === undefined ? [name] : [];
-  });
 }

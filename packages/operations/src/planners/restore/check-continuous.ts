@@ -1,15 +1,14 @@
 /** Explains the choice between a periodic backup and the continuous backup. Only the operator knows which one is right. */
-import { folderOf, type Site } from "@ovnha/cluster/core";
+import { folderOf } from "@ovnha/cluster/core";
 import { hasLaterChanges } from "@ovnha/backup/internal";
 import { quote } from "../../plan/text.ts";
-import { serving } from "../../steps/context.ts";
-import type { RestoreFacts, SourceFacts } from "../../survey/facts.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
 import { timeText } from "../recover/time-text.ts";
-import { isAlive, serversOf } from "./check-cluster.ts";
+import type { Restore } from "./decide.ts";
 
 /** Says what the sources include or lose, and names the command for the other kind of backup. */
-export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findings): void {
+export function checkContinuous({ facts, current }: Restore, findings: Findings): void {
   const { sources } = facts;
   const continuous = sources.find(({ isContinuous }) => isContinuous);
   if (continuous !== undefined) {
@@ -39,9 +38,8 @@ export function checkContinuous(site: Site, facts: RestoreFacts, findings: Findi
       `but the ${other} backup has later changes, up to ${timeText(alternative.takenMs)}`;
     const remedy = `to keep those changes, run ${otherCommand(sources, source)}`;
     // Going back is the purpose of a restore over the working cluster. A newly bootstrapped empty cluster does not count.
-    const isRollback =
-      isAlive(facts, key, serving(site, key).length) &&
-      serversOf(facts, key).every(({ server }) => server.cid === alternative.cid);
+    const { quorum, servers } = current[key];
+    const isRollback = quorum !== "lost" && servers.every(({ cid }) => cid === alternative.cid);
     if (isRollback || alternative.isDeclined) findings.warn("SOURCE_BEHIND", text, remedy);
     else findings.refuse("SOURCE_BEHIND", text, remedy);
   }

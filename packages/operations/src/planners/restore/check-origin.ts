@@ -1,18 +1,32 @@
 /** Whether a source belongs to this site, and whether the two databases fit together afterwards. */
-import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { plural } from "../../plan/plural.ts";
-import { hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { sharesAddress } from "../../survey/server.ts";
 import type { Findings } from "../findings.ts";
+import { otherClusters, type Restore } from "./decide.ts";
 
-/** Returns the ids of the clusters that the members have of a database. */
-export function clustersOnHosts(facts: RestoreFacts, key: DatabaseKey): string[] {
-  const ids = facts.members.flatMap(({ name }) => {
-    const found = hostFacts(facts, name, key);
-    return [found?.fileCid ?? [], found?.server?.cid ?? []].flat();
-  });
-  return [...new Set(ids)];
+/** Reports the clusters that have taken the place of the site's own, by the same rule as a recovery. */
+export function checkOtherClusters(restore: Restore, findings: Findings, source: SourceFacts): void {
+  const database = DATABASE_NAMES[source.database];
+  const known = restore.knownIds[database];
+  const others = `${database} cluster ${restore.current[source.database].clusterIds.join(", ")}`;
+  const kind = otherClusters(restore, source);
+  if (kind === "bootstrapped")
+    findings.warn(
+      "SECOND_CLUSTER",
+      `wiped members have bootstrapped ${others}. ` +
+        "The restore discards that cluster and everything that clients write to it",
+      "no action is needed. The discarded cluster's database files stay on the members",
+    );
+  if (kind === "unexpected")
+    findings.refuse(
+      "SECOND_CLUSTER",
+      `the members are in ${others} instead of the expected cluster ${known}. The restore discards their current data`,
+      "if the current cluster holds your data, for example after a manual rebuild, " +
+        "keep it by running `ovnha doctor --accept content-lost`",
+    );
 }
 
 /** Refuses a source that the other backups speak against, whichever cluster the members have. */
@@ -22,16 +36,16 @@ export function checkDoubt(findings: Findings, { path, cid, doubt }: SourceFacts
   findings.refuse("SOURCE_CLUSTER", text, "to get the site's own data back, run `ovnha recover`");
 }
 
-/** A folder can hold backups of several sites. `known`: the cluster that this site is known to have had. */
+/** Refuses a source from another cluster, because a directory can hold backups of several sites. */
 export function checkOrigin(
-  site: Site,
-  facts: RestoreFacts,
+  { site, facts, current, knownIds }: Restore,
   findings: Findings,
-  { database: key, path, cid, addresses, isOwn, doubt }: SourceFacts,
-  known: string | undefined,
+  source: SourceFacts,
 ): void {
+  const { database: key, path, cid, addresses, isOwn, doubt } = source;
+  const known = knownIds[DATABASE_NAMES[key]];
   if (isOwn === true || doubt !== undefined) return;
-  const present = clustersOnHosts(facts, key);
+  const present = current[key].clusterIds;
   const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
   if ((present.length > 0 ? present : [known]).some((id) => family.includes(id ?? ""))) return;
   const remedy =
@@ -64,10 +78,10 @@ export function checkOrigin(
 const DATAPATHS_MIN = 10;
 
 /** ovn-northd makes Southbound fit whichever Northbound it reaches, so Southbound alone is restored only beside the real one. */
-export function checkNorthbound(facts: RestoreFacts, findings: Findings): void {
+export function checkNorthbound({ facts, current }: Restore, findings: Findings): void {
   const [source, ...others] = facts.sources;
   if (source?.database !== "sb" || others.length > 0) return;
-  const clusters = clustersOnHosts(facts, "nb");
+  const clusters = current.nb.clusterIds;
   if (clusters.length > 1) {
     const text =
       `the members are split across ${clusters.length} ${DATABASE_NAMES.nb} clusters. ` +

@@ -1,0 +1,86 @@
+/** All checks of a restore, in the order in which the plan reports them. */
+import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { openRecords } from "../../plan/record.ts";
+import { timerWarnings } from "../../survey/election-timer.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
+import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
+import { keptSettingsWarnings } from "../kept-settings.ts";
+import { AWAITED, isAwaited, stageBlockers } from "../northbound-first.ts";
+import { checkBehind } from "./check-behind.ts";
+import { judgeAlive, judgeCluster } from "./check-cluster.ts";
+import { checkContinuous } from "./check-continuous.ts";
+import { checkDoubt, checkNorthbound, checkOrigin, checkOtherClusters } from "./check-origin.ts";
+import { judgeRows } from "./check-rows.ts";
+import { checkSchema } from "./check-schema.ts";
+import { otherClusters, type Restore } from "./decide.ts";
+
+const DAY_MS = 24 * 3_600_000;
+
+/** Returns the blockers and warnings. `given` has the sources of both stages. */
+export function checkRestore(restore: Restore, given: readonly SourceFacts[]): Findings {
+  const { site, facts, options, sources, databases } = restore;
+  const { sourceAgeMsMax = DAY_MS, accept = [], includeUncommitted = true } = options;
+  const limits = { nowMs: facts.atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
+  const findings = new Findings(accept);
+
+  // The sources are usable, and so are the hosts.
+  checkStage(restore, findings, given);
+  judgeSources(facts.sources, findings, limits);
+  checkContinuous(restore, findings);
+  checkSchema(facts, findings);
+  judgeRows(facts, findings);
+  judgeMembers(site, facts, findings, limits, facts.workFolder);
+  judgeCluster(restore, findings);
+
+  // The members have no data that the operator would rather keep.
+  for (const source of sources) checkOtherClusters(restore, findings, source);
+  const ordinary = sources.filter((source) => otherClusters(restore, source) === "none");
+  for (const { database } of ordinary) judgeAlive(restore, findings, database);
+  for (const source of sources) {
+    checkBehind(restore, findings, source);
+    checkDoubt(findings, source);
+    if (ordinary.includes(source)) checkOrigin(restore, findings, source);
+  }
+
+  // The site works afterwards.
+  checkNorthbound(restore, findings);
+  findings.warnings.push(...keptSettingsWarnings(sources));
+  if (options.electionTimerMs === undefined) findings.warnings.push(...timerWarnings(site, facts, sources));
+  checkEarlierPlans(restore, findings);
+  const [first] = site.members;
+  if (first !== undefined) judgeVersions(facts, first.name, site.profile.form !== "cluster", findings);
+  return findings;
+}
+
+function checkStage(restore: Restore, findings: Findings, given: readonly SourceFacts[]): void {
+  const { site, facts, options, stage, sources } = restore;
+  if (stage !== "all" && sources.length === 0 && given.length > 0)
+    findings.refuse(
+      "SOURCE_MISMATCH",
+      `this stage of the restore needs a backup of ${DATABASE_NAMES[stage]}`,
+      stage === "nb"
+        ? "specify both the Northbound and the Southbound backup"
+        : "specify both the Northbound and the Southbound backup, or run `ovnha recover --resynchronized`",
+    );
+  // A confirmation that is given twice must not lead to another restore of Northbound.
+  const isRepeated = facts.records?.some(({ awaitsResync }) => awaitsResync) === true;
+  const restoresNorthbound = !isRepeated && given.some(({ database }) => database === "nb");
+  findings.blockers.push(...stageBlockers(site, facts.records, options, { restoresNorthbound }));
+}
+
+function checkEarlierPlans({ facts, stage, finished }: Restore, findings: Findings): void {
+  if (stage === "nb") return;
+  const unfinished = finished.length === 0 ? openRecords(facts.records ?? []) : [];
+  for (const { kind, plan, isPaused } of unfinished)
+    findings.warn(
+      "NOT_HEALTHY",
+      `an earlier operation (${kind} ${plan}) is unfinished, ` +
+        `and this restore does not finish it${isPaused ? ", so ovn-northd stays paused" : ""}`,
+      "after the restore, run `ovnha recover`",
+    );
+  if (!isAwaited(facts.records)) return;
+  if (stage === "all")
+    findings.blockers.push({ ...AWAITED, remedy: `${AWAITED.remedy}. Then run this command with --resynchronized` });
+  else if (finished.length === 0)
+    findings.blockers.push({ ...AWAITED, remedy: "repair Northbound first: `ovnha recover`" });
+}
