@@ -1,22 +1,21 @@
 /** The part of a survey that is about the hosts: folders, tools, ovn-northd, and what earlier plans have left. Asks all members at the same time, and changes nothing. */
 import { randomBytes, randomUUID } from "node:crypto";
 import { dirname, resolve } from "node:path";
-import { inspect } from "@ovnha/dbfile";
 import type { Host } from "@ovnha/backup";
 import { BackupError } from "@ovnha/backup/core";
 import { PlanError } from "../../plan/error.ts";
 import {
   baseName,
   type DatabaseKey,
-  type DatabaseLayout,
   folderOf,
   HERE,
+  type Observation,
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
 import { type Places, placesOf, type Runners } from "./places.ts";
-import { askServer, configuredServers, isNear } from "./servers.ts";
-import { type ConfiguredServer, type ServerFacts, serverRef } from "../../plan/server.ts";
+import { isNear } from "./servers.ts";
+import { serverRef } from "../../plan/server.ts";
 import {
   hostFacts,
   IDENTITY_PATH,
@@ -29,7 +28,7 @@ import {
 import { asideFolder } from "../../plan/places.ts";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { type FolderReport, MACHINE_SCRIPT, parseMachine } from "../machine.ts";
-import { readCertificates } from "./certificates.ts";
+import { readMember } from "./member.ts";
 import { readNorthd } from "./northd.ts";
 import { recordsIn } from "./records.ts";
 import { rowReferences } from "./rows.ts";
@@ -55,18 +54,23 @@ export interface SurveyOptions {
 
 /**
  * Surveys the hosts of the members, and compares the sources of a restore with their files. A host that cannot be reached is a fact, not an error.
+ * If the caller is observing the site, the facts about servers and database files come from its `observation`.
  * @throws PlanError `ABORTED`; ClusterError `INVALID_CONFIG` if a member has no runner.
  */
-export async function surveyHosts(site: Site, options: SurveyOptions = {}): Promise<RestoreFacts> {
+export async function surveyHosts(
+  site: Site,
+  options: SurveyOptions = {},
+  observation?: Promise<Observation>,
+): Promise<RestoreFacts> {
   const { sources = [], runners, signal } = options;
   const id = randomBytes(4).toString("hex");
   const workFolder = resolve(options.workFolder ?? `ovnha-${id}`);
   const databases = options.databases ?? sources.map(({ database }) => database);
   const places = placesOf(site, runners, signal);
   const hosts = new Map(site.members.map(({ name }) => [name, places.host(name)]));
-  const answers = await Promise.all(
-    site.members.map((member) => askMember(site, member, places, options.hostsOnly === true)),
-  );
+  const read: Reader = async (member, key) =>
+    options.hostsOnly === true ? {} : readMember(places, member, key, await observation);
+  const answers = await Promise.all(site.members.map((member) => askMember(site, member, places, read)));
   const members = answers.map(({ facts }) => facts);
   const records = mergeRecords(answers.flatMap((answer) => answer.records));
   const reachable = members.filter((member) => member.reachable).map(({ name }) => name);
@@ -99,11 +103,13 @@ async function diskOf(host: Host, folder: string): Promise<{ freeBytes: number; 
   }
 }
 
+type Reader = (member: SiteMember, key: DatabaseKey) => Promise<Partial<MemberDatabaseFacts>>;
+
 async function askMember(
   site: Site,
   member: SiteMember,
   places: Places,
-  hostsOnly: boolean,
+  read: Reader,
 ): Promise<{ readonly facts: MemberFacts; readonly records: readonly PlanRecord[] }> {
   const host = places.host(member.name);
   const { name, serves } = member;
@@ -114,7 +120,7 @@ async function askMember(
     if (exitCode !== 0) return unreachable(stderr.trim() || `exit code ${exitCode}`);
     const files = serves.map((key) => member.databases[key].file);
     const [clients, report] = await Promise.all([
-      attempt(() => missingClients(member, serves, places.tools(name)), []),
+      missingClients(member, serves, places.tools(name)).catch(() => []),
       host.run(["sh", "-c", MACHINE_SCRIPT, "ovnha", ...files]),
     ]);
     const missingTools = [...stdout.split("\n").filter((tool) => tool !== ""), ...clients];
@@ -124,11 +130,12 @@ async function askMember(
     const isKnown = missingTools.length === 0;
     const ask = async (key: DatabaseKey): Promise<[DatabaseKey, MemberDatabaseFacts]> => {
       const { file } = member.databases[key];
-      return [key, { ...(await askDatabase(member, key, places, hostsOnly)), ...folderFacts(file, folders.get(file)) }];
+      const [onHost, state] = await Promise.all([askDatabase(member, key, places), read(member, key)]);
+      return [key, { ...onHost, ...state, ...folderFacts(file, folders.get(file)) }];
     };
     const [found, identity, records] = await Promise.all([
       Promise.all((isKnown ? serves : []).map(ask)),
-      isKnown ? attempt(() => host.find(identityPath), undefined) : undefined,
+      isKnown ? host.find(identityPath).catch(() => undefined) : undefined,
       Promise.all([...withRecords].map((folder) => recordsIn(host, folder))),
     ]);
     const facts: MemberFacts = {
@@ -171,44 +178,29 @@ async function missingClients(member: SiteMember, databases: readonly DatabaseKe
   return [...commands.keys()].filter((_, index) => codes[index]?.exitCode === 127);
 }
 
-async function askDatabase(
-  member: SiteMember,
-  key: DatabaseKey,
-  places: Places,
-  hostsOnly: boolean,
-): Promise<MemberDatabaseFacts> {
+async function askDatabase(member: SiteMember, key: DatabaseKey, places: Places): Promise<MemberDatabaseFacts> {
   const layout = member.databases[key];
   const folder = folderOf(layout.file);
-  const ref = serverRef(member, key);
   const host = places.host(member.name);
-  const tools = places.tools(member.name);
-  const usesTls = places.site.members.some(({ addresses }) => addresses[key]?.startsWith("ssl:"));
-  const [file, folderFound, server, installed, tool, certificates] = await Promise.all([
+  const [file, folderFound, installed, tool] = await Promise.all([
     host.find(layout.file),
     host.find(folder),
-    hostsOnly ? undefined : attempt<ServerFacts | undefined>(() => askServer(tools, ref, places.tls), undefined),
-    attempt(() => schemaVersion(host, layout.schema), undefined),
+    schemaVersion(host, layout.schema).catch(() => undefined),
     // ovsdb-server itself is not on the PATH of every user.
-    attempt(() => host.run([...layout.toolPrefix, "ovsdb-tool", "--version"]), undefined),
-    usesTls && !hostsOnly ? attempt(() => readCertificates(tools, layout), undefined) : undefined,
+    host.run([...layout.toolPrefix, "ovsdb-tool", "--version"]).catch(() => undefined),
   ]);
   const isFolder = folderFound?.isFolder === true;
-  const configured =
-    server?.model === "clustered"
-      ? await attempt<readonly ConfiguredServer[]>(() => configuredServers(tools, ref), [])
-      : [];
   return {
     file:
       file === undefined
         ? undefined
         : { sizeBytes: file.sizeBytes, modifiedMs: file.modifiedMs, mode: file.mode, owner: file.owner },
-    ...(file === undefined || hostsOnly ? NO_IDS : await attempt(() => fileIds(host, layout), NO_IDS)),
+    fileSid: undefined,
     ...(isFolder ? await askFolder(host, folder, layout.file) : { lock: "free", folder: "missing" }),
     freeBytes: isFolder ? await host.freeBytes(folder) : undefined,
     disk: isFolder ? `${host.runner.name} ${folderFound.device}` : undefined,
-    server,
-    configured,
-    certificates,
+    server: undefined,
+    configured: [],
     schemaVersion: installed,
     ovsVersion: /\d+\.\d+\.\d+/.exec(tool?.stdout ?? "")?.[0],
   };
@@ -228,37 +220,6 @@ async function askFolder(
     const { reason, remedy = "fix this problem, then try again" } = error;
     return { lock: "free", folder: "not writable", unsafe: { reason, remedy } };
   }
-}
-
-async function attempt<T>(work: () => Promise<T>, otherwise: T): Promise<T> {
-  try {
-    return await work();
-  } catch {
-    return otherwise;
-  }
-}
-
-type FileIds = Pick<MemberDatabaseFacts, "fileSid" | "fileCid" | "fileDatabase">;
-const NO_IDS: FileIds = { fileSid: undefined };
-
-/** Asks the host's ovsdb-tool. Files of this machine are read directly. */
-async function fileIds(host: Host, { file, toolFile = file, toolPrefix }: DatabaseLayout): Promise<FileIds> {
-  if (host.runner.name === "local") {
-    const found = await inspect(file, { signal: host.signal, unpack: false });
-    if (found.format === "standalone") return { fileSid: undefined, fileDatabase: found.name };
-    return { fileSid: found.serverId, fileCid: found.clusterId, fileDatabase: found.name };
-  }
-  const ask = async (command: string): Promise<string | undefined> => {
-    const { exitCode, stdout } = await host.run([...toolPrefix, "ovsdb-tool", command, toolFile]);
-    return exitCode === 0 ? stdout.trim() : undefined;
-  };
-  const [sid, cid, name] = await Promise.all(["db-sid", "db-cid", "db-name"].map(ask));
-  const isUuid = (text: string | undefined): boolean => /^[0-9a-f]{8}-([0-9a-f]{4}-){3}[0-9a-f]{12}$/.test(text ?? "");
-  return {
-    fileSid: isUuid(sid) ? sid : undefined,
-    fileCid: isUuid(cid) ? cid : undefined,
-    fileDatabase: /^[A-Za-z_][A-Za-z0-9_]*$/.test(name ?? "") ? name : undefined,
-  };
 }
 
 async function schemaVersion(host: Host, path: string): Promise<string | undefined> {

@@ -3,7 +3,13 @@ import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
 import { ownClock } from "@ovnha/runner";
 import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";
-import { type ClusterStatus, readServerAnswer, readStatusAnswer, serverQuestion } from "@ovnha/cluster/core";
+import {
+  type ClusterStatus,
+  readServerAnswer,
+  readStatusAnswer,
+  type ServerRow,
+  serverQuestion,
+} from "@ovnha/cluster/core";
 import { clientCommand } from "@ovnha/cluster/internal";
 import type { ConfiguredServer, ServerFacts } from "../../plan/server.ts";
 import type { ServerRef } from "../../plan/step.ts";
@@ -79,8 +85,11 @@ async function askAt(
 export async function askServer(tools: Host, server: AskedServer, tls?: TlsSource): Promise<ServerFacts | undefined> {
   const answer = await callServer(tools, server, ["query", serverQuestion(server.databaseName)], tls);
   const row = readServerAnswer(answer);
-  if (row === undefined) return undefined;
-  const { model, connected, leader, cid, sid, index } = row;
+  return row && serverFacts(row);
+}
+
+/** Returns the columns of a `_Server` row that plans use. */
+export function serverFacts({ model, connected, leader, cid, sid, index }: ServerRow): ServerFacts {
   return { model, connected, leader, cid, sid, index };
 }
 
@@ -99,7 +108,11 @@ export async function askStatus(tools: Host, server: ServerRef): Promise<Cluster
 
 /** Returns the servers that a member has configured, from its cluster/status. */
 export async function configuredServers(tools: Host, server: ServerRef): Promise<ConfiguredServer[]> {
-  const status = await askStatus(tools, server);
+  return configuredIn(await askStatus(tools, server));
+}
+
+/** Returns the servers that a cluster/status lists. */
+export function configuredIn(status: ClusterStatus | undefined): ConfiguredServer[] {
   return (status?.servers ?? []).map(({ short, address, isSelf }) => ({
     shortId: short,
     address,

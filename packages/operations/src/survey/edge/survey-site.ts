@@ -55,12 +55,6 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   const databases =
     options.databases ?? (sources.length > 0 ? sources.map(({ database }) => database) : databasesOf(site));
   const places = placesOf(site, undefined, signal);
-  const asked = surveyHosts(site, { ...options, databases }).then((hosts) => ({
-    ...hosts,
-    records: mergeRecords([...(options.records ?? []), ...(hosts.records ?? [])]),
-  }));
-  // An error of the first observation must not leave this one unhandled.
-  asked.catch(() => {});
   const files = new SiteFiles(places);
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
@@ -71,6 +65,13 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
       previous,
       signal,
     });
+  const first = sample(samplesFor === undefined);
+  const asked = surveyHosts(site, { ...options, databases }, first).then((hosts) => ({
+    ...hosts,
+    records: mergeRecords([...(options.records ?? []), ...(hosts.records ?? [])]),
+  }));
+  // An error of the first observation must not leave this one unhandled.
+  asked.catch(() => {});
   const ifSure = async (observation: Observation, number: number): Promise<Survey | undefined> => {
     const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
     history = withoutOutdatedClusters(history, observation, hosts);
@@ -82,7 +83,7 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   };
   for (let number = 1; ; number++) {
     const isWhole = samplesFor === undefined || number % SAMPLES_LEAST === 0;
-    const observation = await sample(isWhole);
+    const observation = await (number === 1 ? first : sample(isWhole));
     const survey = isWhole ? await ifSure(observation, number) : undefined;
     if (survey !== undefined) return survey;
     const interval = pause(INTERVAL_MS, false, { signal });
