@@ -35,7 +35,7 @@ export function orderDatabases(
 
   function outcomeOf(decision: Decision): Outcome {
     if (decision.key === "nb")
-      return !isSelected("sb") && needsBothRepaired(decisions) ? REPAIR_BOTH : decision.outcome;
+      return !isSelected("sb") && needsBothRepaired(decisions) ? REFUSED_WITHOUT_SOUTHBOUND : decision.outcome;
     if (north !== undefined && mayReachWrongNorthbound(north, decision, isSelected("nb")))
       return waitForNorthbound(decision, isSelected("nb"));
     // The plan records the bootstrapped Southbound, because the next one no longer sees the Northbound that exposed it.
@@ -68,9 +68,11 @@ function waitForNorthbound({ outcome: { questions }, report }: Decision, isNorth
     text: "the repair must wait, because ovn-northd could connect to the wrong Northbound cluster and erase Southbound",
     remedy: isNorthSelected ? "resolve the Northbound problem first" : "run the command without --db",
   };
-  // These do not depend on Northbound. Answering them now lets one recovery repair both databases.
-  const aboutHosts = questions.filter(({ flags }) => flags?.[0] === "--stopped");
-  return { kind: "wait-for-northbound", questions: [...aboutHosts, question] };
+  // These do not depend on Northbound. They warn against a manual start or stop, or let one recovery repair both databases.
+  const kept = questions.filter(
+    ({ code, flags }) => code === "NO_TOLERANCE" || code === "NEWER_FILE" || flags?.[0] === "--stopped",
+  );
+  return { kind: "wait-for-northbound", questions: [...kept, question] };
 }
 
 /**
@@ -84,7 +86,7 @@ function needsBothRepaired(decisions: readonly Decision[]): boolean {
   );
 }
 
-const REPAIR_BOTH: Outcome = {
+const REFUSED_WITHOUT_SOUTHBOUND: Outcome = {
   kind: "undecided",
   questions: [
     {
