@@ -2,12 +2,12 @@
  * Builds the plans that end a split brain. A wiped member can bootstrap an empty cluster that accepts writes, and from which
  * ovn-northd erases the real Southbound database.
  */
+import { planNorthd } from "../northd/plan.ts";
 import { northdSituation } from "../northd/state.ts";
 import { PATIENCE_MS } from "../plan/step.ts";
-import { pictureOf } from "../planners/recover/picture.ts";
-import { planRepair } from "../planners/recover/plan.ts";
+import { containedMembers, repairContext, repairSteps } from "../planners/recover/steps.ts";
 import { type Decision, discardOf } from "../steps/decision.ts";
-import { namesOf, type Server } from "../survey/server.ts";
+import type { Server } from "../survey/server.ts";
 import { KEYS } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
 import { isAccidental } from "./repair-parts.ts";
@@ -24,10 +24,11 @@ export function proposeContainment(context: KeeperContext): Candidate[] {
   const { site, facts, containment } = context;
   if (containment.flatMap(runningDiscarded).length === 0) return [];
   const decisions = containment.map(onlyStopping);
-  const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions);
-  if (picture.discarded.length === 0) return [];
-  const members = namesOf([...new Set(picture.discarded.map(({ member }) => member))]);
-  const repair = planRepair(picture, northdSituation(site, facts, decisions));
+  const planContext = repairContext(site, facts.hosts, decisions);
+  const members = containedMembers(planContext).join(", ");
+  if (members === "") return [];
+  const stops = repairSteps(planContext, facts.hosts, decisions);
+  const repair = planNorthd(planContext, northdSituation(site, facts, decisions), stops);
   // The keeper retries by itself, and cannot alert while a step waits for its conditions.
   const steps = repair.steps.map((step) => ({ ...step, patienceMs: PATIENCE_MS }));
   const plan = keeperPlan(context, decisions, `stop the newly bootstrapped cluster on ${members}`, {

@@ -2,7 +2,7 @@
 import { planNorthd } from "../northd/plan.ts";
 import { northdSituation } from "../northd/state.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
-import { pictureOf } from "../planners/recover/picture.ts";
+import { repairContext } from "../planners/recover/steps.ts";
 import { namesOf } from "../survey/server.ts";
 import { KEYS } from "./attempts.ts";
 import type { KeeperContext } from "./context.ts";
@@ -16,7 +16,7 @@ export function proposeResume(context: KeeperContext): Candidate[] {
   const situation = northdSituation(site, facts, recovery);
   const resume = northdToResume(context, situation);
   if (resume.length === 0 || !situation.nb.works) return [];
-  const northd = planNorthd(pictureOf(site, facts.hosts, recovery).context, situation, [], { resume });
+  const northd = planNorthd(repairContext(site, facts.hosts, recovery), situation, [], { resume });
   const resumed = resume.filter(({ name }) => !northd.fields.leftPaused?.includes(name));
   const blockers = resumed.length === 0 ? northd.questions : [];
   const plan = keeperPlan(context, recovery, `resume ovn-northd on ${namesOf(resumed)}`, { ...northd, blockers });

@@ -1,9 +1,9 @@
 /** Builds the plans for repairs that keep the cluster. They consist of the steps of `ovnha recover`, with the same checks. */
-import type { NorthdPlan } from "../northd/plan.ts";
+import { type NorthdPlan, planNorthd } from "../northd/plan.ts";
 import { northdSituation } from "../northd/state.ts";
 import { makePlan, type Plan } from "../plan/plan.ts";
-import { pictureOf } from "../planners/recover/picture.ts";
-import { clusterFields, missingCommands, planRepair } from "../planners/recover/plan.ts";
+import { clusterFields, missingCommands } from "../planners/recover/plan.ts";
+import { repairContext, repairSteps } from "../planners/recover/steps.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import { connectedAfter, type Decision } from "../steps/decision.ts";
 import { handOverBlockers, handOverStep } from "../steps/hand-over.ts";
@@ -39,9 +39,9 @@ export function proposeRepair(context: KeeperContext, part: RepairPart): Candida
   const { site, facts } = context;
   const { decisions } = part;
   const situation = northdSituation(site, facts, decisions);
-  // Without the records, the plan does not try to finish an interrupted rebuild.
-  const picture = pictureOf(site, { ...facts.hosts, records: [] }, decisions);
-  const repair = planRepair(picture, situation, { start: northdToStart(context, situation, decisions) });
+  const planContext = repairContext(site, facts.hosts, decisions);
+  const changes = repairSteps(planContext, facts.hosts, decisions);
+  const repair = planNorthd(planContext, situation, changes, { start: northdToStart(context, situation, decisions) });
   const { steps } = repair;
   const changed = decisions.filter(({ database }) =>
     steps.some(({ effects }) => effects?.some((one) => one.database === database && !one.type.endsWith("northd"))),

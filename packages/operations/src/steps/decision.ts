@@ -15,7 +15,7 @@ export type Outcome = { readonly questions: readonly Question[] } & (
   | { readonly kind: "not-clustered" }
   /** The site's cluster is known, but its repair needs manual action. */
   | { readonly kind: "needs-operator" }
-  /** Nothing changes until the operator has settled with which data the site continues. */
+  /** This plan cannot settle with which data the site continues, so nothing changes. */
   | { readonly kind: "undecided" }
   /** Southbound is left as it is, because Northbound is in doubt. */
   | { readonly kind: "wait-for-northbound" }
@@ -43,7 +43,7 @@ export interface Rejoin {
   readonly isVoting: boolean;
 }
 
-/** The cluster keeps its ID. */
+/** The cluster keeps its ID. If it works and every faulty member needs the operator, there are no changes. */
 export interface Repair extends MemberChanges {
   readonly kind: "repair";
   /** The members that vote after the starts. */

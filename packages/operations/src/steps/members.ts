@@ -1,4 +1,6 @@
 /** The steps that bring members back into a cluster that keeps its id. */
+import type { Site } from "@ovnha/cluster/core";
+import { serverRef } from "../plan/server.ts";
 import { silenceMs } from "../survey/conditions.ts";
 import type { Condition } from "../plan/condition.ts";
 import { alsoDown, serviceActions, serviceEffects } from "../plan/site.ts";
@@ -7,9 +9,8 @@ import { removeIdStep } from "./remove-id.ts";
 import { memberFile } from "./new-files.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
 import { guardSteps } from "./guard.ts";
-import { type PlanContext, placed, type Target, unlocked } from "./context.ts";
-import { startStep, stopStep } from "./servers.ts";
-import { isInPod, podActions } from "./pods.ts";
+import { control, controlEffects, placed, type PlanContext, type Target, targetText, unlocked } from "./context.ts";
+import { hasRoom, stopStep } from "./servers.ts";
 import { isLeaving, type Listed, type Server } from "../survey/server.ts";
 import { newFileAddress } from "../survey/protocol.ts";
 import { type Decision, discardOf, type Rejoin, votersOf } from "./decision.ts";
@@ -49,7 +50,7 @@ export function wakeStep(
       // A database that is not recovered may work too.
       ...beside
         .filter((of) => decisions.find((other) => other.database === of)?.works !== false)
-        .map((of) => spare({ database: of }, member)),
+        .map((of) => spare(of, member)),
     ),
     do: actions.map((action) => (action.kind === "run" ? { ...action, mayFail: true } : action)),
     effects: serviceEffects(site, verb, member, [database]),
@@ -62,7 +63,18 @@ export function wakeStep(
   });
 }
 
-function spare({ database }: Pick<Decision, "database">, member: string): Condition {
+/** Returns whether a restart of the server replaces a pod with both databases. */
+export function isInPod(site: Site, { database }: Decision, { name }: Server): boolean {
+  return site.profile.pods !== undefined && alsoDown(site, "restart", name, database).length > 0;
+}
+
+/** Kubernetes starts a crashed container only after up to 5 minutes, and a new pod at once. */
+function podActions(site: Site, { database }: Decision, { name }: Server): Step["do"] {
+  const allow = serviceActions(site, "start", name, [database]).filter(({ kind }) => kind === "run");
+  return [...serviceActions(site, "restart", name, [database]), ...allow];
+}
+
+function spare(database: string, member: string): Condition {
   return { type: "spare", database, member };
 }
 
@@ -116,8 +128,7 @@ function retireStep(context: PlanContext, decisions: readonly Decision[], name: 
   );
   const unseen = beside.filter((of) => !decisions.some(({ database }) => database === of));
   const before = [
-    ...unseen.flatMap((database) => observed(spare({ database }, name))),
-    ...voting.flatMap((decision) => observed(spare(decision, name))),
+    ...[...unseen, ...voting.map(({ database }) => database)].flatMap((database) => observed(spare(database, name))),
     ...parts.flatMap(unchanged),
     ...parts.flatMap(({ decision, server }) => stillDispensable(decision, server)),
   ];
@@ -143,7 +154,7 @@ function unchanged({ decision: { database, clusterId = "" }, server, isVoting }:
   const isOwn = server.clusterId === clusterId;
   // A running server at a new address connects to the others as soon as they run. Its file then grows, and its vote counts.
   if (isOwn && server.movedTo !== undefined && server.state === "answers")
-    return observed(spare({ database }, server.name));
+    return observed(spare(database, server.name));
   const index = isOwn ? server.log.index : 0;
   return observed({ type: "no-newer-file", database, member: server.name, clusterId, index });
 }
@@ -191,7 +202,6 @@ export function rejoinSteps(
       sid: context.ids.sid(key, name),
     }),
   );
-  const clusterOf = (key: string): string | undefined => decisions.find((decision) => decision.key === key)?.clusterId;
   const own = context.site.members.filter((member) => member.name === name);
   const keys = parts.map(({ key }) => key);
   return [
@@ -219,10 +229,21 @@ export function rejoinSteps(
       member: name,
       through: others(decision).map((voter) => voter.name),
     })),
-    {
-      ...startStep(context, `start.${name}`, parts, clusterOf),
+    step({
+      id: `start.${name}`,
+      phase: "start",
+      title: `Start ${targetText(parts)}, and wait until each server is connected`,
       before: parts.map(placed),
+      do: control(context, parts, "start"),
+      effects: controlEffects(context, parts, "start"),
+      after: parts.map(({ member, key, decision }) => ({
+        kind: "connected",
+        server: serverRef(member, key),
+        cid: decision.clusterId,
+      })),
+      during: parts.map(hasRoom),
+      waitMs: context.connectMs,
       undo: { kind: "impossible", reason: "the new server may already have joined the cluster" },
-    },
+    }),
   ];
 }

@@ -56,36 +56,6 @@ export function hasRoom({ member, key }: Target): Check {
   return { kind: "space", at: member.name, path: folderOf(member.databases[key].file), bytes: ROOM_BYTES };
 }
 
-/** Starts servers, and waits until each is part of its cluster. */
-export function startStep(
-  context: PlanContext,
-  id: StepId,
-  targets: readonly Target[],
-  cid: (key: DatabaseKey) => string | undefined,
-): Step {
-  return step({
-    id,
-    phase: "start",
-    title: `Start ${targetText(targets)}, and wait until each server is connected`,
-    do: control(context, targets, "start"),
-    effects: controlEffects(context, targets, "start"),
-    after: targets.map(({ member, key }) => ({
-      kind: "connected",
-      server: serverRef(member, key),
-      cid: cid(key),
-    })),
-    during: targets.map(hasRoom),
-    waitMs: context.connectMs,
-    undo: {
-      kind: "actions",
-      title: `Stop ${targetText(targets)}`,
-      before: [],
-      actions: control(context, targets, "stop"),
-      effects: controlEffects(context, targets, "stop"),
-    },
-  });
-}
-
 /** All members of a database in one cluster, caught up. */
 export function togetherStep(
   context: PlanContext,

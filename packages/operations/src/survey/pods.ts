@@ -1,5 +1,6 @@
 /** Which pods are not running and ready, by the output of `kubectl get pods --output=json`. */
 import { z } from "zod";
+import { parseText } from "./small-files.ts";
 
 const podList = z.object({
   items: z.array(
@@ -24,14 +25,10 @@ export type Pod = { readonly name: string; readonly node: string | undefined; re
  * not a list of pods.
  */
 export function parsePods(json: string): Pod[] | undefined {
-  try {
-    return podList.parse(JSON.parse(json)).items.flatMap(({ metadata, spec, status: { phase, conditions = [] } }) => {
-      if (phase === "Succeeded" || phase === "Failed") return [];
-      const isRunning = phase === "Running" && !metadata.deletionTimestamp;
-      const isReady = isRunning && conditions.some(({ type, status }) => type === "Ready" && status === "True");
-      return [{ name: metadata.name, node: spec?.nodeName, isReady }];
-    });
-  } catch {
-    return undefined;
-  }
+  return parseText(json, podList)?.items.flatMap(({ metadata, spec, status: { phase, conditions = [] } }) => {
+    if (phase === "Succeeded" || phase === "Failed") return [];
+    const isRunning = phase === "Running" && !metadata.deletionTimestamp;
+    const isReady = isRunning && conditions.some(({ type, status }) => type === "Ready" && status === "True");
+    return [{ name: metadata.name, node: spec?.nodeName, isReady }];
+  });
 }

@@ -1,14 +1,15 @@
 /** One plan for both databases, ovn-northd, and all their faults. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { recoveryNeeds } from "../../northd/needs.ts";
-import { type NorthdIntent, type NorthdPlan, planNorthd } from "../../northd/plan.ts";
-import { type NorthdSituation, northdSituation } from "../../northd/state.ts";
+import { type NorthdPlan, planNorthd } from "../../northd/plan.ts";
+import { northdSituation } from "../../northd/state.ts";
 import { rowsIn } from "../../plan/places.ts";
 import { makePlan, type Plan, type PlanFinding } from "../../plan/plan.ts";
-import { unfinishedRecords } from "../../plan/record.ts";
+import { openRecords, unfinishedRecords } from "../../plan/record.ts";
 import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import { hasOnlyAddresses, NEEDS_HOST_ACCESS, withSiteFileHints } from "../../plan/site-file-advice.ts";
 import type { Step } from "../../plan/step.ts";
+import type { PlanContext } from "../../steps/context.ts";
 import {
   awaitsResync,
   bootstrappedIn,
@@ -29,13 +30,14 @@ import { memberTimers, timerWarnings } from "../../survey/election-timer.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
 import { neutronWarnings } from "../neutron.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
-import { CASES, describeCases } from "./cases.ts";
 import { isBehindLastCommit, restoredBackup } from "./continuous.ts";
 import { decide } from "./decide.ts";
+import { finishingParts, withScaledThaw } from "./finish.ts";
 import { erasedSouth, uncheckedLosses } from "./lost-content.ts";
 import { otherDatabaseQuestions } from "./other-databases.ts";
-import { type Picture, pictureOf } from "./picture.ts";
-import { oncePerPod, startsBesideHold } from "./pods.ts";
+import { startsBesideHold } from "./pods.ts";
+import { sharedStop } from "./shared-stop.ts";
+import { containedMembers, repairContext, repairSteps } from "./steps.ts";
 import { clientOutagesOf, type RecoverySummary, summarize } from "./summary.ts";
 
 /** What a recovery is planned from; `surveyRecovery` collects it. */
@@ -86,23 +88,24 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const { observation, hosts } = facts;
   const only = hosts.databases.length === 0 ? undefined : hosts.databases;
   const decisions = decide(site, observation, { ...facts, ...options }, only);
+  const summary = summarize(decisions);
+
+  const { records = [] } = hosts;
+  const unfinished = [...new Set([...openRecords(records).map(({ plan }) => plan), ...(options.unfinished ?? [])])];
+  const isFrozen = options.thaw === true || [site.platform, ...openRecords(records)].some((one) => one?.isFrozen);
+  const context = repairContext(isFrozen ? withScaledThaw(site) : site, hosts, decisions);
+  const finishing = finishingParts(context, decisions, { records, unfinished, isFrozen });
+  const changes = [...repairSteps(context, hosts, decisions), ...finishing.flatMap((part) => part.steps)];
   const situation = northdSituation(site, facts, decisions);
   const needs = recoveryNeeds(situation, facts, decisions, options);
-  const picture = pictureOf(site, hosts, decisions, {
-    unfinished: options.unfinished,
-    isFrozen: options.thaw === true || site.platform?.isFrozen,
-    held: site.platform?.held,
-  });
+  const repair = planNorthd(context, situation, changes, needs);
 
-  const cases = CASES.filter((one) => one.applies(picture));
-  const summary = summarize(decisions);
-  const repair = planRepair(picture, situation, needs);
   // A plan without steps only closes records. That is pointless if they are open for a pause that it cannot end.
-  const isInterrupted = unfinishedRecords(hosts.records ?? []).length + (options.unfinished?.length ?? 0) > 0;
-  const closesRecords = cases.length > 0 && (isInterrupted || repair.fields.leftPaused === undefined);
+  const isInterrupted = unfinishedRecords(records).length + (options.unfinished?.length ?? 0) > 0;
+  const closesRecords = finishing.length > 0 && (isInterrupted || repair.fields.leftPaused === undefined);
   const isIdle = repair.steps.length + summary.actions.length === 0 && !closesRecords;
   const outages = clientOutagesOf(decisions);
-  const steps = isIdle ? [] : [...repair.steps, ...proofsOf(picture, repair)];
+  const steps = isIdle ? [] : [...repair.steps, ...proofsOf(context, decisions, repair)];
 
   // Only a step that starts a server can reopen the client ports.
   const mayReopen = steps.some(({ effects = [] }) =>
@@ -118,11 +121,12 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   ];
   const lacksAccess = lacksHostAccess(site, summary);
   const questions = lacksAccess ? [NEEDS_HOST_ACCESS] : withSiteFileHints(site, open);
+  const shared = sharedStop(site, decisions);
   const refusals = [
     ...missingCommands(site, decisions),
     ...startsBesideHold(site, steps),
     ...repair.blockers,
-    ...picture.shared.blockers,
+    ...shared.blockers,
   ];
   const restoresNorthbound = decisions.some(
     (decision) => decision.key === "nb" && restoredBackup(decision) !== undefined,
@@ -135,15 +139,18 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     databases: decisions.map(({ database }) => database),
     ...clusterFields(decisions),
     ...repair.fields,
-    ...(picture.unfinished.length === 0 ? {} : { supersedes: picture.unfinished }),
+    ...(unfinished.length === 0 ? {} : { supersedes: unfinished }),
     isDone: isIdle && questions.length === 0,
+    // Questions block only a plan that has nothing else to do. A misplaced flag hides the refusals that may follow from it.
     blockers: isIdle ? questions : withSiteFileHints(site, stageRefusals.length > 0 ? stageRefusals : refusals),
     steps,
   });
 
   const rebuilt = decisions.filter(isRebuilt);
   const sources = rebuilt.map(({ outcome }) => outcome.source).filter(isSavedFile);
-  const { before, after } = describeCases(isIdle ? [] : cases, picture);
+  const contained = containedMembers(context);
+  const before = contained.length === 0 ? [] : [`stop the conflicting cluster on ${contained.join(", ")}`];
+  const after = isIdle ? [] : finishing.map(({ text }) => text);
   const line = (...parts: readonly string[]): string[] => [parts.join("; ")].filter(Boolean);
   return {
     ...plan,
@@ -153,7 +160,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
       ...line(...before, ...repair.summary.before),
       ...summary.actions,
       ...keptSettingsWarnings(sources).map(({ text }) => text),
-      ...picture.shared.actions,
+      ...shared.actions,
       ...line(...repair.summary.after, ...after),
     ],
     losses: [...summary.losses, ...trafficLoss(site, facts, decisions)],
@@ -182,13 +189,7 @@ function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decis
   return [first.key === "nb" ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
 }
 
-/** Returns the steps of all cases that apply, together with those for ovn-northd. */
-export function planRepair(picture: Picture, situation: NorthdSituation, intent?: NorthdIntent): NorthdPlan {
-  const steps = oncePerPod(CASES.filter((one) => one.applies(picture)).flatMap((one) => one.steps(picture)));
-  return planNorthd(picture.context, situation, steps, intent);
-}
-
-function proofsOf({ context, decisions }: Picture, { afterProof, staysDown }: NorthdPlan): Step[] {
+function proofsOf(context: PlanContext, decisions: readonly Decision[], { afterProof, staysDown }: NorthdPlan): Step[] {
   return proofSteps(context.site, {
     members: Object.fromEntries(decisions.filter(endsWorking).map((one) => [one.key, connectedAfter(one)])),
     counted: Object.fromEntries(

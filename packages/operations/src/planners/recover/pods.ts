@@ -1,7 +1,7 @@
 /** What differs where one pod runs both servers of a member, and its start script makes any file that it does not find. */
 import { type Command, HERE, majorityOf, type Site, type SiteMember } from "@ovnha/cluster/core";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { isInPod } from "../../steps/pods.ts";
+import { isInPod } from "../../steps/members.ts";
 import { type Step, step } from "../../plan/step.ts";
 import { control, type PlanContext, run, unlocked } from "../../steps/context.ts";
 import { newestFirst, type Server } from "../../survey/server.ts";

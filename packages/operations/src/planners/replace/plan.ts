@@ -1,4 +1,5 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
+import { planNorthd } from "../../northd/plan.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import {
   DATABASE_NAMES,
@@ -22,8 +23,8 @@ import { findRelays, markRelays, withoutRelays } from "../../survey/relays.ts";
 import { type Situation, situationsOf } from "../../survey/situation.ts";
 import { Findings, judgeMembers, refusalOfPlatform } from "../findings.ts";
 import { northdSituation } from "../../northd/state.ts";
-import { pictureOf } from "../recover/picture.ts";
-import { clusterFields, planRepair } from "../recover/plan.ts";
+import { clusterFields } from "../recover/plan.ts";
+import { repairContext, repairSteps } from "../recover/steps.ts";
 import type { ReplaceOptions } from "../restore/options.ts";
 import { tasksAfterJoin } from "./after-join.ts";
 import { checkJoined, checkNeighbour, decideRenewal } from "./renewal.ts";
@@ -127,13 +128,13 @@ function planForMember(
   });
   const beside = stoppedWith([target], databases);
   for (const situation of situations) if (beside.includes(situation.key)) checkNeighbour(situation, name, findings);
-  const picture = pictureOf(site, { ...facts, records: [] }, decisions, { connectMs });
+  const context = repairContext(site, facts, decisions, connectMs);
   const isOwn = (key: DatabaseKey, id: string): boolean =>
     situations.every((one) => one.key !== key || one.clusterId === id);
-  const repair = planRepair(picture, northdSituation(site, { hosts: facts }, decisions, isOwn));
+  const northd = northdSituation(site, { hosts: facts }, decisions, isOwn);
+  const repair = planNorthd(context, northd, repairSteps(context, facts, decisions));
   findings.blockers.push(...repair.blockers);
   findings.warnings.push(...repair.warnings, ...repair.questions);
-  const { context } = picture;
   if (decisions.some((decision) => changesOf(decision).rejoins.some(({ ids }) => ids.length > 0)))
     findings.warn(
       "POINT_OF_NO_RETURN",
