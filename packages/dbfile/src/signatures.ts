@@ -112,6 +112,7 @@ export const createClusterFiles: CallSignature = {
       includeUncommitted: { kinds: ["boolean", "undefined"] },
       index: { kinds: ["number", "undefined"] },
       members: { kinds: ["array"], items: { kinds: ["object"], required: ["localAddress", "path", "serverId"] } },
+      sha256: { kinds: ["boolean", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
       source: { kinds: ["string"] },
     } },

@@ -23,18 +23,23 @@ import { refuseLost } from "./content-of.ts";
 import type { CreateClusterOptions } from "./create.ts";
 import { flatten } from "./flatten.ts";
 import { drawUuid } from "./create.ts";
+import { sha256Of } from "./sha256.ts";
 import { whileSyncing } from "./while-syncing.ts";
 
 export type ClusterFilesOptions = FromFile &
   Pick<CreateClusterOptions, "clusterId" | "entryId" | "index" | "electionTimerMs" | "signal"> & {
     /** All members of the cluster. */
     readonly members: readonly NewMemberFile[];
+    /** Also computes the SHA-256 of each new file, in parallel with its verification. Default: false. */
+    readonly sha256?: boolean | undefined;
   };
 
 export type ClusterFiles = {
   readonly clusterId: string;
   /** The number of rows in each table that has any. */
   readonly rows: ReadonlyMap<string, number>;
+  /** With the option `sha256`: the hexadecimal hash of each new file, by its path. */
+  readonly sha256?: ReadonlyMap<string, string>;
 };
 
 /** A standalone file with one transaction whose rows were checked. */
@@ -55,8 +60,12 @@ export async function createClusterFiles(options: ClusterFilesOptions): Promise<
   const imagesOf = memberImages({ ...options, clusterId, entryId });
   for (const { path } of members) await refuseTaken(path);
   const write = async (checked: Checked): Promise<ClusterFiles> => {
-    await writeMembers(checked, imagesOf(checked.schema.name), options);
-    return { clusterId, rows: new Map([...checked.rows].filter(([, size]) => size > 0)) };
+    const sha256 = await writeMembers(checked, imagesOf(checked.schema.name), options);
+    return {
+      clusterId,
+      rows: new Map([...checked.rows].filter(([, size]) => size > 0)),
+      ...(options.sha256 === true && { sha256 }),
+    };
   };
   using file = await openDbFile(source, { signal });
   const sound = await proveSound(file, { signal });
@@ -77,11 +86,13 @@ export async function createClusterFiles(options: ClusterFilesOptions): Promise<
   }
 }
 
+/** Writes and verifies the files. Returns their hashes by path, if the options ask for them. */
 async function writeMembers(
   { file, schema, spans }: Checked,
   images: readonly DiskImage[],
-  { source, members, comment = `created from ${basename(source)}`, dateMs = Date.now(), signal }: ClusterFilesOptions,
-): Promise<void> {
+  options: ClusterFilesOptions,
+): Promise<ReadonlyMap<string, string>> {
+  const { source, members, comment = `created from ${basename(source)}`, dateMs = Date.now(), signal } = options;
   const shared: Part[] = [
     Buffer.from(`[${schemaText(withoutEphemeral(schema))},{`),
     ...[...spans].flatMap(([name, span]) => [Buffer.from(`${JSON.stringify(name)}:`), span, Buffer.from(",")]),
@@ -89,6 +100,7 @@ async function writeMembers(
   ];
   const sharedBytes = shared.reduce((sum, part) => sum + ("start" in part ? part.end - part.start : part.length), 0);
   const paths = members.map(({ path }) => path);
+  const hashes = new Map<string, string>();
   await placeAll(paths, [], async (handles) => {
     const drafts = handles.map((handle, at) => new MemberDraft(handle, images[at] as DiskImage, sharedBytes));
     for await (const piece of piecesOf(file.file, shared, signal))
@@ -96,16 +108,21 @@ async function writeMembers(
     await settled(drafts.map((draft) => draft.finish()));
     const written = drafts.map((draft, at) => draft.open(paths[at] ?? ""));
     const files = handles.map((handle, at) => ({ handle, path: paths[at] ?? "" }));
-    await whileSyncing(files, async () => {
+    const verify = async (): Promise<void> => {
       for (const one of written) await checkRecords(one, signal);
       await compare(piecesOf(file.file, shared, signal), written);
-    });
+    };
+    const hash = async ({ file, fd }: Written): Promise<void> => {
+      if (options.sha256 === true) hashes.set(file.path, await sha256Of(file, fd, signal));
+    };
+    await whileSyncing(files, () => settled([verify(), ...written.map(hash)]));
   });
+  return hashes;
 }
 
-/** Waits for all writes before it reports one that failed, so that none meets a closed file. */
-async function settled(writes: readonly Promise<void>[]): Promise<void> {
-  for (const end of await Promise.allSettled(writes)) if (end.status === "rejected") throw end.reason;
+/** Waits for all tasks before it reports one that failed, so that none meets a closed file. */
+async function settled(tasks: readonly Promise<void>[]): Promise<void> {
+  for (const end of await Promise.allSettled(tasks)) if (end.status === "rejected") throw end.reason;
 }
 
 /** Creates all files, or none. */
@@ -148,7 +165,7 @@ async function* piecesOf(
   }
 }
 
-type Written = { readonly file: DbFile; readonly records: number; readonly dataOffset: number };
+type Written = { readonly file: DbFile; readonly fd: number; readonly records: number; readonly dataOffset: number };
 
 /** A member's file that is being written. Its first record is its own header around the data that all members share. */
 class MemberDraft {
@@ -175,8 +192,9 @@ class MemberDraft {
   }
 
   async add(piece: Buffer): Promise<void> {
+    const writing = this.#append([piece]);
     this.#hash.update(piece);
-    await this.#append([piece]);
+    await writing;
   }
 
   async finish(): Promise<void> {
@@ -188,7 +206,7 @@ class MemberDraft {
   /** The handle stays with its owner, so the result must not be closed. */
   open(path: string): Written {
     const file = new DbFile(readableOf(this.#handle.fd, { path, sizeBytes: this.#offset, modifiedMs: 0 }));
-    return { file, records: 1 + this.#image.records.length, dataOffset: this.#dataOffset };
+    return { file, fd: this.#handle.fd, records: 1 + this.#image.records.length, dataOffset: this.#dataOffset };
   }
 
   async #append(buffers: readonly Buffer[]): Promise<void> {

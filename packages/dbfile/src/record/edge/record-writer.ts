@@ -8,8 +8,8 @@ import { sha1Hex } from "../../file/edge/file.ts";
 /** Pieces of a record's body; together one JSON object, without the final line feed. Bytes are kept, not copied. */
 export type Body = string | Iterable<string> | AsyncIterable<string | Uint8Array>;
 
-/** Bytes of a body that are kept in memory before they are written. */
-const HELD_BYTES_MAX = 8 << 20;
+/** Bytes of a body that are kept in memory before the first write. The length then has eight digits, so up to 100 MB need no move. */
+const HELD_BYTES_MAX = 10_000_000;
 /** Characters that are gathered before they are encoded. */
 const PIECE_CHARS = 1 << 16;
 const WINDOW_BYTES = 1 << 20;
@@ -69,7 +69,7 @@ class Draft {
     if (typeof piece === "string") this.#text += piece;
     if (typeof piece !== "string" || this.#text.length >= PIECE_CHARS) this.#encode();
     if (typeof piece !== "string") this.#hold(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
-    if (this.#heldBytes > HELD_BYTES_MAX) await this.#spill();
+    if (this.#heldBytes > (this.#bodyOffset === undefined ? HELD_BYTES_MAX : WINDOW_BYTES / 2)) await this.#spill();
   }
 
   /** Returns the offset behind the record. */
@@ -93,7 +93,7 @@ class Draft {
   }
 
   #encode(): void {
-    this.#hold(Buffer.from(this.#text));
+    if (this.#text !== "") this.#hold(Buffer.from(this.#text));
     this.#text = "";
   }
 

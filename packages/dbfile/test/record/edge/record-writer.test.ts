@@ -19,8 +19,8 @@ describe("RecordWriter", () => {
     for (let at = 0; at < text.length; at += size) yield text.slice(at, at + size);
   }
 
-  // Longer than what is held in memory; the last two end with more digits of length than were guessed as it first spilt.
-  test.each([0, 10, 70_000, 9_000_000, 9_999_980, 10_000_100, 20_000_000])(
+  // Longer than what is held in memory; the last body is moved, because its length gains a digit after the first write.
+  test.each([0, 10, 70_000, 9_999_980, 10_000_100, 20_000_000, 100_000_100])(
     "a body of about %i bytes",
     async (length) => {
       const text = `{"ü":"${"x".repeat(length)}"}`;
