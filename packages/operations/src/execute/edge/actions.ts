@@ -108,7 +108,7 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "fetch":
       return fetchFile(action, context);
     case "convert":
-      return convertSource(action, context.signal);
+      return convertSource(action, context.signal, context.isUploaded?.(action.to));
     case "create-cluster":
       return makeMemberFiles([action], context.signal);
     case "join-cluster":

@@ -3,7 +3,14 @@ import { createHash } from "node:crypto";
 import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
-import { compareRows, countRows, createClusterFiles, type Flattened, flatten } from "@ovnha/dbfile/stream";
+import {
+  type ClusterFiles,
+  compareRows,
+  countRows,
+  createClusterFiles,
+  type Flattened,
+  flatten,
+} from "@ovnha/dbfile/stream";
 import { forwarded } from "../../arguments.ts";
 import type { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
@@ -24,15 +31,19 @@ type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
 type Outcome = { readonly facts: Facts; readonly notes: readonly string[]; readonly warnings?: readonly string[] };
 type Made = Pick<Flattened, "rows" | "skipped" | "schemaVersion">;
 /** `pendingDeletion`: the log index of an uncommitted deletion of ports that was left out. */
-type Converted = Flattened & { readonly pendingDeletion: number | undefined };
+type Converted = Flattened & { readonly name: string; readonly pendingDeletion: number | undefined };
 
 /**
  * Copies the source, and makes the standalone file that is restored. Only the copy is read: another user may be able to
  * exchange the source, and a server may append to it.
+ *
+ * A result that is uploaded needs a hash. Any other result becomes the source of the members' files, whose creation verifies its
+ * checksums.
  */
 export async function convertSource(
   { from, to, database, expect, includeUncommitted, keptSettings }: Of<"convert">,
   signal: AbortSignal | undefined,
+  isUploaded: boolean = true,
 ): Promise<Outcome> {
   let flattened: Converted | undefined;
   // An earlier attempt may have changed the settings already, and the rows would then differ from the manifest.
@@ -50,10 +61,10 @@ export async function convertSource(
       await rm(copy, { force: true });
     }
   }
-  const { rows: sourceRows, skipped, schemaVersion } = await checkStandalone(to, expect, flattened, signal);
+  const { rows: sourceRows, skipped, schemaVersion } = await checkStandalone(to, expect, flattened, isUploaded, signal);
   const changed = keptSettings && (await keepSettings(to, database, keptSettings, signal));
   const rows = changed?.rows ?? sourceRows;
-  const made = await digestFile(to, signal);
+  const made = isUploaded ? await digestFile(to, signal) : undefined;
   const warnings = skipped.map(
     ({ index, reason }) =>
       `${expect.databaseName}: skipped Raft log entry ${index}, which ovsdb-server also skips: ${reason}`,
@@ -64,10 +75,10 @@ export async function convertSource(
       `${expect.databaseName}: skipped Raft log entry ${flattened.pendingDeletion}, because it deletes ports or datapaths and is not marked as committed. If Northbound no longer has them, ovn-northd will delete them again.`,
     );
   return {
-    facts: { [hashOf(to).fact]: made.sha256, [rowsIn(to).fact]: JSON.stringify(rows) },
+    facts: { ...(made && { [hashOf(to).fact]: made.sha256 }), [rowsIn(to).fact]: JSON.stringify(rows) },
     warnings,
     notes: [
-      `${to}: ${plural(sumOf(Object.values(rows)), "row")}, schema ${schemaVersion ?? "without a version"}, SHA-256 ${made.sha256}`,
+      `${to}: ${plural(sumOf(Object.values(rows)), "row")}, schema ${schemaVersion ?? "without a version"}${made ? `, SHA-256 ${made.sha256}` : ""}`,
     ],
   };
 }
@@ -150,7 +161,7 @@ async function makeStandalone(
   const comment = `converted from ${basename(from)} for a restore`;
   // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
   const options = { includeUncommitted, index: lastIndex, untilBad: true, comment, accept, signal };
-  return { ...(await flatten(file, to, forwarded(options))), pendingDeletion };
+  return { ...(await flatten(file, to, forwarded(options))), name: found.name, pendingDeletion };
 }
 
 /** Opens the source `from` or its copy. It is unpacked beside `to`, but never to more than its manifest says. */
@@ -218,18 +229,22 @@ async function writeNew(
 async function checkStandalone(
   path: string,
   expect: ExpectedContent,
-  flattened: Flattened | undefined,
+  flattened: Converted | undefined,
+  isUploaded: boolean,
   signal: AbortSignal | undefined,
 ): Promise<Made> {
-  const found = await inspect(path, { signal });
   const bad = (what: string): PlanError =>
     new UnusablePlanError("DAMAGED", `${path} ${what}`, {
       path,
       remedy: "take another backup, and use it in a new restore",
     });
-  if (found.format !== "standalone") throw bad(`is ${found.format}, not standalone`);
-  const { name, damage, schemaVersion } = found;
-  if (damage !== undefined) throw bad(`is corrupt at offset ${damage.offset}`);
+  const read = async (): Promise<Pick<Converted, "name" | "schemaVersion">> => {
+    const found = await inspect(path, { signal });
+    if (found.format !== "standalone") throw bad(`is ${found.format}, not standalone`);
+    if (found.damage !== undefined) throw bad(`is corrupt at offset ${found.damage.offset}`);
+    return found;
+  };
+  const { name, schemaVersion } = flattened === undefined || isUploaded ? await read() : flattened;
   if (name !== expect.databaseName) throw bad(`contains ${name}, expected ${expect.databaseName}`);
   if (expect.schemaVersion !== undefined && schemaVersion !== expect.schemaVersion)
     throw bad(`has schema version ${schemaVersion ?? "(none)"}, expected ${expect.schemaVersion}`);
@@ -267,7 +282,7 @@ export async function makeMemberFiles(
       },
     );
   const common = { source: from, clusterId: cid, comment: `${REBUILT_MARKER}${basename(from)}`, signal };
-  const { rows } =
+  const { rows, sha256 } =
     finished === undefined
       ? await makeFirstMember(first, common)
       : await createClusterFiles(
@@ -279,9 +294,12 @@ export async function makeMemberFiles(
             index: finished.index,
             entryId: finished.entryId,
             dateMs: finished.dateMs,
+            sha256: true,
           }),
         );
-  const facts = actions.map(async ({ to }) => [hashOf(to).fact, (await digestFile(to, signal)).sha256] as const);
+  const facts = actions.map(
+    async ({ to }) => [hashOf(to).fact, sha256?.get(to) ?? (await digestFile(to, signal)).sha256] as const,
+  );
   return {
     facts: Object.fromEntries(await Promise.all(facts)),
     notes: actions.map(
@@ -294,7 +312,7 @@ export async function makeMemberFiles(
 async function makeFirstMember(
   { from, to, address, sid, electionTimerMs }: Of<"create-cluster">,
   common: { readonly source: string; readonly clusterId: string; readonly signal: AbortSignal | undefined },
-): Promise<{ readonly rows: ReadonlyMap<string, number> }> {
+): Promise<Pick<ClusterFiles, "rows" | "sha256">> {
   const made = await createCluster(
     forwarded({ ...common, path: to, localAddress: address, serverId: sid, electionTimerMs }),
   );

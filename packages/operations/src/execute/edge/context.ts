@@ -19,6 +19,8 @@ export interface Context extends Places {
   readonly freshBackup: FreshBackup | undefined;
   /** Called if work that does not use these places has failed, which an outage may explain. */
   readonly suspectLinks?: () => void;
+  /** Whether the plan sends this local file to a host, and therefore needs its hash. */
+  readonly isUploaded?: (path: string) => boolean;
   /** The value that an earlier step has recorded. Throws BackupError `JOURNAL` if there is none. */
   readonly fact: (ref: FactRef) => string;
 }

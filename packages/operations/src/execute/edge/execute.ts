@@ -149,6 +149,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     signal,
     freshBackup,
     suspectLinks: () => links.suspect(),
+    isUploaded: (path) => plan.steps.some((step) => step.do.some((one) => one.kind === "put" && one.from === path)),
     planName: `${plan.kind} ${plan.id}`,
     fact: ({ fact }) => {
       const value = state.facts.get(fact);
