@@ -167,6 +167,20 @@ export async function runByHand({ site }: Lab, source: string | SiteMember, time
   await startNorthd(members.slice(1));
 }
 
+/** Returns when the last recovery began to start its servers, in ms since 1970. */
+export function serverStartMs(lab: Lab): number {
+  const state = join(lab.folder, "state");
+  const journal = readdirSync(state, { recursive: true, encoding: "utf8" }).find((name) =>
+    name.endsWith("journal.jsonl"),
+  );
+  if (journal === undefined) throw new Error(`${state} has no journal`);
+  const lines = readFileSync(join(state, journal), "utf8").trim().split("\n");
+  const events = lines.map((line) => JSON.parse(line) as { readonly step?: string; readonly atMs: number });
+  const start = events.find(({ step }) => step === "start");
+  if (start === undefined) throw new Error(`${journal} has no start step`);
+  return start.atMs;
+}
+
 const PEAK_MB_MAX = 300;
 
 export function memoryRow(command: string, size: string, runs: readonly Ended[]): Row {

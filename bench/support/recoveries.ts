@@ -9,6 +9,7 @@ import {
   runByHand,
   runOvnha,
   seconds,
+  serverStartMs,
   startLargeSite,
 } from "./large-site.ts";
 import { checkNoRowLost, loseTwoDisks, startEachNorthd, type Times, untilBack } from "./outage.ts";
@@ -38,7 +39,7 @@ export function timerMsOf(megabytes: number): number {
 }
 
 export async function compareRecoveries(contents: Contents, timerMs: number, goal: Goal): Promise<Row[]> {
-  const ours: (Ended & Times)[] = [];
+  const ours: (Ended & Times & { readonly preparationMs: number })[] = [];
   const theirs: Times[] = [];
   await using lab = await startLargeSite(contents, timerMs);
   const { serves = [], databases, northd } = lab.site.members[0] ?? {};
@@ -53,15 +54,17 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
     `${seconds(allMs)}${northd === undefined ? "" : `, translated after ${seconds(translatedMs)}`}`;
   for (let round = 1; round <= ROUNDS; round++) {
     const first = await loseTwoDisks(lab);
+    const beginMs = Date.now();
     const { result, ...mine } = await untilBack(lab, first, () => runOvnha(lab, ["recover"]));
     await checkNoRowLost(lab, first);
-    ours.push({ ...result, ...mine });
+    const preparationMs = serverStartMs(lab) - beginMs;
+    ours.push({ ...result, ...mine, preparationMs });
     const second = await loseTwoDisks(lab);
     const byHand = await untilBack(lab, second, () => runByHand(lab, second.survivor, timerMs));
     await checkNoRowLost(lab, second);
     theirs.push(byHand);
     console.error(
-      `recover, ${size}, round ${round}: ovnha ${text(mine)} (${endedText(result)}); script ${text(byHand)}`,
+      `recover, ${size}, round ${round}: ovnha ${text(mine)} (preparation ${seconds(preparationMs)}, ${endedText(result)}); script ${text(byHand)}`,
     );
   }
   const row = (until: string, of: keyof Times | "wallMs", round?: number): Row => {
@@ -70,14 +73,14 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
     const mine = figure(ours.map((one) => one[of]));
     const rivals = theirs.map((one) => one[of === "wallMs" ? "allMs" : of]);
     const rival = figure(rivals);
-    const ratio =
-      goal.isPaired === true ? figure(ours.map((one, at) => one[of] / (rivals[at] ?? Number.NaN))) : mine / rival;
+    const ratios = ours.map((one, at) => one[of] / (rivals[at] ?? Number.NaN));
+    const ratio = goal.isPaired === true ? figure(ratios) : mine / rival;
     return {
       promise: `recover, two of three disks wiped, ${size}, no row lost: until ${until}`,
       rival: RIVAL,
       ours: seconds(mine),
       theirs: seconds(rival),
-      ratio: ratio.toFixed(2),
+      ratio: round === undefined ? withRange(ratio, ratios, (value) => value.toFixed(2)) : ratio.toFixed(2),
       bar: of === "wallMs" ? "" : goal.bar,
       verdict: of === "wallMs" ? "measured" : verdict(goal.holds(ratio * rival, rival)),
     };
@@ -97,5 +100,20 @@ export async function compareRecoveries(contents: Contents, timerMs: number, goa
     theirs: [median(theirs.map((one) => one[northd === undefined ? "allMs" : "translatedMs"]))],
     show: seconds,
   });
-  return [...back, ...rounds, row("the command ends", "wallMs"), floor, memoryRow("recover", size, ours)];
+  const preparations = ours.map((one) => one.preparationMs);
+  const preparation: Row = {
+    promise: `recover, ${size}: preparation, until the first start command`,
+    rival: "",
+    ours: withRange(median(preparations), preparations, seconds),
+    theirs: "",
+    ratio: "",
+    bar: "",
+    verdict: "measured",
+  };
+  return [...back, ...rounds, preparation, row("the command ends", "wallMs"), floor, memoryRow("recover", size, ours)];
+}
+
+/** Formats a figure with the lowest and highest value of its rounds, such as `0.70 (0.64 to 0.79)`. */
+function withRange(figure: number, rounds: readonly number[], show: (value: number) => string): string {
+  return `${show(figure)} (${show(Math.min(...rounds))} to ${show(Math.max(...rounds))})`;
 }
