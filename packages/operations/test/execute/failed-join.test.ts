@@ -1,6 +1,7 @@
 /** A join is taken back only on evidence. All hosts are stand-ins, and nothing opens a socket. */
 import { expect, test } from "vitest";
 import { JoinWatch, WithdrawnError } from "../../src/execute/edge/failed-join.ts";
+import { StartWatch } from "../../src/execute/edge/failed-start.ts";
 import { forward } from "../../src/execute/edge/forward.ts";
 import type { Run } from "../../src/execute/edge/run.ts";
 import { isObserved, type Step, step } from "../../src/plan/step.ts";
@@ -88,6 +89,7 @@ function scene(changes: Partial<World> = {}, isShared = false) {
     confirmed: [],
     placed: new Set(),
     failedStarts: [],
+    starts: new StartWatch(siteOf(3, isShared), { host, tools: host } as unknown as Run["context"], () => {}),
   } as unknown as Run;
   return { world, done, run };
 }

@@ -30,6 +30,7 @@ import { tidyCopies } from "./unused-copies.ts";
 import { ClientWatch } from "./client-watch.ts";
 import type { Context } from "./context.ts";
 import { WithdrawnError } from "./failed-join.ts";
+import { StartWatch } from "./failed-start.ts";
 import { AliveError, back, forward } from "./forward.ts";
 import { Links, OUTAGE_MS } from "./links.ts";
 import { leftBehind } from "../../plan/left-behind.ts";
@@ -165,6 +166,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     context,
     watcher,
     northd,
+    starts: new StartWatch(site, context, onNote),
     record,
     state: () => state,
     startsOf: options.observe === undefined ? (step) => restartedServers(places, step) : undefined,

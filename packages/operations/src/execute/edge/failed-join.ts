@@ -8,14 +8,13 @@ import { unlocked } from "../../steps/context.ts";
 import { removeIdStep } from "../../steps/remove-id.ts";
 import { configuredServers } from "../../survey/edge/servers.ts";
 import { verify } from "./checks.ts";
+import { RETURN_MS } from "./failed-start.ts";
 import type { Run } from "./run.ts";
+import { quoteError, readServerLog } from "./server-log.ts";
 import { withTitle } from "../step-errors.ts";
 
-/** How long a server that has died may take to come back and connect, in ms. A supervisor may restart a sound one. */
-const RETURN_MS = 20_000;
 /** How long the removal of an id may take, and when the request is repeated, in ms. */
 const REMOVAL = { patienceMs: 60_000, waitMs: 60_000, repeatMs: 5_000 };
-const LOG_BYTES = 200_000;
 
 /** The servers of a member that failed while they joined, and that are no longer part of their clusters. */
 export type Withdrawn = { readonly member: string; readonly databases: readonly DatabaseKey[] };
@@ -88,7 +87,8 @@ export class JoinWatch {
     const failed = await this.#failed();
     // The stop would write to the logs.
     const quotes = await Promise.all(this.#joiners.map((joiner) => this.#quote(joiner)));
-    const reason = [error instanceof PlanError ? error.reason : error.message, ...quotes.flat()].join("; ");
+    const failure = error instanceof PlanError ? error.reason : error.message;
+    const reason = [failure, ...quotes.flat().filter((quote) => !failure.includes(quote))].join("; ");
     const [first] = failed;
     const hasRemedy = error instanceof PlanError && error.remedy !== undefined;
     if (first === undefined)
@@ -128,7 +128,8 @@ export class JoinWatch {
       if (isBack === undefined) this.#diedMs.delete(joiner);
       // A server that has come back may need long to load its file, so the host must show the death again.
       return (
-        isBack !== undefined && ((await isDown()) || crashLoopOf(await this.#log(joiner), Date.now()) !== undefined)
+        isBack !== undefined &&
+        ((await isDown()) || crashLoopOf(await readServerLog(joiner, context), Date.now()) !== undefined)
       );
     };
     const verdicts = await Promise.all(this.#joiners.map(hasFailed));
@@ -146,22 +147,10 @@ export class JoinWatch {
     return lines.length === 0 ? undefined : lines.some((one) => sid.startsWith(one.shortId) && one.address === address);
   }
 
-  /** Empty if it cannot be read. */
-  async #log({ member, key }: Joiner): Promise<string> {
-    const tail = ["tail", "-c", `${LOG_BYTES}`, "--", member.databases[key].logFile];
-    const { stdout = "" } =
-      (await this.#run.context
-        .host(member.name)
-        .run(tail)
-        .catch(() => undefined)) ?? {};
-    return stdout;
-  }
-
   async #quote(joiner: Joiner): Promise<string[]> {
-    const { member, key } = joiner;
-    const log = await this.#log(joiner);
+    const log = await readServerLog(joiner, this.#run.context);
     const error = lastErrorOf(log) ?? crashLoopOf(log, Date.now())?.error;
-    return error === undefined ? [] : [`the ${DATABASE_NAMES[key]} log on ${member.name} says "${error.text}"`];
+    return error === undefined ? [] : [quoteError(joiner, error)];
   }
 
   /** The file stays in its place: a start script that finds none could create a second cluster. */

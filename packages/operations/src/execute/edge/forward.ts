@@ -96,7 +96,21 @@ async function startAgain(run: Run): Promise<void> {
   const start = plan.steps.find(({ id }) => id === "start");
   if (start === undefined || (await firstFailure(start.before.filter(isHostCheck), context)) !== undefined) return;
   await checkLock(start, run);
-  failedStarts.push(...(await sideBySide(start.do, (actions) => performAll(actions, context))).notes);
+  run.starts.beforeStep(start);
+  failedStarts.push(...(await sideBySide(start.do, (actions) => performLane(start, actions, run))).notes);
+}
+
+/** Performs the actions of one lane, and reports a failed start command immediately. */
+async function performLane(step: Step, actions: readonly Action[], { context, starts }: Run): Promise<Outcome> {
+  try {
+    const outcome = await performAll(actions, context);
+    // A command that may fail returns its error as a note.
+    for (const note of outcome.notes) starts.commandFailed(step, actions, note);
+    return outcome;
+  } catch (error) {
+    if (context.signal?.aborted !== true) starts.commandFailed(step, actions, (error as Error).message);
+    throw error;
+  }
 }
 
 async function checkLock({ acts }: Step, { isLocked }: Run): Promise<void> {
@@ -157,7 +171,7 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   const onWaiting = (reason: string): void => onProgress?.({ type: "waiting", step, reason });
   const perform = async (actions: readonly Action[]): Promise<Outcome> => {
     for (const action of actions) onProgress?.({ type: "action", step, action });
-    return performAll(actions, context).catch(async (error: unknown) => {
+    return performLane(step, actions, run).catch(async (error: unknown) => {
       // A service that an earlier process has started may report that with an exit code.
       const isTelling =
         actions.every(({ kind }) => kind === "run") && step.after.length > 0 && !step.after.some(isObserved);
@@ -174,6 +188,7 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   };
   const actions = attempt > 1 ? await withoutMade(step.do, context) : step.do;
   const before = await run.startsOf?.(step);
+  run.starts.beforeStep(step);
   const elect = firstElections(run.plan, step, context);
   const outcome = activatesNorthd(step, "forward")
     ? await activateNorthd(step, actions, run, perform)
@@ -213,7 +228,8 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   await record({ type: "done", step: step.id, how: "acted", facts, ...(notes.length === 0 ? {} : { notes }) });
   const isInResult = ["after", "verify", "prove"].includes(step.phase);
   if (isInResult) run.notes.push(...notes);
-  onProgress?.({ type: "done", step, how: "acted", notes, isInResult });
+  const unreported = notes.filter((note) => !run.starts.wasReported(note));
+  onProgress?.({ type: "done", step, how: "acted", notes: unreported, isInResult });
 }
 
 /** Leaves out commands whose file exists already. */

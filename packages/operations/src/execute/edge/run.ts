@@ -6,6 +6,7 @@ import type { JournalEvent } from "../../plan/journal.ts";
 import type { PlanState } from "../../plan/progress.ts";
 import type { Context, FreshBackup } from "./context.ts";
 import type { Runners } from "../../survey/edge/places.ts";
+import type { StartWatch } from "./failed-start.ts";
 import type { NorthdWatch } from "./northd-watch.ts";
 import type { Watcher } from "./watcher.ts";
 
@@ -85,6 +86,7 @@ export interface Run {
   readonly context: Context;
   readonly watcher: Watcher;
   readonly northd: NorthdWatch;
+  readonly starts: StartWatch;
   readonly record: (event: JournalEvent) => Promise<void>;
   readonly state: () => PlanState;
   /** Returns one text for each running server that the step restarts. It changes with each start. */

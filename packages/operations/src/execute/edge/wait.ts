@@ -51,6 +51,8 @@ export async function waitUntil(
     const waitedMs = performance.now() - startMs;
     const pointless = waitedMs < PATIENCE_MS ? undefined : await firstMissing(step.during, run);
     if (pointless !== undefined) return `${reason}; ${pointless}`;
+    const failedStart = await run.starts.findFailure(checks);
+    if (failedStart !== undefined) return failedStart;
     if (waitedMs > step.waitMs) return `${reason} (timed out after ${formatDuration(waitedMs)})`;
     if (reason !== told || waitedMs - toldMs > REMIND_MS) {
       onWaiting(reason);
