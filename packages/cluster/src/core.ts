@@ -4,6 +4,7 @@
  */
 export { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, majority as majorityOf } from "@ovnha/raft";
 export { comparable, hostOf } from "./address.ts";
+export type { Advice, AdvisedCommand } from "./advice/advice.ts";
 export { ClusterError, type ClusterErrorCode, type ClusterErrorFields, type NoAnswerReason } from "./error.ts";
 export { AREAS, type Area, type FindingDefinition } from "./findings/definition.ts";
 export { type FindingCode, FINDINGS } from "./findings/index.ts";

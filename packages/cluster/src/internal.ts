@@ -8,7 +8,23 @@ export { PodError } from "./control/tool-failure.ts";
 export { northdSample } from "./metrics/northd-sample.ts";
 export { canCommit, hasSteppedDown, judgedServers, ofOvn } from "./notices/databases.ts";
 export { hasNoWorker, needsDatapaths } from "./notices/readings.ts";
-export { findingWithoutSiteFile, withoutSiteFile } from "./verdict/site-file-advice.ts";
+export {
+  type Advised,
+  advised,
+  adviceOf,
+  adviceWithout,
+  commandLine,
+  commandOfWords,
+  ovnha,
+  partsOf,
+  recommends,
+  renderAdvice,
+  type Sentences,
+  withFullStop,
+  withoutSiteFile,
+  type WithRemedy,
+} from "./advice/advice.ts";
+export { withRemedyOf } from "./findings/definition.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";
 export { identityRecordPath } from "./observe/disk/identity-records.ts";

@@ -1,6 +1,7 @@
 /** The reference pages are made from the definitions. `OVNHA_UPDATE=1` writes them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { renderAdvice } from "../src/advice/advice.ts";
 import { AREAS, FINDINGS } from "../src/core.ts";
 import type { FindingDefinition } from "../src/findings/definition.ts";
 import { METRICS } from "../src/metrics.ts";
@@ -43,7 +44,7 @@ function noticeEntry(notice: NoticeDefinition): string {
   const { remedy, command, alerts } = notice;
   const line = command.join(" ");
   return entry(notice, [
-    `**What to do**: ${lockSafeRemedy(notice)}`,
+    `**What to do**: ${renderAdvice(lockSafeRemedy(notice))}`,
     ...(remedy.includes(line) || line === "ovnha doctor" ? [] : [`**Related command**: \`${line}\``]),
     ...(alerts === undefined ? [] : [`**Prometheus alert**: ${Object.keys(alerts).join(", ")}`]),
   ]);

@@ -1,6 +1,6 @@
 /** `ovnha convert`: gives both databases the schemas of the OVN that is installed. */
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
-import { RESTART_NORTHD } from "@ovnha/cluster/internal";
+import { renderAdvice, RESTART_NORTHD } from "@ovnha/cluster/internal";
 import { type ConversionOptions, type ConversionPlan, convertSchemas, planConversion } from "@ovnha/operations/site";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
@@ -59,7 +59,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
 /** Returns the last lines of a conversion, which say how ovn-northd and the chassis get to run the new version. */
 export function nextStepText({ northdRestart = [] }: Pick<ConversionPlan, "northdRestart">, flags: SiteFlags): string {
   const done = `Done. ovn-northd runs the old version until it is restarted. ${OLD_CHASSIS}`;
-  if (northdRestart.length === 0) return completeCommands(`${done}\n${RESTART_NORTHD}\n`, flags);
+  if (northdRestart.length === 0) return completeCommands(`${done}\n${renderAdvice(RESTART_NORTHD)}\n`, flags);
   const lines = northdRestart.map(([program, name, ...args]) =>
     [`  ${program} ${name}${siteArguments(flags)}`, ...args.map(quoted)].join(" "),
   );

@@ -4,6 +4,7 @@ import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, typ
 import { asideName, isByHand, isHalfDone } from "@ovnha/operations/core";
 import type { Command } from "commander";
 import { forwarded } from "@ovnha/ovsdb/internal";
+import { recommends } from "@ovnha/cluster/internal";
 import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
@@ -59,8 +60,8 @@ export async function operate(
   return code;
 }
 
-function needsDiagnosis({ code, remedy }: Plan["blockers"][number]): boolean {
-  return NEEDS_DIAGNOSIS.includes(code) && (remedy === undefined || remedy.includes("ovnha doctor"));
+function needsDiagnosis({ code, remedy, advice }: Plan["blockers"][number]): boolean {
+  return NEEDS_DIAGNOSIS.includes(code) && (remedy === undefined || recommends({ remedy, advice }, "doctor"));
 }
 
 export function printStatusCommand(terminal: Terminal, flags: SiteFlags): void {

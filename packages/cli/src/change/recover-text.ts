@@ -4,7 +4,7 @@ import type { Site } from "@ovnha/cluster";
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
 import { asideName, isHalfDone, rehearsalText } from "@ovnha/operations/core";
 import type { Examination } from "@ovnha/operations/site";
-import { completeCommands } from "../report/advice.ts";
+import { completeCommands, renderRemedy } from "../report/advice.ts";
 import { type Notice, printNotices } from "../report/notices.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { visibleLine } from "../terminal/output.ts";
@@ -56,7 +56,9 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
   if (plan.isDone) {
     const notes = plan.warnings
       .slice(0, 8)
-      .flatMap(({ text, remedy }) => (remedy === undefined ? text : [text, `→ ${completeCommands(remedy, flags)}`]));
+      .flatMap(({ text, remedy, advice }) =>
+        remedy === undefined ? text : [text, `→ ${renderRemedy({ remedy, advice }, flags)}`],
+      );
     return say("Note", notes);
   }
   say("State", problems);
@@ -120,10 +122,10 @@ function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
 export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
   if (questions.length === 0) return;
   terminal.out("\nNeeds manual action:\n");
-  for (const { text, remedy } of questions)
+  for (const { text, remedy, advice } of questions)
     print(
       terminal,
-      `  ${completeCommands(text, flags)}\n${remedy === undefined ? "" : `    → ${completeCommands(remedy, flags)}\n`}`,
+      `  ${completeCommands(text, flags)}\n${remedy === undefined ? "" : `    → ${renderRemedy({ remedy, advice }, flags)}\n`}`,
     );
   // The next recovery is for a host that is back, so it must no longer be called stopped.
   const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;

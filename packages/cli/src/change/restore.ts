@@ -24,7 +24,7 @@ import type { CommandContext } from "../command.ts";
 import { moment } from "../terminal/arguments.ts";
 import { addConfirmOptions, confirm } from "../terminal/confirm.ts";
 import { flagsOfSite, namedSite, orKubeOvn, quoted, resolveSite, siteArguments } from "../site/site.ts";
-import { completeCommands } from "../report/advice.ts";
+import { renderRemedy } from "../report/advice.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
@@ -186,7 +186,7 @@ async function begin(places: readonly string[], flags: Flags, inputs: Inputs): P
   const complete = (findings: RestorePlan["warnings"]): RestorePlan["warnings"] =>
     findings.map((finding) => ({
       ...finding,
-      ...(finding.remedy && { remedy: completeCommands(finding.remedy, target) }),
+      ...(finding.remedy && { remedy: renderRemedy(finding, target) }),
     }));
   const shown = { ...plan, blockers: complete(plan.blockers), warnings: complete(plan.warnings) };
   const code = await operate(shown, target, terminal, {

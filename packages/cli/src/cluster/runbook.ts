@@ -2,12 +2,13 @@
 import { planRecovery, renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
 import { rehearseInSurvey, withOffsiteBackups } from "@ovnha/operations/site";
 import { type Command, Option } from "commander";
+import type { AdvisedCommand } from "@ovnha/cluster/core";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "../change/recover-facts.ts";
 import { reachBackups } from "../change/chart-backups.ts";
 import { reachFiles } from "../change/workloads.ts";
 import type { CommandContext } from "../command.ts";
 import { onePage } from "../page/one-page.ts";
-import { completeCommands } from "../report/advice.ts";
+import { completeCommands, renderCommand } from "../report/advice.ts";
 import { memoryOf } from "../site/memory.ts";
 import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -61,7 +62,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const { signal, variationsMax } = terminal;
       const plan = planRecovery(site, survey, { stopped });
       const { blockers } = await rehearseInSurvey(plan, site, survey, { stopped, signal, variationsMax });
-      const book = completeAdvice(runbook(site, survey, { stopped, refusals: blockers }), flags);
+      const commandLine = (command: AdvisedCommand): string => renderCommand(command, flags);
+      const book = completeAdvice(runbook(site, survey, { stopped, refusals: blockers, commandLine }), flags);
       if (flags.json === true) printJson(terminal, { runbook: book });
       else if (flags.markdown === true) terminal.out(renderRunbook(book, "markdown"));
       else terminal.out(wrapRunbook(terminal, book));

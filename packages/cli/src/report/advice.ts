@@ -1,45 +1,72 @@
-/** The commands in remedies, completed so that they reach the cluster that the user has named. */
-import type { Verdict } from "@ovnha/cluster/core";
+/** Renders advice so that its commands reach the cluster that the user has named. */
+import type { AdvisedCommand, Verdict } from "@ovnha/cluster/core";
+import { adviceOf, commandLine, commandOfWords, renderAdvice, type WithRemedy } from "@ovnha/cluster/internal";
 import type { SiteFlags } from "../site/options.ts";
 import { siteArguments } from "../site/site.ts";
 
-/** Messages quote the commands that they suggest. A feature name, as in "the keeper (ovnha keep)", is unquoted. */
-const QUOTED_COMMAND = /(["`])ovnha ([a-z][^"`]*)\1/g;
+const TAKE_ADDRESSES = ["doctor", "status", "watch", "metrics", "recover", "runbook", "backup take"];
+const TAKE_SITE_FILE = [
+  ...["protect", "restart", "gate", "drill", "timer", "convert", "join", "leave", "kick", "replace", "keep"],
+  ...["undelete", "backup rotate", "backup rehearse", "backup check-dirs"],
+];
+const SITE_OPTIONS = ["--site", "--nb", "--sb", "--context", "--namespace", "--kubeconfig"];
 
-const TAKES_ADDRESSES = /^(?:doctor|status|watch|metrics|recover|runbook|backup take)\b/;
-const TAKES_SITE_FILE =
-  /^(?:protect|restart|gate|drill|timer|convert|join|leave|kick|replace|keep|undelete|restore|backup \w+|file diff .*live)\b/;
-/** The command selects its cluster already, or is only about the files that it names. */
-const IS_COMPLETE =
-  / --(?:site|nb|sb|context|namespace|kubeconfig|help)\b|^restore --(?:resume|undo|status)|^backup (?:verify|list) [A-Z/.'](?!.*--live)/;
+/** Some commands need no site if they are only about the files that they name. */
+function takesSiteFile({ name, args }: AdvisedCommand): boolean {
+  const [first] = args;
+  switch (name) {
+    case "restore":
+      return first !== "--resume" && first !== "--undo" && first !== "--status";
+    case "backup verify":
+    case "backup list":
+      return first === undefined || first.startsWith("--") || first.startsWith("s3://") || args.includes("--live");
+    case "file diff":
+      return args.includes("live");
+    default:
+      return TAKE_SITE_FILE.includes(name);
+  }
+}
 
-/** Returns the site options that a command needs, with a leading space. `command` is the text after "ovnha ". */
-function optionsFor(command: string, flags: SiteFlags): string {
-  if (IS_COMPLETE.test(command.replace(/ -- .*/, ""))) return "";
-  if (TAKES_ADDRESSES.test(command)) return siteArguments(flags);
-  if (!TAKES_SITE_FILE.test(command)) return "";
+/** Returns the site options that a command needs, with a leading space. */
+function optionsFor(command: AdvisedCommand, flags: SiteFlags): string {
+  if (command.args.some((word) => word === "--help" || SITE_OPTIONS.includes(word.split("=")[0] ?? ""))) return "";
+  if (TAKE_ADDRESSES.includes(command.name)) return siteArguments(flags);
+  if (!takesSiteFile(command)) return "";
   const { nb, sb, ...others } = flags;
   // Without an option, the command would use the default site file, which may describe another cluster.
   return siteArguments((nb ?? sb) === undefined ? flags : { ...others, site: flags.site ?? "FILE" });
 }
 
-/** Adds the user's site options to an `ovnha` command line, before any `--`. Other programs are left unchanged. */
-export function completeCommand(line: string, flags: SiteFlags): string {
-  if (!line.startsWith("ovnha ")) return line;
-  return line.replace(/(?= -- )|$/, () => optionsFor(line.slice("ovnha ".length), flags));
+/** Returns a command as a line for a shell, with the user's site options. */
+export function renderCommand(command: AdvisedCommand, flags: SiteFlags): string {
+  return commandLine(command) + optionsFor(command, flags);
 }
 
-/** Adds the user's site options to each quoted `ovnha` command in a text. */
+/** Returns the remedy of a finding, a notice or a blocker, with the user's site options. */
+export function renderRemedy(item: WithRemedy, flags: SiteFlags): string {
+  // A part can quote an error message.
+  const parts = adviceOf(item).map((part) => ({ ...part, text: completeCommands(part.text, flags) }));
+  return renderAdvice(parts, (command) => renderCommand(command, flags));
+}
+
+/** Adds the user's site options to an `ovnha` command line, before any `--`. Other programs are left unchanged. */
+export function completeCommand(line: string, flags: SiteFlags): string {
+  const [own = "", ...rest] = line.split(" -- ");
+  const command = commandOfWords(own.split(" "));
+  return command === undefined ? line : [own + optionsFor(command, flags), ...rest].join(" -- ");
+}
+
+/** Messages quote the commands that they suggest. A feature name, as in "the keeper (ovnha keep)", is unquoted. */
+const QUOTED_COMMAND = /(["`])(ovnha [a-z][^"`]*)\1/g;
+
+/** Adds the user's site options to the quoted commands in a message that exists only as text, such as an error or a stored step. */
 export function completeCommands(text: string, flags: SiteFlags): string {
-  return text.replace(
-    QUOTED_COMMAND,
-    (_whole, _quote, command: string) => `\`${completeCommand(`ovnha ${command}`, flags)}\``,
-  );
+  return text.replace(QUOTED_COMMAND, (_whole, _quote, line: string) => `\`${completeCommand(line, flags)}\``);
 }
 
 /** Returns the items with the user's site options in the commands of their remedies. */
 export function completeRemedies<T extends { readonly remedy: string }>(items: readonly T[], flags: SiteFlags): T[] {
-  return items.map((item) => ({ ...item, remedy: completeCommands(item.remedy, flags) }));
+  return items.map((item) => ({ ...item, remedy: renderRemedy(item, flags) }));
 }
 
 /** Returns the verdict with the user's site options in the commands of all remedies. */
@@ -48,7 +75,7 @@ export function withSiteOptions(verdict: Verdict, flags: SiteFlags): Verdict {
     ...each,
     findings: each.findings.map((finding) => ({
       ...finding,
-      remedy: { ...finding.remedy, text: completeCommands(finding.remedy.text, flags) },
+      remedy: { ...finding.remedy, text: renderRemedy(finding, flags) },
     })),
   }));
   return { ...verdict, databases };

@@ -5,7 +5,7 @@ import { quoted } from "../site/site.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { completeCommand, completeCommands } from "./advice.ts";
+import { completeCommand, renderRemedy } from "./advice.ts";
 
 /** A notice whose command can be typed. It is empty if there is nothing to type. */
 export type Notice = Omit<FoundNotice, "command"> & { readonly command: string };
@@ -14,7 +14,7 @@ export type Notice = Omit<FoundNotice, "command"> & { readonly command: string }
 export function typedNotices(notices: readonly FoundNotice[], flags: SiteFlags): Notice[] {
   return notices.map(({ command, ...notice }) => ({
     ...notice,
-    remedy: completeCommands(notice.remedy, flags),
+    remedy: renderRemedy(notice, flags),
     command: completeCommand(command.map(quoted).join(" "), flags),
   }));
 }

@@ -2,7 +2,7 @@
 import { hostOf } from "../address.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { failureText, isObserversFailure } from "../quorum/view.ts";
-import { advice, type FindingDefinition } from "./definition.ts";
+import { advice, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Answer } from "../observe/types.ts";
 import { clientAddressRemedy, isClosedToClients } from "./client-address.ts";
@@ -45,10 +45,13 @@ export const controlSilent: FindingDefinition<"control-silent"> = {
   title: "a member's control socket is not responding",
   explanation:
     "The member is still serving clients, but ovnha cannot run `cluster/status` there to check its connections to the other members.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Check that the control socket exists, and that your user has permission to open it. If its path is wrong, correct the site file.",
-  },
+    text: [
+      "Check that the control socket exists, and that your user has permission to open it.",
+      { text: "If its path is wrong, correct the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["observer"],
   sightings: 2,
   check: ({ view }) =>
@@ -262,10 +265,13 @@ export const wrongDatabase: FindingDefinition<"wrong-database"> = {
   title: "a configured address serves a different OVN database",
   explanation:
     "The Northbound and Southbound addresses given to ovnha are probably swapped. ovnha cannot check the member until its address is correct.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: 'Correct the addresses that you gave ovnha. Northbound usually uses port 6641, and Southbound 6642. If you meant an interconnection database, add --db ic-nb or --db ic-sb. You can also list that database under "databases" in the site file.',
-  },
+    text: [
+      "Correct the addresses that you gave ovnha. Northbound usually uses port 6641, and Southbound 6642. If you meant an interconnection database, add --db ic-nb or --db ic-sb.",
+      { text: 'You can also list that database under "databases" in the site file.', needs: "site-file" },
+    ],
+  }),
   sources: ["server"],
   sightings: 1,
   order: "cause",

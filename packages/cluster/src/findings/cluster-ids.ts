@@ -1,6 +1,7 @@
 /** Members that belong to another cluster, and servers that connect from one. */
+import { ovnha } from "../advice/advice.ts";
 import { arrivalsOf, isSameId, type MemberView } from "../quorum/view.ts";
-import { type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
+import { defineRemedy, type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
 import { clusterIdOf, inStatus, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
@@ -12,12 +13,24 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   title: "a split brain has left members in different clusters",
   explanation:
     "A server lost its database file and bootstrapped a new cluster. Clients are now divided between two clusters, and writes to one never reach the other.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "stop",
-    text: `Run \`ovnha recover\` to stop the newly bootstrapped cluster and rejoin its server to the original cluster. The data of the two clusters cannot be merged. ${TRAFFIC_AT_RISK}`,
-    untilConfirmed: `Do not stop any server manually, and keep all database files. Run \`ovnha recover\` to compare the clusters' data. If both clusters have valid data, you must choose which one to keep. ${TRAFFIC_AT_RISK}`,
+    text: [
+      {
+        text: "Run {command} to stop the newly bootstrapped cluster and rejoin its server to the original cluster.",
+        command: ovnha("recover"),
+      },
+      "The data of the two clusters cannot be merged.",
+      TRAFFIC_AT_RISK,
+    ],
+    untilConfirmed: [
+      "Do not stop any server manually, and keep all database files.",
+      { text: "Run {command} to compare the clusters' data.", command: ovnha("recover") },
+      "If both clusters have valid data, you must choose which one to keep.",
+      TRAFFIC_AT_RISK,
+    ],
     manualAction: "until confirmed",
-  },
+  }),
   sources: ["status", "server"],
   sightings: 1,
   check(context) {
@@ -64,10 +77,16 @@ export const splitSuspect: FindingDefinition<"split-suspect"> = {
   title: "a server may have bootstrapped a second cluster, causing a split brain",
   explanation:
     "The server is alone in its cluster although more members are expected, and unknown servers are connecting to it. This can happen when a server starts without its database file.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Keep clients away from this server until you know which cluster has the correct data. List all members in the site file, so that ovnha can compare their cluster IDs.",
-  },
+    text: [
+      {
+        text: "Keep clients away from this server until you know which cluster has the correct data.",
+        protects: "data",
+      },
+      { text: "List all members in the site file, so that ovnha can compare their cluster IDs.", needs: "site-file" },
+    ],
+  }),
   sources: ["status", "expected"],
   sightings: 1,
   check({ view, quorum }) {
@@ -86,10 +105,13 @@ export const foreignInbound: FindingDefinition<"foreign-inbound"> = {
   title: "an unknown server is connecting to a member's Raft port",
   explanation:
     "The connecting server is not in the member list. It was removed from the cluster, lost its database file, or belongs to another cluster. A connection without a server ID may be only a health check or port scan.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Run `ss -tn` on the member to find the unknown server's address. If that server does not belong to this cluster, stop it. Otherwise add it to the site file.",
-  },
+    text: [
+      "Run `ss -tn` on the member to find the unknown server's address. If that server does not belong to this cluster, stop it.",
+      { text: "Otherwise add it to the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["status"],
   sightings: 2,
   check({ view, quorum }) {

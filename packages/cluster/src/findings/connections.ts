@@ -4,7 +4,7 @@ import { type Line, ofLastProcess } from "../observe/log-lines.ts";
 import { roleOf } from "../observe/standalone.ts";
 import { failureText, type MemberView } from "../quorum/view.ts";
 import { USE_CLIENT_PORT } from "./client-address.ts";
-import type { Context, FindingDefinition } from "./definition.ts";
+import { type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
 import { explainConnectError, RELOAD_KEYS } from "./socket-errors.ts";
 
@@ -162,10 +162,15 @@ export const certificateExpired: FindingDefinition<"certificate-expired"> = {
   title: "a server's TLS certificate has expired",
   explanation:
     "Peers and clients reject the certificate. Existing connections continue, so the outage often begins at a later restart.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: `Renew the expired certificates. ${RELOAD_KEYS} If \`openssl x509 -noout -enddate -in FILE\` shows a future date, check the CA certificate, the clocks and the firewall. Do not restart or rebuild anything.`,
-  },
+    text: [
+      "Renew the expired certificates.",
+      RELOAD_KEYS,
+      "If `openssl x509 -noout -enddate -in FILE` shows a future date, check the CA certificate, the clocks and the firewall.",
+      { text: "Do not restart or rebuild anything.", protects: "data" },
+    ],
+  }),
   sources: ["log", "observer"],
   sightings: 1,
   order: "cause",

@@ -1,16 +1,29 @@
 /** A cluster that is not the known one, or no longer has its rows. */
+import { ovnha, type Sentences } from "../advice/advice.ts";
 import { cutOf, isEmptied, sizeOf } from "../history/known.ts";
 import { diskOf } from "../observe/types.ts";
 import { isSameId, type MemberView } from "../quorum/view.ts";
 import { refillAdvice } from "./client-reset.ts";
-import { advice, type Context, type FindingDefinition, type Subject, TRAFFIC_AT_RISK } from "./definition.ts";
+import {
+  advice,
+  type Context,
+  defineRemedy,
+  type FindingDefinition,
+  type Subject,
+  TRAFFIC_AT_RISK,
+} from "./definition.ts";
 import { clusterIdOf } from "./evidence.ts";
 import { inFile } from "./files-of.ts";
 import { SKEW_MAX_MS } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 
-const CONFIRM =
-  "If the change was intended, confirm it with `ovnha doctor --accept content-lost`. Also update expected.clusterIds if the site file sets it.";
+const CONFIRM: Sentences = [
+  {
+    text: "If the change was intended, confirm it with {command}.",
+    command: ovnha("doctor", "--accept", "content-lost"),
+  },
+  { text: "Also update expected.clusterIds if the site file sets it.", needs: "site-file" },
+];
 
 export const contentLost: FindingDefinition<"content-lost"> = {
   code: "content-lost",
@@ -19,10 +32,19 @@ export const contentLost: FindingDefinition<"content-lost"> = {
   title: "the database has lost some or all of its data",
   explanation:
     "Either no member has the original cluster any more (for example, all disks were wiped), at least 90% of the rows are gone, or committed Raft log entries are missing. An empty cluster looks healthy, but makes OVN delete the virtual network.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: `${TRAFFIC_AT_RISK} Check that these are the right hosts, and that their disks are mounted. If the data is gone, run \`ovnha recover\` to find the most recent database file or backup. ${refillAdvice()} ${CONFIRM}`,
-  },
+    text: [
+      TRAFFIC_AT_RISK,
+      "Check that these are the right hosts, and that their disks are mounted.",
+      {
+        text: "If the data is gone, run {command} to find the most recent database file or backup.",
+        command: ovnha("recover"),
+      },
+      refillAdvice(),
+      CONFIRM,
+    ],
+  }),
   sources: ["status", "server", "memory", "file", "history", "expected"],
   sightings: 1,
   check: (context) => [...replaced(context, true), ...emptied(context), ...cut(context)],
@@ -35,10 +57,14 @@ export const unexpectedClusterId: FindingDefinition<"unexpected-cluster-id"> = {
   title: "the running members have an unexpected cluster ID",
   explanation:
     "The running members' cluster ID differs from the one in the site file, or the one that ovnha saw earlier. The members that did not respond may still have the original cluster's data.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: `Keep the database files of all members. Find out which cluster has the correct data before clients write to the running one. ${CONFIRM}`,
-  },
+    text: [
+      { text: "Keep the database files of all members.", protects: "data" },
+      "Find out which cluster has the correct data before clients write to the running one.",
+      CONFIRM,
+    ],
+  }),
   sources: ["status", "server", "file", "history", "expected"],
   sightings: 1,
   check: (context) => replaced(context, false),
@@ -78,10 +104,15 @@ function mayHave({ seen, clusterId, status }: MemberView, wanted: string): boole
   return file !== undefined && file.hasJoined !== false && file.clusterId === undefined;
 }
 
-const AFTER_CUT = advice(
-  "inspect",
-  "Acknowledged writes are lost, possibly because a start script truncated a corrupt database file. Keep any copy of the old file. To return to a backup and discard all later writes, run `ovnha restore`. To keep the current data instead, recreate the lost rows and run `ovnha doctor --accept content-lost`.",
-);
+const AFTER_CUT = advice("inspect", [
+  "Acknowledged writes are lost, possibly because a start script truncated a corrupt database file.",
+  { text: "Keep any copy of the old file.", protects: "data" },
+  { text: "To return to a backup and discard all later writes, run {command}.", command: ovnha("restore") },
+  {
+    text: "To keep the current data instead, recreate the lost rows and run {command}.",
+    command: ovnha("doctor", "--accept", "content-lost"),
+  },
+]);
 
 function cut({ view, known }: Context): Subject[] {
   const cutTo = cutOf(known, view);

@@ -1,8 +1,9 @@
 /** Servers that have ended with an error, once or again and again. */
+import { ovnha, type Sentences } from "../advice/advice.ts";
 import { crashLoopOf, type LastError, lastErrorOf } from "../observe/crashes.ts";
 import { diskOf, showsStopped } from "../observe/types.ts";
 import { lineOf, type MemberView } from "../quorum/view.ts";
-import { advice, type Context, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { SKEW_MAX_MS } from "./log-evidence.ts";
 import { quote } from "./logs.ts";
 
@@ -32,11 +33,14 @@ export const serverCrashed: FindingDefinition<"server-crashed"> = {
   severity: "warning",
   title: "a server has exited with an error",
   explanation: "The server is not running, and its last log message is an error.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Fix the cause of the logged error, or the server will exit again. Then run `ovnha recover` to start the server.",
+    text: [
+      "Fix the cause of the logged error, or the server will exit again.",
+      { text: "Then run {command} to start the server.", command: ovnha("recover") },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["log"],
   sightings: 1,
   order: "cause",
@@ -57,7 +61,11 @@ function subjectsOf(context: Context, isLoop: boolean): Subject[] {
   if (crashes.length === 0) return [];
   // The first use of Intl takes 17 ms, which a healthy site should not wait for.
   const old = new Intl.ListFormat("en").format(crashes.flatMap(({ member, isTooOld }) => (isTooOld ? member : [])));
-  const upgrade = `Upgrade Open vSwitch on ${old}. A newer version has converted the schema, which makes the older version crash at every start. Keep the database files. Then run \`ovnha recover\`.`;
+  const upgrade: Sentences = [
+    `Upgrade Open vSwitch on ${old}. A newer version has converted the schema, which makes the older version crash at every start.`,
+    { text: "Keep the database files.", protects: "data" },
+    { text: "Then run {command}.", command: ovnha("recover") },
+  ];
   return crashes
     .filter(({ loop }) => (loop !== undefined) === isLoop)
     .map(({ member, loop, error, isTooOld }) => ({

@@ -1,4 +1,5 @@
 /** What the definition of a finding consists of. */
+import { type Advice, partsOf, remedyText, renderAdvice, type Sentences } from "../advice/advice.ts";
 import type { DatabaseHistory, KnownCluster } from "../history/history.ts";
 import type { Line } from "../observe/log-lines.ts";
 import type { Quorum, Voter } from "../quorum/types.ts";
@@ -22,18 +23,22 @@ export interface FindingDefinition<Code extends string = string> {
   readonly remedy: {
     readonly kind: RemedyKind;
     readonly text: string;
+    /** The parts of `text`, if any of them has a command or a condition. */
+    readonly advice?: readonly Advice[];
     /**
      * Only for a remedy that removes a member, moves a file aside or stops a server: what to do until two independent
      * sources agree.
      */
     readonly untilConfirmed?: string;
+    /** The parts of `untilConfirmed`. */
+    readonly adviceUntilConfirmed?: readonly Advice[];
     /**
      * Only for a remedy that names `ovnha recover`: its other sentences already ask for manual action, in both texts or only in
      * `untilConfirmed`. A recovery that cannot repair the finding then quotes them without an introduction.
      */
     readonly manualAction?: "always" | "until confirmed";
     /** Only for a remedy that advises an upgrade of Open vSwitch: the text for servers that already run `version` or later. */
-    readonly ifUpgraded?: { readonly version: string; readonly text: string };
+    readonly ifUpgraded?: { readonly version: string; readonly text: string; readonly advice?: readonly Advice[] };
   };
   /** Where it can be seen. */
   readonly sources: readonly EvidenceSource[];
@@ -154,13 +159,37 @@ export const TEMPORARY: { readonly severity: "info"; readonly remedy: NonNullabl
 };
 
 /** Returns a remedy that consists of waiting. */
-export function waitRemedy(text: string): NonNullable<Subject["remedy"]> {
+export function waitRemedy(text: Sentences): NonNullable<Subject["remedy"]> {
   return advice("wait", text);
 }
 
 /** Returns a remedy that destroys nothing. */
-export function advice(kind: RemedyKind, text: string): NonNullable<Subject["remedy"]> {
-  return { kind, text, isDestructive: false, isIrreversible: false };
+export function advice(kind: RemedyKind, sentences: Sentences): NonNullable<Subject["remedy"]> {
+  return { kind, ...remedyText(sentences), isDestructive: false, isIrreversible: false };
+}
+
+type RemedySource = Pick<FindingDefinition["remedy"], "kind" | "manualAction"> & {
+  readonly text: Sentences;
+  readonly untilConfirmed?: Sentences;
+  readonly ifUpgraded?: { readonly version: string; readonly text: Sentences };
+};
+
+/** Returns the remedy of a definition, with each variant as text and as data. */
+export function defineRemedy({ text, untilConfirmed, ifUpgraded, ...rest }: RemedySource): FindingDefinition["remedy"] {
+  return {
+    ...rest,
+    ...remedyText(text),
+    ...(untilConfirmed && {
+      untilConfirmed: renderAdvice(untilConfirmed),
+      adviceUntilConfirmed: partsOf(untilConfirmed),
+    }),
+    ...(ifUpgraded && { ifUpgraded: { version: ifUpgraded.version, ...remedyText(ifUpgraded.text) } }),
+  };
+}
+
+/** Returns a finding whose remedy has other sentences, but is of the same kind. */
+export function withRemedyOf<Found extends { readonly remedy: Remedy }>(finding: Found, sentences: Sentences): Found {
+  return { ...finding, remedy: { ...finding.remedy, ...remedyText(sentences) } };
 }
 
 /** ovn-controller refuses a lower log index only as long as it remembers the higher one. */

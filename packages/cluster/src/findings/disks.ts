@@ -1,8 +1,9 @@
 /** What a member's host shows: a file that is gone, or a disk that is full. The server reports none of this. */
 import { formatBytes } from "@ovnha/ovsdb/internal";
+import { ovnha } from "../advice/advice.ts";
 import { comparable } from "../address.ts";
 import { diskOf } from "../observe/types.ts";
-import type { FindingDefinition, Subject } from "./definition.ts";
+import { defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
 import { inFile, sampleBeforeDisk } from "./files-of.ts";
 
@@ -15,10 +16,14 @@ export const fileNotOpen: FindingDefinition<"file-not-open"> = {
   severity: "critical",
   title: "a running server's database file was deleted or replaced",
   explanation: "The server keeps working for now, but will lose acknowledged writes or its server ID when it restarts.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Do not restart this member. If its disk is no longer mounted, mount it again. Run `ovnha recover` to rejoin the member with a new database file.",
-  },
+    text: [
+      { text: "Do not restart this member.", protects: "data" },
+      "If its disk is no longer mounted, mount it again.",
+      { text: "Run {command} to rejoin the member with a new database file.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["file"],
   sightings: 1,
   check: (context) =>
@@ -46,10 +51,15 @@ export const fileMissing: FindingDefinition<"file-missing"> = {
   title: "a stopped member has lost its data",
   explanation:
     "The member's disk was wiped or is not mounted, so its database file is missing or contains no data. Starting the member could bootstrap a second, empty cluster (split brain).",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not start a member that has no data. If its disk is not mounted, mount it. If the path in the site file is wrong, correct it. If the data is really gone, run `ovnha recover`.",
-  },
+    text: [
+      { text: "Do not start a member that has no data.", protects: "data" },
+      "If its disk is not mounted, mount it.",
+      { text: "If the path in the site file is wrong, correct it.", needs: "site-file" },
+      { text: "If the data is really gone, run {command}.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["file"],
   sightings: 1,
   check: ({ view }) =>
@@ -83,11 +93,15 @@ export const diskFull: FindingDefinition<"disk-full"> = {
   title: "a member's disk is full or nearly full",
   explanation:
     "With less than 1 MiB free, a write can fail and leave a gap in the database file. The severity drops to warning if there is room for writes, but not for the second copy that compaction needs.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Free up space on the disk. Do not delete the database file or restart the server manually. When there is space, run `ovnha recover`.",
+    text: [
+      "Free up space on the disk.",
+      { text: "Do not delete the database file or restart the server manually.", protects: "data" },
+      { text: "When there is space, run {command}.", command: ovnha("recover") },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["file"],
   sightings: 1,
   check: ({ view }) =>
@@ -108,10 +122,13 @@ export const fileUnreadable: FindingDefinition<"file-unreadable"> = {
   title: "ovnha could not read a running member's database file",
   explanation:
     "The member is running, but ovnha cannot verify that its database file is intact and would survive a restart.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Check that your user has permission to read the file. Also check the member's host and file path in the site file.",
-  },
+    text: [
+      "Check that your user has permission to read the file.",
+      { text: "Also check the member's host and file path in the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["observer"],
   sightings: 2,
   check: ({ view }) =>

@@ -1,7 +1,8 @@
 /** Elections that come too often or take too long, and the election timer. */
+import { ovnha } from "../advice/advice.ts";
 import { HOUR_MS } from "../observe/log-lines.ts";
 import { decidedElections, LEADER } from "../observe/log-lines.ts";
-import { advice, type Context, type FindingDefinition } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { quote } from "./logs.ts";
@@ -80,11 +81,17 @@ export const successorCompacting: FindingDefinition<"successor-compacting"> = {
   title: "database compaction delayed a leadership transfer",
   explanation:
     "Leadership was transferred to a member that was busy compacting its database. The cluster had no leader until the compaction finished.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Upgrade to Open vSwitch 2.17 or later. Until then, raise the election timer with `ovnha timer DATABASE TIME`.",
-    ifUpgraded: { version: "2.17", text: "Raise the election timer with `ovnha timer DATABASE TIME`." },
-  },
+    text: [
+      "Upgrade to Open vSwitch 2.17 or later.",
+      { text: "Until then, raise the election timer with {command}.", command: ovnha("timer", "DATABASE", "TIME") },
+    ],
+    ifUpgraded: {
+      version: "2.17",
+      text: { text: "Raise the election timer with {command}.", command: ovnha("timer", "DATABASE", "TIME") },
+    },
+  }),
   sources: ["log"],
   sightings: 1,
   check: (context) =>
@@ -127,20 +134,26 @@ export const timerDiffers: FindingDefinition<"timer-differs"> = {
   severity: "info",
   title: "the election timer differs from the expected value",
   explanation: "The cluster's election timer does not match the value in the site file.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "timer",
-    text: "If the expected value is right, set the timer with `ovnha timer DATABASE TIME`. Otherwise correct the site file.",
-  },
+    text: [
+      {
+        text: "If the expected value is right, set the timer with {command}.",
+        command: ovnha("timer", "DATABASE", "TIME"),
+      },
+      { text: "Otherwise correct the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["status", "expected"],
   sightings: 1,
   check({ view: { authority, database }, expected }) {
     const timerMs = authority?.status?.role === undefined ? undefined : authority.status.electionTimer?.ms;
     const wantedMs = expected.electionTimerMs;
     if (authority === undefined || timerMs === undefined || wantedMs === undefined || timerMs === wantedMs) return [];
-    const remedy = advice(
-      "timer",
-      `If the expected value is right, run ${timerCommand(database, wantedMs)}. Otherwise correct the site file.`,
-    );
+    const remedy = advice("timer", [
+      { text: "If the expected value is right, run {command}.", command: timerCommand(database, wantedMs) },
+      { text: "Otherwise correct the site file.", needs: "site-file" },
+    ]);
     return [
       {
         members: [],
@@ -175,11 +188,15 @@ export const timerChangeStuck: FindingDefinition<"timer-change-stuck"> = {
   title: "an election timer change is stuck",
   explanation:
     "The change is still uncommitted after two election timeouts, because too few members are acknowledging Raft log entries.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not request the change again. If a member is down, run `ovnha recover`. If all members are running, check the disk and network of the member that is lagging.",
+    text: [
+      "Do not request the change again.",
+      { text: "If a member is down, run {command}.", command: ovnha("recover") },
+      "If all members are running, check the disk and network of the member that is lagging.",
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["status", "history"],
   sightings: 2,
   check: lasting(electionTimerChanging, { timers: 2, leastMs: 2_000 }),

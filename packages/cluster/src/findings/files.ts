@@ -1,7 +1,8 @@
 /** Database files that are damaged, cut or out of date. */
+import { ovnha } from "../advice/advice.ts";
 import type { DatabaseHistory } from "../history/history.ts";
 import { lineOf } from "../quorum/view.ts";
-import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { filesOf, inFile, type MemberFile } from "./files-of.ts";
 import { isCloned } from "./identity.ts";
@@ -13,12 +14,20 @@ export const commitBeyondLog: FindingDefinition<"commit-beyond-log"> = {
   title: "a database file is missing committed entries",
   explanation:
     "The file's commit index is beyond the end of its Raft log, usually because the disk was full. The server cannot start with this file.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "If the member's disk is full, free up space first. Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
-    untilConfirmed:
-      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
-  },
+    text: [
+      "If the member's disk is full, free up space first.",
+      {
+        text: "Run {command} to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
+        command: ovnha("recover"),
+      },
+    ],
+    untilConfirmed: [
+      { text: "Do not delete this database file or start a server with it.", protects: "data" },
+      { text: "Run {command}, which compares all members' files and proposes a repair.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["log", "file"],
   sightings: 1,
   log: {
@@ -58,12 +67,17 @@ export const committedEntriesCut: FindingDefinition<"committed-entries-cut"> = {
   severity: "critical",
   title: "committed entries were removed from the database file",
   explanation: "The Raft log in the file was truncated below its commit index. The server cannot start with this file.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Run `ovnha recover` to rejoin this member or, if there is no majority of intact files, to rebuild the cluster from the most recent usable file.",
-    untilConfirmed:
-      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
-  },
+    text: {
+      text: "Run {command} to rejoin this member or, if there is no majority of intact files, to rebuild the cluster from the most recent usable file.",
+      command: ovnha("recover"),
+    },
+    untilConfirmed: [
+      { text: "Do not delete this database file or start a server with it.", protects: "data" },
+      { text: "Run {command}, which compares all members' files and proposes a repair.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["log", "file"],
   sightings: 1,
   log: { causedBy: "itself", pattern: /attempts to truncate log.{0,300}commit index is already/ },
@@ -76,12 +90,21 @@ export const fileDamaged: FindingDefinition<"file-damaged"> = {
   severity: "critical",
   title: "a database file has a corrupt record",
   explanation: "A server that starts with this file ignores all data after the corrupt record.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
-    untilConfirmed:
-      "Do not delete this database file. Do not start a server with it either, or the data after the corrupt record will be lost. Run `ovnha recover` to compare the file with those of the other members.",
-  },
+    text: {
+      text: "Run {command} to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
+      command: ovnha("recover"),
+    },
+    untilConfirmed: [
+      { text: "Do not delete this database file.", protects: "data" },
+      {
+        text: "Do not start a server with it either, or the data after the corrupt record will be lost.",
+        protects: "data",
+      },
+      { text: "Run {command} to compare the file with those of the other members.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["log", "file"],
   sightings: 1,
   log: {
@@ -101,10 +124,13 @@ export const fileTorn: FindingDefinition<"file-torn"> = {
   title: "the last record of the database file is incomplete",
   explanation:
     "This happens when a host loses power during a write. The cluster does not depend on this record, because every acknowledged write is stored on a majority of the members.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "wait",
-    text: "The file needs no repair, because the server drops the record at startup and catches up. If the server is down, run `ovnha recover`.",
-  },
+    text: [
+      "The file needs no repair, because the server drops the record at startup and catches up.",
+      { text: "If the server is down, run {command}.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["log", "file"],
   sightings: 1,
   log: { causedBy: "itself", pattern: /error reading \d+ bytes starting at offset \d+: End of file/ },
@@ -118,12 +144,17 @@ export const stateWentBackwards: FindingDefinition<"state-went-backwards"> = {
   title: "a member's Raft log or term has gone backwards",
   explanation:
     "The database file was replaced by an older copy, for example from a disk snapshot. The member could vote twice in one term, and acknowledged writes could be lost.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
-    untilConfirmed:
-      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
-  },
+    text: {
+      text: "Run {command} to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
+      command: ovnha("recover"),
+    },
+    untilConfirmed: [
+      { text: "Do not delete this database file or start a server with it.", protects: "data" },
+      { text: "Run {command}, which compares all members' files and proposes a repair.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["history", "file"],
   sightings: 1,
   check(context) {

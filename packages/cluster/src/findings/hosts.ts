@@ -1,9 +1,10 @@
 /** Hosts that are not as the site file and this machine expect: another address, another time. */
+import { ovnha } from "../advice/advice.ts";
 import { comparable, hostOf } from "../address.ts";
 import { formatDuration } from "../input/quantities.ts";
 import { diskOf } from "../observe/types.ts";
 import { type DatabaseView, lineOf, type MemberView } from "../quorum/view.ts";
-import { advice, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
@@ -15,10 +16,16 @@ export const addressChanged: FindingDefinition<"address-changed"> = {
   title: "a member's Raft address differs from the expected one",
   explanation:
     "Usually the host's address has changed. A server keeps the Raft address stored in its database file, regardless of its start options, so the other members cannot connect to it.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "If the expected address is right, run `ovnha recover` to move the member to the new address. If the site file is wrong, correct it.",
-  },
+    text: [
+      {
+        text: "If the expected address is right, run {command} to move the member to the new address.",
+        command: ovnha("recover"),
+      },
+      { text: "If the site file is wrong, correct it.", needs: "site-file" },
+    ],
+  }),
   sources: ["status", "file", "expected"],
   sightings: 1,
   order: "cause",
@@ -42,18 +49,18 @@ export const addressChanged: FindingDefinition<"address-changed"> = {
 
 const ONLY_THE_SITE_FILE: Pick<Subject, "severity" | "remedy"> = {
   severity: "info",
-  remedy: advice(
-    "repair",
-    "The host does not appear to have moved. Update the site file with the address that the cluster uses.",
-  ),
+  remedy: advice("repair", [
+    "The host does not appear to have moved.",
+    { text: "Update the site file with the address that the cluster uses.", needs: "site-file" },
+  ]),
 };
 
 const NOT_ENCRYPTED: Pick<Subject, "severity" | "remedy"> = {
   severity: "info",
-  remedy: advice(
-    "repair",
-    'Raft traffic to this member is not encrypted: it still uses tcp:. To encrypt it, follow "Move Raft to TLS" in the manual. If TLS is only for clients, write the tcp: address into the site file.',
-  ),
+  remedy: advice("repair", [
+    'Raft traffic to this member is not encrypted: it still uses tcp:. To encrypt it, follow "Move Raft to TLS" in the manual.',
+    { text: "If TLS is only for clients, write the tcp: address into the site file.", needs: "site-file" },
+  ]),
 };
 
 type KnownAddress = { readonly address: string; readonly evidence: Evidence };

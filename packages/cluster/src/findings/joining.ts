@@ -1,6 +1,7 @@
 /** Servers that join the cluster. */
+import { ovnha } from "../advice/advice.ts";
 import { arrivalsOf, keyOf, type MemberView } from "../quorum/view.ts";
-import { type Context, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
+import { type Context, defineRemedy, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
 import { inServerRow, inStatus, printEntries } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { lostLinks } from "./lost-links.ts";
@@ -13,10 +14,16 @@ export const joining: FindingDefinition<"joining"> = {
   title: "a server is joining the cluster",
   explanation:
     "The server has asked to join, but cannot vote or serve data yet. It waits indefinitely if no leader responds. The severity drops to info once the leader starts adding the server.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "wait",
-    text: "Wait for the join, which can take minutes for a large database. If the leader has not started adding the server after a few election timeouts, run `ovnha recover`.",
-  },
+    text: [
+      "Wait for the join, which can take minutes for a large database.",
+      {
+        text: "If the leader has not started adding the server after a few election timeouts, run {command}.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["status", "server"],
   sightings: 2,
   check({ view }) {
@@ -42,10 +49,13 @@ export const joiningStuck: FindingDefinition<"joining-stuck"> = {
   title: "a server has been joining for too long",
   explanation:
     "No leader is adding the server. Often `ovsdb-tool join-cluster` was given addresses where no member is listening, or client ports instead of Raft ports.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Run `ovnha recover` to retry the join with the addresses of the running members. If the server is already using the members' Raft addresses, check TLS and the firewall.",
-  },
+    text: [
+      { text: "Run {command} to retry the join with the addresses of the running members.", command: ovnha("recover") },
+      "If the server is already using the members' Raft addresses, check TLS and the firewall.",
+    ],
+  }),
   sources: ["history"],
   sightings: 1,
   check: (context) => stuck(joining, context).filter(({ severity }) => severity !== "info"),
@@ -57,10 +67,16 @@ export const remotesUnreachable: FindingDefinition<"remotes-unreachable"> = {
   severity: "warning",
   title: "a joining server cannot reach any member",
   explanation: "The server cannot connect to any of the addresses that were given to `ovsdb-tool join-cluster`.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Run `ovnha recover` to start stopped members or correct the addresses used for the join. If the members are running, check TLS and the firewall between them and the joining server.",
-  },
+    text: [
+      {
+        text: "Run {command} to start stopped members or correct the addresses used for the join.",
+        command: ovnha("recover"),
+      },
+      "If the members are running, check TLS and the firewall between them and the joining server.",
+    ],
+  }),
   sources: ["status"],
   sightings: 2,
   check: ({ view }) =>
@@ -97,11 +113,18 @@ export const catchupStuck: FindingDefinition<"catchup-stuck"> = {
   title: "the leader has been adding a server for too long",
   explanation:
     "The new server is not catching up with the leader. Before Open vSwitch 3.4, a join can hang forever after a lost connection.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not restart the joining server, because it may not start again after an unfinished join. If its disk or network is busy, wait. If both are idle, run `ovnha recover`.",
+    text: [
+      {
+        text: "Do not restart the joining server, because it may not start again after an unfinished join.",
+        protects: "data",
+      },
+      "If its disk or network is busy, wait.",
+      { text: "If both are idle, run {command}.", command: ovnha("recover") },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["history"],
   sightings: 1,
   check: (context) => stuck(joinInProgress, context),
@@ -114,15 +137,21 @@ export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
   title: "the leader is still joining the cluster",
   explanation:
     "The server was elected before it finished joining, so no write can be committed. This is a bug in Open vSwitch before 3.4.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "restart",
-    text: "Run `ovnha recover` to restart this server, so that another member is elected. To prevent this problem, upgrade to Open vSwitch 3.4 or later.",
+    text: [
+      { text: "Run {command} to restart this server, so that another member is elected.", command: ovnha("recover") },
+      "To prevent this problem, upgrade to Open vSwitch 3.4 or later.",
+    ],
     ifUpgraded: {
       version: "3.4",
-      text: "Run `ovnha recover` to restart this server, so that another member is elected.",
+      text: {
+        text: "Run {command} to restart this server, so that another member is elected.",
+        command: ovnha("recover"),
+      },
     },
     manualAction: "always",
-  },
+  }),
   sources: ["status"],
   sightings: 1,
   check(context) {
@@ -132,7 +161,10 @@ export const leaderWhileJoining: FindingDefinition<"leader-while-joining"> = {
     const text = `leader with status "joining cluster", ${printEntries(uncommitted)} not committed, ${unapplied} not applied`;
     const patience = hasSlowDisk(context, [leader.member])
       ? {
-          remedy: waitRemedy("Do not restart this server while its disk is slow. Resolve the slow-disk finding first."),
+          remedy: waitRemedy([
+            { text: "Do not restart this server while its disk is slow.", protects: "data" },
+            "Resolve the slow-disk finding first.",
+          ]),
         }
       : {};
     return [{ members: [leader.member], evidence: [inStatus(leader.member, text)], ...patience }];

@@ -1,7 +1,8 @@
 /** Servers that are no Raft cluster: standalone ones, an active server with its standbys, and relays. */
+import { ovnha, type Sentences } from "../advice/advice.ts";
 import { isSourceUnseen, layoutOf, serversWith } from "../quorum/layout.ts";
 import type { DatabaseView, MemberView } from "../quorum/view.ts";
-import { advice, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 
@@ -12,10 +13,14 @@ export const twoActiveServers: FindingDefinition<"two-active-servers"> = {
   title: "more than one standalone server is accepting writes, causing a split brain",
   explanation:
     "A standby was promoted while the active server was still running, or became active after a replication error. Writes to one server do not reach the other.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "First back up each server through its own address. Keep the server with the correct data active, and make the other a standby. The new standby loses its own writes. Use Pacemaker if it manages the servers. Otherwise use the ovs-appctl commands ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server.",
-  },
+    text: [
+      "First back up each server through its own address.",
+      { text: "Keep the server with the correct data active, and make the other a standby.", protects: "data" },
+      "The new standby loses its own writes. Use Pacemaker if it manages the servers. Otherwise use the ovs-appctl commands ovsdb-server/set-active-ovsdb-server and ovsdb-server/connect-active-ovsdb-server.",
+    ],
+  }),
   sources: ["server", "status"],
   sightings: 1,
   order: "cause",
@@ -29,10 +34,16 @@ export const unrelatedServers: FindingDefinition<"unrelated-servers"> = {
   title: "the servers are separate standalone databases",
   explanation:
     "The databases were created independently and do not replicate. A client that has all their addresses may write to any of them.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Find out which server has the correct data, and give only its address to ovnha and the clients. If you intended a cluster, stop the servers and create one from the correct database file with `ovnha restore`.",
-  },
+    text: [
+      "Find out which server has the correct data, and give only its address to ovnha and the clients.",
+      {
+        text: "If you intended a cluster, stop the servers and create one from the correct database file with {command}.",
+        command: ovnha("restore"),
+      },
+    ],
+  }),
   sources: ["server"],
   sightings: 1,
   order: "cause",
@@ -169,7 +180,10 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
     }),
 };
 
-const NAME_SOURCE = "Give ovnha the addresses of the servers that accept writes. You can add them to the site file.";
+const NAME_SOURCE: Sentences = [
+  "Give ovnha the addresses of the servers that accept writes.",
+  { text: "You can add them to the site file.", needs: "site-file" },
+];
 
 export const notJudged: FindingDefinition<"not-judged"> = {
   code: "not-judged",
@@ -184,7 +198,7 @@ export const notJudged: FindingDefinition<"not-judged"> = {
   check({ view }) {
     if (layoutOf(view).kind === "cluster") return serversWith(view, "relay").flatMap(relayLag);
     const isUnseen = isSourceUnseen(view);
-    const about = ({ member }: MemberView, text: string, remedy?: string): Subject => ({
+    const about = ({ member }: MemberView, text: string, remedy?: Sentences): Subject => ({
       members: [member],
       evidence: [inServerRow(member, `not checked: ${text}`)],
       ...(remedy === undefined ? {} : { remedy: advice("inspect", remedy) }),

@@ -1,8 +1,9 @@
 /** Whether there is one leader, and whether the members follow it. */
+import { ovnha } from "../advice/advice.ts";
 import { formatDuration } from "../input/quantities.ts";
 import { followsLeader, isReplicationStalled } from "../quorum/quorum.ts";
 import { type DatabaseView, type MemberView, nameOf } from "../quorum/view.ts";
-import { advice, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, printEntries, printLinks, printQuorum, rolesOf } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
@@ -15,10 +16,13 @@ export const noLeader: FindingDefinition<"no-leader"> = {
   severity: "critical",
   title: "the cluster has no known leader",
   explanation: "No member reports a leader, so no write can be committed until one is elected.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "wait",
-    text: "Wait for the election, which normally takes one or two election timeouts. If there is still no leader, run `ovnha recover`.",
-  },
+    text: [
+      "Wait for the election, which normally takes one or two election timeouts.",
+      { text: "If there is still no leader, run {command}.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["status", "server"],
   sightings: 2,
   check(context) {
@@ -39,7 +43,12 @@ export const noLeader: FindingDefinition<"no-leader"> = {
         members: [],
         evidence: voices.length > 0 ? rolesOf(view, quorum) : fromRows,
         ...(quorum.state === "no" && quorum.configured > 0
-          ? { remedy: advice("inspect", "No election can succeed without a quorum. Run `ovnha recover`.") }
+          ? {
+              remedy: advice("inspect", [
+                "No election can succeed without a quorum.",
+                { text: "Run {command}.", command: ovnha("recover") },
+              ]),
+            }
           : {}),
         ...remedyOfCause(context),
       },
@@ -86,10 +95,13 @@ export const twoLeaders: FindingDefinition<"two-leaders"> = {
   title: "two members both claim to be the leader",
   explanation:
     "Either a disconnected leader has not stepped down yet, or the members belong to different clusters (split brain). The two may serve different data.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not restart either member. The leader with the lower term should step down within two election timeouts. If both remain leaders, compare their cluster IDs and data to choose which cluster to keep.",
-  },
+    text: [
+      { text: "Do not restart either member.", protects: "data" },
+      "The leader with the lower term should step down within two election timeouts. If both remain leaders, compare their cluster IDs and data to choose which cluster to keep.",
+    ],
+  }),
   sources: ["status", "server"],
   sightings: 3,
   isBetweenMembers: true,
@@ -122,10 +134,13 @@ export const connectedWithoutQuorum: FindingDefinition<"connected-without-quorum
   title: "a member has no leader, but tells clients that it is connected",
   explanation:
     "The member's `_Server` database still reports `connected: true`, so clients stay on this member and their writes hang.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "start",
-    text: "Do not rely on the `connected` column of `_Server` as a health check. Run `ovnha recover` to start any member that is down.",
-  },
+    text: [
+      "Do not rely on the `connected` column of `_Server` as a health check.",
+      { text: "Run {command} to start any member that is down.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["status", "server"],
   sightings: 2,
   check: (context) =>
@@ -145,12 +160,15 @@ export const stuckCandidate: FindingDefinition<"stuck-candidate"> = {
   title: "a member is stuck as a candidate although the cluster has a leader",
   explanation:
     "The member can reach the leader but does not follow it, and so does not help to commit writes. This is a bug in Open vSwitch before 2.14.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "restart",
-    text: "Run `ovnha recover` to restart the member. To prevent this problem, upgrade to Open vSwitch 2.14 or later.",
-    ifUpgraded: { version: "2.14", text: "Run `ovnha recover` to restart the member." },
+    text: [
+      { text: "Run {command} to restart the member.", command: ovnha("recover") },
+      "To prevent this problem, upgrade to Open vSwitch 2.14 or later.",
+    ],
+    ifUpgraded: { version: "2.14", text: { text: "Run {command} to restart the member.", command: ovnha("recover") } },
     manualAction: "always",
-  },
+  }),
   sources: ["status"],
   sightings: 2,
   check({ view, quorum }) {

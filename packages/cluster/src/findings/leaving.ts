@@ -1,6 +1,7 @@
 /** Members that leave or are removed, and servers that no longer serve the database. */
+import { ovnha } from "../advice/advice.ts";
 import { type ConfiguredServer, keyOf, type MemberView } from "../quorum/view.ts";
-import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, printEntries, printLinks } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import { lasting } from "./lasting.ts";
@@ -29,10 +30,16 @@ export const leavingStuck: FindingDefinition<"leaving-stuck"> = {
   severity: "critical",
   title: "a member cannot leave the cluster",
   explanation: "The member was asked to leave, but the cluster has no leader or cannot commit the removal.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "start",
-    text: "Do not remove any other member. Run `ovnha recover` to start the members that are down and, if there is no leader, cancel the request to leave.",
-  },
+    text: [
+      "Do not remove any other member.",
+      {
+        text: "Run {command} to start the members that are down and, if there is no leader, cancel the request to leave.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["status"],
   sightings: 2,
   check: (context) => [...membersLeaving(context, true), ...lasting(leaving, { timers: 4, leastMs: 4_000 })(context)],
@@ -57,11 +64,15 @@ export const removalStuck: FindingDefinition<"removal-stuck"> = {
   title: "a server's removal from the cluster is stuck",
   explanation:
     "The removal is still uncommitted after two election timeouts, because too few members are acknowledging Raft log entries.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not request the removal again. If a member is down, run `ovnha recover`. If all members are running, check the disk and network of the member that is lagging.",
+    text: [
+      "Do not request the removal again.",
+      { text: "If a member is down, run {command}.", command: ovnha("recover") },
+      "If all members are running, check the disk and network of the member that is lagging.",
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["status", "history"],
   sightings: 2,
   check: lasting(removing, { timers: 2, leastMs: 2_000 }),
@@ -74,11 +85,17 @@ export const removingLiveMember: FindingDefinition<"removing-live-member"> = {
   title: "a running member is being removed from the cluster",
   explanation:
     "The leader was asked to remove a server that is still running. A removed server ID can never be used again.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "If you intended to remove or replace this member, no action is needed. Otherwise wait until the removal is committed, then run `ovnha recover` to rejoin the member.",
+    text: [
+      "If you intended to remove or replace this member, no action is needed.",
+      {
+        text: "Otherwise wait until the removal is committed, then run {command} to rejoin the member.",
+        command: ovnha("recover"),
+      },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["status"],
   sightings: 1,
   check: (context) =>
@@ -97,12 +114,21 @@ export const kickedFile: FindingDefinition<"kicked-file"> = {
   severity: "critical",
   title: "the database file belongs to a server that left the cluster",
   explanation: "The server cannot start with this file, because a removed server ID can never rejoin the cluster.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, remove it from the site file.",
-    untilConfirmed:
-      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, remove it from the site file.",
-  },
+    text: [
+      {
+        text: "To bring the member back, run {command}, which rejoins it with a new server ID and database file (the old file is kept).",
+        command: ovnha("recover"),
+      },
+      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
+    ],
+    untilConfirmed: [
+      { text: "Keep the database file.", protects: "data" },
+      { text: "To bring the member back, run {command} and review the proposed repair.", command: ovnha("recover") },
+      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["log", "file"],
   sightings: 1,
   log: {
@@ -136,12 +162,12 @@ export const notClustered: FindingDefinition<"not-clustered"> = {
 
 const STANDALONE: Pick<Subject, "severity" | "remedy"> = {
   severity: "critical",
-  remedy: {
-    kind: "inspect",
-    text: "Keep clients away from this member, because their writes do not reach the cluster. Check its entry in the site file. Save any rows that you need from its database file. Then join it to the cluster with `ovnha replace MEMBER`.",
-    isDestructive: false,
-    isIrreversible: false,
-  },
+  remedy: advice("inspect", [
+    { text: "Keep clients away from this member, because their writes do not reach the cluster.", protects: "data" },
+    { text: "Check its entry in the site file.", needs: "site-file" },
+    "Save any rows that you need from its database file.",
+    { text: "Then join it to the cluster with {command}.", command: ovnha("replace", "MEMBER") },
+  ]),
 };
 
 function standaloneFiles(context: Context): Subject[] {
@@ -161,10 +187,13 @@ export const databaseMissing: FindingDefinition<"database-missing"> = {
   severity: "warning",
   title: "a server does not serve this database",
   explanation: "The server is running, but was started without this database's file.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "If this server should serve the database, correct its start options. Otherwise correct the site file.",
-  },
+    text: [
+      "If this server should serve the database, correct its start options.",
+      { text: "Otherwise correct the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["server"],
   sightings: 1,
   check: (context) => notServing(context, "no row"),
@@ -176,13 +205,19 @@ export const storageFailed: FindingDefinition<"storage-failed"> = {
   severity: "critical",
   title: "a member closed its database after a failed write",
   explanation: "The ovsdb-server process is still running, but no longer takes part in the cluster.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover` to restart or rejoin the member.",
-    untilConfirmed:
-      "Free up space on the member's disk, or repair the disk if it is failing. Keep the database file. Then run `ovnha recover`.",
+    text: [
+      "Free up space on the member's disk, or repair the disk if it is failing.",
+      { text: "Then run {command} to restart or rejoin the member.", command: ovnha("recover") },
+    ],
+    untilConfirmed: [
+      "Free up space on the member's disk, or repair the disk if it is failing.",
+      { text: "Keep the database file.", protects: "data" },
+      { text: "Then run {command}.", command: ovnha("recover") },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["server", "status"],
   sightings: 1,
   check: (context) => notServing(context, "failed"),
@@ -195,12 +230,15 @@ export const believesRemoved: FindingDefinition<"believes-removed"> = {
   title: "a member reports that it left, but the leader still lists it",
   explanation:
     "The member still counts toward the quorum, but no longer votes. This is a bug in Open vSwitch before 2.11.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "restart",
-    text: "Run `ovnha recover` to restart the member. To prevent this problem, upgrade to Open vSwitch 2.11 or later.",
-    ifUpgraded: { version: "2.11", text: "Run `ovnha recover` to restart the member." },
+    text: [
+      { text: "Run {command} to restart the member.", command: ovnha("recover") },
+      "To prevent this problem, upgrade to Open vSwitch 2.11 or later.",
+    ],
+    ifUpgraded: { version: "2.11", text: { text: "Run {command} to restart the member.", command: ovnha("recover") } },
     manualAction: "always",
-  },
+  }),
   sources: ["status"],
   sightings: 2,
   check: (context) => notServing(context, "still listed"),
@@ -213,12 +251,21 @@ export const notAMember: FindingDefinition<"not-a-member"> = {
   title: "a server no longer serves the database",
   explanation:
     "The process is running, but the server has left the cluster, was removed from it, or had a storage failure.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, remove it from the site file.",
-    untilConfirmed:
-      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, remove it from the site file.",
-  },
+    text: [
+      {
+        text: "To bring the member back, run {command}, which rejoins it with a new server ID and database file (the old file is kept).",
+        command: ovnha("recover"),
+      },
+      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
+    ],
+    untilConfirmed: [
+      { text: "Keep the database file.", protects: "data" },
+      { text: "To bring the member back, run {command} and review the proposed repair.", command: ovnha("recover") },
+      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["status", "server"],
   sightings: 1,
   check: (context) => notServing(context, "gone"),

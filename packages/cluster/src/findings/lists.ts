@@ -1,7 +1,8 @@
 /** The lists of members: what members report, and what the operator expects. */
+import { ovnha } from "../advice/advice.ts";
 import { comparable } from "../address.ts";
 import { arrivalsOf, keyOf, type MemberView, nameOf } from "../quorum/view.ts";
-import { advice, type Context, type FindingDefinition, type Subject, TEMPORARY } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition, type Subject, TEMPORARY } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { filesOf, inFile } from "./files-of.ts";
 import type { Evidence } from "./types.ts";
@@ -13,10 +14,16 @@ export const unexpectedMembers: FindingDefinition<"unexpected-members"> = {
   title: "the cluster has unexpected members",
   explanation:
     "The Raft configuration has servers that the site file does not expect. Every server counts toward the quorum, so one that no longer exists reduces fault tolerance.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "If the extra servers belong to the cluster, add them to the site file. If an extra server is unwanted and down, remove it with `ovnha kick DATABASE ADDRESS`.",
-  },
+    text: [
+      { text: "If the extra servers belong to the cluster, add them to the site file.", needs: "site-file" },
+      {
+        text: "If an extra server is unwanted and down, remove it with {command}.",
+        command: ovnha("kick", "DATABASE", "ADDRESS"),
+      },
+    ],
+  }),
   sources: ["status", "expected"],
   sightings: 1,
   check: (context) => compareExpected(context).extra,
@@ -28,10 +35,16 @@ export const missingMembers: FindingDefinition<"missing-members"> = {
   severity: "warning",
   title: "the cluster has fewer members than expected",
   explanation: "A member left or was removed, and the cluster tolerates fewer failures.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "resize",
-    text: "If you removed a member on purpose, update the site file. Unless the removal was intended, run `ovnha recover` to rejoin the missing members.",
-  },
+    text: [
+      { text: "If you removed a member on purpose, update the site file.", needs: "site-file" },
+      {
+        text: "Unless the removal was intended, run {command} to rejoin the missing members.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["status", "expected"],
   sightings: 1,
   isAboutSize: true,
@@ -75,12 +88,23 @@ export const removedWhileDown: FindingDefinition<"removed-while-down"> = {
   title: "a server is running with an ID that was removed from the cluster",
   explanation:
     "The server was removed while it was down. It still considers itself a member, but cannot take part in the cluster.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "To bring the member back, run `ovnha recover`, which rejoins it with a new server ID and database file (the old file is kept). If you no longer need the member, stop only this database server. Then remove the member from the site file.",
-    untilConfirmed:
-      "Keep the database file. To bring the member back, run `ovnha recover` and review the proposed repair. If you no longer need the member, stop only this database server. Then remove the member from the site file.",
-  },
+    text: [
+      {
+        text: "To bring the member back, run {command}, which rejoins it with a new server ID and database file (the old file is kept).",
+        command: ovnha("recover"),
+      },
+      "If you no longer need the member, stop only this database server.",
+      { text: "Then remove the member from the site file.", needs: "site-file" },
+    ],
+    untilConfirmed: [
+      { text: "Keep the database file.", protects: "data" },
+      { text: "To bring the member back, run {command} and review the proposed repair.", command: ovnha("recover") },
+      "If you no longer need the member, stop only this database server.",
+      { text: "Then remove the member from the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["status"],
   sightings: 2,
   check: (context) =>
@@ -113,12 +137,17 @@ export const ownIdMissing: FindingDefinition<"own-id-missing"> = {
   severity: "warning",
   title: "a server is missing from its own member list",
   explanation: "The server's database file is corrupt, was edited, or was copied from another member.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Run `ovnha recover` to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
-    untilConfirmed:
-      "Do not delete this database file or start a server with it. Run `ovnha recover`, which compares all members' files and proposes a repair.",
-  },
+    text: {
+      text: "Run {command} to remove the member's server ID and rejoin it with a new database file (the old file is kept).",
+      command: ovnha("recover"),
+    },
+    untilConfirmed: [
+      { text: "Do not delete this database file or start a server with it.", protects: "data" },
+      { text: "Run {command}, which compares all members' files and proposes a repair.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["status", "file"],
   sightings: 2,
   check(context) {
@@ -211,10 +240,16 @@ function compareExpected({ view, quorum, expected }: Context): { extra: Subject[
   const surplus = configured.length - quorum.ghosts - expected.members;
   const listed = configured.filter(({ key }) => arrivals.has(key)).length;
   const about = { members: [], evidence: evidence(`cluster size ${configured.length}: ${names}`) };
-  const remedy = advice(
-    "inspect",
-    `If you added members on purpose, set expected.members to ${expected.members + surplus} in the site file, and check that it lists them all. If an extra server is unwanted and down, remove it with \`ovnha kick DATABASE ADDRESS\`.`,
-  );
+  const remedy = advice("inspect", [
+    {
+      text: `If you added members on purpose, set expected.members to ${expected.members + surplus} in the site file, and check that it lists them all.`,
+      needs: "site-file",
+    },
+    {
+      text: "If an extra server is unwanted and down, remove it with {command}.",
+      command: ovnha("kick", "DATABASE", "ADDRESS"),
+    },
+  ]);
   return {
     extra: surplus > 0 ? [{ ...about, remedy, ...(surplus <= listed ? TEMPORARY : {}) }] : [],
     missing: surplus < 0 ? [{ ...about, ...(-surplus <= arrivals.size - listed ? TEMPORARY : {}) }] : [],

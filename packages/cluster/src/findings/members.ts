@@ -1,6 +1,7 @@
 /** Members that are down or do not answer, and links between members. */
+import { ovnha } from "../advice/advice.ts";
 import { lineOf, type MemberView, nameOf } from "../quorum/view.ts";
-import { advice, type Context, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition, type Subject, waitRemedy } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import { LAG_MAX, leaderByRow } from "./server-rows.ts";
 import { brokenLinks, silentServers } from "./silence.ts";
@@ -15,10 +16,13 @@ export const peerDown: FindingDefinition<"peer-down"> = {
   title: "a member is down",
   explanation:
     "The other members have no connection to this member. It still counts toward the quorum, so the cluster tolerates fewer failures.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "start",
-    text: "Run `ovnha recover` to start the member, or to rejoin it if its database file is lost.",
-  },
+    text: {
+      text: "Run {command} to start the member, or to rejoin it if its database file is lost.",
+      command: ovnha("recover"),
+    },
+  }),
   sources: ["status", "observer"],
   sightings: 2,
   check: (context) => [...silentServers(context, "down"), ...brokenLinks(context, "unexplained")],
@@ -31,10 +35,14 @@ export const peerHung: FindingDefinition<"peer-hung"> = {
   title: "a member is connected but is not responding",
   explanation:
     "The ovsdb-server process exists but is hung. It may be suspended (SIGSTOP), blocked on its disk, or on a stalled host.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Do not restart any other member. Run `ovnha recover` to restart this one. If the member hangs again, check for a failing disk or a stalled host.",
-  },
+    text: [
+      { text: "Do not restart any other member.", protects: "data" },
+      { text: "Run {command} to restart this one.", command: ovnha("recover") },
+      "If the member hangs again, check for a failing disk or a stalled host.",
+    ],
+  }),
   sources: ["status", "observer"],
   sightings: 2,
   check: (context) => silentServers(context, "hung"),
@@ -144,10 +152,13 @@ export const memberSilent: FindingDefinition<"member-silent"> = {
   title: "a member is not responding and may be down",
   explanation:
     "The member is either down or unreachable from this machine. ovnha cannot tell which, because it has no `cluster/status` output that covers the member.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: `${CHECK_SERVER} To let ovnha check this, add SSH access or control sockets to the site file.`,
-  },
+    text: [
+      CHECK_SERVER,
+      { text: "To let ovnha check this, add SSH access or control sockets to the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["observer"],
   sightings: 2,
   check(context) {

@@ -1,6 +1,7 @@
 /** Two members that are one server, and one member that is two servers. */
+import { ovnha } from "../advice/advice.ts";
 import { diskOf } from "../observe/types.ts";
-import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus } from "./evidence.ts";
 import { inFile, sampleBeforeDisk } from "./files-of.ts";
 import { groupBy } from "./group.ts";
@@ -13,11 +14,15 @@ export const clonedFile: FindingDefinition<"cloned-file"> = {
   title: "two members have the same server ID",
   explanation:
     "A database file or a whole disk was copied to another member. Two servers with the same ID can vote twice in one term.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not remove the server ID, because the original member still uses it. If you gave ovnha one server twice, correct that and stop nothing. Otherwise the copy is on the member that does not own the reported Raft address. Stop only that database server, and move its database file elsewhere. Then run `ovnha recover`.",
+    text: [
+      { text: "Do not remove the server ID, because the original member still uses it.", protects: "data" },
+      "If you gave ovnha one server twice, correct that and stop nothing. Otherwise the copy is on the member that does not own the reported Raft address. Stop only that database server, and move its database file elsewhere.",
+      { text: "Then run {command}.", command: ovnha("recover") },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["status", "server", "file"],
   sightings: 1,
   check: ({ view }) =>
@@ -42,10 +47,14 @@ export const twoServers: FindingDefinition<"two-servers"> = {
   title: "a member's addresses and paths point to two different servers",
   explanation:
     "The member's client address, control socket and database file do not all belong to the same server. ovnha could check one server and then stop another.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: 'Make sure that the client address, control socket, database file and host of this member belong to the same server. The site file sets them as "remote", "control", "file" and "ssh". If they already match, the database file was overwritten, so do not restart the member.',
-  },
+    text: [
+      "Make sure that the client address, control socket, database file and host of this member belong to the same server.",
+      { text: 'The site file sets them as "remote", "control", "file" and "ssh".', needs: "site-file" },
+      "If they already match, the database file was overwritten, so do not restart the member.",
+    ],
+  }),
   sources: ["status", "server", "file"],
   sightings: 2,
   check: (context) => [

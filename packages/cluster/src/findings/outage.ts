@@ -1,4 +1,5 @@
 /** Why members that run have no leader. */
+import { ovnha } from "../advice/advice.ts";
 import { splitByPreVote } from "../observe/releases.ts";
 import { followsLeader } from "../quorum/quorum.ts";
 import { linkState, type MemberView } from "../quorum/view.ts";
@@ -31,10 +32,10 @@ export function remedyOfCause(context: Context): Pick<Subject, "remedy"> {
   const { view, quorum } = context;
   if (deadlockOf(context).length > 0)
     return {
-      remedy: advice(
-        "start",
-        "Mixed Open vSwitch versions are blocking the election (see the election-deadlock finding). Run `ovnha recover`.",
-      ),
+      remedy: advice("start", [
+        "Mixed Open vSwitch versions are blocking the election (see the election-deadlock finding).",
+        { text: "Run {command}.", command: ovnha("recover") },
+      ]),
     };
   if (splitMembers(context).length > 0)
     return { remedy: advice("repair", "Repair the network between the members (see the network-split finding).") };

@@ -1,8 +1,17 @@
 /** Whether enough members are alive, and how many more can fail. */
+import { ovnha } from "../advice/advice.ts";
 import { toleranceOf } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
 import { arrivalsOf, type DatabaseView } from "../quorum/view.ts";
-import { advice, type Context, type FindingDefinition, type Subject, TEMPORARY, waitRemedy } from "./definition.ts";
+import {
+  advice,
+  type Context,
+  defineRemedy,
+  type FindingDefinition,
+  type Subject,
+  TEMPORARY,
+  waitRemedy,
+} from "./definition.ts";
 import { inStatus, printLinks, printQuorum, rolesOf, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
@@ -16,10 +25,16 @@ export const noQuorum: FindingDefinition<"no-quorum"> = {
   title: "the cluster has no quorum",
   explanation:
     "Fewer than a majority of the servers in the Raft configuration are available. The cluster can neither commit writes nor elect a leader.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "start",
-    text: "Do not delete any database file, because a member cannot vote without its file. Run `ovnha recover` to start the members that are down or, if necessary, rebuild the cluster from the most recent usable file.",
-  },
+    text: [
+      { text: "Do not delete any database file, because a member cannot vote without its file.", protects: "data" },
+      {
+        text: "Run {command} to start the members that are down or, if necessary, rebuild the cluster from the most recent usable file.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["status", "server"],
   sightings: 1,
   check: (context) =>
@@ -35,10 +50,13 @@ export const networkSplit: FindingDefinition<"network-split"> = {
   title: "the running members cannot reach each other (network partition)",
   explanation:
     "Enough members are running for a quorum, but none is connected to a majority, so no leader can be elected.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Check the network, the firewall and the certificates between the members. Connections shown in parentheses are down. Do not restart or rebuild anything.",
-  },
+    text: [
+      "Check the network, the firewall and the certificates between the members. Connections shown in parentheses are down.",
+      { text: "Do not restart or rebuild anything.", protects: "data" },
+    ],
+  }),
   sources: ["status"],
   sightings: 2,
   order: "cause",
@@ -56,10 +74,13 @@ export const partialView: FindingDefinition<"partial-view"> = {
   title: "ovnha can see only part of the cluster",
   explanation:
     "Querying a member's database port does not reveal the other members, so ovnha reports the health as unknown. This does not mean that the cluster has a problem.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Give ovnha the address and database port of every member, or discover the members with `ovnha init --ssh USER@HOST`.",
-  },
+    text: {
+      text: "Give ovnha the address and database port of every member, or discover the members with {command}.",
+      command: ovnha("init", "--ssh", "USER@HOST"),
+    },
+  }),
   sources: ["server"],
   sightings: 1,
   order: "cause",
@@ -81,10 +102,16 @@ export const quorumLostToDeadIds: FindingDefinition<"quorum-lost-to-dead-ids"> =
   title: "stale server IDs are preventing a quorum",
   explanation:
     "The Raft configuration still lists the IDs of servers that were wiped or retired. These IDs count toward the quorum but cannot vote, so the running members are no longer a majority.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "start",
-    text: "Stale server IDs cannot be removed without a leader. Run `ovnha recover` to start a missing server that still has its database file, or else rebuild the cluster from the most recent usable file.",
-  },
+    text: [
+      "Stale server IDs cannot be removed without a leader.",
+      {
+        text: "Run {command} to start a missing server that still has its database file, or else rebuild the cluster from the most recent usable file.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["status"],
   sightings: 1,
   check({ view, quorum, expected }) {
@@ -105,10 +132,13 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
   severity: "critical",
   title: "no member answered",
   explanation: "The state of the database is unknown. The servers may be down, or this machine cannot reach them.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "If the servers are down, run `ovnha recover` to start them in a safe order. If the servers are running, check the network between this machine and their hosts.",
-  },
+    text: [
+      { text: "If the servers are down, run {command} to start them in a safe order.", command: ovnha("recover") },
+      "If the servers are running, check the network between this machine and their hosts.",
+    ],
+  }),
   sources: ["observer"],
   sightings: 1,
   check({ view: { members } }) {
@@ -131,10 +161,18 @@ export const singleMember: FindingDefinition<"single-member"> = {
   severity: "warning",
   title: "the cluster has one member",
   explanation: "If this server fails, the database is not available, and its disk holds the only copy.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "resize",
-    text: "Add two more members. List their hosts in the site file, and run `ovnha join MEMBER` for each. If you want only one member, set expected.members to 1 in the site file.",
-  },
+    text: [
+      "Add two more members.",
+      {
+        text: "List their hosts in the site file, and run {command} for each.",
+        command: ovnha("join", "MEMBER"),
+        needs: "site-file",
+      },
+      { text: "If you want only one member, set expected.members to 1 in the site file.", needs: "site-file" },
+    ],
+  }),
   sources: ["status"],
   sightings: 1,
   isAboutSize: true,
@@ -153,10 +191,17 @@ export const evenMembers: FindingDefinition<"even-members"> = {
   title: "the number of members is even",
   explanation:
     "An even number of members adds no fault tolerance, and allows tied votes. For example, four members tolerate one failure, the same as three.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "resize",
-    text: "Use an odd number of members. To tolerate one more failure, add a member with `ovnha join MEMBER`. If you have four or more members, you can instead remove one with `ovnha leave all MEMBER`.",
-  },
+    text: [
+      "Use an odd number of members.",
+      { text: "To tolerate one more failure, add a member with {command}.", command: ovnha("join", "MEMBER") },
+      {
+        text: "If you have four or more members, you can instead remove one with {command}.",
+        command: ovnha("leave", "all", "MEMBER"),
+      },
+    ],
+  }),
   sources: ["status"],
   sightings: 1,
   isAboutSize: true,
@@ -175,10 +220,15 @@ export const noFaultTolerance: FindingDefinition<"no-fault-tolerance"> = {
   severity: "warning",
   title: "the cluster cannot tolerate another failure",
   explanation: "Only just enough members are available for a quorum. If one more fails, writes stop.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not stop any member. If a member is down, run `ovnha recover`. If all members are healthy, add a new one. List it in the site file, and run `ovnha join MEMBER`.",
-  },
+    text: [
+      "Do not stop any member.",
+      { text: "If a member is down, run {command}.", command: ovnha("recover") },
+      "If all members are healthy, add a new one.",
+      { text: "List it in the site file, and run {command}.", command: ovnha("join", "MEMBER"), needs: "site-file" },
+    ],
+  }),
   sources: ["status"],
   sightings: 1,
   isAboutSize: true,

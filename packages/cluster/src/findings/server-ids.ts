@@ -1,9 +1,10 @@
 /** Ids of servers: replaced, misused or changed. */
+import { ovnha } from "../advice/advice.ts";
 import { formatDuration } from "../input/quantities.ts";
 import { groupBy } from "./group.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { isSameId, lineOf } from "../quorum/view.ts";
-import type { Context, FindingDefinition, Subject } from "./definition.ts";
+import { type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { quote } from "./logs.ts";
 import type { Evidence } from "./types.ts";
@@ -17,12 +18,17 @@ export const duplicateAddress: FindingDefinition<"duplicate-address"> = {
   title: "two server IDs have the same address",
   explanation:
     "A member lost its database file and rejoined under a new server ID, but its old ID was never removed. The stale ID still counts toward the quorum and can never vote.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "kick",
-    text: "Run `ovnha recover` to remove the stale server ID.",
-    untilConfirmed:
-      "Do not remove either server ID manually. Run `ovnha recover`, which removes an ID only after verifying that its server is gone.",
-  },
+    text: { text: "Run {command} to remove the stale server ID.", command: ovnha("recover") },
+    untilConfirmed: [
+      "Do not remove either server ID manually.",
+      {
+        text: "Run {command}, which removes an ID only after verifying that its server is gone.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["status"],
   sightings: 1,
   check(context) {
@@ -67,10 +73,16 @@ export const misroutedMessages: FindingDefinition<"misrouted-messages"> = {
   title: "a server is receiving Raft messages meant for another server ID",
   explanation:
     "The other members expect a different server ID at this address. The server may have been started with the wrong database file.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Do not replace any database file manually. Run `ovnha recover` to compare all members' server IDs and files, and repair the cluster using the most recent usable file.",
-  },
+    text: [
+      "Do not replace any database file manually.",
+      {
+        text: "Run {command} to compare all members' server IDs and files, and repair the cluster using the most recent usable file.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["log"],
   sightings: 1,
   log: {
@@ -129,10 +141,13 @@ export const identityChanged: FindingDefinition<"identity-changed"> = {
   severity: "warning",
   title: "a member's server ID has changed",
   explanation: "The member's database file was replaced, or its data directory was empty when the server started.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Run `ovnha recover` to remove the old server ID from the cluster. Find out what wiped or replaced the data directory, or it will happen again.",
-  },
+    text: [
+      { text: "Run {command} to remove the old server ID from the cluster.", command: ovnha("recover") },
+      "Find out what wiped or replaced the data directory, or it will happen again.",
+    ],
+  }),
   sources: ["history", "file"],
   sightings: 1,
   check: ({ view, history }) =>

@@ -1,5 +1,5 @@
 /** Members that work, but slowly: their disk, their link, or their main loop. */
-import type { FindingDefinition } from "./definition.ts";
+import { defineRemedy, type FindingDefinition } from "./definition.ts";
 import { hasSlowDisk, lateAcknowledgements, pauses, slowDisks } from "./delays.ts";
 import { withLongerTimer } from "./timer-advice.ts";
 
@@ -10,10 +10,13 @@ export const slowDisk: FindingDefinition<"slow-disk"> = {
   title: "a member's disk is slow",
   explanation:
     "The member must sync to disk before it acknowledges a write or votes. Writes are delayed only if the quorum depends on this member. While a majority has fast disks, a longer election timer does not help.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Do not restart the member. If `iostat -x 1` shows other load on its disk, reduce that load. Otherwise move the database to a faster disk.",
-  },
+    text: [
+      { text: "Do not restart the member.", protects: "data" },
+      "If `iostat -x 1` shows other load on its disk, reduce that load. Otherwise move the database to a faster disk.",
+    ],
+  }),
   sources: ["log", "status", "history"],
   sightings: 2,
   order: "cause",

@@ -1,7 +1,8 @@
 /** What keeps a server from starting although its database file is intact. */
 import { shellWord } from "@ovnha/ovsdb/internal";
+import { ovnha } from "../advice/advice.ts";
 import { diskOf } from "../observe/types.ts";
-import { advice, type Context, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inFile } from "./files-of.ts";
 import { quote } from "./logs.ts";
 
@@ -82,10 +83,13 @@ export const stalePidFile: FindingDefinition<"stale-pid-file"> = {
   title: "a stopped server has a stale PID file",
   explanation:
     "The server crashed, and an unrelated process now has its PID. ovn-ctl can mistake that process for the server, and report success without starting anything.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "Delete the PID file, but do not kill the process that now has the PID. Then run `ovnha recover` to start the server.",
-  },
+    text: [
+      "Delete the PID file, but do not kill the process that now has the PID.",
+      { text: "Then run {command} to start the server.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["file"],
   sightings: 2,
   order: "cause",
@@ -94,7 +98,10 @@ export const stalePidFile: FindingDefinition<"stale-pid-file"> = {
       const disk = diskOf(seen);
       if (disk?.process !== "stopped" || disk.stalePid === undefined) return [];
       const { path, pid } = disk.stalePid;
-      const text = `Run \`rm ${shellWord(path)}\` on the member's host, but do not kill process ${pid}. Then run \`ovnha recover\` to start the server.`;
+      const text = [
+        `Run \`rm ${shellWord(path)}\` on the member's host, but do not kill process ${pid}.`,
+        { text: "Then run {command} to start the server.", command: ovnha("recover") },
+      ];
       const evidence = [inFile(member, `${path} points to process ${pid}, which does not have the database open`)];
       // Any other path would need quotes in a command.
       const isPlain = /^\/[\w./-]+$/.test(path);

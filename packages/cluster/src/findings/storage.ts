@@ -1,8 +1,9 @@
 /** Disks, replication, memory and releases. */
 import { formatBytes } from "@ovnha/ovsdb/internal";
+import { ovnha } from "../advice/advice.ts";
 import { WRITE_ERROR } from "../quorum/quorum.ts";
 import { lineOf, nameOf } from "../quorum/view.ts";
-import type { FindingDefinition, Subject } from "./definition.ts";
+import { defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, printEntries } from "./evidence.ts";
 import { groupBy } from "./group.ts";
 import { isWorkingMember, leaderMissesSince } from "./log-evidence.ts";
@@ -24,13 +25,22 @@ export const peerNotReplicating: FindingDefinition<"peer-not-replicating"> = {
   title: "a member is connected but is not acknowledging writes",
   explanation:
     "The member's disk may be full or failing. If entries are missing from its database file, the server will not be able to start again.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover`, which rejoins the member if its database file is missing entries.",
-    untilConfirmed:
-      "Do not restart the member. Check it for a full or failing disk and for network problems, and fix them. Then run `ovnha recover`.",
+    text: [
+      "Free up space on the member's disk, or repair the disk if it is failing.",
+      {
+        text: "Then run {command}, which rejoins the member if its database file is missing entries.",
+        command: ovnha("recover"),
+      },
+    ],
+    untilConfirmed: [
+      { text: "Do not restart the member.", protects: "data" },
+      "Check it for a full or failing disk and for network problems, and fix them.",
+      { text: "Then run {command}.", command: ovnha("recover") },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["status"],
   sightings: 2,
   check(context) {
@@ -65,13 +75,23 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
   title: "a member cannot write to its disk",
   explanation:
     "The disk is full or failing. The server keeps running, but its database file is missing entries, so the server will not be able to start again.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Do not restart the server manually. Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover` to rejoin the member.",
-    untilConfirmed:
-      "Do not restart the server manually, because its database file may be missing entries. Free up space on the member's disk, or repair the disk if it is failing. Then run `ovnha recover` to check the file.",
+    text: [
+      { text: "Do not restart the server manually.", protects: "data" },
+      "Free up space on the member's disk, or repair the disk if it is failing.",
+      { text: "Then run {command} to rejoin the member.", command: ovnha("recover") },
+    ],
+    untilConfirmed: [
+      {
+        text: "Do not restart the server manually, because its database file may be missing entries.",
+        protects: "data",
+      },
+      "Free up space on the member's disk, or repair the disk if it is failing.",
+      { text: "Then run {command} to check the file.", command: ovnha("recover") },
+    ],
     manualAction: "always",
-  },
+  }),
   sources: ["log"],
   sightings: 1,
   log: {
@@ -113,12 +133,20 @@ export const storageInconsistent: FindingDefinition<"storage-inconsistent"> = {
   severity: "critical",
   title: "a member could not apply a Raft log entry",
   explanation: "The member's copy of the database now differs from the other members' copies.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "rejoin",
-    text: "Run `ovnha recover` to rejoin the member, or to rebuild the cluster if most members are affected.",
-    untilConfirmed:
-      "Do not restart the member. Run `ovnha recover` to rejoin it, or to rebuild the cluster if most members are affected.",
-  },
+    text: {
+      text: "Run {command} to rejoin the member, or to rebuild the cluster if most members are affected.",
+      command: ovnha("recover"),
+    },
+    untilConfirmed: [
+      { text: "Do not restart the member.", protects: "data" },
+      {
+        text: "Run {command} to rejoin it, or to rebuild the cluster if most members are affected.",
+        command: ovnha("recover"),
+      },
+    ],
+  }),
   sources: ["storage"],
   sightings: 1,
   check: ({ view }) =>
@@ -224,10 +252,13 @@ export const schemaDiffers: FindingDefinition<"schema-differs"> = {
   severity: "warning",
   title: "a server is logging schema or version mismatch errors",
   explanation: "The members are running different versions, or the database schema is older than a client expects.",
-  remedy: {
+  remedy: defineRemedy({
     kind: "repair",
-    text: "If the members' versions differ, upgrade them to the same version. Then, if the schema is older than the installed one, run `ovnha convert`.",
-  },
+    text: [
+      "If the members' versions differ, upgrade them to the same version.",
+      { text: "Then, if the schema is older than the installed one, run {command}.", command: ovnha("convert") },
+    ],
+  }),
   sources: ["log"],
   sightings: 1,
   log: {

@@ -1,4 +1,5 @@
 /** When a longer election timer helps, and the command for it. */
+import { type AdvisedCommand, ovnha } from "../advice/advice.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import { advice, type Context, type Subject } from "./definition.ts";
 
@@ -6,9 +7,9 @@ import { advice, type Context, type Subject } from "./definition.ts";
 const TIMER_CEILING_MS = 10_000;
 
 /** Returns the command that sets the election timer of a database. */
-export function timerCommand(database: string, ms: number): string {
+export function timerCommand(database: string, ms: number): AdvisedCommand {
   const name = Object.entries(DATABASE_OF).find(([, schema]) => schema === database)?.[0] ?? database;
-  return `\`ovnha timer ${name} ${ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`}\``;
+  return ovnha("timer", name, ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`);
 }
 
 /** Returns a remedy that adds a longer timer to a repair, if a timer below the ceiling outlasts the delay. */
@@ -17,6 +18,9 @@ export function withLongerTimer({ view }: Context, delayMs: number, repair: stri
   const ms = Math.min(TIMER_CEILING_MS, Math.ceil((3 * delayMs) / 1_000) * 1_000);
   const when = view.leader === undefined ? "As soon as there is a leader" : "In the meantime";
   return {
-    remedy: advice("timer", `${repair} ${when}, raise the election timer: ${timerCommand(view.database, ms)}.`),
+    remedy: advice("timer", [
+      repair,
+      { text: `${when}, raise the election timer: {command}.`, command: timerCommand(view.database, ms) },
+    ]),
   };
 }

@@ -1,4 +1,5 @@
 /** The parts of a finding: severity, evidence and remedy. */
+import type { Advice } from "../advice/advice.ts";
 
 /** From harmless to harmful. `"info"` does not change the verdict. */
 export type Severity = "info" | "warning" | "critical";
@@ -62,6 +63,8 @@ export type RemedyKind =
 export type Remedy = {
   readonly kind: RemedyKind;
   readonly text: string;
+  /** The parts of `text`, with their commands. */
+  readonly advice?: readonly Advice[] | undefined;
   /**
    * It removes a member, moves a file aside or stops a server. True only if two independent sources agree; until then the
    * remedy is to inspect.

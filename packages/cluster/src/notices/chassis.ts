@@ -1,4 +1,5 @@
 /** Why a change in Southbound does not reach the chassis. */
+import { advised, ovnha } from "../advice/advice.ts";
 import { insteadOfReset, resetAdvice } from "../findings/client-reset.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf, quoteOf, REPEATS_MS, transactionError } from "./client-logs.ts";
@@ -89,7 +90,10 @@ const controllerBlocked: NoticeDefinition = {
   title: "ovn-controller on a member is not applying Southbound changes",
   explanation:
     "ovn-controller is rejecting a rebuilt Southbound, lacks an RBAC permission, has a duplicate tunnel address, or is waiting for a matching ovn-northd version. Other chassis are probably affected too.",
-  remedy: "Run `ovnha doctor`, which identifies the cause from the ovn-controller log and shows how to fix it.",
+  ...advised({
+    text: "Run {command}, which identifies the cause from the ovn-controller log and shows how to fix it.",
+    command: ovnha("doctor"),
+  }),
   command: ["ovnha", "doctor"],
   inLog: (who, log) => complaintOf(who, log, Number.NEGATIVE_INFINITY),
   check(facts) {

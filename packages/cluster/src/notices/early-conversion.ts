@@ -1,4 +1,5 @@
 /** Whether the start of a member can convert the schema while other members cannot read the result. */
+import { advised, ovnha } from "../advice/advice.ts";
 import { BARE_CONVERSION, endedByConversion, isSince } from "../observe/releases.ts";
 import type { SiteLimits } from "../observe/surroundings/types.ts";
 import type { DatabaseObservation } from "../observe/types.ts";
@@ -27,6 +28,12 @@ export function earlyConversion(
   if (upgraded[0] === undefined || ended.length === 0) return undefined;
   return {
     text: `ovn-ctl may convert the schema when it starts Open vSwitch ${upgraded[0].release}, and the older servers on ${ended.join(", ")} would crash`,
-    remedy: `add --db-cluster-schema-upgrade=no to the ovn-ctl options on ${converting.join(", ")}. OVN versions before 24.03 ignore this option. With those versions, install the new packages on all members, and run \`ovnha convert\` before any restart`,
+    ...advised([
+      `add --db-cluster-schema-upgrade=no to the ovn-ctl options on ${converting.join(", ")}. OVN versions before 24.03 ignore this option.`,
+      {
+        text: "With those versions, install the new packages on all members, and run {command} before any restart",
+        command: ovnha("convert"),
+      },
+    ]),
   };
 }

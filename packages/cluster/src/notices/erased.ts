@@ -1,4 +1,5 @@
 /** An ovn-northd that has read an empty Northbound erases Southbound as soon as it gets the Southbound lock. */
+import { adviceOf, advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { lacksMostDatapaths } from "../findings/client-reset.ts";
 import type { MemberClients } from "../observe/surroundings/types.ts";
 import { diskOf } from "../observe/types.ts";
@@ -8,8 +9,10 @@ import { peerOf } from "./client-peers.ts";
 import { canCommit, hasUnaskedMembers, type Judged, unverifiedServers } from "./databases.ts";
 import type { FoundNotice, NoticeDefinition, Occurrence } from "./types.ts";
 
-const RECOVER =
-  "Run `ovnha recover` to pass the lock to an ovn-northd that reads the correct Northbound, which recreates the rows.";
+const RECOVER: Sentences = {
+  text: "Run {command} to pass the lock to an ovn-northd that reads the correct Northbound, which recreates the rows.",
+  command: ovnha("recover"),
+};
 const FIND_HOLDER =
   "To find the lock holder, run `ovn-appctl -t ovn-northd status` on the other hosts that `ss -tn` lists as clients of the Southbound leader. Pause only that instance, with `ovn-appctl -t ovn-northd pause`.";
 
@@ -19,7 +22,10 @@ export const southboundErased: NoticeDefinition = {
   title: "ovn-northd has erased Southbound",
   explanation:
     "An ovn-northd read another Northbound, usually the empty one of a wiped member, and deleted most datapaths from Southbound. The chassis then remove their flows, and workload traffic stops. The original Northbound still has the data, so no backup is needed.",
-  remedy: `${RECOVER} Do not pause or restart ovn-northd on the members, because a standby may have read the wrong Northbound too.`,
+  ...advised([
+    RECOVER,
+    "Do not pause or restart ovn-northd on the members, because a standby may have read the wrong Northbound too.",
+  ]),
   command: ["ovnha", "recover"],
   isRecoverable: true,
   explains: ["content-lost"],
@@ -66,7 +72,7 @@ function unseenHolder(connected: readonly MemberClients[]): Occurrence {
   const text = connected.some(({ state }) => state === "standby")
     ? `The ovn-northd that holds the Southbound lock is ${where}.`
     : `The responsible ovn-northd has since stopped or paused, or is ${where}.`;
-  return { text, remedy: `${FIND_HOLDER} ${RECOVER}` };
+  return { text, ...advised([FIND_HOLDER, RECOVER]) };
 }
 
 /** The remedies of these notices can pass the Southbound lock to another instance. */
@@ -82,8 +88,9 @@ const MOVE_LOCK: readonly NoticeDefinition["code"][] = [
  * Returns a notice's remedy, preceded by its precondition if it can move the lock while an empty Northbound may be running.
  * Without `facts`, as for pasted text, that is always possible.
  */
-export function lockSafeRemedy({ code, remedy }: Pick<FoundNotice, "code" | "remedy">, facts?: Judged): string {
-  if (!MOVE_LOCK.includes(code)) return remedy;
+export function lockSafeRemedy(notice: Pick<FoundNotice, "code" | "remedy" | "advice">, facts?: Judged): Sentences {
+  const remedy = adviceOf(notice);
+  if (!MOVE_LOCK.includes(notice.code)) return remedy;
   const suspects = (facts === undefined ? [] : unverifiedServers(facts, DATABASE_OF.nb))
     .filter((seen) => diskOf(seen)?.process !== "stopped")
     .map(({ member }) => member);
@@ -92,5 +99,8 @@ export function lockSafeRemedy({ code, remedy }: Pick<FoundNotice, "code" | "rem
     suspects.length === 0
       ? "all running Northbound servers have the same cluster ID"
       : `Northbound on ${suspects.join(" and ")} is stopped or back in the cluster`;
-  return `Do not pause, restart, resume or reset any ovn-northd until you have verified that ${condition}. An instance that has read an empty Northbound could take over and erase Southbound. ${remedy}`;
+  return [
+    `Do not pause, restart, resume or reset any ovn-northd until you have verified that ${condition}. An instance that has read an empty Northbound could take over and erase Southbound.`,
+    remedy,
+  ];
 }

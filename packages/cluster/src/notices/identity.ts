@@ -1,4 +1,5 @@
 /** Running clusters that may not continue the data in the site's backups. */
+import { advised, ovnha } from "../advice/advice.ts";
 import type { ClusterDoubt, NoticeDefinition } from "./types.ts";
 
 /** Returns a doubt as a clause, without a full stop. */
@@ -13,8 +14,13 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     title: "the running cluster does not continue the data in the site's backups",
     explanation:
       "Wiped members may have bootstrapped an empty cluster. It looks healthy, and controllers may have refilled a part of it. Its backups do not count as good.",
-    remedy:
-      "To get the earlier data back, run `ovnha recover`. If you reinstalled OVN on purpose, run `ovnha doctor --accept content-lost`.",
+    ...advised([
+      { text: "To get the earlier data back, run {command}.", command: ovnha("recover") },
+      {
+        text: "If you reinstalled OVN on purpose, run {command}.",
+        command: ovnha("doctor", "--accept", "content-lost"),
+      },
+    ]),
     command: ["ovnha", "recover"],
     check({ doubts = [] }) {
       const doubt = doubts.find(({ answer }) => answer === "no");
@@ -27,8 +33,11 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
     title: "the backups do not show whether the running cluster has the site's data",
     explanation:
       "The off-site copy cannot be read, or has other data that may be from an earlier installation or another site. On a machine without the bucket's keys, the severity is info.",
-    remedy:
-      "Check that the cluster has your switches and ports. If it does, run `ovnha doctor --accept content-lost`. Otherwise run `ovnha recover`.",
+    ...advised([
+      "Check that the cluster has your switches and ports.",
+      { text: "If it does, run {command}.", command: ovnha("doctor", "--accept", "content-lost") },
+      { text: "Otherwise run {command}.", command: ovnha("recover") },
+    ]),
     command: ["ovnha", "recover", "--dry-run"],
     check({ doubts = [] }) {
       const doubt = doubts.find(({ answer }) => answer === "unknown");

@@ -1,9 +1,13 @@
 /** What a plan has left behind while no operation runs: its record, its pods, and a paused ovn-northd. */
+import { advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { isBroken } from "./databases.ts";
 import { isRunning } from "./readings.ts";
 import type { Leftovers, NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 
-const FINISH = "Run `ovnha recover` from any machine to finish the operation. It asks for confirmation first.";
+const FINISH: Sentences = [
+  { text: "Run {command} from any machine to finish the operation.", command: ovnha("recover") },
+  "It asks for confirmation first.",
+];
 const KEEP_PODS =
   "Do not delete the ovnha-hold or ovnha-freeze pods, because a server that starts without its database file can bootstrap an empty cluster.";
 
@@ -13,7 +17,7 @@ function awaitingResync(plan: string, { readings }: NoticeFacts): Occurrence {
   if (running.length > 0)
     return {
       text: `${text} ovn-northd should be paused, but is running on ${running.join(", ")}.`,
-      remedy: "Run `ovnha recover` to pause ovn-northd again.",
+      ...advised({ text: "Run {command} to pause ovn-northd again.", command: ovnha("recover") }),
     };
   return {
     text,
@@ -50,7 +54,7 @@ export const planUnfinished: NoticeDefinition = {
   title: "an ovnha operation was interrupted or is unfinished",
   explanation:
     "An operation such as a restore or recovery stopped partway, and may have left services stopped or paused. On Kubernetes, its ovnha-hold and ovnha-freeze placeholder pods keep OVN pods Pending. This does not resolve by itself. The severity drops to warning if the databases work and the operation stopped neither ovn-northd nor the controllers.",
-  remedy: `${KEEP_PODS} ${FINISH}`,
+  ...advised([KEEP_PODS, FINISH]),
   command: ["ovnha", "recover"],
   isRecoverable: true,
   check(facts) {
@@ -74,7 +78,7 @@ export const planUnfinished: NoticeDefinition = {
     return {
       text: sentences.join(" "),
       severity: hasPaused || isFrozen || verdict.databases.some(isBroken) ? "critical" : "warning",
-      remedy: `${pods.length > 0 ? KEEP_PODS : "Do not start or resume any service manually."} ${FINISH}`,
+      ...advised([pods.length > 0 ? KEEP_PODS : "Do not start or resume any service manually.", FINISH]),
     };
   },
 };

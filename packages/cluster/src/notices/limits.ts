@@ -1,4 +1,5 @@
 /** What will stop OVN soon, or at the next restart. */
+import { advised, ovnha } from "../advice/advice.ts";
 import { RELOAD_KEYS } from "../findings/socket-errors.ts";
 import { branchOf, releaseOf } from "../observe/releases.ts";
 import { earlyConversion, isNewer } from "./early-conversion.ts";
@@ -80,14 +81,18 @@ const schemaMismatch: NoticeDefinition = {
     if (new Set(members.flatMap((seen) => releaseOf(seen) ?? []).map(branchOf)).size > 1)
       return {
         text: parts.join(" "),
-        remedy:
-          "Some servers are still running an older version. Restart them with `ovnha restart` before you convert the schema.",
+        ...advised([
+          "Some servers are still running an older version.",
+          { text: "Restart them with {command} before you convert the schema.", command: ovnha("restart") },
+        ]),
       };
     if (health === "ok")
       return {
         text: parts.join(" "),
-        remedy:
-          "Convert the schema with `ovnha convert`, which takes a backup first. The conversion disconnects all clients, so choose a suitable time.",
+        ...advised([
+          { text: "Convert the schema with {command}, which takes a backup first.", command: ovnha("convert") },
+          "The conversion disconnects all clients, so choose a suitable time.",
+        ]),
         command: ["ovnha", "convert"],
       };
     // A standby and a relay take no writes of their own.
@@ -98,7 +103,11 @@ const schemaMismatch: NoticeDefinition = {
     if (writer?.socket === undefined) return { text: parts.join(" ") };
     return {
       text: parts.join(" "),
-      remedy: `A schema conversion disconnects all clients, and deletes tables and columns that the new schema lacks. First upgrade ovn-controller on the chassis and run \`ovnha backup take\`. Then convert the database on ${writer.member}.`,
+      ...advised([
+        "A schema conversion disconnects all clients, and deletes tables and columns that the new schema lacks.",
+        { text: "First upgrade ovn-controller on the chassis and run {command}.", command: ovnha("backup take") },
+        `Then convert the database on ${writer.member}.`,
+      ]),
       command: ["ovsdb-client", "convert", writer.socket, writer.path],
     };
   },

@@ -1,4 +1,5 @@
 /** Recognizes a client's report that the database lacks a table or column, whichever OVSDB library the client uses. */
+import { advised, ovnha } from "../advice/advice.ts";
 import type { Line } from "../observe/log-lines.ts";
 import type { Occurrence } from "./types.ts";
 
@@ -40,7 +41,12 @@ export function missingSchemaIn(who: string, lines: readonly Line[]): (Occurrenc
   const quoted = message.slice(Math.max(0, at - CONTEXT.before), at + CONTEXT.after);
   return {
     text: `${who} expects a table or column that the database's schema lacks: "${quoted}".`,
-    remedy:
-      "Compare the OVN version that the client needs with `ovsdb-client get-schema-version`. Finish the upgrade on all members and then run `ovnha convert`, or use a client version that matches the database.",
+    ...advised([
+      "Compare the OVN version that the client needs with `ovsdb-client get-schema-version`.",
+      {
+        text: "Finish the upgrade on all members and then run {command}, or use a client version that matches the database.",
+        command: ovnha("convert"),
+      },
+    ]),
   };
 }

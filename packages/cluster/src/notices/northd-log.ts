@@ -1,4 +1,5 @@
 /** What the log of one ovn-northd shows alone. A live examination and a paste share these rules. `who` names the instance. */
+import { advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { type CrashLoop, crashLoopOf, lastErrorOf } from "../observe/crashes.ts";
 import type { ClientLog } from "../observe/surroundings/types.ts";
 import {
@@ -22,8 +23,14 @@ const PATTERN_MS = 600_000;
 const SILENT_ENDS_LEAST = 5;
 
 /** The unit of the packages runs `ovn-ctl stop_northd` whenever the process ends, and its start leaves the databases alone. */
-export const RESTART_NORTHD =
-  "Restarting the ovn-northd service can stop both databases on its host and leave them down. On Debian and Ubuntu, restart ovn-central instead. Restart one member at a time: run the safety check `ovnha gate --wait` before each restart, and `ovnha recover` after it.";
+export const RESTART_NORTHD: Sentences = [
+  "Restarting the ovn-northd service can stop both databases on its host and leave them down. On Debian and Ubuntu, restart ovn-central instead.",
+  {
+    text: "Restart one member at a time: run the safety check {command} before each restart,",
+    command: ovnha("gate", "--wait"),
+  },
+  { text: "and {command} after it.", command: ovnha("recover"), needs: "earlier-steps" },
+];
 
 export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>> = {
   schema:
@@ -60,8 +67,11 @@ export function crashesIn(who: string, log: ClientLog | undefined): { loop: Cras
 export function fatalEndIn(who: string, log: ClientLog): Occurrence | undefined {
   const error = lastErrorOf(log.text);
   if (error?.isFatal !== true) return undefined;
-  const remedy = "If no ovn-northd instance is active, run `ovnha recover`, which starts one when it is safe to do so.";
-  return { text: `${who} has exited. Its last error was "${error.message}".`, remedy };
+  const remedy = {
+    text: "If no ovn-northd instance is active, run {command}, which starts one when it is safe to do so.",
+    command: ovnha("recover"),
+  };
+  return { text: `${who} has exited. Its last error was "${error.message}".`, ...advised(remedy) };
 }
 
 export function dropsIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
@@ -89,10 +99,13 @@ export function commitErrorIn(who: string, log: ClientLog | undefined): Occurren
   const error = transactionError(log, 2 * REPEATS_MS);
   if (error === undefined) return undefined;
   const text = `Every transaction from ${who} is failing, so changes do not reach Southbound. Its log shows ${quoteOf(error)}.`;
-  if (/"(syntax error|unknown column)"/.test(error.text)) return { text, remedy: `${CURES.schema} ${RESTART_NORTHD}` };
+  if (/"(syntax error|unknown column)"/.test(error.text)) return { text, ...advised([CURES.schema, RESTART_NORTHD]) };
   if (!/"(permission error|not allowed)"/.test(error.text)) return { text };
-  const remedy = `ovn-northd is connected to a listener that is read-only or has an RBAC role. Point ovn-northd at an unrestricted listener. ${RESTART_NORTHD}`;
-  return { text, remedy };
+  const remedy = [
+    "ovn-northd is connected to a listener that is read-only or has an RBAC role. Point ovn-northd at an unrestricted listener.",
+    RESTART_NORTHD,
+  ];
+  return { text, ...advised(remedy) };
 }
 
 /** Without readings, only the lines about failed commits show that the error repeats. */
@@ -113,5 +126,5 @@ export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
   const wasBrief = reason === "other database" && lastMs(/lock lost|connection attempt/) >= successMs;
   if (reason !== "schema" && !wasBrief && successMs > (line.atMs ?? 0)) return undefined;
   const severity = reason === "schema" || reason === "other database" ? "warning" : "info";
-  return { text: `${who} logged ${quoteOf(line)}.`, severity, remedy: `${remedyFor(reason, line)} ${RESTART_NORTHD}` };
+  return { text: `${who} logged ${quoteOf(line)}.`, severity, ...advised([remedyFor(reason, line), RESTART_NORTHD]) };
 }

@@ -1,5 +1,6 @@
 /** An ovn-northd that rejects a rebuilt database. If Northbound is empty, that rejection protects Southbound. */
-import { insteadOfReset, resetAdvice } from "../findings/client-reset.ts";
+import { advised, ovnha } from "../advice/advice.ts";
+import { insteadOfReset, RESET_PRECONDITION, resetAdvice } from "../findings/client-reset.ts";
 import { bothWork } from "./databases.ts";
 import { idleInstances, isStale, membersOf, namesOf, NO_CHANGE } from "./northd-instances.ts";
 import { isWorking } from "./readings.ts";
@@ -11,9 +12,11 @@ export const northdStale: NoticeDefinition = {
   title: "ovn-northd is rejecting a rebuilt database as stale",
   explanation:
     "ovn-northd remembers a higher Raft log index than the rebuilt cluster has, so it treats every server as out of date. The severity drops to warning if only a standby instance is affected.",
-  remedy: resetAdvice(
-    "run `ovnha recover` to reset the log index that ovn-northd remembers. Once Southbound has all your ports, each ovn-controller also needs sb-cluster-state-reset.",
-  ),
+  ...advised([
+    RESET_PRECONDITION,
+    { text: "Only then run {command} to reset the log index that ovn-northd remembers.", command: ovnha("recover") },
+    "Once Southbound has all your ports, each ovn-controller also needs sb-cluster-state-reset.",
+  ]),
   command: ["ovnha", "recover"],
   isRecoverable: true,
   explains: ["clients-see-stale-data"],

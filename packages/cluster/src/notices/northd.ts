@@ -1,4 +1,5 @@
 /** Why a change in Northbound does not reach Southbound, although both databases work. */
+import { advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { comparable } from "../address.ts";
 import { USE_CLIENT_PORT } from "../findings/client-address.ts";
 import { lastErrorOf } from "../observe/crashes.ts";
@@ -42,7 +43,10 @@ const SILENT_MINUTES = 5;
 /** An instance that has run this long since its last crash has translated what waited. In ms. */
 const STEADY_MS = 30_000;
 
-const ELSEWHERE = 'If ovn-northd is meant to run on other hosts, add "layout: { northd: false }" to the site file.';
+const ELSEWHERE: Sentences = {
+  text: 'If ovn-northd is meant to run on other hosts, add "layout: { northd: false }" to the site file.',
+  needs: "site-file",
+};
 const DOCTOR = ["ovnha", "doctor"];
 
 const statesOf = (members: readonly MemberClients[]): string =>
@@ -66,7 +70,7 @@ const elsewhere: NoticeDefinition = {
   title: "ovn-northd is not running on any member, but changes still reach Southbound",
   explanation:
     "ovn-northd is probably running on a host that ovnha does not monitor. Delayed changes are still reported.",
-  remedy: `Find out where ovn-northd is running. ${ELSEWHERE}`,
+  ...advised(["Find out where ovn-northd is running.", ELSEWHERE]),
   command: ["ovn-nbctl", "--timeout=30", "--wait=sb", "sync"],
   excludes: ["northd-down"],
   check: (facts) =>
@@ -121,7 +125,10 @@ const down: NoticeDefinition = {
   title: "ovn-northd is stopped or paused on every member",
   explanation: "Northbound changes do not reach Southbound, so new ports get no connectivity.",
   // Only a survey of the files shows whether ovn-northd would meet an accidental Northbound, and erase Southbound from it.
-  remedy: `Run \`ovnha recover\`, which starts or resumes ovn-northd when it is safe to do so. ${ELSEWHERE}`,
+  ...advised([
+    { text: "Run {command}, which starts or resumes ovn-northd when it is safe to do so.", command: ovnha("recover") },
+    ELSEWHERE,
+  ]),
   command: ["ovnha", "recover"],
   isRecoverable: true,
   alerts: { OvnNorthdDown: [] },
@@ -141,7 +148,7 @@ const down: NoticeDefinition = {
     return facts.isInPods === true && isAllUp && bothWork(facts) && members.every(({ state }) => state === "stopped")
       ? {
           text,
-          remedy: `Restart one member, so that its pod starts ovn-northd. ${ELSEWHERE}`,
+          ...advised(["Restart one member, so that its pod starts ovn-northd.", ELSEWHERE]),
           command: ["ovnha", "restart", first.member],
         }
       : { text };
@@ -153,7 +160,10 @@ const hung: NoticeDefinition = {
   severity: "critical",
   title: "ovn-northd is not responding, and no other instance is active",
   explanation: `ovn-northd is frozen, blocked on disk I/O, or stuck in a computation. While it is using CPU, this is reported as info for the first ${SILENT_MINUTES} minutes.`,
-  remedy: `Find out what is blocking the ovn-northd process. If you cannot unblock it, restart it. ${RESTART_NORTHD}`,
+  ...advised([
+    "Find out what is blocking the ovn-northd process. If you cannot unblock it, restart it.",
+    RESTART_NORTHD,
+  ]),
   command: DOCTOR,
   alerts: { OvnNorthdNotActive: [`for: ${SILENT_MINUTES}m`] },
   check(facts) {
@@ -199,7 +209,7 @@ function usesRaftPort(facts: NoticeFacts): Occurrence | undefined {
       text: `ovn-northd on ${one.member} connects to ${address}, which is a Raft port and does not serve clients.`,
       // The active instance may also have a correct address.
       severity: idle.length > 0 || stalled(facts.readings ?? []) ? "critical" : "warning",
-      remedy: `Correct --ovnnb-db and --ovnsb-db. ${USE_CLIENT_PORT} ${RESTART_NORTHD}`,
+      ...advised(["Correct --ovnnb-db and --ovnsb-db.", USE_CLIENT_PORT, RESTART_NORTHD]),
       command: readLog(one),
     };
   }
@@ -212,7 +222,7 @@ const cutOff: NoticeDefinition = {
   title: "no ovn-northd is connected to both databases",
   explanation:
     "ovn-northd has a wrong address, knows only a follower's address, cannot establish TLS, or needs a newer schema. An instance that is disconnected from Northbound can still hold the Southbound lock, which blocks the other instances.",
-  remedy: `Find the connection error in the ovn-northd log, and correct the configuration. ${RESTART_NORTHD}`,
+  ...advised(["Find the connection error in the ovn-northd log, and correct the configuration.", RESTART_NORTHD]),
   command: DOCTOR,
   inLog: refusalOf,
   check(facts) {
@@ -235,9 +245,9 @@ const cutOff: NoticeDefinition = {
     const maySearch = hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
     if (maySearch && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
     const cure = `${remedyFor(reason, refusal?.line)} The affected instance is on ${first.member}.`;
-    const remedy = reason === "probe" ? cure : `${cure} ${RESTART_NORTHD}`;
+    const remedy = reason === "probe" ? cure : [cure, RESTART_NORTHD];
     const isExplained = refusal !== undefined && !idle.some(isStale);
-    return { text, remedy, command: readLog(first), excludes: isExplained ? ["northd-stale"] : undefined };
+    return { text, ...advised(remedy), command: readLog(first), excludes: isExplained ? ["northd-stale"] : undefined };
   },
 };
 
@@ -247,7 +257,10 @@ const standby: NoticeDefinition = {
   title: "every ovn-northd is on standby, waiting for the Southbound lock",
   explanation:
     "Another client holds the ovn_northd lock in Southbound. It may be an instance on another host, or a dead instance whose connection is still open. The severity rises to critical if a change is pending.",
-  remedy: `Find the lock holder among the clients of the Southbound leader. If it is an ovn-northd, pause it with \`ovn-appctl -t ovn-northd pause\`. Otherwise terminate that client. ${ELSEWHERE}`,
+  ...advised([
+    "Find the lock holder among the clients of the Southbound leader. If it is an ovn-northd, pause it with `ovn-appctl -t ovn-northd pause`. Otherwise terminate that client.",
+    ELSEWHERE,
+  ]),
   command: ["ss", "--processes", "--tcp", "--unix"],
   alerts: { OvnNorthdNotActive: [] },
   check(facts) {

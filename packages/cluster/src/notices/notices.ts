@@ -1,4 +1,5 @@
 /** The table of all notices, and their evaluation. */
+import { adviceOf, advised } from "../advice/advice.ts";
 import { compareSeverity } from "../findings/types.ts";
 import { CHASSIS_NOTICES } from "./chassis.ts";
 import { lockSafeRemedy } from "./erased.ts";
@@ -35,24 +36,27 @@ function leadsBack({ command: [program, name], severity }: FoundNotice): boolean
 }
 
 function found(definitions: readonly NoticeDefinition[], facts: NoticeFacts): FoundNotice[] {
-  return definitions.flatMap(({ code, severity, remedy, command, isRecoverable, explains, excludes, check }) => {
-    const occurrence = check(facts);
-    if (occurrence === undefined) return [];
-    const relations = {
-      isRecoverable: occurrence.command === undefined ? isRecoverable : undefined,
-      explains,
-      excludes,
-    };
-    const notice = { code, severity, remedy, command, ...relations, ...occurrence };
-    return [facts.isForDoctor === true && leadsBack(notice) ? { ...notice, command: [] } : notice];
-  });
+  return definitions.flatMap(
+    ({ code, severity, remedy, advice, command, isRecoverable, explains, excludes, check }) => {
+      const occurrence = check(facts);
+      if (occurrence === undefined) return [];
+      const relations = {
+        isRecoverable: occurrence.command === undefined ? isRecoverable : undefined,
+        explains,
+        excludes,
+      };
+      const parts = adviceOf(occurrence.remedy === undefined ? { remedy, advice } : occurrence);
+      const notice = { code, severity, command, ...relations, ...occurrence, ...advised(parts) };
+      return [facts.isForDoctor === true && leadsBack(notice) ? { ...notice, command: [] } : notice];
+    },
+  );
 }
 
 /** Returns what is wrong around the databases, the worst first. Of the faults of ovn-northd, it returns only the cause. */
 export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   const northd = worstFirst(found(NORTHD_NOTICES, facts))
     .slice(0, 1)
-    .map((notice) => (notice.severity === "info" ? notice : { ...notice, remedy: lockSafeRemedy(notice, facts) }));
+    .map((notice) => (notice.severity === "info" ? notice : { ...notice, ...advised(lockSafeRemedy(notice, facts)) }));
   const all = found(CHASSIS_NOTICES, facts);
   // A chassis that is blocked does not confirm changes, and waiting does not help it.
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;

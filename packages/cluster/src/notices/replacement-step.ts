@@ -1,11 +1,11 @@
 /** Describes each stage in the replacement of a Kube-OVN master, and says whether Kube-OVN's upgrade is safe in it. */
+import { type Advised, advised, ovnha, type Sentences } from "../advice/advice.ts";
 import type { RepairObstacles } from "../site/site.ts";
 import type { MasterComparison } from "./compare-masters.ts";
 
-export interface ReplacementStep {
+export interface ReplacementStep extends Advised {
   /** What was found, in whole sentences. */
   readonly text: string;
-  readonly remedy: string;
   readonly command: readonly string[];
 }
 
@@ -19,9 +19,9 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
   const { stage, retiredVoters, faulty } = comparison;
   const { leaderChecker, masters } = obstacles;
   const [old = ""] = retiredVoters;
-  const step = (state: string, remedy: string, command: readonly string[] = DOCTOR): ReplacementStep => ({
+  const step = (state: string, remedy: Sentences, command: readonly string[] = DOCTOR): ReplacementStep => ({
     text: [...differencesOf(comparison), state].join(" "),
-    remedy,
+    ...advised(remedy),
     command,
   });
   // On these versions, the old voter can be removed only after its successor has joined.
@@ -87,10 +87,10 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
         `Upgrade Kube-OVN now, so that NODE_IPS and OVN_DB_IPS list ${masters?.labelled?.map(({ addresses }) => addresses[0]).join(", ")}.`,
       );
     case "await-rollout":
-      return step(
-        "Some ovn-central pods still have the previous NODE_IPS.",
-        "Wait for the rollout before you drain a master or upgrade again. If it stalls, run `ovnha recover`.",
-      );
+      return step("Some ovn-central pods still have the previous NODE_IPS.", [
+        "Wait for the rollout before you drain a master or upgrade again.",
+        { text: "If it stalls, run {command}.", command: ovnha("recover") },
+      ]);
   }
 }
 

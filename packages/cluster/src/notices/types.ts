@@ -1,4 +1,5 @@
 /** A notice is a finding about what the databases serve or need: ovn-northd, the chassis, backups, certificates. */
+import type { Advice } from "../advice/advice.ts";
 import type { FindingCode } from "../findings/index.ts";
 import type { Severity } from "../findings/types.ts";
 import type {
@@ -68,6 +69,8 @@ export interface NoticeDefinition {
   readonly title: string;
   readonly explanation: string;
   readonly remedy: string;
+  /** The parts of `remedy`, with their commands. */
+  readonly advice?: readonly Advice[] | undefined;
   /** The next command. The caller adds the options of the site to one that begins with `ovnha`. */
   readonly command: readonly string[];
   /** A recovery repairs it, unless the occurrence has a command of its own. */
@@ -84,11 +87,11 @@ export interface NoticeDefinition {
 }
 
 /** What was seen, in whole sentences. The other members override those of the definition. */
-export type Occurrence = { readonly text: string } & Partial<Advice> & Relations;
+export type Occurrence = { readonly text: string } & Partial<Guidance> & Relations;
 
-export type FoundNotice = { readonly code: NoticeCode; readonly text: string } & Advice & Relations;
+export type FoundNotice = { readonly code: NoticeCode; readonly text: string } & Guidance & Relations;
 
-type Advice = Pick<NoticeDefinition, "severity" | "remedy" | "command">;
+type Guidance = Pick<NoticeDefinition, "severity" | "remedy" | "advice" | "command">;
 type Relations = Pick<NoticeDefinition, "isRecoverable" | "explains" | "excludes"> & {
   /** Limits `explains` to the findings of this database. */
   readonly database?: string | undefined;

@@ -1,4 +1,5 @@
 /** The results of test writes, backups, drills and the keeper. */
+import { advised, ovnha } from "../advice/advice.ts";
 import { describeSetAside } from "../observe/surroundings/set-aside.ts";
 import { isBroken } from "./databases.ts";
 import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
@@ -59,8 +60,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "members have different rows after the same transaction",
     explanation:
       "Clients get different data depending on the member that they connect to. `ovnha doctor --content` compares the members' rows.",
-    remedy:
-      "Compare the members' content hashes in the --json output to find the member with the wrong data. Then replace it with `ovnha replace MEMBER`.",
+    ...advised([
+      "Compare the members' content hashes in the --json output to find the member with the wrong data.",
+      { text: "Then replace it with {command}.", command: ovnha("replace", "MEMBER") },
+    ]),
     command: ["ovnha", "doctor", "--content", "--json"],
     check: ({ differing = [] }) => occurrence(differing.map((name) => `The members of ${name} have different rows.`)),
   },
@@ -70,7 +73,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "a database has no recent backup",
     explanation:
       "The last good backup is older than the site file allows (`expected.backupAgeHours`), or there is none.",
-    remedy: "Run `ovnha backup take`, which needs a quorum. If backups are scheduled, also check that job.",
+    ...advised([
+      { text: "Run {command}, which needs a quorum.", command: ovnha("backup take") },
+      "If backups are scheduled, also check that job.",
+    ]),
     command: ["ovnha", "backup", "take"],
     alerts: { OvnBackupStale: ["> ovn_backup_age_limit_seconds"] },
     check: ({ backups = [], backupFolder, observation, duration }) =>
@@ -187,8 +193,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "the keeper cannot repair the cluster",
     explanation:
       "The keeper (ovnha keep, the automatic repair service) has stopped making repairs after a failure, or the repair needs manual action.",
-    remedy:
-      "Check the keeper's log for the reason. Then run `ovnha recover`, which shows a repair plan and asks for confirmation.",
+    ...advised([
+      "Check the keeper's log for the reason.",
+      { text: "Then run {command}, which shows a repair plan and asks for confirmation.", command: ovnha("recover") },
+    ]),
     command: ["ovnha", "recover"],
     isRecoverable: true,
     alerts: { OvnKeeperNeedsPerson: ['"stopped|needs-person"'] },
@@ -200,8 +208,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "the keeper proposes a repair",
     explanation:
       "The keeper (ovnha keep, the automatic repair service) has found a repair that is not among its allowed actions (`keeper.may` in the site file).",
-    remedy:
-      "Review the proposed repair in the keeper's log. To repair the cluster, run `ovnha recover`, which asks for confirmation first.",
+    ...advised([
+      "Review the proposed repair in the keeper's log.",
+      { text: "To repair the cluster, run {command}, which asks for confirmation first.", command: ovnha("recover") },
+    ]),
     command: ["ovnha", "recover"],
     isRecoverable: true,
     alerts: { OvnKeeperProposes: ['"proposing"'] },
@@ -213,7 +223,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "the keeper discarded a cluster that had acknowledged writes",
     explanation:
       "Clients wrote to a new cluster that wiped members had bootstrapped. The keeper (ovnha keep) discarded that cluster and kept its database file. The original cluster lacks those rows until you resynchronize Neutron or the network controller. This is reported for 24 hours.",
-    remedy: "To list the missing rows, copy the saved database file and run `ovnha file show FILE TABLE`.",
+    ...advised({
+      text: "To list the missing rows, copy the saved database file and run {command}.",
+      command: ovnha("file show", "FILE", "TABLE"),
+    }),
     command: ["ovnha", "file", "show", "--help"],
     alerts: { OvnKeeperWritesSetAside: [] },
     check: ({ keeper }) => occurrence((keeper?.setAside ?? []).map((writes) => `${describeSetAside(writes)}.`)),
@@ -239,8 +252,13 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     severity: "info",
     title: "some checks were skipped because their data could not be read",
     explanation: "ovnha could not read data such as backups or certificates, which may be on another machine.",
-    remedy:
-      "If the data should be readable from this machine, run `ovnha metrics` to see the error. Otherwise no action is needed.",
+    ...advised([
+      {
+        text: "If the data should be readable from this machine, run {command} to see the error.",
+        command: ovnha("metrics"),
+      },
+      "Otherwise no action is needed.",
+    ]),
     command: ["ovnha", "metrics"],
     alerts: { OvnExporterSourceFails: [] },
     check({ sources = {} }) {

@@ -1,4 +1,5 @@
 /** Tells which program wrote a log, and judges the log of a client by the rules of the live notices. */
+import { renderAdvice } from "../advice/advice.ts";
 import { CHASSIS_NOTICES } from "../notices/chassis.ts";
 import { lockSafeRemedy } from "../notices/erased.ts";
 import { NORTHD_NOTICES } from "../notices/northd.ts";
@@ -48,14 +49,17 @@ export function noticesAt(
     const own = inLog?.(program, { ...log, path: "" });
     // The finding about the same line has advice that is safe without a look at the site.
     if (own === undefined || findings.some((finding) => own.explains?.includes(finding.code))) return [];
-    const { text, severity = "warning", remedy = usual.remedy, command = usual.command } = own;
+    const { text, severity = "warning", remedy = usual.remedy, advice = usual.advice, command = usual.command } = own;
     // The reader has the log already, and may have no site to examine.
     const typed = ["tail", "ovnha"].includes(command[0] ?? "") ? [] : command;
     return {
       code,
       severity,
       text,
-      remedy: `First check that the current log still shows this problem. ${lockSafeRemedy({ code, remedy })}`,
+      remedy: renderAdvice([
+        "First check that the current log still shows this problem.",
+        lockSafeRemedy({ code, remedy, advice }),
+      ]),
       command: typed,
     };
   });

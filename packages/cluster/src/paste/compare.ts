@@ -1,4 +1,6 @@
 /** Compares each log with the statuses and the other logs of a paste. Statuses have no time, but terms only rise. */
+import { withRemedyOf } from "../findings/definition.ts";
+import { adviceOf } from "../advice/advice.ts";
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
 import { DATABASE_OF } from "../site/targets.ts";
@@ -36,7 +38,7 @@ export function judgeLogs(
         return { ...finding, severity: "info", remedy: inspect(text) };
       }
       const more = aboutRefused(finding.evidence[0]?.text ?? "", statuses);
-      return { ...finding, remedy: { ...finding.remedy, text: finding.remedy.text + more } };
+      return withRemedyOf(finding, [adviceOf(finding), more.trim()]);
     });
     const newer = found.find((other) => continues(other, log));
     const whole = newer === undefined ? { ...judged, findings } : asPast({ ...judged, findings }, newer);

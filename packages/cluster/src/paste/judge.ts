@@ -1,4 +1,6 @@
 /** Judges statuses and logs with {@link assess}, and takes back what only a live observation can claim. */
+import { adviceOf, ovnha, type Sentences, withoutSiteFile } from "../advice/advice.ts";
+import { advice, withRemedyOf } from "../findings/definition.ts";
 import { RESET_ANY_CLIENT, resetAdvice } from "../findings/client-reset.ts";
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
@@ -17,7 +19,6 @@ import type { LogLine } from "./log-line.ts";
 import { knowsLeader } from "../status/leader.ts";
 import type { FoundLog } from "./read.ts";
 import type { PastedLog, PastedStatus } from "./types.ts";
-import { findingWithoutSiteFile } from "../verdict/site-file-advice.ts";
 
 function answer<T>(value: T): Answer<T> {
   return { ok: true, value, via: "paste", atMs: 0, tookMs: 0 };
@@ -71,7 +72,11 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
     whole.length === statuses.length ? "member in the pasted output" : "member with complete cluster/status output";
   const askOthers =
     quorum.configured > 3
-      ? `${ASK_OTHERS} If you have fewer than ${quorum.configured} servers, stale server IDs are counting toward the quorum, and cannot be removed without a leader. If those IDs prevent a quorum, run \`ovnha recover\` to plan a rebuild.`
+      ? [
+          ASK_OTHERS,
+          `If you have fewer than ${quorum.configured} servers, stale server IDs are counting toward the quorum, and cannot be removed without a leader.`,
+          { text: "If those IDs prevent a quorum, run {command} to plan a rebuild.", command: ovnha("recover") },
+        ]
       : ASK_OTHERS;
   const findings = verdict.findings.flatMap((finding): Finding[] => {
     const { code } = finding;
@@ -85,11 +90,10 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
         { ...finding, title: "the members in the pasted output cannot reach a quorum", remedy: inspect(askOthers) },
       ];
     if (code === "foreign-inbound") return [{ ...finding, remedy: inspect(ABOUT_STRANGER) }];
-    if (code === "join-in-progress")
-      return [{ ...finding, remedy: { ...finding.remedy, text: `${finding.remedy.text} ${IF_JOIN_LASTS}` } }];
+    if (code === "join-in-progress") return [withRemedyOf(finding, [adviceOf(finding), IF_JOIN_LASTS])];
     if (code !== "peer-down") return [finding];
     const remedy = inspect(
-      `Check whether the disconnected member is running and reachable. If it is down: ${lowered(finding.remedy.text)}`,
+      introduce("Check whether the disconnected member is running and reachable. If it is down:", finding),
     );
     return [{ ...finding, title: "a member has no Raft connection to another member", remedy }];
   });
@@ -103,7 +107,7 @@ function limited(verdict: DatabaseVerdict, statuses: readonly PastedStatus[]): D
     ...verdict,
     health: found === "unknown" && isShownWell ? "ok" : found,
     quorum: mayWork ? { ...quorum, state: "unknown" } : quorum,
-    findings: findings.map(withCarefulRemedy).map(findingWithoutSiteFile),
+    findings: findings.map(forPastedText),
   };
 }
 
@@ -121,19 +125,31 @@ const ABOUT_DISCONNECTED =
 /** Remedies that cost a vote or a file if the paste is old, or is from two different sites. */
 const RISKY: ReadonlySet<RemedyKind> = new Set(["restart", "kick", "rejoin", "stop", "resize", "rebuild"]);
 
+function forPastedText(finding: Finding): Finding {
+  const careful = withCarefulRemedy(finding);
+  return withRemedyOf(careful, withoutSiteFile(careful));
+}
+
 function withCarefulRemedy(finding: Finding): Finding {
   const { remedy, code } = finding;
-  const { untilConfirmed } = FINDINGS[code].remedy;
+  const { untilConfirmed, adviceUntilConfirmed } = FINDINGS[code].remedy;
   // This advice leads to `ovnha recover`, which examines the live cluster and asks first, so it needs no further warning.
   if (untilConfirmed !== undefined && (remedy.isDestructive || remedy.text === untilConfirmed))
-    return { ...finding, remedy: inspect(untilConfirmed) };
+    return { ...finding, remedy: inspect(adviceUntilConfirmed ?? untilConfirmed) };
   if (!remedy.isDestructive && !RISKY.has(remedy.kind)) return finding;
-  const step = `First run "ovnha doctor" on the live cluster. Only if it confirms this finding: ${lowered(remedy.text)}`;
+  const step = introduce('First run "ovnha doctor" on the live cluster. Only if it confirms this finding:', finding);
   return { ...finding, remedy: inspect(step) };
 }
 
-export function inspect(text: string): Remedy {
-  return { kind: "inspect", text, isDestructive: false, isIrreversible: false };
+export function inspect(sentences: Sentences): Remedy {
+  return advice("inspect", sentences);
+}
+
+/** Returns a finding's remedy after an introduction that ends with a colon. */
+function introduce(introduction: string, finding: Finding): Sentences {
+  return withoutSiteFile(finding).map((part, index) =>
+    index === 0 ? { ...part, text: `${introduction} ${lowered(part.text)}` } : part,
+  );
 }
 
 function lowered(text: string): string {
@@ -207,7 +223,7 @@ function findingsAt({ member, writer, timerMs }: Author, all: readonly LogLine[]
     .map((finding) => aboutClients(aboutDelays(finding, timerMs), writer))
     .map(aboutRaftPort)
     .map((finding) => ({
-      ...findingWithoutSiteFile(withCarefulRemedy(finding)),
+      ...forPastedText(finding),
       evidence: finding.evidence.map((one) => ({ ...one, text: withoutYear(one.text) })),
     }));
 }

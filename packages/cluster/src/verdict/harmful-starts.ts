@@ -1,4 +1,5 @@
 /** A member with a missing, old, damaged or foreign file must not be started, whatever its silence suggests. */
+import { ovnha, remedyText, type Sentences } from "../advice/advice.ts";
 import type { Finding } from "./types.ts";
 
 /** Replaces each remedy that starts or restarts a member whose file has a finding. */
@@ -15,7 +16,13 @@ export function withoutHarmfulStarts(findings: readonly Finding[]): Finding[] {
       }),
     );
     if (causes.length === 0) return finding;
-    const text = `Do not ${remedy.kind} any server manually until you have resolved ${[...new Set(causes)].join(", ")}. Run \`ovnha recover\` to repair the members in a safe order.`;
-    return { ...finding, remedy: { ...remedy, kind: "inspect", text } };
+    const text: Sentences = [
+      {
+        text: `Do not ${remedy.kind} any server manually until you have resolved ${[...new Set(causes)].join(", ")}.`,
+        protects: "data",
+      },
+      { text: "Run {command} to repair the members in a safe order.", command: ovnha("recover") },
+    ];
+    return { ...finding, remedy: { ...remedy, kind: "inspect", ...remedyText(text) } };
   });
 }

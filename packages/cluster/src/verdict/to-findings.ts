@@ -1,5 +1,6 @@
 /** Turns what the checks found into findings: one for each code and set of members, with a remedy that is safe now. */
-import type { Context, FindingDefinition, Subject } from "../findings/definition.ts";
+import { remedyText } from "../advice/advice.ts";
+import { advice, type Context, type FindingDefinition, type Subject } from "../findings/definition.ts";
 import { isIdentityCertain } from "../findings/identity.ts";
 import { FINDINGS, type FindingCode } from "../findings/index.ts";
 import { weighHint } from "../findings/log-evidence.ts";
@@ -103,12 +104,17 @@ function toFinding(definition: FindingDefinition<FindingCode>, subject: Subject,
   };
 }
 
-function remedyOf({ kind, text, untilConfirmed }: FindingDefinition["remedy"], isAgreed: boolean): Remedy {
-  if (untilConfirmed !== undefined && !isAgreed)
-    return { kind: "inspect", text: untilConfirmed, isDestructive: false, isIrreversible: false };
+function remedyOf(remedy: FindingDefinition["remedy"], isAgreed: boolean): Remedy {
+  const { kind, untilConfirmed, adviceUntilConfirmed } = remedy;
+  if (untilConfirmed !== undefined && !isAgreed) return advice("inspect", adviceUntilConfirmed ?? untilConfirmed);
   const isDestructive = untilConfirmed !== undefined;
   // A server that joins again gets a new id, and its old one is removed.
-  return { kind, text, isDestructive, isIrreversible: isDestructive && kind !== "stop" };
+  return {
+    kind,
+    ...remedyText(remedy.advice ?? remedy.text),
+    isDestructive,
+    isIrreversible: isDestructive && kind !== "stop",
+  };
 }
 
 /** Instead of changing the number of members while some belong to another cluster, whose files may be the valid ones. */

@@ -19,7 +19,7 @@ export function remedyIfUpgraded(
     return members.length > 0 && !members.includes(member);
   });
   const isKnown = view.members.some(({ seen }) => versionOf(seen) !== undefined);
-  return isKnown && isUpgraded ? advice(kind, ifUpgraded.text) : undefined;
+  return isKnown && isUpgraded ? advice(kind, ifUpgraded.advice ?? ifUpgraded.text) : undefined;
 }
 
 /** For a stopped server and a pasted log, the last logged start shows the version. */

@@ -1,9 +1,17 @@
 /** Advice fits the situation: one cause is reported once, and nothing is advised that is already true or does not exist. */
 import { noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
+import {
+  adviceOf,
+  advised,
+  recommends,
+  renderAdvice,
+  withoutSiteFile,
+  type WithRemedy,
+} from "../../src/advice/advice.ts";
 import { assess, explainPaste, FINDINGS, groupByCause } from "../../src/core.ts";
 import { NOTICES } from "../../src/notices/notices.ts";
-import { findingWithoutSiteFile, withoutSiteFile } from "../../src/verdict/site-file-advice.ts";
+
 import { adviceIn } from "../paste/samples.ts";
 import { CASES } from "./cases.ts";
 
@@ -64,19 +72,40 @@ test.each([
   expect(notice?.command.join().includes("60000")).toBe(isAdvised);
 });
 
-test("every remedy still gives advice to a user without a site file", () => {
-  const remedies = Object.values(FINDINGS).flatMap(({ remedy }) => [remedy.text, remedy.untilConfirmed ?? remedy.text]);
-  for (const text of [...remedies, ...NOTICES.map(({ remedy }) => remedy)]) {
-    expect(withoutSiteFile(text), text).not.toBe("");
-    expect(withoutSiteFile(text).includes("ovnha recover"), text).toBe(text.includes("ovnha recover"));
-    expect(text).not.toMatch(/site file[^.]*\. Otherwise/);
-  }
-  for (const { make, size = 3, expected } of CASES) {
+const REMEDIES: readonly WithRemedy[] = [
+  ...Object.values(FINDINGS).flatMap(({ remedy }) => [
+    { remedy },
+    { remedy: remedy.ifUpgraded },
+    { remedy: remedy.untilConfirmed, advice: remedy.adviceUntilConfirmed },
+  ]),
+  ...NOTICES,
+  ...CASES.flatMap(({ make, size = 3, expected }) => {
     const built = new SampleCluster(size);
     make(built);
-    const findings = assess(built.observation(), { expected }).databases[0]?.findings ?? [];
-    expect(JSON.stringify(findings.map(findingWithoutSiteFile))).not.toContain("site file");
+    return assess(built.observation(), { expected }).databases[0]?.findings ?? [];
+  }),
+].filter(({ remedy }) => remedy !== undefined);
+
+test("every remedy declares its commands, and its need for a site file", () => {
+  for (const { text, command, needs } of REMEDIES.flatMap(adviceOf)) {
+    expect(text).not.toMatch(/`ovnha |\[object /);
+    expect(text.includes("{command}"), text).toBe(command !== undefined);
+    expect(text.includes("site file"), text).toBe(needs === "site-file");
   }
+});
+
+test("every remedy still gives advice to a user without a site file", () => {
+  for (const item of REMEDIES) {
+    const text = renderAdvice(adviceOf(item));
+    expect(withoutSiteFile(item), text).not.toEqual([]);
+    expect(recommends(advised(withoutSiteFile(item)), "recover"), text).toBe(recommends(item, "recover"));
+    expect(text).not.toMatch(/site file[^.]*\. Otherwise/);
+  }
+});
+
+test("a text that a program has set takes precedence over the advice", () => {
+  expect(adviceOf({ remedy: "Call us." })).toEqual([{ text: "Call us." }]);
+  expect(adviceOf({ remedy: { ...FINDINGS["peer-down"].remedy, text: "Call us." } })).toEqual([{ text: "Call us." }]);
 });
 
 test("advice about a pasted log mentions no site file", () => {
@@ -85,5 +114,5 @@ test("advice about a pasted log mentions no site file", () => {
 });
 
 test("a user without a site file is not told to stop a server that was only listed twice", () => {
-  expect(withoutSiteFile(FINDINGS["cloned-file"].remedy.text)).toMatch(/twice.*Otherwise.*Stop only/);
+  expect(renderAdvice(withoutSiteFile(FINDINGS["cloned-file"]))).toMatch(/twice.*Otherwise.*Stop only/);
 });

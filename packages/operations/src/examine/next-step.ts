@@ -1,5 +1,6 @@
 /** What `ovnha recover` would do about the problems that an examination has found. */
 import { DATABASE_NAMES, type Finding, type FoundNotice, type Verdict, weightOf } from "@ovnha/cluster/core";
+import { recommends } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import { NEEDS_HOST_ACCESS } from "../plan/site-file-advice.ts";
 import type { RecoveryPlan } from "../planners/recover/plan.ts";
@@ -27,7 +28,7 @@ const RECOVERABLE: readonly string[] = [DATABASE_NAMES.nb, DATABASE_NAMES.sb];
 export function mayNeedRecovery(verdict: Verdict, notices: readonly FoundNotice[], outline: RecoverySummary): boolean {
   const mayHaveProblems = outline.problems.length > 0 || outline.questions.includes(NEEDS_HOST_ACCESS);
   return (
-    faultsOf(verdict).some(({ remedy }) => mayHaveProblems || remedy.text.includes("`ovnha recover`")) ||
+    faultsOf(verdict).some((finding) => mayHaveProblems || recommends(finding, "recover")) ||
     notices.some(({ severity, command }) => severity !== "info" && command.join(" ") === "ovnha recover")
   );
 }

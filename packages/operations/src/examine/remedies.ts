@@ -1,7 +1,19 @@
 /** Removes from an examination's remedies the commands that their planners would refuse now. */
-import { type Finding, type FoundNotice, groupByCause, type History } from "@ovnha/cluster/core";
+import { type AdvisedCommand, assess, type FoundNotice, groupByCause, type History } from "@ovnha/cluster/core";
 import type { FindingCause, Observation, Site, Verdict } from "@ovnha/cluster/core";
-import { canCommit, ofOvn } from "@ovnha/cluster/internal";
+import {
+  adviceOf,
+  adviceWithout,
+  advised,
+  canCommit,
+  commandLine,
+  commandOfWords,
+  ofOvn,
+  type Sentences,
+  withFullStop,
+  type WithRemedy,
+  withRemedyOf,
+} from "@ovnha/cluster/internal";
 import { withRemedy } from "@ovnha/ovsdb/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import { planDrill } from "../planners/drill.ts";
@@ -18,18 +30,22 @@ export interface Remedies {
 }
 
 /** Why a planner refuses, and what to do about it. */
-export type Refusal = Pick<PlanFinding, "text" | "remedy">;
+export type Refusal = Pick<PlanFinding, "text" | "remedy" | "advice" | "flags">;
 
 type Facts = {
   readonly site: Site;
   readonly observation: Observation;
   readonly history: History | undefined;
-  readonly nextStep: NextStep | undefined;
+  /** The answer of the recovery planner. Without it, `ovnha recover` is not checked. */
+  readonly nextStep?: NextStep | undefined;
   /** The answer of the planner of `ovnha convert`, which has to read the installed schemas. */
   readonly conversionBlockers?: readonly Refusal[] | undefined;
 };
 
-type Judged = Facts & Pick<Remedies, "verdict">;
+type Judged = Facts & {
+  /** Default: the verdict on the observation. */
+  readonly verdict?: Verdict | undefined;
+};
 
 const PLACEHOLDER_OR_OPTION = /^(?:[A-Z]+$|--)/;
 const INSTEAD_OF_RECOVERY: Partial<Record<NextStep["state"], string>> = {
@@ -42,7 +58,7 @@ export function checkRemedies({ verdict, notices }: Omit<Remedies, "causes">, gi
   const facts = { ...given, verdict };
   const databases = verdict.databases.map((each) => ({
     ...each,
-    findings: each.findings.map((finding) => checkFinding(finding, facts)),
+    findings: each.findings.map((finding) => withRemedyOf(finding, checkAdvice(finding, facts, finding.database))),
   }));
   return {
     verdict: { ...verdict, databases },
@@ -51,34 +67,37 @@ export function checkRemedies({ verdict, notices }: Omit<Remedies, "causes">, gi
   };
 }
 
-function checkFinding(finding: Finding, facts: Judged): Finding {
-  const { remedy, database } = finding;
-  const text = replaceCommands(remedy.text, (command) => objectionTo(command, facts, database));
-  return { ...finding, remedy: { ...remedy, text } };
+/** Returns a plan's manual tasks with the planner's reason in place of each refused command. */
+export function checkTasks(tasks: readonly PlanFinding[], facts: Omit<Facts, "nextStep">): PlanFinding[] {
+  return tasks.map((task) => (task.advice === undefined ? task : { ...task, ...advised(checkAdvice(task, facts)) }));
+}
+
+function checkAdvice(item: WithRemedy, facts: Judged, database?: string): Sentences {
+  return adviceOf(item).map((part) => {
+    if (part.command === undefined || part.needs === "earlier-steps") return part;
+    return checkCommand(part.command, facts, database) ?? part;
+  });
 }
 
 /** Only the notice's own command is checked. Its remedy may quote others as later steps of a procedure. */
 function checkNotice(notice: FoundNotice, facts: Judged): FoundNotice {
-  const own = notice.command.join(" ");
-  const objection = objectionTo(own, facts);
-  if (objection === undefined) return notice;
-  const remedy = replaceCommands(notice.remedy, (command) => (command === own ? objection : undefined));
-  return { ...notice, remedy: remedy === notice.remedy ? `${remedy} ${objection}` : remedy, command: [] };
+  const own = commandOfWords(notice.command);
+  const objection = own && checkCommand(own, facts);
+  if (own === undefined || objection === undefined) return notice;
+  const parts = adviceOf(notice);
+  const quoting = parts.find(({ command }) => command !== undefined && commandLine(command) === commandLine(own));
+  const checked =
+    quoting === undefined ? [parts, objection] : parts.map((part) => (part === quoting ? objection : part));
+  return { ...notice, ...advised(checked), command: [] };
 }
 
-/** Replaces each sentence that quotes a command to which there is an objection. */
-function replaceCommands(text: string, objection: (command: string) => string | undefined): string {
-  return text
-    .split(/(?<=\.) /)
-    .map((sentence) => objection(/`(ovnha [^`]+)`/.exec(sentence)?.[1] ?? "") ?? sentence)
-    .join(" ");
-}
-
-/** Returns why a command would not help now. A command with a placeholder or an option depends on the operator's choice, and is not checked. */
-function objectionTo(command: string, facts: Judged, database?: string): string | undefined {
+/**
+ * Asks a command's planner, and returns why the command would not help now. A command with a placeholder or an option depends on
+ * the operator's choice, and is not checked.
+ */
+function checkCommand({ name, args }: AdvisedCommand, facts: Judged, database?: string): Sentences | undefined {
   const { site, observation, history, nextStep, conversionBlockers = [] } = facts;
-  const [program, name, ...args] = command.split(" ");
-  if (program !== "ovnha" || args.some((word) => PLACEHOLDER_OR_OPTION.test(word))) return undefined;
+  if (args.some((word) => PLACEHOLDER_OR_OPTION.test(word))) return undefined;
   switch (name) {
     case "recover":
       return nextStep && INSTEAD_OF_RECOVERY[nextStep.state];
@@ -86,8 +105,8 @@ function objectionTo(command: string, facts: Judged, database?: string): string 
       const members = args.length > 0 ? args : undefined;
       return refusalOf("The restart", planRestart(site, observation, { history, members }).blockers);
     }
-    case "backup":
-      return args[0] === "take" && !canBackUp(facts) ? "A backup would fail until the cluster is repaired." : undefined;
+    case "backup take":
+      return canBackUp(facts) ? undefined : "A backup would fail until the cluster is repaired.";
     case "drill":
       return refusalOf("A drill", planDrill(site, observation, { history }).blockers);
     case "convert":
@@ -95,9 +114,9 @@ function objectionTo(command: string, facts: Judged, database?: string): string 
     case "kick":
       return refusalOf("The removal", kickBlockers(args.at(-1) ?? "", facts));
     case "timer": {
-      const [, amount, unit] = / (\d+)(m?s)$/.exec(command) ?? [];
-      if (amount === undefined || database === undefined) return undefined;
-      const timerMs = Number(amount) * (unit === "s" ? 1_000 : 1);
+      const [, time] = args;
+      if (time === undefined || database === undefined) return undefined;
+      const timerMs = Number.parseInt(time, 10) * (time.endsWith("ms") ? 1 : 1_000);
       const { blockers } = planTimer(site, observation, timerMs, { database, history });
       return refusalOf(`An election timer of ${timerMs} ms`, blockers);
     }
@@ -107,7 +126,7 @@ function objectionTo(command: string, facts: Judged, database?: string): string 
 }
 
 /** A backup needs a quorum, and must know which cluster is the right one. */
-function canBackUp({ observation, verdict }: Judged): boolean {
+function canBackUp({ observation, verdict = assess(observation) }: Judged): boolean {
   const findings = ofOvn({ verdict }).flatMap((database) => database.findings);
   return canCommit({ observation, verdict }) && !findings.some(({ code }) => code === "cluster-id-mismatch");
 }
@@ -124,9 +143,10 @@ function kickBlockers(name: string, { site, observation, history }: Facts): Plan
   });
 }
 
-function refusalOf(change: string, [blocker]: readonly Refusal[]): string | undefined {
+function refusalOf(change: string, [blocker]: readonly Refusal[]): Sentences | undefined {
   if (blocker === undefined) return undefined;
-  // The reader is already looking at the diagnosis.
-  const reason = withRemedy(blocker).replace(/[.;] [Rr]un `ovnha doctor`[^.]*/, "");
-  return `${change} would help, but has to wait: ${reason.replace(/\.$/, "")}.`;
+  // The reader is already looking at the diagnosis, and has no command to which the blocker's flags could be added.
+  const [first, ...others] = blocker.flags === undefined ? adviceWithout(blocker, "doctor") : [];
+  const text = `${change} would help, but has to wait: ${withRemedy({ text: blocker.text, remedy: first?.text })}`;
+  return withFullStop([{ ...first, text }, others]);
 }

@@ -1,6 +1,7 @@
 /** Describes a fault that no action of the keeper can repair. */
 import { folderOf, weightOf } from "@ovnha/cluster/core";
 import { restoredBackup } from "../planners/recover/continuous.ts";
+import { checkTasks } from "../examine/remedies.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import { type Decision, hasQuestion, isInDoubt, isRebuilt } from "../steps/decision.ts";
 import { ALWAYS } from "./actions.ts";
@@ -61,11 +62,16 @@ function repeatsSymptom({ recovery }: KeeperContext, { text }: Refusal, symptoms
 }
 
 /** Returns the command for the operator, and what the recovery planner needs before it would accept that command. */
-export function adviceFor({ recovery, facts }: KeeperContext): Pick<Problem, "nextCommand" | "backups" | "tasks"> {
+export function adviceFor({
+  site,
+  recovery,
+  facts,
+}: KeeperContext): Pick<Problem, "nextCommand" | "backups" | "tasks"> {
   const { actions, questions } = summarize(recovery);
   // A keeper that may not survey the hosts has questions that the operator's own survey would answer.
   const isRefused = facts.hosts.members.length > 0 && actions.length === 0 && questions.length > 0;
-  const tasks = isRefused ? { tasks: questions } : {};
+  const { observation, history } = facts;
+  const tasks = isRefused ? { tasks: checkTasks(questions, { site, observation, history }) } : {};
   // Southbound is left open for as long as Northbound has no source.
   const isLost = recovery.some(needsBackup) && recovery.every((one) => needsBackup(one) || isInDoubt(one));
   const backup = facts.backups?.find(({ kind }) => kind === "backup");

@@ -1,7 +1,9 @@
 /** The refusals that Kubernetes and Kube-OVN's own automation make necessary. */
 import type { Site } from "@ovnha/cluster/core";
 import {
+  advised,
   type KubeOvnMasters,
+  ovnha,
   REJECTION_REMEDY,
   type UnsafeLeaderChecker,
   waitingMasters,
@@ -44,6 +46,9 @@ export function podMayNotReturn(masters: KubeOvnMasters | undefined): PlanFindin
   return {
     code: "CANNOT_COME_BACK",
     text: `a deleted ovn-central pod might not return to its node, because ${reasons.join(", and ")}`,
-    remedy: "correct the labels, or finish the replacement of the master first. `ovnha doctor` names the next step",
+    ...advised([
+      "correct the labels, or finish the replacement of the master first.",
+      { text: "{command} names the next step", command: ovnha("doctor") },
+    ]),
   };
 }

@@ -1,5 +1,5 @@
 /** A plan: what may be done to a cluster, why it must not be done now, and what to know before it is done. Plain data. */
-import type { ClientReset, DatabaseKey, Observation } from "@ovnha/cluster/core";
+import type { Advice, ClientReset, DatabaseKey, Observation } from "@ovnha/cluster/core";
 import type { Step } from "./step.ts";
 
 /** Raised when an older program would misread a stored plan. */
@@ -14,6 +14,8 @@ export interface PlanFinding {
   readonly text: string;
   /** What the operator can do about it. */
   readonly remedy?: string | undefined;
+  /** The parts of `remedy`, if any of them has a command or a condition. */
+  readonly advice?: readonly Advice[] | undefined;
   /** The words to add to the command, if the operator agrees to what the remedy offers. */
   readonly flags?: readonly string[] | undefined;
 }

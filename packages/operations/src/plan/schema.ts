@@ -210,8 +210,15 @@ const step = z.strictObject({
 });
 
 const addresses = perDatabase(text);
+const advice = z.looseObject({ text, command: z.object({ name: text, args: z.array(text) }).optional() });
 const findings = z.array(
-  z.strictObject({ code: text, text, remedy: text.optional(), flags: z.array(text).optional() }),
+  z.strictObject({
+    code: text,
+    text,
+    remedy: text.optional(),
+    advice: z.array(advice).optional(),
+    flags: z.array(text).optional(),
+  }),
 );
 
 /** Recipes add what is worth showing; only what `execute` reads is checked. */

@@ -1,5 +1,6 @@
 /** Advice for a site that was detected, or given as client addresses, and so has no site file to edit. */
 import type { Site } from "@ovnha/cluster/core";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "./plan.ts";
 import { commandText } from "./text.ts";
 
@@ -16,9 +17,10 @@ export function hasOnlyAddresses(site: Site): boolean {
 export const NEEDS_HOST_ACCESS: PlanFinding = {
   code: "NO_COMMANDS",
   text: "a recovery needs access to the members' hosts, but only their client addresses were given",
-  remedy:
-    "set up access with `ovnha init --ssh USER@HOST`, where HOST is any member. " +
+  ...advised([
+    { text: "set up access with {command}, where HOST is any member.", command: ovnha("init", "--ssh", "USER@HOST") },
     "On Kube-OVN, use --namespace instead of --nb and --sb",
+  ]),
 };
 
 /** Returns the findings with the command that creates a site file, where they need a setting and the user has no such file. */

@@ -1,5 +1,7 @@
 /** Plans a drill: each leader hands over, and one member may be restarted. The gate must open before and after each of these. */
 import type { Observation, Site } from "@ovnha/cluster/core";
+import { advised } from "@ovnha/cluster/internal";
+import { FIND_CAUSE } from "./no-leader.ts";
 import { withSiteFileHints } from "../plan/site-file-advice.ts";
 import { CONVERT_TO_CLUSTER } from "../survey/unclustered.ts";
 import { expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
@@ -39,8 +41,7 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
   const faults: Step[] = [];
   for (const database of databases) {
     const leader = judged.get(database)?.view.leader?.member;
-    if (leader === undefined)
-      blockers.push({ code: "NO_LEADER", text: `${database} has no leader. Run \`ovnha doctor\` to find the cause` });
+    if (leader === undefined) blockers.push({ code: "NO_LEADER", text: `${database} has no leader`, ...FIND_CAUSE });
     else {
       blockers.push(...handOverBlockers(site, database, leader));
       faults.push(handOverStep(site, database, leader));
@@ -57,7 +58,10 @@ export function planDrill(site: Site, seen: Observation, options: PlanDrillOptio
     blockers.push({
       code: "NO_COMMANDS",
       text: `the site file has no command that restarts ${restart}`,
-      remedy: 'add a "restart" command to the member\'s databases in the site file, or run the drill without a restart',
+      ...advised({
+        text: 'add a "restart" command to the member\'s databases in the site file, or run the drill without a restart',
+        needs: "site-file",
+      }),
     });
   const steps = [
     ...faults.flatMap((fault, index) => [gateStep(fault, index === 0 ? PATIENCE_MS : RECOVER_MS, accept), fault]),

@@ -1,7 +1,7 @@
 /** Judges the sources and the hosts of a restore. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import { formatBytes } from "@ovnha/ovsdb/internal";
-import { quote } from "../plan/text.ts";
+import { advised, ovnha, type Sentences, withFullStop } from "@ovnha/cluster/internal";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected } from "../plan/obstacles.ts";
 import { plural } from "../plan/plural.ts";
@@ -59,23 +59,23 @@ export class Findings {
     return [...this.#accept].flatMap((code) => ["--accept", riskOf(code)]);
   }
 
-  refuse(code: PlanCode, text: string, remedy: string): void {
+  refuse(code: PlanCode, text: string, remedy: Sentences): void {
     const accepted = `${text} (accepted)`;
     if (this.blockers.some((known) => known.text === text)) return;
     if (this.warnings.some((known) => known.text === accepted)) return;
-    if (!ACCEPTABLE.has(code)) this.blockers.push({ code, text, remedy });
-    else if (this.#accept.has(code)) this.warnings.push({ code, text: accepted, remedy });
+    if (!ACCEPTABLE.has(code)) this.blockers.push({ code, text, ...advised(remedy) });
+    else if (this.#accept.has(code)) this.warn(code, accepted, remedy);
     else
       this.blockers.push({
         code,
         text,
-        remedy: `${remedy}. To proceed anyway, add --accept ${riskOf(code)}`,
+        ...advised([withFullStop(remedy), `To proceed anyway, add --accept ${riskOf(code)}`]),
         flags: ["--accept", riskOf(code)],
       });
   }
 
-  warn(code: PlanCode, text: string, remedy: string): void {
-    this.warnings.push({ code, text, remedy });
+  warn(code: PlanCode, text: string, remedy: Sentences): void {
+    this.warnings.push({ code, text, ...advised(remedy) });
   }
 }
 
@@ -123,25 +123,21 @@ function judgeSource(source: SourceFacts, findings: Findings, options: FindingOp
       `specify a backup of ${wanted}`,
     );
   for (const problem of source.problems)
-    findings.refuse(
-      "SOURCE_DAMAGED",
-      `${path}: ${problem}`,
-      "use an older backup that passes verification (`ovnha backup list`), " +
-        "or find the best member database file (`ovnha file rank`)",
-    );
+    findings.refuse("SOURCE_DAMAGED", `${path}: ${problem}`, [
+      { text: "use an older backup that passes verification ({command}),", command: ovnha("backup list") },
+      { text: "or find the best member database file ({command})", command: ovnha("file rank") },
+    ]);
   if (source.verifiedMs === undefined && source.problems.length === 0)
-    findings.refuse(
-      "SOURCE_UNVERIFIED",
-      `${path} has never been verified`,
-      `verify the backup first (\`ovnha backup verify ${quote(path)}\`)`,
-    );
+    findings.refuse("SOURCE_UNVERIFIED", `${path} has never been verified`, {
+      text: "verify the backup first ({command})",
+      command: ovnha("backup verify", path),
+    });
   const ageMs = nowMs - source.takenMs;
   if (ageMs > sourceAgeMsMax)
-    findings.refuse(
-      "SOURCE_OLD",
-      `${path} is ${hours(ageMs)} old, and all later writes will be lost`,
-      "look for a newer backup, or check whether a member's database file is newer (`ovnha file rank`)",
-    );
+    findings.refuse("SOURCE_OLD", `${path} is ${hours(ageMs)} old, and all later writes will be lost`, {
+      text: "look for a newer backup, or check whether a member's database file is newer ({command})",
+      command: ovnha("file rank"),
+    });
   if (ageMs < -HOUR_MS)
     findings.warn(
       "SOURCE_OLD",
@@ -201,20 +197,18 @@ export function judgeMembers(
     for (const key of options.databases.filter((one) => member.serves.includes(one))) {
       const address = member.addresses[key];
       if (address === undefined) {
-        findings.refuse(
-          "ADDRESS",
-          `${member.name} has no Raft address for ${DATABASE_NAMES[key]}`,
-          "add the Raft address to the site file",
-        );
+        findings.refuse("ADDRESS", `${member.name} has no Raft address for ${DATABASE_NAMES[key]}`, {
+          text: "add the Raft address to the site file",
+          needs: "site-file",
+        });
         continue;
       }
       const other = addresses.get(address);
       if (other !== undefined)
-        findings.refuse(
-          "ADDRESS",
-          `${member.name} and ${other} have the same Raft address ${address}`,
-          "give each member its own Raft address in the site file",
-        );
+        findings.refuse("ADDRESS", `${member.name} and ${other} have the same Raft address ${address}`, {
+          text: "give each member its own Raft address in the site file",
+          needs: "site-file",
+        });
       addresses.set(address, member.name);
     }
   }
@@ -236,7 +230,7 @@ export function judgeMembers(
       "OWNER_UNKNOWN",
       `no database file exists for ${bare.join(" or for ")}, ` +
         `so the new files get the default owner and mode of the ${site.profile.name} profile`,
-      "if the servers run as another user, set layout.owner in the site file",
+      { text: "if the servers run as another user, set layout.owner in the site file", needs: "site-file" },
     );
   for (const { at, path, bytes, freeBytes, what } of diskNeeds(site, facts, options.databases, workFolder, only))
     if (freeBytes < bytes)
@@ -259,7 +253,7 @@ function judgePlaces(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
       findings.refuse(
         "AMBIGUOUS",
         `the site file entries for ${other} and ${name} point to the same database file on the same machine`,
-        "correct the ssh, pod or path settings of these members in the site file",
+        { text: "correct the ssh, pod or path settings of these members in the site file", needs: "site-file" },
       );
     else if (place !== undefined) seen.set(place, name);
   }
@@ -267,19 +261,23 @@ function judgePlaces(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
 
 function judgeMember(member: MemberFacts, findings: Findings, options: FindingOptions): void {
   if (!member.reachable) {
-    findings.refuse(
-      "MEMBER_UNREACHABLE",
-      `${member.name} (${member.where}) is unreachable: ${member.reason}`,
-      "make the member reachable. If that is impossible, make sure that its server cannot start, " +
-        "then remove the member from the site file",
-    );
+    findings.refuse("MEMBER_UNREACHABLE", `${member.name} (${member.where}) is unreachable: ${member.reason}`, [
+      "make the member reachable.",
+      {
+        text: "If that is impossible, make sure that its server cannot start, then remove the member from the site file",
+        needs: "site-file",
+      },
+    ]);
     return;
   }
   if (member.missingTools.length > 0)
     findings.refuse(
       "TOOL_MISSING",
       `${member.name} (${member.where}) lacks required tools: ${member.missingTools.join(", ")}`,
-      "install the missing tools. If they are already installed, set toolPrefix in the site file",
+      [
+        "install the missing tools.",
+        { text: "If they are already installed, set toolPrefix in the site file", needs: "site-file" },
+      ],
     );
   for (const key of options.databases) {
     const found = member.databases[key];
@@ -293,14 +291,13 @@ function judgeDatabase(name: string, key: DatabaseKey, found: MemberDatabaseFact
     findings.refuse(
       "FILE_MISMATCH",
       `the database file configured for ${what} contains ${found.fileDatabase} instead`,
-      "correct the paths and commands of nb and sb in the site file",
+      { text: "correct the paths and commands of nb and sb in the site file", needs: "site-file" },
     );
   if (found.folder === "missing")
-    findings.refuse(
-      "FOLDER",
-      `the data directory of ${what} does not exist`,
-      "mount the directory's file system. For details, run `ovnha backup check-dirs`",
-    );
+    findings.refuse("FOLDER", `the data directory of ${what} does not exist`, [
+      "mount the directory's file system.",
+      { text: "For details, run {command}", command: ovnha("backup check-dirs") },
+    ]);
   if (found.unsafe !== undefined)
     findings.refuse(
       "FOLDER",
@@ -314,11 +311,10 @@ function judgeDatabase(name: string, key: DatabaseKey, found: MemberDatabaseFact
       "connect as root, or as the owner of the files",
     );
   if (found.lock === "unknown")
-    findings.refuse(
-      "LOCK_UNKNOWN",
-      `cannot determine whether a server is using the database file of ${what}`,
-      "add ssh access for the host to the site file, so that ovnha can read /proc/locks",
-    );
+    findings.refuse("LOCK_UNKNOWN", `cannot determine whether a server is using the database file of ${what}`, {
+      text: "add ssh access for the host to the site file, so that ovnha can read /proc/locks",
+      needs: "site-file",
+    });
 }
 
 /** Returns a negative number if `a` is the older version, and 0 if both are the same. */

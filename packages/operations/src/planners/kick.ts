@@ -1,5 +1,6 @@
 /** Removes a dead server from the cluster. */
 import { hostOf, type Observation, type Site, statusOf, type Voter } from "@ovnha/cluster/core";
+import { advised, type Advised, ovnha } from "@ovnha/cluster/internal";
 import { whyNoCluster } from "../survey/unclustered.ts";
 import { expectedBy, isDead, judge, type Judged, quorumWithout, silenceMs } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
@@ -156,17 +157,19 @@ function whyNotListed(judged: Judged, target: string, hosts: readonly string[]):
   return {
     code: "NOT_FOUND",
     text: `${target} is not in the Raft configuration (servers: ${known || "unknown"})${ifMisspelled}`,
-    remedy:
+    ...advised(
       view.leader === undefined
-        ? "a removal needs a leader, so run `ovnha recover` first"
+        ? { text: "a removal needs a leader, so run {command} first", command: ovnha("recover") }
         : "specify the name, the ID or the address of the server that is down",
+    ),
     ...whyNoLeaderStatus(judged),
   };
 }
 
-const UNLESS_SILENT =
-  "if the server is running, remove it with `ovnha leave` instead. " +
-  "If it has just stopped, wait for a few election timeouts, and try again. ovnha must be able to query the other members";
+const UNLESS_SILENT: Advised = advised([
+  { text: "if the server is running, remove it with {command} instead.", command: ovnha("leave") },
+  "If it has just stopped, wait for a few election timeouts, and try again. ovnha must be able to query the other members",
+]);
 
 function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined): PlanFinding[] {
   const blockers: PlanFinding[] = [];
@@ -181,7 +184,7 @@ function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined
           ? "ONE_WITNESS"
           : "NOT_SILENT",
       text: silence.why,
-      remedy: isCutOff ? undefined : UNLESS_SILENT,
+      ...(!isCutOff && UNLESS_SILENT),
     });
   // If the leader does not hear the server, others must miss it as well: most live members, or the observer.
   const leader = judged.view.leader?.member;
@@ -189,7 +192,7 @@ function kickBlockers(judged: Judged, voter: Voter, serverId: string | undefined
     blockers.push({
       code: "NOT_SILENT",
       text: `the leader, ${leader}, does not report this server as unresponsive, so the server may still be running`,
-      remedy: silence.isHeld ? UNLESS_SILENT : undefined,
+      ...(silence.isHeld && UNLESS_SILENT),
     });
   if (serverId === undefined)
     blockers.push({

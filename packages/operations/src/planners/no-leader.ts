@@ -1,5 +1,5 @@
 /** The refusal of a change that must be sent to the leader's control socket. */
-import { leaderByRow } from "@ovnha/cluster/internal";
+import { advised, type Advised, leaderByRow, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { Judged } from "../survey/conditions.ts";
 import { whyNoCluster } from "../survey/unclustered.ts";
@@ -8,17 +8,29 @@ import { whyNoCluster } from "../survey/unclustered.ts";
  * Returns why no member reports that it leads, if the database works nevertheless. `doctor` and `recover` would find no fault
  * then, so a refusal must not refer to them.
  */
-export function whyNoLeaderStatus(judged: Judged): Pick<PlanFinding, "text" | "remedy"> | undefined {
+export function whyNoLeaderStatus(judged: Judged): Pick<PlanFinding, "text" | "remedy" | "advice"> | undefined {
   if (judged.view.leader !== undefined) return undefined;
   const layout = whyNoCluster(judged);
   if (layout !== undefined)
-    return { text: layout, remedy: "this command applies only to Raft clusters. Use the tool that manages the server" };
+    return {
+      text: layout,
+      ...advised("this command applies only to Raft clusters. Use the tool that manages the server"),
+    };
   const leader = leaderByRow(judged.view);
   // A leader whose status was read has only just been elected or deposed.
   if (leader === undefined || leader.status !== undefined) return undefined;
   const { status } = leader.seen;
   const text = `ovnha cannot reach the control socket of the leader, ${leader.member}`;
   return status?.ok === false
-    ? { text: `${text} (${status.error.message})`, remedy: "restore access to that socket, then try again" }
-    : { text, remedy: "set up host access. `ovnha init --print --ssh USER@HOST` shows the required settings" };
+    ? { text: `${text} (${status.error.message})`, ...advised("restore access to that socket, then try again") }
+    : {
+        text,
+        ...advised([
+          "set up host access.",
+          { text: "{command} shows the required settings", command: ovnha("init", "--print", "--ssh", "USER@HOST") },
+        ]),
+      };
 }
+
+/** The remedy of a blocker whose cause the planner does not know. */
+export const FIND_CAUSE: Advised = advised({ text: "run {command} to find the cause", command: ovnha("doctor") });

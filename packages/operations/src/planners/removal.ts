@@ -1,8 +1,9 @@
 /** What `kick` and `leave` have in common: when a cluster can do without one of its servers. */
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../plan/plural.ts";
 import { changeUnderWay, type JudgeOptions, type Judged } from "../survey/conditions.ts";
 import type { PlanFinding } from "../plan/plan.ts";
-import { whyNoLeaderStatus } from "./no-leader.ts";
+import { FIND_CAUSE, whyNoLeaderStatus } from "./no-leader.ts";
 
 export type RemoveOptions = JudgeOptions & {
   /** Schema name, such as `OVN_Southbound`. */
@@ -26,19 +27,21 @@ export function removalBlockers(judged: Judged, after: QuorumAfter): PlanFinding
   if (view.leader === undefined)
     blockers.push({
       code: "NO_LEADER",
-      text: "the cluster has no leader, so no server can be removed. Run `ovnha doctor` to find the cause",
+      text: "the cluster has no leader, so no server can be removed",
+      ...FIND_CAUSE,
       ...whyNoLeaderStatus(judged),
     });
   else if (state !== "yes" && state !== "presumed")
     blockers.push({
       code: "NO_QUORUM",
-      text: `this change needs a confirmed quorum (quorum: ${state}). Run \`ovnha doctor\` to find the cause`,
+      text: `this change needs a confirmed quorum (quorum: ${state})`,
+      ...FIND_CAUSE,
     });
   if (after.configured === 0)
     blockers.push({
       code: "LAST_MEMBER",
       text: "the only member of a cluster cannot be removed",
-      remedy: "first add another member with `ovnha join MEMBER`",
+      ...advised({ text: "first add another member with {command}", command: ovnha("join", "MEMBER") }),
     });
   else if (after.live < after.needed)
     blockers.push({

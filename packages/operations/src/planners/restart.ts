@@ -1,5 +1,6 @@
 /** Restarts members one after another, each only when the gate is open. */
 import { layoutOf, type Observation, type Site } from "@ovnha/cluster/core";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../plan/plural.ts";
 import { checkAccepted, CRASHING, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
 import { whyNoCluster } from "../survey/unclustered.ts";
@@ -107,10 +108,14 @@ export function restartBlockers(
         text:
           `${database} would lose its quorum while a member restarts (${plural(quorum.live - 1, "server")} up, ` +
           `${quorum.needed} needed). A rolling restart needs a cluster that tolerates one failure`,
-        remedy:
+        ...advised(
           quorum.configured < 3
-            ? "add members with `ovnha join MEMBER` until there are three, or accept an outage and restart the servers manually"
-            : "first bring the other members back with `ovnha recover`",
+            ? {
+                text: "add members with {command} until there are three, or accept an outage and restart the servers manually",
+                command: ovnha("join", "MEMBER"),
+              }
+            : { text: "first bring the other members back with {command}", command: ovnha("recover") },
+        ),
       });
   }
   return [...blockers, ...unseenBlockers(site, members, [...judged.keys()])];
@@ -135,7 +140,10 @@ function healthBlockers(judged: Judged, members: readonly string[], accept: read
     : [
         {
           ...blocker,
-          remedy: `fix the problem (see \`ovnha doctor\`). To proceed anyway, add ${flags.join(" ")}`,
+          ...advised([
+            { text: "fix the problem (see {command}).", command: ovnha("doctor") },
+            `To proceed anyway, add ${flags.join(" ")}`,
+          ]),
           flags,
         },
       ];

@@ -1,11 +1,12 @@
 /** Changes the election timer: through the leader, at most by a factor of two at a time, each change committed first. */
 import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, type Observation, type Site } from "@ovnha/cluster/core";
 import { timerLadder } from "@ovnha/simulator/core";
+import type { Advised } from "@ovnha/cluster/internal";
 import { changeUnderWay, expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { appctl } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";
-import { whyNoLeaderStatus } from "./no-leader.ts";
+import { FIND_CAUSE, whyNoLeaderStatus } from "./no-leader.ts";
 
 export type TimerOptions = JudgeOptions & {
   /** Schema name, such as `OVN_Southbound`. */
@@ -22,8 +23,8 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
     title: `Set the ${database} election timer to ${toMs} ms`,
     databases: [database],
   } as const;
-  const refuse = (code: PlanFinding["code"], text: string): Plan =>
-    makePlan(seen, { ...base, blockers: [{ code, text }] });
+  const refuse = (code: PlanFinding["code"], text: string, remedy?: Advised): Plan =>
+    makePlan(seen, { ...base, blockers: [{ code, text, ...remedy }] });
   if (!Number.isInteger(toMs) || toMs < ELECTION_TIMER_MIN_MS || toMs > ELECTION_TIMER_MAX_MS)
     return refuse(
       "OUT_OF_RANGE",
@@ -37,10 +38,7 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
   const leader = view.leader;
   const fromMs = leader?.status?.electionTimer?.ms;
   if (leader === undefined)
-    return refuse(
-      "NO_LEADER",
-      "the cluster has no leader, so the election timer cannot be changed. Run `ovnha doctor` to find the cause",
-    );
+    return refuse("NO_LEADER", "the cluster has no leader, so the election timer cannot be changed", FIND_CAUSE);
   if (fromMs === undefined)
     return refuse(
       "OUT_OF_RANGE",
@@ -50,7 +48,8 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
   if (verdict.quorum.state !== "yes" && verdict.quorum.state !== "presumed")
     blockers.push({
       code: "NO_QUORUM",
-      text: `this change needs a confirmed quorum (quorum: ${verdict.quorum.state}). Run \`ovnha doctor\` to find the cause`,
+      text: `this change needs a confirmed quorum (quorum: ${verdict.quorum.state})`,
+      ...FIND_CAUSE,
     });
   const change = changeUnderWay(view);
   if (change !== undefined)

@@ -7,7 +7,7 @@ import {
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
-import { RESTART_NORTHD } from "@ovnha/cluster/internal";
+import { renderAdvice, RESTART_NORTHD } from "@ovnha/cluster/internal";
 import { serverRef } from "../plan/server.ts";
 import { isInDatabasePod } from "../plan/site.ts";
 import { type Action, type FactRef, type Proof, type ServerRef, type Step, step } from "../plan/step.ts";
@@ -109,7 +109,8 @@ function northdRemedy({ profile }: Site): string {
   if (profile.northd === true)
     return "the database servers are working, so do not change them. Run `ovnha doctor` to find out what is wrong with ovn-northd";
   const resets = profile.clients.filter(({ who }) => who === "ovn-northd").map(({ command }) => commandText(command));
-  const cure = resets.length === 0 ? `restart it. ${RESTART_NORTHD}` : `reset every instance (${resets.join("; ")})`;
+  const cure =
+    resets.length === 0 ? `restart it. ${renderAdvice(RESTART_NORTHD)}` : `reset every instance (${resets.join("; ")})`;
   return `the databases are working, so do not change them. First make sure that no member serves an empty Northbound. Then, if ovn-northd is not running, start it. Otherwise, ${cure}`;
 }
 

@@ -1,6 +1,7 @@
 /** The remedies of a live site name a command only if its planner accepts the state. */
 import { assess, type FoundNotice, type Verdict } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
+import { advised, commandOfWords, ovnha, recommends, withRemedyOf } from "@ovnha/cluster/internal";
 import { mayNeedRecovery, plannedStep } from "../../src/examine/next-step.ts";
 import { checkRemedies } from "../../src/examine/remedies.ts";
 import { outlineRecovery, planRecovery } from "../../src/planners/recover/plan.ts";
@@ -10,13 +11,13 @@ import { OTHER, type State } from "../rehearse/states.ts";
 import { rivals, site, surveyOf } from "./surveys.ts";
 
 const wiped = (...members: number[]) => surveyOf((state) => state.with("wiped", ...members));
-const remediesOf = ({ databases }: Verdict): string =>
-  databases.flatMap(({ findings }) => findings.map(({ remedy }) => remedy.text)).join("\n");
+const names = ({ databases }: Verdict, name: string): boolean =>
+  databases.some(({ findings }) => findings.some((finding) => recommends(finding, name)));
 const NOTICE: FoundNotice = {
   code: "northd-down",
   severity: "critical",
   text: "",
-  remedy: "Read the log. Then run `ovnha recover`.",
+  ...advised(["Read the log.", { text: "Then run {command}.", command: ovnha("recover") }]),
   command: ["ovnha", "recover"],
 };
 
@@ -34,10 +35,10 @@ test.each([
   const nextStep = plannedStep(verdict, planRecovery(site, survey));
   expect([nextStep.state, nextStep.tasks.length > 0]).toEqual([state, state === "refused"]);
   const checked = checkRemedies({ verdict, notices: [NOTICE] }, { site, observation, history, nextStep });
-  const { remedy, command } = checked.notices[0]!;
-  for (const text of [remediesOf(checked.verdict), remedy, command.join(" ")])
-    expect(text.includes("ovnha recover"), text).toBe(state === "ready");
-  expect(remedy).toContain("Read the log.");
+  const notice = checked.notices[0]!;
+  for (const isNamed of [names(checked.verdict, "recover"), recommends(notice, "recover"), notice.command.length > 0])
+    expect(isNamed).toBe(state === "ready");
+  expect(notice.advice?.[0]).toEqual(NOTICE.advice?.[0]);
 });
 
 test.each([
@@ -49,16 +50,27 @@ test.each([
   ["ovnha drill", [3], false],
   ["ovnha kick all m3", [], false],
   ["ovnha kick all m3", [2, 3], false],
-])("`%s` with the members %j wiped stays in a remedy: %s", (command, members, isKept) => {
+])("`%s` with the members %j wiped stays in a remedy: %s", (line, members, isKept) => {
+  const command = commandOfWords(line.split(" "))!;
   const judged = assess(wiped(3).observation);
   const north = judged.databases[0]!;
   const finding = north.findings[0]!;
-  const findings = [{ ...finding, remedy: { ...finding.remedy, text: `Run \`${command}\`.` } }];
+  const findings = [withRemedyOf(finding, { text: "Run {command}.", command })];
   const verdict = { ...judged, databases: [{ ...north, findings }] };
   const { observation, history } = wiped(...members);
   const checked = checkRemedies({ verdict, notices: [] }, { site, observation, history, nextStep: undefined });
-  expect(remediesOf(checked.verdict).includes(command)).toBe(isKept);
-  expect(remediesOf(checked.verdict)).not.toContain("ovnha doctor");
+  expect(names(checked.verdict, command.name)).toBe(isKept);
+  expect(names(checked.verdict, "doctor")).toBe(false);
+});
+
+test.each([
+  [undefined, false],
+  ["earlier-steps", true],
+] as const)("a runbook checks a task's command that needs %s, and keeps it: %s", (needs, isKept) => {
+  const remedy = advised({ text: "run {command}", command: ovnha("drill"), needs });
+  const refusals = [{ code: "NOT_HEALTHY", text: "unsafe", ...remedy }] as const;
+  const { sections } = runbook(site, wiped(3), { refusals, commandLine: ({ name }) => `${name} --site a.yaml` });
+  expect(sections.at(-1)?.notes.join().includes("drill --site a.yaml")).toBe(isKept);
 });
 
 test.each([

@@ -1,6 +1,7 @@
 /** The questions of a recovery are built from fields, whatever their wording. */
 import { type FindingCode, FINDINGS } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
+import { advised, recommends, withRemedyOf } from "@ovnha/cluster/internal";
 import { aboutMembers, manualRemedy } from "../../src/planners/recover/repair.ts";
 import { summarize } from "../../src/planners/recover/summary.ts";
 import { type Decision, NO_REPORT, type Question } from "../../src/steps/decision.ts";
@@ -31,11 +32,12 @@ test("equal causes are merged, and no key reaches the plan that its stored forma
 
 test("a finding that the recovery has not repaired has a remedy that does not lead back to it", () => {
   for (const code of Object.keys(FINDINGS) as FindingCode[]) {
-    const { kind, text: confirmed, untilConfirmed = confirmed } = FINDINGS[code].remedy;
-    for (const text of [confirmed, untilConfirmed]) {
-      const shown = manualRemedy({ code, remedy: { kind, text, isDestructive: false, isIrreversible: false } });
-      expect(shown, code).not.toBe("");
-      expect(shown, code).not.toContain("ovnha recover");
+    const { kind, text, advice = text, untilConfirmed = text, adviceUntilConfirmed } = FINDINGS[code].remedy;
+    for (const sentences of [advice, adviceUntilConfirmed ?? (untilConfirmed === text ? advice : untilConfirmed)]) {
+      const finding = { code, remedy: { kind, text, isDestructive: false, isIrreversible: false } };
+      const shown = advised(manualRemedy(withRemedyOf(finding, sentences)));
+      expect(shown.advice, code).not.toEqual([]);
+      expect(recommends(shown, "recover"), code).toBe(false);
     }
   }
 });

@@ -1,7 +1,7 @@
 /** Decides whether the databases may get the schemas that are installed on their members. */
 import { observe } from "@ovnha/cluster";
 import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Observation, type Site } from "@ovnha/cluster/core";
-import { branchOf, releaseOf } from "@ovnha/cluster/internal";
+import { advised, branchOf, ovnha, releaseOf } from "@ovnha/cluster/internal";
 import { formatSchema, stringifyJson } from "@ovnha/ovsdb/core";
 import { GATE_EXTRAS } from "../../execute/gate/edge/hosts.ts";
 import { type PassOptions, passGate } from "../../execute/gate/edge/pass.ts";
@@ -83,7 +83,7 @@ export async function planNow(
     blockers.push({
       code: "NO_BACKUPS",
       text: "a schema conversion requires a backup, but no backup directory is configured",
-      remedy: 'set "backups" in the site file to a directory',
+      ...advised({ text: 'set "backups" in the site file to a directory', needs: "site-file" }),
     });
   return { conversions, blockers: withSiteFileHints(site, blockers) };
 }
@@ -99,7 +99,10 @@ function healthBlockers(reasons: readonly GateReason[]): Blocker[] {
         {
           code: "NOT_HEALTHY",
           text: texts.join("; "),
-          remedy: "resolve this and try again. If a member is unhealthy, `ovnha doctor` shows the cause",
+          ...advised([
+            "resolve this and try again.",
+            { text: "If a member is unhealthy, {command} shows the cause", command: ovnha("doctor") },
+          ]),
         },
       ];
 }
@@ -136,9 +139,11 @@ async function planDatabase(
     return {
       code: "RELEASES_DIFFER",
       text,
-      remedy: releases.includes(undefined)
-        ? "make sure that every server answers `ovs-appctl version` on its control socket, then try again"
-        : "upgrade the older servers, then restart them with `ovnha restart`",
+      ...advised(
+        releases.includes(undefined)
+          ? "make sure that every server answers `ovs-appctl version` on its control socket, then try again"
+          : { text: "upgrade the older servers, then restart them with {command}", command: ovnha("restart") },
+      ),
     };
   }
   const dropped = droppedBy(served, installed);

@@ -5,7 +5,7 @@ import { planConversion } from "../../convert/edge/plan.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
 import { outlineRecovery, type RecoveryPlan } from "../../planners/recover/plan.ts";
 import { mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
-import { checkRemedies, type Refusal } from "../remedies.ts";
+import { checkRemedies, checkTasks, type Refusal } from "../remedies.ts";
 import type { Examination } from "./examination.ts";
 import { prepareRecovery, type RecoveryRequest } from "./prepare-recovery.ts";
 
@@ -38,7 +38,8 @@ export async function adviseNextStep(
 ): Promise<AdvisedExamination> {
   const { observation, before: history, operations } = examination;
   if (operations.length > 0) return examination;
-  const nextStep = await findNextStep(site, examination, options);
+  const planned = await findNextStep(site, examination, options);
+  const nextStep = planned && { ...planned, tasks: checkTasks(planned.tasks, { site, observation, history }) };
   const conversionBlockers = await checkConversion(site, examination, options);
   const remedies = checkRemedies(examination, { site, observation, history, nextStep, conversionBlockers });
   return { ...examination, ...remedies, nextStep };

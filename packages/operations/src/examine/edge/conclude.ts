@@ -1,6 +1,6 @@
 /** From what was read to an examination. */
 import { formatDuration, type FoundNotice, noticesOf, type Site } from "@ovnha/cluster/core";
-import { diagnose, findingWithoutSiteFile, northdSample, withoutSiteFile } from "@ovnha/cluster/internal";
+import { advised, diagnose, northdSample, withoutSiteFile, withRemedyOf } from "@ovnha/cluster/internal";
 import type { ProbeSample } from "@ovnha/cluster/metrics";
 import { withManualRepairs } from "../../planners/recover/other-databases.ts";
 import { hasSiteFile } from "../../plan/site-file-advice.ts";
@@ -62,10 +62,13 @@ type Results = Pick<Examination, "verdict" | "notices">;
 /** Leaves out the advice about the site file if the site was not read from one. */
 function forUserOf(site: Site, { verdict, notices }: Results): Results {
   if (hasSiteFile(site)) return { verdict, notices };
-  const databases = verdict.databases.map((each) => ({ ...each, findings: each.findings.map(findingWithoutSiteFile) }));
+  const databases = verdict.databases.map((each) => ({
+    ...each,
+    findings: each.findings.map((finding) => withRemedyOf(finding, withoutSiteFile(finding))),
+  }));
   return {
     verdict: { ...verdict, databases },
-    notices: notices.map((notice) => ({ ...notice, remedy: withoutSiteFile(notice.remedy) })),
+    notices: notices.map((notice) => ({ ...notice, ...advised(withoutSiteFile(notice)) })),
   };
 }
 

@@ -1,8 +1,9 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
 import { DATABASE_KEYS } from "@ovnha/cluster/core";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
-import { commandText, quote } from "../../plan/text.ts";
+import { quote } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clientRows } from "../../survey/client-rows.ts";
@@ -24,10 +25,15 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
     const offer =
       beforeCut === undefined
         ? ""
-        : " An earlier backup has writes that were lost, but none made since the Raft log was truncated. " +
-          `To restore it, run: ${commandText(["ovnha", "restore", beforeCut.path, "--accept", "still-alive"])}`;
-    const remedy = `${manualRemedy(finding)}${offer}`;
-    return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, remedy }];
+        : [
+            "An earlier backup has writes that were lost, but none made since the Raft log was truncated.",
+            {
+              text: "To restore it, run {command}",
+              command: ovnha("restore", beforeCut.path, "--accept", "still-alive"),
+            },
+          ];
+    const remedy = advised([manualRemedy(finding), offer]);
+    return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, ...remedy }];
   }
   if (options.accepted?.includes(clusterId) === true) return [];
   const backup = options.backups?.find((one) => one.database === key && one.cid !== clusterId);

@@ -11,16 +11,23 @@ import {
   viewDatabase,
   weightOf,
 } from "@ovnha/cluster/core";
+import {
+  adviceOf,
+  adviceWithout,
+  advised,
+  recommends,
+  type Sentences,
+  withFullStop,
+  withRemedyOf,
+} from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { keyOfDatabase, pathsOf } from "../../plan/site.ts";
 import { commandText } from "../../plan/text.ts";
 import { flawOf } from "../../survey/file-conditions.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { aboutMembers, withoutRecover } from "./repair.ts";
+import { aboutMembers } from "./repair.ts";
 
 const MANUAL = '"Repair an interconnection database" in docs/operate/platforms.md';
-/** The sentences of a remedy that protect data. Other warnings forbid the manual steps that these databases need. */
-const DATA_WARNING = /^(?:Do not (?:delete|start|restart|remove the server ID)|Keep )/;
 
 /** Returns whether a database is down, split, or lacks a member. */
 export function needsRepair({ health, quorum, asked }: DatabaseVerdict): boolean {
@@ -39,7 +46,7 @@ export function otherDatabaseQuestions(site: Site, { otherDatabases }: Survey): 
     return {
       code: "NOT_HEALTHY",
       text: `${verdict.database} needs a manual repair (${titles.join("; ") || verdict.health})`,
-      remedy: manualRepair(site, otherDatabases.observation, verdict, causes),
+      ...advised(manualRepair(site, otherDatabases.observation, verdict, causes)),
     };
   });
 }
@@ -49,8 +56,8 @@ export function withManualRepairs(site: Site, observation: Observation, verdict:
   const databases = verdict.databases.map((one) => {
     if (keyOfDatabase(one.database) !== undefined) return one;
     const findings = one.findings.map((finding) =>
-      /`ovnha (recover|replace|restore|join)\b/.test(finding.remedy.text)
-        ? { ...finding, remedy: { ...finding.remedy, text: `${manualRepair(site, observation, one, [finding])}.` } }
+      recommends(finding, "recover", "replace", "restore", "join")
+        ? withRemedyOf(finding, withFullStop(manualRepair(site, observation, one, [finding])))
         : finding,
     );
     return { ...one, findings };
@@ -63,16 +70,18 @@ function manualRepair(
   observation: Observation,
   verdict: DatabaseVerdict,
   causes: readonly Finding[],
-): string {
-  // A fault outside the database, such as a full disk, must be fixed first.
+): Sentences {
+  // A fault outside the database, such as a full disk, must be fixed first. Of other remedies, only the warnings that protect data
+  // apply, because the rest forbids the manual steps that these databases need.
   const first = causes.flatMap(({ remedy }) =>
     remedy.kind === "repair" || remedy.kind === "upgrade"
-      ? withoutRecover(remedy.text)
-      : remedy.text.split(/(?<=\.) /).filter((sentence) => DATA_WARNING.test(sentence)),
+      ? adviceWithout({ remedy }, "recover")
+      : adviceOf({ remedy }).filter(({ protects }) => protects === "data"),
   );
   const seen = observation.databases.find(({ database }) => database === verdict.database);
   const steps = seen !== undefined && needsRepair(verdict) ? stepsOf(site, verdict, viewDatabase(seen).members) : [];
-  return [...new Set(first), ...steps, `For the full manual procedure, see ${MANUAL}`].join(" ");
+  const distinct = new Map(first.map((part) => [part.text, part]));
+  return [...distinct.values(), ...steps, `For the full manual procedure, see ${MANUAL}`];
 }
 
 function stepsOf(site: Site, verdict: DatabaseVerdict, members: readonly MemberView[]): string[] {

@@ -1,5 +1,6 @@
 /** What one member of one database needs. */
 import { type Finding, FINDINGS } from "@ovnha/cluster/core";
+import { adviceWithout, recommends, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode } from "../../plan/plan.ts";
 import type { Question } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
@@ -55,20 +56,16 @@ export function aboutMembers(members: readonly string[], cause: string): Pick<Qu
   return { text: `${members.join(", ")}: ${cause}`, ...(others.length === 0 && { subject: { member, cause } }) };
 }
 
-/** Removes the sentences that name the command `ovnha recover`, so that a recovery does not recommend itself. */
-export function withoutRecover(remedy: string): string {
-  return remedy
-    .split(/(?<=\.) /)
-    .filter((sentence) => !sentence.includes("ovnha recover"))
-    .join(" ");
-}
-
 /** Returns what an operator can do about a finding that the recovery has not repaired. */
-export function manualRemedy({ code, remedy }: Pick<Finding, "code" | "remedy">): string {
-  const rest = withoutRecover(remedy.text);
+export function manualRemedy({ code, remedy }: Pick<Finding, "code" | "remedy">): Sentences {
+  const rest = adviceWithout({ remedy }, "recover");
   const { text, untilConfirmed, manualAction } = FINDINGS[code].remedy;
   // A finding can override the remedy of its definition, and `manualAction` does not describe that text.
   const described = manualAction === "always" ? [text, untilConfirmed] : [untilConfirmed];
-  if (rest === remedy.text || (manualAction !== undefined && described.includes(remedy.text))) return rest;
-  return `ovnha cannot repair this automatically, so it needs manual action. ${rest || `See ${code} in docs/reference/findings.md, and the server's log.`}`;
+  if (!recommends({ remedy }, "recover") || (manualAction !== undefined && described.includes(remedy.text)))
+    return rest;
+  return [
+    "ovnha cannot repair this automatically, so it needs manual action.",
+    rest.length > 0 ? rest : `See ${code} in docs/reference/findings.md, and the server's log.`,
+  ];
 }

@@ -1,5 +1,6 @@
 /** Describes the state of one database for the operator, once its outcome is chosen. */
 import { type Severity, weightOf } from "@ovnha/cluster/core";
+import { adviceWithout, advised, renderAdvice } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { NO_REPORT, type Outcome, type Question, type Report } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
@@ -8,7 +9,7 @@ import type { Situation } from "../../survey/situation.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { type Diagnosis, isUnidentified } from "./diagnosis.ts";
 import { comparisonOf } from "./other-clusters.ts";
-import { aboutMembers, manualRemedy, type MemberRepair, withoutRecover } from "./repair.ts";
+import { aboutMembers, manualRemedy, type MemberRepair } from "./repair.ts";
 import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
 
 export function reportOf(diagnosis: Diagnosis, outcome: Outcome): Report {
@@ -65,7 +66,7 @@ function findingsOf(
     .map((finding) => ({
       code: "NOT_HEALTHY",
       ...aboutMembers(finding.members, finding.title),
-      remedy: manualRemedy(finding),
+      ...advised(manualRemedy(finding)),
     }));
 }
 
@@ -92,7 +93,7 @@ function crashesOf({ judged }: Situation, repairs: readonly MemberRepair[]): str
     ({ code, members: [member = ""] }) => ["server-crashed", "crash-loop"].includes(code) && started.includes(member),
   );
   if (crashes.length === 0) return [];
-  const remedies = new Set(crashes.map(({ remedy }) => withoutRecover(remedy.text)));
+  const remedies = new Set(crashes.map((crash) => renderAdvice(adviceWithout(crash, "recover"))));
   return [
     ...crashes.map(({ members, evidence }) => `${members.join(", ")}: ${evidence[0]?.text.replace(/^.*\|/, "")}`),
     `the server will crash again unless the cause has been fixed. ${[...remedies].join(" ")}`.replace(/\.\s*$/, ""),

@@ -1,5 +1,6 @@
 /** What to do in an emergency, on paper: numbered steps with the real ids and paths, those that only read first. */
 import {
+  type AdvisedCommand,
   assess,
   type Command,
   filePodByHand,
@@ -9,7 +10,8 @@ import {
   type Verdict,
   weightOf,
 } from "@ovnha/cluster/core";
-import { withObservedMembers, worstHealth } from "@ovnha/cluster/internal";
+import { adviceOf, renderAdvice, withObservedMembers, worstHealth } from "@ovnha/cluster/internal";
+import { checkTasks } from "../../examine/remedies.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { type RenderFormat, stepLines, styleOf } from "../../plan/render.ts";
 import { keyOfDatabase, memberOf, pathsOf, runAt } from "../../plan/site.ts";
@@ -40,6 +42,8 @@ export type Runbook = {
 type RunbookOptions = RecoveryOptions & {
   /** The blockers that `rehearseInSurvey` has found in the plan. The runbook then lists them instead of the plan's steps. */
   readonly refusals?: readonly PlanFinding[] | undefined;
+  /** Returns the line for a command in a remedy, for example with the options that select the site. */
+  readonly commandLine?: ((command: AdvisedCommand) => string) | undefined;
 };
 
 const IN_SHELLS = ["If a command is prefixed with a member's name, run it in that member's shell."];
@@ -122,8 +126,10 @@ function runbookForMembers(site: Site, facts: RecoveryFacts, options: RunbookOpt
     ),
     ...section(
       "Needs manual action",
-      [...questions, ...unchecked].map(({ text, remedy }) =>
-        remedy === undefined ? text : `${text}. Remedy: ${remedy}`,
+      checkTasks([...questions, ...unchecked], { site, observation, history }).map((task) =>
+        task.remedy === undefined
+          ? task.text
+          : `${task.text}. Remedy: ${renderAdvice(adviceOf(task), options.commandLine)}`,
       ),
       [],
     ),
