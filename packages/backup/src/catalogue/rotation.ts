@@ -48,14 +48,19 @@ export type RotationSet = {
 
 export type RotationPlan = {
   /** Newest first, each with the rules that keep it. */
-  readonly keep: readonly { readonly set: RotationSet; readonly reasons: readonly string[] }[];
+  readonly keep: readonly {
+    readonly set: RotationSet;
+    readonly reasons: readonly string[];
+    /** Describes the first safeguard among the reasons, for display. */
+    readonly safeguard?: string;
+  }[];
   /** Oldest first. */
   readonly remove: readonly RotationSet[];
   readonly freedBytes: number;
 };
 
 type Count = "last" | "hourly" | "daily" | "weekly" | "monthly" | "yearly";
-type Keep = (set: RotationSet, reason: string) => void;
+type Keep = (set: RotationSet, reason: string, safeguard?: string) => void;
 type Member = { readonly set: RotationSet; readonly backup: RotationBackup };
 
 /** What sets of one period have in common; `last` has a period for each set. */
@@ -87,7 +92,11 @@ export function planRotation(sets: readonly RotationSet[], policy: RotationPolic
   checkPolicy(policy);
   const byTime = sets.toSorted((a, b) => b.createdMs - a.createdMs || (a.id < b.id ? 1 : -1));
   const reasons = new Map(byTime.map((set) => [set, new Set<string>()]));
-  const keep: Keep = (set, reason) => void reasons.get(set)?.add(reason);
+  const safeguards = new Map<RotationSet, { readonly safeguard: string }>();
+  const keep: Keep = (set, reason, safeguard) => {
+    reasons.get(set)?.add(reason);
+    if (safeguard !== undefined && !safeguards.has(set)) safeguards.set(set, { safeguard });
+  };
   const dated = byTime.filter((set) => !isFromFuture(set, nowMs));
   const histories = historiesOf(dated);
   for (const members of histories)
@@ -97,13 +106,15 @@ export function planRotation(sets: readonly RotationSet[], policy: RotationPolic
     }
   if (onlySize(policy)) for (const set of dated) keep(set, "size");
   if (policy.bytesMax !== undefined) fit(dated, reasons, policy.bytesMax);
-  for (const set of byTime) if (isFromFuture(set, nowMs)) keep(set, "dated in the future, so a clock was wrong");
+  for (const set of byTime)
+    if (isFromFuture(set, nowMs))
+      keep(set, "dated in the future, so a clock was wrong", "dated in the future; check the clock");
   for (const members of histories) protect(members, policy, nowMs, keep);
 
   const isKept = (set: RotationSet): boolean => (reasons.get(set)?.size ?? 0) > 0;
   const remove = byTime.filter((set) => !isKept(set)).reverse();
   return {
-    keep: byTime.filter(isKept).map((set) => ({ set, reasons: [...(reasons.get(set) ?? [])] })),
+    keep: byTime.filter(isKept).map((set) => ({ set, reasons: [...(reasons.get(set) ?? [])], ...safeguards.get(set) })),
     remove,
     freedBytes: remove.reduce((sum, { bytes }) => sum + bytes, 0),
   };
@@ -182,8 +193,9 @@ function protect(members: readonly Member[], policy: RotationPolicy, nowMs: numb
   const database = members[0]?.backup.database;
   const verified = members.filter(({ backup }) => backup.isVerified);
   if (verified.length === 0 && policy.allowUnverified !== true)
-    for (const { set } of members) keep(set, `no backup of ${database} is verified`);
-  for (const [newest] of ordersOf(members, nowMs)) if (newest !== undefined) keep(newest.set, `newest of ${database}`);
+    for (const { set } of members) keep(set, `no backup of ${database} is verified`, `no verified ${database} backup`);
+  for (const [newest] of ordersOf(members, nowMs))
+    if (newest !== undefined) keep(newest.set, `newest of ${database}`, `newest ${database} backup`);
   const current = verified.filter(({ backup }) => trustOf(backup) === "current");
   for (const order of [...ordersOf(verified, nowMs), ...ordersOf(current, nowMs)]) {
     const seen = new Set<string>();
@@ -192,7 +204,7 @@ function protect(members: readonly Member[], policy: RotationPolicy, nowMs: numb
       if (seen.has(lineage)) continue;
       seen.add(lineage);
       const cluster = backup.cid === undefined ? "" : ` in cluster ${backup.cid.slice(0, 8)}`;
-      keep(set, `last verified of ${database}${cluster}`);
+      keep(set, `last verified of ${database}${cluster}`, `last verified ${database} backup${cluster}`);
     }
   }
 }

@@ -124,7 +124,9 @@ function printPlan(terminal: Terminal, plan: Rotation): void {
     what,
   ];
   const rows = [
-    ...plan.keep.map(({ set, reasons }) => row(set.createdMs, set.bytes, `keep (${reasonsText(reasons)})`)),
+    ...plan.keep.map(({ set, reasons, safeguard }) =>
+      row(set.createdMs, set.bytes, `keep (${reasonsText(reasons, safeguard)})`),
+    ),
     ...plan.remove.map((set) => row(set.createdMs, set.bytes, "delete")),
   ];
   print(terminal, `${summaryText(plan)}\n`);
@@ -150,16 +152,8 @@ function resultText({ remove, debris, freedBytes }: Rotated): string {
 }
 
 /** Names the rules that keep a backup, or else the first safeguard. `--json` lists every reason. */
-function reasonsText(reasons: readonly string[]): string {
+function reasonsText(reasons: readonly string[], safeguard: string | undefined): string {
   const rules = reasons.filter((reason) => [...COUNTS, "within", "size"].includes(reason));
-  if (rules.length === 0) return safeguardText(reasons[0] ?? "");
+  if (rules.length === 0) return safeguard ?? reasons[0] ?? "";
   return `${rules.length === 1 ? "rule" : "rules"}: ${rules.join(", ")}`;
-}
-
-/** Rewords a reason for display. Programs compare the original values, so the library and `--json` keep them. */
-function safeguardText(reason: string): string {
-  return reason
-    .replace(/^(newest|last verified) of (\S+)/, "$1 $2 backup")
-    .replace(/^no backup of (\S+) is verified$/, "no verified $1 backup")
-    .replace(/^dated in the future.*/, "dated in the future; check the clock");
 }
