@@ -2,6 +2,7 @@
 export { endpointOf, hostInAddress, networkEndpoint } from "./address.ts";
 export { mayAccept } from "./findings/client-address.ts";
 export { refillAdvice } from "./findings/client-reset.ts";
+export { localTlsError } from "./findings/local-tls.ts";
 export { leaderByRow } from "./findings/server-rows.ts";
 export { ownPortOf, portOf } from "./site/client-remote.ts";
 export { PodError } from "./control/tool-failure.ts";

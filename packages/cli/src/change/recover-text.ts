@@ -24,10 +24,12 @@ const RISKS: readonly PlanFinding["code"][] = ["NEEDS_FENCE", "NORTHBOUND_UNVERI
 
 const REJECTED_CAUSE = "pods-rejected: the API server rejects the helper pods needed for the repair (details below)";
 
-/** One line for each cause, as `doctor` names it. A cause that hits both databases has one line. */
+/** One line for each cause, as `doctor` names it. A cause that hits both databases has one line. A fault of this machine is not a cause. */
 function causeLines({ causes, notices }: Examined): string[] {
   const findings = causes.flatMap(({ finding: { severity, code, title, members } }) =>
-    severity === "info" ? [] : `${code}: ${title}${members.length === 0 ? "" : ` (${members.join(", ")})`}`,
+    severity === "info" || code === "local-tls-unusable"
+      ? []
+      : `${code}: ${title}${members.length === 0 ? "" : ` (${members.join(", ")})`}`,
   );
   const around = notices.flatMap(({ severity, code, text }) => (severity === "info" ? [] : `${code}: ${text}`));
   return [...new Set([...findings, ...around])].map(visibleLine);
@@ -62,6 +64,8 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
     return say("Note", notes);
   }
   say("State", problems);
+  const local = examined.causes.find(({ finding }) => finding.code === "local-tls-unusable")?.finding;
+  if (local !== undefined) say("Note", [visibleLine(`${local.title}: ${local.evidence[0]?.text}`)]);
   for (const [index, line] of comparison.entries())
     terminal.out(`${bold((index === 0 ? "Found" : "").padEnd(7))}${line}\n`);
   if (blockers.length > 0) return;

@@ -111,6 +111,7 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
   "schema-differs": { person: "upgrade" },
   "election-deadlock": { file: "testkit/test/lab/upgrade.long.test.ts", name: "ends the deadlock of two releases" },
   "versions-differ": { person: "upgrade" },
+  "local-tls-unusable": { person: "configuration" },
   "control-silent": { person: "configuration" },
   "partial-capture": { person: "configuration" },
   "partial-view": { person: "configuration" },

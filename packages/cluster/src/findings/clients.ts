@@ -1,4 +1,5 @@
 /** Clients, certificates and scripts. */
+import { FIX_LOCAL_TLS, isBlockedByLocalTls, LOCAL_TLS_TITLE, localTlsError } from "./local-tls.ts";
 import { hostOf } from "../address.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { failureText, isObserversFailure } from "../quorum/view.ts";
@@ -28,9 +29,28 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
     view.members.flatMap((own) => {
       const { server, status } = own.seen;
       if (status?.ok !== true || !isNoAnswer(server) || isObserversFailure(server)) return [];
+      if (localTlsError(own.seen) !== undefined) return [];
       const subject = { members: [own.member], evidence: [unanswered(failureText(server))] };
       return [{ ...subject, ...clientAddressRemedy(own, view), ...(isClosedToClients(view) && CLOSED) }];
     }),
+};
+
+export const localTlsUnusable: FindingDefinition<"local-tls-unusable"> = {
+  code: "local-tls-unusable",
+  area: "clients",
+  severity: "warning",
+  title: LOCAL_TLS_TITLE,
+  explanation:
+    "A TLS file on the machine that runs ovnha is missing, unreadable or invalid, so ovnha cannot connect to the client ports. This is not a fault of the cluster.",
+  remedy: defineRemedy({ kind: "repair", text: FIX_LOCAL_TLS }),
+  sources: ["observer"],
+  sightings: 2,
+  check({ view: { members } }) {
+    // The no-answer finding reports this case.
+    if (isBlockedByLocalTls(members)) return [];
+    const errors = [...new Set(members.flatMap(({ seen }) => localTlsError(seen) ?? []))];
+    return errors.length === 0 ? [] : [{ members: [], evidence: errors.map((text) => unanswered(text)) }];
+  },
 };
 
 const NO_COMMANDS = advice(

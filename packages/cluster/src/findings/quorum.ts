@@ -1,4 +1,5 @@
 /** Whether enough members are alive, and how many more can fail. */
+import { FIX_LOCAL_TLS, isBlockedByLocalTls, LOCAL_TLS_TITLE } from "./local-tls.ts";
 import { ovnha } from "../advice/advice.ts";
 import { toleranceOf } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
@@ -144,6 +145,8 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
   check({ view: { members } }) {
     if (members.length === 0 || !members.every(({ isUnreachable }) => isUnreachable)) return [];
     const evidence = members.map(({ failure = "no answer", member }) => unanswered(`${member}: ${failure}`));
+    if (isBlockedByLocalTls(members))
+      return [{ members: [], evidence, title: LOCAL_TLS_TITLE, remedy: advice("inspect", FIX_LOCAL_TLS) }];
     const isDenied = members.some(({ seen: { status } }) => status?.ok === false && status.error.isDenied === true);
     // A server that fails in the TLS handshake is running, so starting it does not help.
     const causes = new Set(

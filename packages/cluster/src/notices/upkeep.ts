@@ -1,4 +1,5 @@
 /** The results of test writes, backups, drills and the keeper. */
+import { localTlsError } from "../findings/local-tls.ts";
 import { advised, ovnha } from "../advice/advice.ts";
 import { describeSetAside } from "../observe/surroundings/set-aside.ts";
 import { isBroken } from "./databases.ts";
@@ -261,8 +262,11 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     ]),
     command: ["ovnha", "metrics"],
     alerts: { OvnExporterSourceFails: [] },
-    check({ sources = {} }) {
-      const names = Object.keys(sources).filter((name) => sources[name] === false);
+    check({ sources = {}, observation }) {
+      // A finding already names the file that this machine cannot load.
+      const isReported = (name: string): boolean =>
+        name === "certificates" && observation.databases.some(({ members }) => members.some(localTlsError));
+      const names = Object.keys(sources).filter((name) => sources[name] === false && !isReported(name));
       return names.length === 0
         ? undefined
         : { text: `The following could not be read, so ovnha skipped the related checks: ${names.join(", ")}.` };

@@ -9,7 +9,7 @@ import {
   withoutSiteFile,
   type WithRemedy,
 } from "../../src/advice/advice.ts";
-import { assess, explainPaste, FINDINGS, groupByCause } from "../../src/core.ts";
+import { assess, explainPaste, FINDINGS, groupByCause, type MemberObservation } from "../../src/core.ts";
 import { NOTICES } from "../../src/notices/notices.ts";
 
 import { adviceIn } from "../paste/samples.ts";
@@ -115,4 +115,24 @@ test("advice about a pasted log mentions no site file", () => {
 
 test("a user without a site file is not told to stop a server that was only listed twice", () => {
   expect(renderAdvice(withoutSiteFile(FINDINGS["cloned-file"]))).toMatch(/twice.*Otherwise.*Stop only/);
+});
+
+test.each([
+  ["control sockets", "local-tls-unusable", (seen: MemberObservation) => seen],
+  ["only client addresses", "no-answer", ({ status: _status, ...seen }: MemberObservation) => seen],
+])("with %s, a certificate that this machine lacks is not blamed on the cluster", (_name, code, limit) => {
+  const built = new SampleCluster(3);
+  for (const index of [1, 2, 3])
+    built.at(index).server = {
+      ...noAnswer,
+      via: `ssl:10.0.0.${index}:6642`,
+      error: { ...noAnswer.error, connectError: "unreadable" },
+    };
+  const observation = built.observation();
+  const databases = observation.databases.map((each) => ({
+    ...each,
+    members: each.members.map(limit),
+  }));
+  const findings = assess({ ...observation, databases }).databases[0]?.findings ?? [];
+  expect(findings.map((finding) => [finding.code, recommends(finding, "recover")])).toEqual([[code, false]]);
 });

@@ -58,5 +58,13 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   "failed connections": ["name-unresolved", "connect-failed"],
   F10: ["clock-offset"],
   F11: ["listen-failed", "default-probe"],
-  F9: ["control-silent", "forced-compaction", "partial-capture", "bad-answer", "partial-view", "wrong-database"],
+  F9: [
+    "control-silent",
+    "local-tls-unusable",
+    "forced-compaction",
+    "partial-capture",
+    "bad-answer",
+    "partial-view",
+    "wrong-database",
+  ],
 };

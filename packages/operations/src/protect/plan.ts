@@ -1,7 +1,7 @@
 /** Decides what `protect` installs. Each step enables its units last, so the next run repeats a step that was interrupted. */
 import { baseName, DATABASE_OF, type Observation, serverRowOf } from "@ovnha/cluster/core";
 import type { Site, SiteMember, Verdict } from "@ovnha/cluster/core";
-import { parseSite } from "@ovnha/cluster/internal";
+import { localTlsError, parseSite } from "@ovnha/cluster/internal";
 import { stopMarkerIn, streamDirectoryIn } from "../examine/continuous-backup.ts";
 import { IDENTITY_PATH } from "../survey/facts.ts";
 import {
@@ -103,6 +103,13 @@ export function serverIdsOf({ databases }: Observation): string[] {
 
 /** The guard and the keeper take what runs now for the real cluster. */
 function findDoubts({ verdict, observation }: InstallFacts): string[] {
+  const [localError] = observation.databases.flatMap(({ members }) =>
+    members.flatMap((seen) => localTlsError(seen) ?? []),
+  );
+  if (localError !== undefined)
+    return [
+      `This machine cannot load its TLS files, so it cannot check the cluster: ${localError}. Copy the files here, or correct "tls" in the site file.`,
+    ];
   return observation.databases.flatMap(({ database, members }) => {
     const findings = verdict.databases.find((each) => each.database === database)?.findings ?? [];
     const doubts = [

@@ -1,7 +1,7 @@
 /** What `protect` and its undo decide. The trials `protect*` of the lab carry such plans out, with a real systemd. */
 import { readdirSync, readFileSync } from "node:fs";
 import { assess, parseSite } from "@ovnha/cluster";
-import { changeRow, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { changeRow, idOf, noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { keyFileStatus } from "../../src/protect/check/key-file.ts";
 import {
@@ -162,6 +162,15 @@ describe("a plan is refused", () => {
     [/node3 is not connected/, factsOf(undefined, new SampleCluster().kill(3))],
   ])("with %s", (reason, facts) => {
     expect(planInstall(facts).blockers).toEqual([expect.stringMatching(reason)]);
+  });
+
+  test("if this machine lacks a certificate, and names the file instead of a member", () => {
+    const cluster = new SampleCluster();
+    const error = { ...noAnswer.error, message: "/pki/cert.pem", connectError: "unreadable" };
+    cluster.at(3).server = { ...noAnswer, via: "ssl:10.0.0.3:6642", error };
+    const { blockers } = planInstall(factsOf(undefined, cluster));
+    expect(blockers).toEqual([expect.stringContaining("/pki/cert.pem")]);
+    expect(blockers.join()).not.toContain("node3");
   });
 
   test("if a member belongs to another cluster", () => {
