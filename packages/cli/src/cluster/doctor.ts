@@ -4,6 +4,7 @@ import { outlineRecovery } from "@ovnha/operations/core";
 import { type AdvisedExamination, adviseNextStep, type Examination } from "@ovnha/operations/site";
 import { checkProtection } from "@ovnha/operations/watch";
 import type { Command } from "commander";
+import { shortenForRecovery } from "../report/outage.ts";
 import { printQuestions } from "../change/recover-text.ts";
 import type { CommandContext } from "../command.ts";
 import { memoryOf } from "../site/memory.ts";
@@ -100,15 +101,23 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       printNotices(terminal, [rejected]);
       terminal.out("\n");
     }
-    printStatus(terminal, observation, withSiteOptions(verdict, flags));
+    const tasks = nextStep?.state === "refused" ? nextStep.tasks : [];
+    const endsWithRecovery = conclusion.headline === "What to do" && replacementStep(notices) === undefined;
+    const { verdict: shown, risks } = endsWithRecovery ? shortenForRecovery(verdict, tasks) : { verdict, risks: [] };
+    printStatus(terminal, observation, withSiteOptions(shown, flags));
     printLogErrors(terminal, examined.logErrors);
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
     for (const { database, type } of contents)
       print(terminal, `${database}: data comparison between members: ${COMPARISONS[type]}\n`);
     const others = notices.filter((notice) => notice !== rejected);
-    printConclusion(terminal, { ...report, notices: others }, conclusion, `(checked ${count(samples, "time")}).`);
-    if (nextStep?.state === "refused") printQuestions(terminal, nextStep.tasks, { ...flags, accept: [] });
+    printConclusion(
+      terminal,
+      { ...report, notices: others },
+      { ...conclusion, risks },
+      `(checked ${count(samples, "time")}).`,
+    );
+    printQuestions(terminal, tasks, { ...flags, accept: [] });
     if (protection !== undefined) printProtection(terminal, protection, notices, flags);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);

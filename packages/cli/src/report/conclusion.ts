@@ -22,6 +22,8 @@ export type NextStep = { readonly text?: string | undefined; readonly commands: 
 
 export type Conclusion = NextStep & {
   readonly code: number;
+  /** Warnings to read before the next step. */
+  readonly risks?: readonly string[] | undefined;
   readonly headline:
     | "Nothing is wrong"
     | "The databases work"
@@ -68,14 +70,27 @@ export function shownNotices({ notices, operations }: Pick<Report, "notices" | "
 
 /** Prints the notices and the last lines. `allIsWell` follows the words "Nothing is wrong"; without it, they are left out. */
 export function printConclusion(terminal: Terminal, report: Report, conclusion: Conclusion, allIsWell?: string): void {
-  const { headline, text, commands } = conclusion;
-  printNotices(terminal, shownNotices(report));
-  if (report.operations.length > 0) return printUnderWay(terminal, report.operations);
+  const { headline, text, commands, risks = [] } = conclusion;
+  if (report.operations.length > 0) {
+    printNotices(terminal, shownNotices(report));
+    return printUnderWay(terminal, report.operations);
+  }
+  printNotices(
+    terminal,
+    report.notices.map((notice) => withoutRepetition(notice, conclusion)),
+  );
+  for (const risk of risks) print(terminal, `\n${risk}\n`);
   if (headline === "Nothing is wrong" && allIsWell === undefined) return;
   const mark = headline === "What to do" ? ":" : ";";
   const rest = headline === "Nothing is wrong" ? ` ${allIsWell}` : `${mark}${text === undefined ? "" : ` ${text}`}`;
   print(terminal, `\n${colours(terminal).bold(headline)}${rest}\n`);
   for (const command of commands) terminal.out(`  ${command}\n`);
+}
+
+/** Leaves out a notice's remedy and command if the conclusion has the same. */
+function withoutRepetition(notice: Notice, { text, commands }: NextStep): Notice {
+  const { remedy, command } = notice;
+  return { ...notice, remedy: remedy === text ? "" : remedy, command: commands.includes(command) ? "" : command };
 }
 
 function printUnderWay(terminal: Terminal, operations: readonly UnderWay[]): void {

@@ -26,7 +26,7 @@ export function noticeLine({ severity, code, text }: Notice): string {
 export function printNotices(terminal: Terminal, notices: readonly Notice[]): void {
   const { bold } = colours(terminal);
   for (const { code, severity, text, remedy, command } of notices) {
-    print(terminal, `\n${severity} ${bold(code)}: ${visibleLine(text)} ${remedy}\n`);
+    print(terminal, `\n${severity} ${bold(code)}: ${visibleLine(text)}${remedy === "" ? "" : ` ${remedy}`}\n`);
     if (command !== "") terminal.out(`Command:\n  ${command}\n`);
   }
 }

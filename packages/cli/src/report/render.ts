@@ -131,7 +131,7 @@ function renderCauses(terminal: Terminal, judged: DatabaseVerdict, { databases }
 export function renderCause(terminal: Terminal, cause: FindingCause): string {
   const lines = cause.consequences.map((finding) => `      leads to ${titleOf(terminal, finding)}\n`);
   const urgent = urgentRemedy(cause);
-  if (urgent !== undefined) lines.splice(1, 0, `        → ${urgent}\n`);
+  if (urgent !== undefined && urgent !== "") lines.splice(1, 0, `        → ${urgent}\n`);
   return renderFinding(terminal, cause.finding) + lines.join("");
 }
 
@@ -150,7 +150,7 @@ export function renderFinding(terminal: Terminal, finding: Finding): string {
   for (const each of evidence.slice(0, EVIDENCE_MAX))
     lines.push(dim(`      ${evidenceLabel(each)}: ${visibleLine(each.text)}\n`));
   if (evidence.length > EVIDENCE_MAX) lines.push(dim(`      and ${evidence.length - EVIDENCE_MAX} more\n`));
-  if (remedy.kind !== "none") lines.push(`      → ${remedy.text}\n`);
+  if (remedy.kind !== "none" && remedy.text !== "") lines.push(`      → ${remedy.text}\n`);
   return lines.join("");
 }
 

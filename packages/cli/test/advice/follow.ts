@@ -1,4 +1,4 @@
-/** Does what an operator does: reads `ovnha doctor`, copies the command from the finding, and runs it. */
+/** Does what an operator does: reads `ovnha doctor`, copies the command that it recommends, and runs it. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSite } from "@ovnha/cluster";
@@ -68,9 +68,11 @@ async function follow(lab: Loopback, scene: Scene, codes: readonly string[]): Pr
   const finding = report.match(FINDING)?.[0] ?? "";
   const [, cause = ""] = /^ {2}\w+( \S+: )/.exec(finding) ?? [];
   const afterTask = scene.byHand && /When that is done, run:\n {2}ovnha (.+)/.exec(report);
-  const [, command = ""] = afterTask ?? /→ .*?`ovnha ([^`]+)`/.exec(finding) ?? [];
+  const [, command = ""] =
+    afterTask ?? /^What to do: .*\n {2}ovnha (.+)/m.exec(report) ?? /→ .*?`ovnha ([^`]+)`/.exec(finding) ?? [];
   expect(command, report).toContain(`--site ${lab.path}`);
-  expect(report).toContain(scene.byHand?.says ?? "→");
+  expect(report.match(/ovnha recover/g)?.length ?? 0, report).toBeLessThanOrEqual(1);
+  if (scene.byHand !== undefined) expect(report).toContain(scene.byHand.says);
   await expectAgreement(lab, cause.trim().slice(0, -1), history);
   scene.byHand?.does(lab);
 

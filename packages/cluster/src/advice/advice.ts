@@ -16,9 +16,11 @@ export interface Advice {
   readonly command?: AdvisedCommand | undefined;
   /**
    * `site-file`: the operator has to edit the site file. `earlier-steps`: the command is a later step of a procedure, so its
-   * planner may still refuse it.
+   * planner may still refuse it. `no-backup`: the last resort, for an operator who has no backup.
    */
-  readonly needs?: "site-file" | "earlier-steps" | undefined;
+  readonly needs?: "site-file" | "earlier-steps" | "no-backup" | undefined;
+  /** The refused command that this part replaces. */
+  readonly insteadOf?: AdvisedCommand | undefined;
   /** Marks a warning, and names what is lost if the operator ignores it. */
   readonly protects?: "data" | "traffic" | undefined;
 }

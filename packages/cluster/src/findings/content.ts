@@ -41,7 +41,7 @@ export const contentLost: FindingDefinition<"content-lost"> = {
         text: "If the data is gone, run {command} to find the most recent database file or backup.",
         command: ovnha("recover"),
       },
-      refillAdvice(),
+      { text: refillAdvice(), needs: "no-backup" },
       CONFIRM,
     ],
   }),

@@ -193,5 +193,7 @@ export function withRemedyOf<Found extends { readonly remedy: Remedy }>(finding:
 }
 
 /** ovn-controller refuses a lower log index only as long as it remembers the higher one. */
-export const TRAFFIC_AT_RISK =
-  "Traffic is at risk: do not restart any ovn-controller before the repair, because it could accept an empty Southbound and delete its flows.";
+export const TRAFFIC_AT_RISK: Advice = {
+  text: "Traffic is at risk: do not restart any ovn-controller before the repair, because it could accept an empty Southbound and delete its flows.",
+  protects: "traffic",
+};

@@ -99,8 +99,10 @@ function checkCommand({ name, args }: AdvisedCommand, facts: Judged, database?: 
   const { site, observation, history, nextStep, conversionBlockers = [] } = facts;
   if (args.some((word) => PLACEHOLDER_OR_OPTION.test(word))) return undefined;
   switch (name) {
-    case "recover":
-      return nextStep && INSTEAD_OF_RECOVERY[nextStep.state];
+    case "recover": {
+      const text = nextStep && INSTEAD_OF_RECOVERY[nextStep.state];
+      return text && { text, insteadOf: { name, args } };
+    }
     case "restart": {
       const members = args.length > 0 ? args : undefined;
       return refusalOf("The restart", planRestart(site, observation, { history, members }).blockers);

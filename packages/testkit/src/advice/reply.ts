@@ -60,5 +60,5 @@ function argumentsOf(line: string): string[] {
 }
 
 function isRepair(args: readonly string[]): boolean {
-  return CHANGING.includes(args[0] ?? "") && !args.some((word) => PLACEHOLDER.test(word));
+  return CHANGING.includes(args[0] ?? "") && !args.some((word) => word === "--accept" || PLACEHOLDER.test(word));
 }

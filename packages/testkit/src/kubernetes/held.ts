@@ -1,4 +1,3 @@
-/** What a colleague sees of a plan whose operator has died while no member has a file. */
 import { RECOVER, STEP_TITLES } from "../lab/interruptions.ts";
 import { waitFor } from "../wait-for.ts";
 import type { Trial } from "./trial.ts";
@@ -41,7 +40,7 @@ export const HELD: Trial = {
         /critical plan-unfinished: The operation "restore [0-9a-f]{8}" from \S+, started by "root@/,
         /ovnha-hold-master1/,
         /ovnha-freeze-master1/,
-        /Do not delete the ovnha-hold.*Command: ovnha recover/,
+        /Do not delete the ovnha-hold.* ovnha recover/,
       );
     const hold = await lab.kubectl("get", "pod", "ovnha-hold-master1", "--output=jsonpath={.metadata.annotations}");
     mustShow(hold, /Do not delete it/, /"ovnha\/plan":"restore [0-9a-f]{8}"/, /"ovnha\/by":"root@/);

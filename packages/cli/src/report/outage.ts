@@ -1,0 +1,32 @@
+/** Shortens the findings on a screen that ends with a recovery, so that the risk and the next command appear once each. */
+import { adviceOf, withRemedyOf } from "@ovnha/cluster/internal";
+import type { Advice, Finding, Verdict } from "@ovnha/cluster/core";
+import type { PlanFinding } from "@ovnha/operations";
+
+export type OutageReport = {
+  readonly verdict: Verdict;
+  /** The warnings about workload traffic, which belong directly before the next command. */
+  readonly risks: readonly string[];
+};
+
+/** Returns the findings without the advice that the conclusion gives. `tasks` are the manual tasks that it lists. */
+export function shortenForRecovery(verdict: Verdict, tasks: readonly PlanFinding[]): OutageReport {
+  const ofTasks = new Set(tasks.flatMap(adviceOf).map(({ text }) => text));
+  const isNeeded = ({ members }: Finding, { text, command, insteadOf, needs, protects }: Advice): boolean => {
+    // A task with the same warning may be about another member.
+    if (protects === "data" && members.length > 0) return true;
+    if ((command ?? insteadOf)?.name === "recover") return false;
+    // The recovery planner looks for backups, and explains the last resort if it finds none.
+    return needs !== "no-backup" && protects !== "traffic" && !ofTasks.has(text);
+  };
+  const shorten = (finding: Finding): Finding =>
+    withRemedyOf(
+      finding,
+      adviceOf(finding).filter((part) => isNeeded(finding, part)),
+    );
+  const risks = verdict.databases
+    .flatMap(({ findings }) => findings.flatMap(adviceOf))
+    .flatMap(({ text, protects }) => (protects === "traffic" && !ofTasks.has(text) ? text : []));
+  const databases = verdict.databases.map((each) => ({ ...each, findings: each.findings.map(shorten) }));
+  return { verdict: { ...verdict, databases }, risks: [...new Set(risks)] };
+}
