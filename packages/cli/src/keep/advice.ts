@@ -2,8 +2,11 @@
 import { hostname } from "node:os";
 import type { Site } from "@ovnha/cluster";
 import type { KeeperEvent } from "@ovnha/operations/watch";
+import type { PlanFinding } from "@ovnha/operations";
+import { adviceOf, advised, ovnha, renderAdvice, withFullStop } from "@ovnha/cluster/internal";
+import type { Advice } from "@ovnha/cluster/core";
+import { renderCommand, renderRemedy } from "../report/advice.ts";
 import type { SiteFlags } from "../site/options.ts";
-import { quoted, siteArguments } from "../site/site.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { withRemedy } from "@ovnha/ovsdb/internal";
 import { ownCluster } from "./kubernetes-events.ts";
@@ -24,7 +27,7 @@ export function withAdvice({ event, text, decision }: KeeperEvent, context: Advi
     // An alert has room for one task. The command lists the others.
     const [task] = decision.tasks ?? [];
     if (task === undefined) return `${sentence} Run ${command}`;
-    return `${sentence} A recovery needs manual action first: ${withRemedy(task).replace(/\.$/, "")}. Then run ${command}`;
+    return `${sentence} A recovery needs manual action first: ${taskText(task, decision.isTaskInText === true, context)} Then run ${command}`;
   }
   if (decision?.state !== "proposing") return text;
   const command = decision.right === "remove-retired" ? "doctor" : "recover";
@@ -32,12 +35,30 @@ export function withAdvice({ event, text, decision }: KeeperEvent, context: Advi
   return `${sentence} The keeper is not allowed to do this. Add ${decision.right} to keeper.may in the site file${byOperator}`;
 }
 
+/** Replaces the procedure for an operator without a backup, which is too long for an alert. */
+const LAST_RESORT: Advice = { text: "If there is no backup, {command} explains what to do.", command: ovnha("doctor") };
+
+function taskText(task: PlanFinding, isDescribed: boolean, context: AdviceContext): string {
+  const parts = adviceOf(task);
+  if (parts.length === 0) return renderAdvice(withFullStop(task.text));
+  const usual = parts.filter(({ needs }) => needs !== "no-backup");
+  const brief = advised([withFullStop(usual), usual.length < parts.length ? LAST_RESORT : []]);
+  const remedy = renderRemedy(brief, operatorFlags(context));
+  return isDescribed ? remedy : withRemedy({ text: task.text, remedy });
+}
+
 /** Alerts are read on other machines, so the advice names the machine that has the site file and the backups. */
-function whereAndWhat(command: string, { site, flags, environment }: AdviceContext, backups?: string): string {
-  const pod = ownCluster(site, environment);
+function whereAndWhat(name: string, context: AdviceContext, backups?: string): string {
+  const flags = operatorFlags(context);
   // The service account of the keeper's pod may lack the permissions for a repair.
-  if (pod !== undefined) return `on your own machine: ovnha ${command}${siteArguments({ namespace: pod.namespace })}`;
-  const siteFile = (flags.site ?? environment["OVNHA_SITE"]) && site.path ? { site: site.path } : {};
-  const source = backups === undefined ? "" : ` ${quoted(backups)}`;
-  return `on host ${hostname()}: ovnha ${command}${source}${siteArguments({ ...flags, ...siteFile })}`;
+  if (ownCluster(context.site, context.environment) !== undefined)
+    return `on your own machine: ${renderCommand(ovnha(name), flags)}`;
+  return `on host ${hostname()}: ${renderCommand({ name, args: backups === undefined ? [] : [backups] }, flags)}`;
+}
+
+/** Returns the options with which an operator selects the keeper's site. */
+function operatorFlags({ site, flags, environment }: AdviceContext): SiteFlags {
+  const pod = ownCluster(site, environment);
+  if (pod !== undefined) return { namespace: pod.namespace };
+  return (flags.site ?? environment["OVNHA_SITE"]) && site.path ? { ...flags, site: site.path } : flags;
 }

@@ -12,7 +12,7 @@ import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
 import { connectionCause, doubtText, replacementStep } from "@ovnha/cluster/internal";
 
-export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups" | "tasks">;
+export type Problem = Refusal & Pick<KeeperDecision, "nextCommand" | "backups" | "tasks" | "isTaskInText">;
 
 /** Returns what is wrong, or undefined if the keeper may be idle. `refusal` is the failed precondition of a proposed repair. */
 export function findProblem(context: KeeperContext, refusal: Refusal | undefined): Problem | undefined {
@@ -39,7 +39,9 @@ function describeProblem(context: KeeperContext, refusal: Refusal | undefined): 
     const code = doubt.answer === "no" ? "data-replaced" : "identity-unknown";
     return criticalFault(context.facts) ?? { code, text: doubtText(doubt), nextCommand: "doctor" };
   }
-  const advice = adviceFor(context);
+  const [question] = context.recovery.flatMap(({ questions }) => questions);
+  const isTaskInText = question !== undefined && question.text === reason?.text;
+  const advice = { ...adviceFor(context), ...(isTaskInText && { isTaskInText }) };
   if (reason !== undefined && !repeatsSymptom(context, reason, symptoms))
     return {
       code: reason.code,

@@ -51,6 +51,8 @@ export type KeeperDecision = {
   readonly nextCommand?: "doctor" | "recover" | "restore" | undefined;
   /** Why a recovery would be refused now, and what the operator must do before `nextCommand`. */
   readonly tasks?: Plan["blockers"] | undefined;
+  /** `text` already describes the problem of the first task, so an alert adds only its remedy. */
+  readonly isTaskInText?: boolean | undefined;
   /** For `restore`: the directory in which the keeper has found the backup. */
   readonly backups?: string | undefined;
   /** While the keeper collects evidence for an allowed action: when it will have enough, in ms since 1970. */
