@@ -21,6 +21,7 @@ void inLab({ name: "start", about }, async (lab) => {
   await using db = await openNorthbound(lab.connection());
   await using writer = new Writer(db);
   await writer.goesOn();
+  await takeBackup(lab);
   await show(lab, "status");
   await killLeader(lab, writer);
   // Operations examine the hosts with the tools of Linux.
@@ -29,6 +30,12 @@ void inLab({ name: "start", about }, async (lab) => {
   writePage();
   console.log(`\nNext, break a cluster yourself: ${OVNHA_COMMAND} sandbox`);
 });
+
+/** Without a backup, `ovnha status` would advise taking one. */
+async function takeBackup({ site, folder }: Lab): Promise<void> {
+  await using command = ovnha(["backup", "take"], "pipe", { OVNHA_SITE: site.path, XDG_STATE_HOME: folder });
+  if ((await command.exitCode) !== 0) throw new Error("ovnha backup take failed");
+}
 
 async function killLeader(lab: Lab, writer: Writer): Promise<void> {
   const killed = await lab.leader();
