@@ -16,6 +16,7 @@ export {
   adviceWithout,
   commandLine,
   commandOfWords,
+  joinSentences,
   ovnha,
   partsOf,
   recommends,

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { withAdvice } from "../../src/keep/advice.ts";
 
-const context = { site: siteOfRemotes("tcp:127.0.0.1:6641"), flags: { site: "a.yaml" }, environment: {} };
+const context = { site: siteOfRemotes("tcp:127.0.0.1:6641", undefined), flags: { site: "a.yaml" }, environment: {} };
 const remedy = advised([
   { text: "run {command}.", command: ovnha("restore", "FILE") },
   { text: "REFILL", needs: "no-backup" },

@@ -9,7 +9,7 @@ export interface AdvisedCommand {
   readonly args: readonly string[];
 }
 
-/** One part of a remedy, usually a sentence. The other parts must make sense without it. */
+/** One part of a remedy. A part that may be left out, or replaced by a refusal, must be a whole sentence. */
 export interface Advice {
   /** Contains `{command}` where the command belongs. */
   readonly text: string;
@@ -108,4 +108,10 @@ export function withFullStop(sentences: Sentences): Advice[] {
   const parts = partsOf(sentences);
   const last = parts.at(-1);
   return last === undefined || last.text.endsWith(".") ? parts : parts.with(-1, { ...last, text: `${last.text}.` });
+}
+
+/** Joins sentences that lack their full stops. Empty ones are skipped, and the last one stays as it is. */
+export function joinSentences(...sentences: readonly Sentences[]): Advice[] {
+  const present = sentences.map(partsOf).filter((parts) => parts.length > 0);
+  return present.flatMap((parts, index) => (index === present.length - 1 ? parts : withFullStop(parts)));
 }

@@ -139,13 +139,6 @@ export const CASES: readonly Case[] = [
     make: (built) => void Object.assign(built.at(2), { server: { ...noAnswer, via: "tcp:10.0.0.2:6642" } }),
   },
   {
-    code: "local-tls-unusable",
-    make: (built) =>
-      void Object.assign(built.at(2), {
-        server: { ...noAnswer, via: "ssl:10.0.0.2:6642", error: { ...noAnswer.error, connectError: "unreadable" } },
-      }),
-  },
-  {
     code: "control-silent",
     make: (built) => void Object.assign(built.at(2), { status: { ...noAnswer, via: "/run/node2.ctl" } }),
   },

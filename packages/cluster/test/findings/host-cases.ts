@@ -1,5 +1,5 @@
 /** The findings about hosts, each made by one change to a cluster that is well. */
-import { addressOf, type SampleCluster } from "@ovnha/testkit/sample-cluster";
+import { addressOf, noAnswer, type SampleCluster } from "@ovnha/testkit/sample-cluster";
 import type { Case } from "./log-cases.ts";
 
 /** Gives the members the Raft addresses of a site file; the third has `third`. */
@@ -11,4 +11,11 @@ export function withSiteAddresses(built: SampleCluster, third: string): SampleCl
 export const HOST_CASES: readonly Case[] = [
   { code: "address-changed", make: (built) => void withSiteAddresses(built.kill(3), addressOf(33)) },
   { code: "clock-offset", make: (built) => void built.disk(2, { process: "unknown", clockOffsetMs: -3_600_000 }) },
+  {
+    code: "local-tls-unusable",
+    make: (built) =>
+      void Object.assign(built.at(2), {
+        server: { ...noAnswer, via: "ssl:10.0.0.2:6642", error: { ...noAnswer.error, connectError: "unreadable" } },
+      }),
+  },
 ];

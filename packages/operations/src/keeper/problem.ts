@@ -39,7 +39,7 @@ function describeProblem(context: KeeperContext, refusal: Refusal | undefined): 
     const code = doubt.answer === "no" ? "data-replaced" : "identity-unknown";
     return criticalFault(context.facts) ?? { code, text: doubtText(doubt), nextCommand: "doctor" };
   }
-  const [question] = context.recovery.flatMap(({ questions }) => questions);
+  const [question] = context.recovery.flatMap(({ outcome }) => outcome.questions);
   const isTaskInText = question !== undefined && question.text === reason?.text;
   const advice = { ...adviceFor(context), ...(isTaskInText && { isTaskInText }) };
   if (reason !== undefined && !repeatsSymptom(context, reason, symptoms))

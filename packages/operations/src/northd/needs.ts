@@ -1,4 +1,5 @@
 /** Decides which instances of ovn-northd each kind of operation wants to pause, resume, start or reset. */
+import { advised } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import { openRecords, type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import {
@@ -170,9 +171,11 @@ const HOLDER_UNSEEN: PlanFinding = {
 const NOT_STARTED: PlanFinding = {
   code: "NO_COMMANDS",
   text: "ovn-northd is not running on any member, so Southbound is not being updated",
-  remedy:
-    "make sure that no member serves an empty Northbound, and then start ovn-northd. Alternatively, set northd.start in the site file so that ovnha can start it. " +
+  ...advised([
+    "make sure that no member serves an empty Northbound, and then start ovn-northd.",
+    { text: "Alternatively, set northd.start in the site file so that ovnha can start it.", needs: "site-file" },
     "If it runs on other hosts, set layout.northd to false",
+  ]),
 };
 
 const NEVER_SERVED: PlanFinding = {

@@ -1,8 +1,7 @@
 /** Advice for a site that was detected, or given as client addresses, and so has no site file to edit. */
-import type { Site } from "@ovnha/cluster/core";
-import { advised, ovnha } from "@ovnha/cluster/internal";
+import type { AdvisedCommand, Site } from "@ovnha/cluster/core";
+import { adviceOf, advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "./plan.ts";
-import { commandText } from "./text.ts";
 
 /** Returns whether the user has described the site. A detected Kube-OVN has a text too, which `ovnha init` would write. */
 export function hasSiteFile({ path, text, members }: Site): boolean {
@@ -24,23 +23,27 @@ export const NEEDS_HOST_ACCESS: PlanFinding = {
 };
 
 /** Returns the findings with the command that creates a site file, where they need a setting and the user has no such file. */
-export function withSiteFileHints<Found extends Pick<PlanFinding, "text" | "remedy">>(
+export function withSiteFileHints<Found extends Pick<PlanFinding, "remedy" | "advice">>(
   site: Site,
   findings: readonly Found[],
 ): readonly Found[] {
   if (hasSiteFile(site)) return findings;
-  const newFile = `a new site file (create it with \`${initCommand(site)}\`)`;
-  return findings.map((finding) => ({
-    ...finding,
-    text: finding.text.replaceAll("the site file", "the detected configuration"),
-    remedy: finding.remedy?.replace("the site file", () => newFile),
-  }));
+  const hint = {
+    text: "To create a site file from the detected configuration, run {command}",
+    command: initCommand(site),
+  };
+  return findings.map((finding) => {
+    const parts = adviceOf(finding);
+    return parts.some(({ needs }) => needs === "site-file")
+      ? { ...finding, ...advised(joinSentences(parts, hint)) }
+      : finding;
+  });
 }
 
-function initCommand({ members }: Site): string {
+function initCommand({ members }: Site): AdvisedCommand {
   const pod = members.map(({ tools }) => tools).find((tools) => tools.kind === "pod");
   const options = (["context", "namespace", "kubeconfig"] as const).flatMap((name) =>
     pod?.[name] === undefined ? [] : [`--${name}`, pod[name]],
   );
-  return commandText(["ovnha", "init", ...options]);
+  return ovnha("init", ...options);
 }

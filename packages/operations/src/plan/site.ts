@@ -9,6 +9,7 @@ import {
   type Site,
   type SiteMember,
 } from "@ovnha/cluster/core";
+import { ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { StepEffect } from "./effect.ts";
 import type { Action, RunAction } from "./step.ts";
 
@@ -77,17 +78,17 @@ export function isInDatabasePod({ host }: SiteMember): boolean {
 }
 
 /** What to do if the files of a member cannot be exchanged from here. */
-export function noFilesRemedy({ name, pods, caution }: Site["profile"]): string {
+export function noFilesRemedy({ name, pods, caution }: Site["profile"]): Sentences {
   if (pods?.onlyRestarts === true)
     return (
       'follow the manual procedure under "Platforms" in the documentation. ' +
       `On ${name}, ovnha can only monitor, take backups and restart a healthy cluster. ${caution}`
     );
   if (pods === undefined)
-    return (
-      "add ssh access and the stop and start commands for each host to the site file. " +
-      "Alternatively, follow the manual procedure that `ovnha runbook` prints"
-    );
+    return [
+      { text: "add ssh access and the stop and start commands for each host to the site file.", needs: "site-file" },
+      { text: "Alternatively, follow the manual procedure that {command} prints", command: ovnha("runbook") },
+    ];
   if (pods.statefulSets !== undefined)
     return (
       "ovnha can replace a StatefulSet's database files only on Kube-OVN. " +
@@ -95,10 +96,10 @@ export function noFilesRemedy({ name, pods, caution }: Site["profile"]): string 
       "and you need RBAC permissions to read volumes and nodes and to create pods and jobs. " +
       `Otherwise, replace the files manually${caution === undefined ? "" : `. ${caution}`}`
     );
-  return (
-    "add ssh access for each node to the site file. " +
-    "On Kube-OVN, you can instead grant RBAC permissions to read its workloads and to create pods and jobs"
-  );
+  return [
+    { text: "add ssh access for each node to the site file.", needs: "site-file" },
+    "On Kube-OVN, you can instead grant RBAC permissions to read its workloads and to create pods and jobs",
+  ];
 }
 
 export type ServiceVerb = "start" | "stop" | "restart";

@@ -1,7 +1,7 @@
 /** Judges the sources and the hosts of a restore. */
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import { formatBytes } from "@ovnha/ovsdb/internal";
-import { advised, ovnha, type Sentences, withFullStop } from "@ovnha/cluster/internal";
+import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected } from "../plan/obstacles.ts";
 import { plural } from "../plan/plural.ts";
@@ -69,7 +69,7 @@ export class Findings {
       this.blockers.push({
         code,
         text,
-        ...advised([withFullStop(remedy), `To proceed anyway, add --accept ${riskOf(code)}`]),
+        ...advised(joinSentences(remedy, `To proceed anyway, add --accept ${riskOf(code)}`)),
         flags: ["--accept", riskOf(code)],
       });
   }
@@ -86,7 +86,7 @@ export function refusalOfPlatform(site: Site): Partial<RestorePlan> {
   if (rejected === undefined && profile.pods?.onlyRestarts !== true) return {};
   const text =
     "this operation must stop servers and replace their database files, which ovnha cannot do on this platform";
-  const refusal: PlanFinding = rejected ?? { code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) };
+  const refusal: PlanFinding = rejected ?? { code: "NO_COMMANDS", text, ...advised(noFilesRemedy(profile)) };
   return { blockers: [refusal], warnings: [], steps: [], members: [], sources: [], losses: [] };
 }
 

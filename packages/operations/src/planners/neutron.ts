@@ -1,6 +1,6 @@
 /** Neutron compares only its own SQL tables, so it does not notice that Northbound has gone back to earlier rows. */
-import type { DatabaseKey, Site } from "@ovnha/cluster/core";
-import { refillAdvice } from "@ovnha/cluster/internal";
+import type { Advice, DatabaseKey, Site } from "@ovnha/cluster/core";
+import { ovnha, partsOf, refillAdvice } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 
@@ -34,12 +34,15 @@ const START_EMPTY =
   "If Southbound has survived, keep every ovn-northd stopped until the refill is complete, or it will erase Southbound.";
 
 /** Returns the last sentences of a refusal that asks for a backup. Only Northbound has them, because ovn-northd refills Southbound. */
-export function withoutBackup(key: DatabaseKey, isRunning: boolean): string {
-  if (key !== "nb") return "";
+export function withoutBackup(key: DatabaseKey, isRunning: boolean): Advice[] {
+  if (key !== "nb") return [];
   const shared = "if other clients share Northbound, follow docs/operate/undelete.md instead";
   const refill = refillAdvice(`${syncSteps("neutron-ovn-db-sync-util")} (${shared})`);
-  const start = isRunning ? "" : ` ${START_EMPTY}`;
-  return `. ${refill}${start} To keep the refilled databases, run \`ovnha doctor --accept content-lost\``;
+  const keep = {
+    text: "To keep the refilled databases, run {command}",
+    command: ovnha("doctor", "--accept", "content-lost"),
+  };
+  return partsOf([refill, isRunning ? [] : START_EMPTY, keep]).map((part) => ({ ...part, needs: "no-backup" }));
 }
 
 /** For a Kube-OVN database that Neutron shares, if no Northbound backup was restored. */

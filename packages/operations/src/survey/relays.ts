@@ -21,6 +21,7 @@ import {
   type Verdict,
   viewDatabase,
 } from "@ovnha/cluster/core";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import { keyOfDatabase, memberOf } from "../plan/site.ts";
 import type { FoundRelay, RestoreFacts } from "./facts.ts";
@@ -168,8 +169,9 @@ export function relayWarnings(relays: readonly FoundRelay[] = []): PlanFinding[]
       text:
         `${member} is not responding and is not in the ${DATABASE_NAMES[key]} Raft configuration, ` +
         "so ovnha assumes that it is a relay",
-      remedy:
-        `if it is a relay, add "relay: true" under its ${key} key in the site file. ` +
-        "If it is a new member, run `ovnha join`",
+      ...advised([
+        { text: `if it is a relay, add "relay: true" under its ${key} key in the site file.`, needs: "site-file" },
+        { text: "If it is a new member, run {command}", command: ovnha("join") },
+      ]),
     }));
 }

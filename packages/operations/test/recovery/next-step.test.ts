@@ -96,6 +96,7 @@ test("the keeper names the planner's tasks only if a recovery would be refused",
   const tasksOf = (...members: number[]) => last((state: State) => state.with("wiped", ...members), { may: [] }).tasks;
   expect(tasksOf(1, 2)).toBeUndefined();
   expect(tasksOf(1, 2, 3)?.[0]?.code).toBe("NO_FILE");
+  expect(last((state: State) => state.with("wiped", 1, 2, 3)).isTaskInText).toBe(true);
 });
 
 test("a leader that the site file omits is named, and not waited for", () => {

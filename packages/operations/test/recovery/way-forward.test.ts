@@ -2,6 +2,7 @@
 import { assess, type Observation, type Site } from "@ovnha/cluster/core";
 import { siteOfRemotes } from "@ovnha/cluster";
 import { describe, expect, test } from "vitest";
+import { advised } from "@ovnha/cluster/internal";
 import { planKick, planRecovery, runbook } from "../../src/index.ts";
 import { withSiteFileHints } from "../../src/plan/site-file-advice.ts";
 import { withManualRepairs } from "../../src/planners/recover/other-databases.ts";
@@ -112,8 +113,10 @@ describe("without a site file", () => {
 
   test("a setting comes with the command that creates the file", () => {
     const detected: Site = { ...site, members: site.members.map((member) => ({ ...member, isPodOnly: true })) };
-    const findings = [{ code: "NO_FILE", text: "any", remedy: "set backups in the site file" }] as const;
+    const findings = [
+      { code: "NO_FILE", text: "any", ...advised({ text: "set backups", needs: "site-file" }) },
+    ] as const;
     expect(withSiteFileHints(site, findings)).toEqual(findings);
-    expect(withSiteFileHints(detected, findings)[0]?.remedy).toContain("ovnha init");
+    expect(withSiteFileHints(detected, findings)[0]?.advice?.at(-1)?.command?.name).toBe("init");
   });
 });

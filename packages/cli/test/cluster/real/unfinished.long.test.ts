@@ -56,7 +56,7 @@ test.skipIf(realOvs() === "skip")(
 
     for (const command of [["status"], ["doctor", "--samples", "1"]])
       expect(await shown(...command)).toMatch(
-        /critical plan-unfinished: .*"restore [0-9a-f]{8}" from \S+, started by "\S+@.* stopped ovn-northd.*: ovnha recover --site .* exit 2$/,
+        /critical plan-unfinished: .*"restore [0-9a-f]{8}" from \S+, started by "\S+@.* stopped ovn-northd.* ovnha recover --site .* exit 2$/,
       );
     expect(await shown("recover", "--resynchronized", "--yes")).toMatch(/exit 0$/);
     expect(existsSync(stopped)).toBe(false);

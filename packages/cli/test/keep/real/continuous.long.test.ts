@@ -87,7 +87,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover restores the continuous bac
     await bootstrap(lab, SWITCHES);
     for (const member of ["m2", "m3"]) await lab.server(member).join();
     const { code, out, err } = await recover(lab);
-    expect((out + err).replace(/\s+/g, " ")).toContain("add --accept second-cluster to discard this cluster");
+    expect((out + err).replace(/\s+/g, " ")).toContain("ovnha recover --accept second-cluster");
     expect(code).not.toBe(0);
     await expectEveryWriteBack(lab, "--accept", "second-cluster");
   });

@@ -1,5 +1,6 @@
 /** Repairs a cluster in which a majority of the listed servers is running or can be started. The cluster keeps its ID. */
 import { majorityOf } from "@ovnha/cluster/core";
+import type { Sentences } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { Outcome } from "../../steps/decision.ts";
 import { isLeaving, isListedAs, isWhole, namesOf, newestFirst, type Server } from "../../survey/server.ts";
@@ -105,9 +106,13 @@ function checkRepairs(diagnosis: Diagnosis, leader: Server): MemberRepair[] {
 
 function guardIds(situation: Situation, repair: MemberRepair): MemberRepair {
   if (repair.kind !== "rejoin" || idsAt(situation, repair.server).every(isWhole)) return repair;
-  const remedy =
-    "configure access to a member's database file in the site file, so that ovnha can read the full ID. " +
-    "If no member has a file, take a backup and restore it";
+  const remedy: Sentences = [
+    {
+      text: "configure access to a member's database file in the site file, so that ovnha can read the full ID.",
+      needs: "site-file",
+    },
+    "If no member has a file, take a backup and restore it",
+  ];
   return ask(
     repair.server,
     "old server ID cannot be removed (only its first four digits are known)",

@@ -3,7 +3,6 @@ import { DATABASE_KEYS } from "@ovnha/cluster/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
-import { quote } from "../../plan/text.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clientRows } from "../../survey/client-rows.ts";
@@ -40,10 +39,17 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
   const rows = clientRows(key, backup?.rows ?? {});
   if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
   const text = `the database is empty, but its newest backup has ${plural(rows, "row")} and a different cluster ID`;
-  const remedy =
-    `if all disks were wiped, run \`ovnha restore ${quote(backup.path)} --accept source-cluster --accept still-alive\`. ` +
-    "If the database is meant to be empty, run `ovnha backup take --accept rows-lost`";
-  return [{ code: "NOT_HEALTHY", text, remedy }];
+  const remedy = [
+    {
+      text: "if all disks were wiped, run {command}.",
+      command: ovnha("restore", backup.path, "--accept", "source-cluster", "--accept", "still-alive"),
+    },
+    {
+      text: "If the database is meant to be empty, run {command}",
+      command: ovnha("backup take", "--accept", "rows-lost"),
+    },
+  ];
+  return [{ code: "NOT_HEALTHY", text, ...advised(remedy) }];
 }
 
 /** Returns a warning if only the off-site copy could show whether a working cluster has replaced the site's own, and it was not read. */
@@ -87,7 +93,13 @@ export function guardOldRows(
   // A file with entries of a later term has followed a log that was cut.
   const { cutTo, term = 0 } = options.history?.databases[database]?.committed ?? {};
   if (cutTo !== undefined && (server.log.term ?? 0) > term) return repair;
-  const remedy = `do not start this server. Copy ${server.file?.path} to this machine, and check it with \`ovnha file inspect FILE\``;
+  const remedy = [
+    "do not start this server.",
+    {
+      text: `Copy ${server.file?.path} to this machine, and check it with {command}`,
+      command: ovnha("file inspect", "FILE"),
+    },
+  ];
   return ask(
     server,
     repair.problem,

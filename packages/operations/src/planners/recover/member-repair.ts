@@ -17,7 +17,7 @@ import {
   strangersOf,
   voterOf,
 } from "../../survey/situation.ts";
-import { connectionCause } from "@ovnha/cluster/internal";
+import { connectionCause, joinSentences } from "@ovnha/cluster/internal";
 
 export function chooseRepair(situation: Situation, server: Server): MemberRepair {
   const repair = findContradiction(situation, server) ?? repairByIdentity(situation, server);
@@ -190,13 +190,17 @@ function rejoinWithoutData(situation: Situation, server: Server, problem: string
     return { server, kind: "rejoin", problem };
   if (strangers.length > 0 && isOneWorkload(situation.servers))
     return ask(server, problem, "ADDRESS", "it joins the cluster once the servers of former members have been removed");
-  const hint = strangers.length === 0 ? "" : `. The Raft configuration lists ${[...new Set(strangers)].join(", ")}`;
+  const hint = strangers.length === 0 ? "" : `The Raft configuration lists ${[...new Set(strangers)].join(", ")}`;
   const detail = `${problem}, and the site file gives this member no Raft address that the cluster knows`;
   return ask(
     server,
     problem,
     "ADDRESS",
-    `set the member's Raft address in the site file. If it is a relay, set "relay: true" instead${hint}`,
+    joinSentences(
+      { text: "set the member's Raft address in the site file", needs: "site-file" },
+      'If it is a relay, set "relay: true" instead',
+      hint,
+    ),
     detail,
   );
 }

@@ -1,4 +1,5 @@
 /** What to do about a running server that needs a new file, while the quorum cannot spare it. */
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import { commandText } from "../../plan/text.ts";
 import type { Question } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
@@ -16,11 +17,18 @@ export function askAboutNeededVoter(situation: Situation, server: Server, hasAbs
   return {
     code: "NO_TOLERANCE",
     ...aboutMembers([server.name], "the quorum depends on this server, which could not start again if it stopped"),
-    remedy: hasAbsentMembers
-      ? "do not stop this server. Take a backup, and bring the other members back first"
-      : "do not stop this server. Stop the clients that write to Northbound, because writes after the backup are lost. " +
-        "Save the data with `ovnha backup take --into DIRECTORY`, " +
-        "and then write new database files with `ovnha restore DIRECTORY --accept still-alive`",
+    ...advised(
+      hasAbsentMembers
+        ? "do not stop this server. Take a backup, and bring the other members back first"
+        : [
+            "do not stop this server. Stop the clients that write to Northbound, because writes after the backup are lost.",
+            { text: "Save the data with {command},", command: ovnha("backup take", "--into", "DIRECTORY") },
+            {
+              text: "and then write new database files with {command}",
+              command: ovnha("restore", "DIRECTORY", "--accept", "still-alive"),
+            },
+          ],
+    ),
   };
 }
 
@@ -33,9 +41,12 @@ function askToStop({ key, database }: Situation, { name, member, address, movedT
   return {
     code: "ADDRESS",
     ...aboutMembers([name], `the quorum depends on this server, but its host lacks its Raft address ${address}`),
-    remedy:
-      `stop the ${database} server on ${name}${how}. The database is then down until the next recovery, ` +
-      `which keeps the data and rebuilds the cluster with the address ${movedTo}. ` +
-      "If the host should have the old address, add it to the host and correct the site file instead",
+    ...advised([
+      `stop the ${database} server on ${name}${how}. The database is then down until the next recovery, which keeps the data and rebuilds the cluster with the address ${movedTo}.`,
+      {
+        text: "If the host should have the old address, add it to the host and correct the site file instead",
+        needs: "site-file",
+      },
+    ]),
   };
 }

@@ -1,4 +1,5 @@
 /** Finds a file with committed entries that the rest of the cluster lacks. A start would overwrite them, and a new file hide them. */
+import { ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../../plan/plural.ts";
 import { sharedUntil } from "../../survey/file-conditions.ts";
 import type { Server } from "../../survey/server.ts";
@@ -15,9 +16,13 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
   if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...repair, kind: "rejoin", loss };
   const keep =
     server.state === "answers"
-      ? "do not stop this server. Save its data with `ovsdb-client backup`, then run `ovnha restore FILE`"
-      : `do not start this server. Copy ${server.file?.path} to this machine, then run \`ovnha restore FILE\``;
-  const remedy = `${keep}. To discard the extra entries instead, add --accept newer-file`;
+      ? "do not stop this server. Save its data with `ovsdb-client backup`,"
+      : `do not start this server. Copy ${server.file?.path} to this machine,`;
+  const remedy = [
+    keep,
+    { text: "then run {command}.", command: ovnha("restore", "FILE") },
+    "To discard the extra entries instead, add --accept newer-file",
+  ];
   return ask(
     server,
     "Raft log is ahead of the cluster",

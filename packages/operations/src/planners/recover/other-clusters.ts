@@ -1,4 +1,6 @@
 /** Members that have another cluster than the site's own: when it is discarded, and what the operator must decide otherwise. */
+import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
+import type { Advice } from "@ovnha/cluster/core";
 import { plural } from "../../plan/plural.ts";
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
 import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
@@ -25,7 +27,10 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       ? ""
       : ". If this is the right cluster, correct the other members' entries instead";
     const alternative = server.listed.length === 1 ? ifNeverJoined : ifMisjudged;
-    const remedy = `remove this member from the site file, or correct its entry${alternative}`;
+    const remedy: Sentences = {
+      text: `remove this member from the site file, or correct its entry${alternative}`,
+      needs: "site-file",
+    };
     return ask(
       server,
       "in an unrelated cluster",
@@ -65,12 +70,15 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     return discard("in a second cluster (split brain)", `${content} of ${what}`);
   // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
   const isFormer = lineage.follow(clusterId, new Set(present.keys())) !== clusterId;
-  const keep =
+  const keep: Advice =
     isStandalone || isFormer
-      ? "copy this member's database file to this machine and run `ovnha restore FILE`"
+      ? {
+          text: "copy this member's database file to this machine and run {command}",
+          command: ovnha("restore", "FILE"),
+        }
       : hasOwn
-        ? `set expected.clusterIds.${database} to ${clusterId} in the site file`
-        : "run `ovnha doctor --accept content-lost`";
+        ? { text: `set expected.clusterIds.${database} to ${clusterId} in the site file`, needs: "site-file" }
+        : { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") };
   if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);
   const flags = ["--accept", "second-cluster"];
   if (isFormer)
@@ -78,8 +86,11 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       server,
       "in the pre-rebuild cluster, which may have extra writes",
       "SECOND_CLUSTER",
-      "to keep the current cluster, add --accept second-cluster (the old file stays on disk). " +
-        `Only if you want the old cluster back and can lose all writes since the rebuild, ${keep}`,
+      [
+        "to keep the current cluster, add --accept second-cluster (the old file stays on disk).",
+        "Only if you want the old cluster back and can lose all writes since the rebuild,",
+        keep,
+      ],
       `${what} predates a rebuild, and may have writes that the current cluster lacks`,
       flags,
     );
@@ -87,8 +98,10 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     server,
     "in a second cluster (split brain)",
     "SECOND_CLUSTER",
-    `to keep these rows and discard the expected cluster's data, ${keep}. ` +
+    joinSentences(
+      ["to keep these rows and discard the expected cluster's data,", keep],
       "To discard these rows instead, add --accept second-cluster",
+    ),
     `the database holds ${content} of ${what}, but the expected cluster is ${situation.clusterId}. ` +
       "Their data cannot be merged",
     flags,

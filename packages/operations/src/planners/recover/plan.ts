@@ -1,5 +1,6 @@
 /** One plan for both databases, ovn-northd, and all their faults. */
 import type { Observation, Site } from "@ovnha/cluster/core";
+import { advised } from "@ovnha/cluster/internal";
 import { recoveryNeeds } from "../../northd/needs.ts";
 import { type NorthdPlan, planNorthd } from "../../northd/plan.ts";
 import { northdSituation } from "../../northd/state.ts";
@@ -236,9 +237,9 @@ export function missingCommands({ profile }: Site, decisions: readonly Decision[
     const text =
       `${started.map(({ name }) => name).join(", ")} would need a new pod, ` +
       "which might fail to start while the cluster is unhealthy";
-    return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];
+    return [{ code: "NO_COMMANDS", text, ...advised(noFilesRemedy(profile)) }];
   }
   if (names.length === 0) return [];
   const text = `ovnha cannot replace the database files on ${[...new Set(names)].join(", ")} from this machine`;
-  return [{ code: "NO_COMMANDS", text, remedy: noFilesRemedy(profile) }];
+  return [{ code: "NO_COMMANDS", text, ...advised(noFilesRemedy(profile)) }];
 }

@@ -1,5 +1,6 @@
 /** What differs where one pod runs both servers of a member, and its start script makes any file that it does not find. */
 import { type Command, HERE, majorityOf, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { isInPod } from "../../steps/members.ts";
 import { type Step, step } from "../../plan/step.ts";
@@ -142,10 +143,11 @@ export function startsBesideHold({ platform, profile, members }: Site, steps: re
     const text =
       `${started.join(", ")} cannot start while the database pod is blocked on ${[...held].join(", ")}, ` +
       "because the start script needs the DNS name of every pod";
-    const remedy =
-      "bring all nodes back, delete the pods with the label app=ovnha-hold, and run this command again. " +
-      "To replace the files of all members at once, use `ovnha restore`";
-    return [{ code: "NO_COMMANDS", text, remedy }];
+    const remedy = [
+      "bring all nodes back, delete the pods with the label app=ovnha-hold, and run this command again.",
+      { text: "To replace the files of all members at once, use {command}", command: ovnha("restore") },
+    ];
+    return [{ code: "NO_COMMANDS", text, ...advised(remedy) }];
   }
   return [];
 }

@@ -1,7 +1,7 @@
 /** Creates a new cluster from the newest data, if too few usable files are left for a quorum. See ovsdb(7). */
-import { HERE } from "@ovnha/cluster/core";
+import { type Advice, HERE } from "@ovnha/cluster/core";
+import { adviceOf, advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
 import { tooFewServers } from "../../plan/obstacles.ts";
-import { quote } from "../../plan/text.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
@@ -162,30 +162,37 @@ function askAboutUnread(files: readonly UnreadFile[]): PlanFinding {
   };
 }
 
+const NAME_BACKUPS: Advice = {
+  text: 'set "backups" in the site file to your backup directory, or run {command}',
+  command: ovnha("restore", "FILE"),
+  needs: "site-file",
+};
+
 function noContent(situation: Situation): PlanFinding {
   const { options, key } = situation;
   const other = options.backups?.find(({ database }) => database === key);
   const handMade = handMadeNames(situation, 0);
   const remedies = [
     other?.problems[0] !== undefined
-      ? `${other.path} is corrupt (${other.problems[0]}). Look for an intact backup (\`ovnha backup verify\`)`
-      : other &&
-        "the newest backup has a different cluster ID, which can happen after a rebuild. " +
-          `If the backup is from this site, run \`ovnha restore ${quote(other.path)}\``,
-    handMade &&
-      `ovnha cannot tell the age or origin of files without a backup manifest (${handMade}). ` +
-        "To use such a file, run `ovnha restore FILE`",
+      ? [
+          `${other.path} is corrupt (${other.problems[0]}).`,
+          { text: "Look for an intact backup ({command})", command: ovnha("backup verify") },
+        ]
+      : other && [
+          "the newest backup has a different cluster ID, which can happen after a rebuild.",
+          { text: "If the backup is from this site, run {command}", command: ovnha("restore", other.path) },
+        ],
+    handMade && [
+      `ovnha cannot tell the age or origin of files without a backup manifest (${handMade}).`,
+      { text: "To use such a file, run {command}", command: ovnha("restore", "FILE") },
+    ],
   ].filter((remedy) => remedy !== undefined);
+  const isRunning = situation.servers.some(({ state }) => state === "answers");
+  const sources = remedies.length > 0 ? remedies : [NAME_BACKUPS];
   return {
     code: "NO_FILE",
     text: "no member has a usable database file, and no backup of this cluster was found",
-    remedy:
-      (remedies.join(". ") || 'set "backups" in the site file to your backup directory, or run `ovnha restore FILE`') +
-      backupLocation(situation) +
-      withoutBackup(
-        key,
-        situation.servers.some(({ state }) => state === "answers"),
-      ),
+    ...advised(joinSentences(...sources, backupLocation(situation), withoutBackup(key, isRunning))),
   };
 }
 
@@ -218,7 +225,16 @@ function laterBackup({ options, key, lineage, accidental }: Situation, own: Sour
   );
   if (later === undefined) return [];
   const text = `the newest backup, ${later.path}, has a different cluster ID from ${own.path}`;
-  return [{ code: "AMBIGUOUS", text, remedy: "choose the backup that holds your data, and run `ovnha restore FILE`" }];
+  return [
+    {
+      code: "AMBIGUOUS",
+      text,
+      ...advised({
+        text: "choose the backup that holds your data, and run {command}",
+        command: ovnha("restore", "FILE"),
+      }),
+    },
+  ];
 }
 
 /** Asks about a member that ovnha cannot read, because a rebuild must stop every old server and compare every log. */
@@ -227,10 +243,12 @@ function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair
   if (repair.kind === "needs-operator") {
     if (!mayBeStopped(situation, server) || isDenied(server)) return repair;
     const { question } = repair;
-    const remedy =
-      `${question.remedy}. The member may still be running and have newer data. ` +
-      `Add --stopped ${server.name} only if it is powered off and will stay off`;
-    return { ...repair, question: { ...question, remedy, flags: ["--stopped", server.name] } };
+    const remedy = joinSentences(
+      adviceOf(question),
+      "The member may still be running and have newer data",
+      `Add --stopped ${server.name} only if it is powered off and will stay off`,
+    );
+    return { ...repair, question: { ...question, ...advised(remedy), flags: ["--stopped", server.name] } };
   }
   const { disk } = server.view.seen;
   if (disk?.ok === true) return repair;

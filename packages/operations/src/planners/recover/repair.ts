@@ -1,6 +1,6 @@
 /** What one member of one database needs. */
 import { type Finding, FINDINGS } from "@ovnha/cluster/core";
-import { adviceWithout, recommends, type Sentences } from "@ovnha/cluster/internal";
+import { adviceWithout, advised, recommends, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode } from "../../plan/plan.ts";
 import type { Question } from "../../steps/decision.ts";
 import type { Server } from "../../survey/server.ts";
@@ -41,11 +41,11 @@ export function ask(
   server: Server,
   problem: string,
   code: PlanCode,
-  remedy: string,
+  remedy: Sentences,
   detail: string = problem,
   flags?: readonly string[],
 ): ManualRepair {
-  const question = { code, ...aboutMembers([server.name], detail), remedy, ...(flags && { flags }) };
+  const question = { code, ...aboutMembers([server.name], detail), ...advised(remedy), ...(flags && { flags }) };
   return { server, kind: "needs-operator", problem, question };
 }
 

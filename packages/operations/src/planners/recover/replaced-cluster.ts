@@ -1,7 +1,8 @@
 /** Advice for a site whose members all have another cluster than its own: after a wipe, a refill or a manual restore. */
+import { joinSentences, ovnha } from "@ovnha/cluster/internal";
+import type { Advice } from "@ovnha/cluster/core";
 import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
-import { quote } from "../../plan/text.ts";
 import { recordedOwnCluster } from "../../survey/own-cluster.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
@@ -34,32 +35,50 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
   const continuous = continuousBackupOf(options, key, own);
   const restore =
     continuous !== undefined
-      ? "add --accept second-cluster to discard this cluster (its files are kept) and restore the continuous backup, " +
-        `which ends at ${timeText(continuous.takenMs)}`
-      : "run `ovnha restore BACKUP` with the newest backup from before the loss. " +
-        "Add --accept second-cluster only if the restore asks for it";
+      ? [
+          {
+            text: "run {command} to discard this cluster (its files are kept) and restore the continuous backup,",
+            command: ovnha("recover", "--accept", "second-cluster"),
+          },
+          `which ends at ${timeText(continuous.takenMs)}`,
+        ]
+      : [
+          { text: "run {command} with the newest backup from before the loss.", command: ovnha("restore", "BACKUP") },
+          "Add --accept second-cluster to that command only if it asks for it",
+        ];
   const hasBackup =
     continuous !== undefined ||
     options.backups?.some(({ cid, problems }) => cid === own && problems.length === 0) === true;
-  const alternatives = backupLocation(situation) + (hasBackup ? "" : withoutBackup(key, true));
+  const alternatives = joinSentences(backupLocation(situation), hasBackup ? [] : withoutBackup(key, true));
   if (recordedOwnCluster(id, { ...situation, evidence: options }) !== undefined) {
-    const remedy =
-      `do not start or accept this cluster, which was bootstrapped on wiped disks${hasBackup ? "" : ", unless you have no backup"}. ` +
-      `To get your data back, ${restore}${alternatives}`;
+    const remedy = joinSentences(
+      `do not start or accept this cluster, which was bootstrapped on wiped disks${hasBackup ? "" : ", unless you have no backup"}`,
+      ["To get your data back,", restore],
+      alternatives,
+    );
     return ask(server, "bootstrapped a new cluster after a disk wipe", "SECOND_CLUSTER", remedy, detail);
   }
-  const accept =
+  const accept: Advice =
     options.expected?.clusterIds?.[database] === undefined
-      ? "run `ovnha doctor --accept content-lost`"
-      : `set expected.clusterIds.${database} to ${id} in the site file`;
+      ? { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") }
+      : { text: `set expected.clusterIds.${database} to ${id} in the site file`, needs: "site-file" };
   const copyBack =
     unique === undefined || unique.inBackup.count === 0
       ? ""
-      : `Then copy back each row that you still need with \`ovnha undelete TABLE NAME --from ${quote(unique.backup)}\`. `;
-  const remedy =
-    "if this cluster has your switches and ports, because Kube-OVN or Neutron has refilled it after a disk wipe " +
-    `or because you restored it manually, keep it: ${accept}. ${copyBack}` +
-    `To return to the earlier data instead, and lose the rows that only this cluster has, ${restore}${alternatives}`;
+      : {
+          text: "Then copy back each row that you still need with {command}",
+          command: ovnha("undelete", "TABLE", "NAME", "--from", unique.backup),
+        };
+  const remedy = joinSentences(
+    [
+      "if this cluster has your switches and ports, because Kube-OVN or Neutron has refilled it after a disk wipe " +
+        "or because you restored it manually, keep it:",
+      accept,
+    ],
+    copyBack,
+    ["To return to the earlier data instead, and lose the rows that only this cluster has,", restore],
+    alternatives,
+  );
   return ask(server, "unexpected cluster ID", "SECOND_CLUSTER", remedy, detail);
 }
 
@@ -79,5 +98,5 @@ export function backupLocation({ siteRecord, servers }: Situation): string {
   if (backups === undefined) return "";
   const isInPods = servers.some(({ member }) => member.tools.kind === "pod");
   const hint = isInPods ? "inside the keeper's pod, if it has one" : "log in there, or copy that directory";
-  return `. The keeper's backups are in ${backups.directory} on ${backups.host} (${hint})`;
+  return `The keeper's backups are in ${backups.directory} on ${backups.host} (${hint})`;
 }

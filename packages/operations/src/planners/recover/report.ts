@@ -111,8 +111,13 @@ export function askWhichCluster(situation: Situation): PlanFinding {
   return {
     code: "AMBIGUOUS",
     text: `ovnha cannot choose a cluster to keep. The members have these databases: ${found.join("; ")}`,
-    remedy: hasOnlyStandalone(situation)
-      ? `to stay standalone, start the server manually if it is down. Otherwise, ${CONVERT_TO_CLUSTER}`
-      : `set expected.clusterIds.${database} in the site file to the ID of the cluster that holds your data`,
+    ...advised(
+      hasOnlyStandalone(situation)
+        ? `to stay standalone, start the server manually if it is down. Otherwise, ${CONVERT_TO_CLUSTER}`
+        : {
+            text: `set expected.clusterIds.${database} in the site file to the ID of the cluster that holds your data`,
+            needs: "site-file",
+          },
+    ),
   };
 }

@@ -1,5 +1,6 @@
 /** Finds the entries of the Raft configuration that belong to no member's server. */
 import { hostOf } from "@ovnha/cluster/core";
+import { advised } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { isOneWorkload } from "../../survey/clusters.ts";
 import { isListedAs, isWhole, type Listed } from "../../survey/server.ts";
@@ -25,7 +26,10 @@ export function findStaleIds(diagnosis: Diagnosis): { removable: Listed[]; quest
       ({ id }): PlanFinding => ({
         code: "FULL_ID_UNKNOWN",
         text: `stale server ID ${id} cannot be removed, because only its first four digits are known`,
-        remedy: "configure access to a member's database file in the site file, so that ovnha can read the full ID",
+        ...advised({
+          text: "configure access to a member's database file in the site file, so that ovnha can read the full ID",
+          needs: "site-file",
+        }),
       }),
     );
   return {
@@ -52,9 +56,10 @@ export function askAboutUnknownAddress({ servers }: Situation, { id, address }: 
     text:
       `the Raft configuration lists server ${id.slice(0, 4)} at ${address}, ` +
       "but no member in the site file has that address",
-    remedy:
-      "add that host to the site file. If the host is permanently gone, " +
-      `run the command with --stopped ${address} instead`,
+    ...advised([
+      { text: "add that host to the site file.", needs: "site-file" },
+      `If the host is permanently gone, run the command with --stopped ${address} instead`,
+    ]),
     flags: ["--stopped", address],
   };
 }
@@ -68,6 +73,9 @@ export function askAboutUnlistedLeader(situation: Situation): PlanFinding | unde
   return {
     code: "ADDRESS",
     text: `the cluster's leader is at ${line.address}, but no member in the site file has that address`,
-    remedy: "add that host to the site file, or correct the address of the member that it should be",
+    ...advised({
+      text: "add that host to the site file, or correct the address of the member that it should be",
+      needs: "site-file",
+    }),
   };
 }

@@ -1,5 +1,6 @@
 /** Takes back a rebuild or a restore from what the members remember of it, on a machine that does not have its journal. */
 import { baseName, DATABASE_NAMES, type DatabaseKey, folderOf, type Site } from "@ovnha/cluster/core";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import { pausedBy } from "../../northd/needs.ts";
 import { planNorthd, undoBlockers } from "../../northd/plan.ts";
 import { northdSituation } from "../../northd/state.ts";
@@ -118,7 +119,11 @@ function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: bo
       `${kind} ${plan} cannot be undone. It created no new cluster, ` +
       "and a member that has rejoined cannot use its old database file";
     return [
-      { code: "POINT_OF_NO_RETURN", text, remedy: "finish the operation instead: run `ovnha recover` without --undo" },
+      {
+        code: "POINT_OF_NO_RETURN",
+        text,
+        ...advised({ text: "finish the operation instead: run {command} without --undo", command: ovnha("recover") }),
+      },
     ];
   }
   return hosts.members.flatMap((member) =>

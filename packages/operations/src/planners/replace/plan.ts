@@ -108,7 +108,7 @@ function planForMember(
         "NO_COMMANDS",
         `ovnha has no commands to stop and start ${DATABASE_NAMES[key]} on ${name}`,
         site.profile.pods?.statefulSets === undefined
-          ? 'add "stop" and "start" commands to the site file'
+          ? { text: 'add "stop" and "start" commands to the site file', needs: "site-file" }
           : noFilesRemedy(site.profile),
       );
     else if (isInDatabasePod(target))

@@ -1,6 +1,6 @@
 /** Chooses the protocol with which a member joins, and refuses a move to TLS that cannot work. */
 import type { SiteMember } from "@ovnha/cluster/core";
-import { keyErrorOf } from "@ovnha/cluster/internal";
+import { keyErrorOf, ovnha } from "@ovnha/cluster/internal";
 import { hostFacts, type MemberDatabaseFacts } from "../../survey/facts.ts";
 import { protocolOf } from "../../survey/protocol.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
@@ -33,8 +33,11 @@ export function joinAddress(
       `${joiner.name} will join ${database} at ${inUse}, ` +
         `because the cluster's Raft traffic is ${isSsl ? "not encrypted" : "encrypted"}`,
       isSsl
-        ? `to move the member to TLS, set its ${key}.address to ${wanted} in the site file`
-        : `set the member's ${key}.address to ${inUse} in the site file`,
+        ? {
+            text: `to move the member to TLS, set its ${key}.address to ${wanted} in the site file`,
+            needs: "site-file",
+          }
+        : { text: `set the member's ${key}.address to ${inUse} in the site file`, needs: "site-file" },
     );
     return inUse;
   }
@@ -65,8 +68,10 @@ function checkCertificates(situation: Situation, joiner: Server, voters: readonl
     findings.refuse(
       "ADDRESS",
       `${joiner.name} cannot join ${database} over TLS: no certificate files were found in the server options on ${namesOf(lacking)}`,
-      `add ${OPTIONS} to every server's options and run \`ovnha restart\`. ` +
-        "To join without TLS, keep the tcp: address in the site file",
+      [
+        { text: `add ${OPTIONS} to every server's options and run {command}.`, command: ovnha("restart") },
+        { text: "To join without TLS, keep the tcp: address in the site file", needs: "site-file" },
+      ],
     );
   else if (!isRunning)
     findings.warn(
@@ -85,7 +90,7 @@ function checkKeysLoaded({ database }: Situation, servers: Iterable<Server>, fin
       findings.refuse(
         "ADDRESS",
         `${database} cannot move to TLS: the server on ${name} could not load its key or a certificate (${error})`,
-        `fix the key and certificate files, then run \`ovnha restart ${name}\``,
+        { text: "fix the key and certificate files, then run {command}", command: ovnha("restart", name) },
       );
   }
 }
@@ -104,7 +109,10 @@ function checkTlsLinks({ database }: Situation, joiner: Server, voters: readonly
       findings.refuse(
         "ADDRESS",
         `${database}: ${namesOf(cutOff)} cannot connect to ${peer.name} at ${peer.address}, so moving another member to TLS could cost the quorum`,
-        "check that the same CA signed the certificates of all servers. Run `ovnha doctor` to see the errors",
+        [
+          "check that the same CA signed the certificates of all servers.",
+          { text: "Run {command} to see the errors", command: ovnha("doctor") },
+        ],
       );
   }
 }

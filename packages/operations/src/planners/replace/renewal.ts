@@ -1,5 +1,6 @@
 /** Whether one member may get a new file, by the rules of a recovery, and what the others must do for that. */
 import { majorityOf, type SiteMember } from "@ovnha/cluster/core";
+import { adviceOf, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../../plan/plural.ts";
 import { commandText } from "../../plan/text.ts";
 import { type Decision, NO_CHANGES, NO_DISCARD, NO_REPORT } from "../../steps/decision.ts";
@@ -15,7 +16,7 @@ import {
 } from "../../survey/server.ts";
 import { isListed, type Situation } from "../../survey/situation.ts";
 import type { Findings } from "../findings.ts";
-import { whyNoLeaderStatus } from "../no-leader.ts";
+import { FIND_CAUSE, whyNoLeaderStatus } from "../no-leader.ts";
 import { findContradiction } from "../recover/contradictions.ts";
 import { isRiskyToGrow, releaseConflict } from "../recover/new-voter.ts";
 import { guardNewerFile, lastIndexOf } from "../recover/newer-file.ts";
@@ -45,7 +46,9 @@ export function decideRenewal(
     findings.refuse(
       "NO_QUORUM",
       obstacle?.text ?? `${database} has no leader with a quorum`,
-      obstacle?.remedy ?? "recover the cluster first: `ovnha recover`",
+      obstacle?.remedy === undefined
+        ? { text: "recover the cluster first: {command}", command: ovnha("recover") }
+        : adviceOf(obstacle),
     );
     return undefined;
   }
@@ -59,12 +62,12 @@ export function decideRenewal(
   checkQuorum(situation, found, voters, ids, isNew, findings);
   checkIdentity(situation, found, findings);
   const conflict = releaseConflict(situation, found);
-  if (conflict !== undefined) findings.refuse(conflict.code, conflict.text, conflict.remedy ?? "");
+  if (conflict !== undefined) findings.refuse(conflict.code, conflict.text, adviceOf(conflict));
   if (hasAddress(options.hosts, name, address) === false && server.movedTo !== undefined)
     findings.refuse(
       "ADDRESS",
       `the Raft address ${address} uses an IP address that the host of ${name} does not have`,
-      "correct the member's address in the site file",
+      { text: "correct the member's address in the site file", needs: "site-file" },
     );
   if (isNew && ids.length > 0)
     findings.refuse(
@@ -77,7 +80,10 @@ export function decideRenewal(
     findings.refuse(
       "FULL_ID_UNKNOWN",
       `the old server ID of ${name} cannot be removed from ${database}, because only its first four digits are known`,
-      "configure access to a member's database file in the site file, so that ovnha can read the full ID",
+      {
+        text: "configure access to a member's database file in the site file, so that ovnha can read the full ID",
+        needs: "site-file",
+      },
     );
   const isVoting = voters.includes(found);
   if (isVoting)
@@ -126,8 +132,8 @@ function checkQuorum(
       `${database} has no quorum without ${target.name}: ${live.length} of ${plural(size, "server")} connected, ` +
         `${majorityOf(size)} needed`,
       voters.length === size
-        ? "first add members with `ovnha join MEMBER` until there are three"
-        : "bring another member back first with `ovnha recover`",
+        ? { text: "first add members with {command} until there are three", command: ovnha("join", "MEMBER") }
+        : { text: "bring another member back first with {command}", command: ovnha("recover") },
     );
   // A wrong address would have the cluster remove a server that works.
   for (const { name, address, member } of live)
@@ -135,7 +141,7 @@ function checkQuorum(
       findings.refuse(
         "ADDRESS",
         `${database} on ${name} has the Raft address ${address}, but the site file says ${member.addresses[key]}`,
-        "correct the addresses in the site file",
+        { text: "correct the addresses in the site file", needs: "site-file" },
       );
   const others = listed.filter((line) => !ids.includes(line));
   const stranger = others.find(({ address }) =>
@@ -148,7 +154,10 @@ function checkQuorum(
       "ADDRESS",
       `${database} lists server ${stranger.id.slice(0, 4)} at ${stranger.address}, ` +
         "which is not in the site file but counts toward the quorum",
-      `correct the site file. If the host of that server is permanently gone, remove it instead: ${kick}`,
+      [
+        { text: "correct the site file.", needs: "site-file" },
+        `If the host of that server is permanently gone, remove it instead: ${kick}`,
+      ],
     );
   if (ids.length > 0) return;
   // A new host can always wait. A member that returns is only refused if its failure would raise the majority.
@@ -175,8 +184,13 @@ export function checkJoined(whole: Situation, joined: string | undefined, findin
     "AMBIGUOUS",
     `${database}: the other members are in cluster ${joined}, which was bootstrapped on wiped disks. ` +
       `The original cluster is ${clusterId}`,
-    "to bring back the original cluster, run `ovnha recover`. " +
-      `To keep the new cluster instead, set expected.clusterIds.${database} to ${joined} in the site file`,
+    [
+      { text: "to bring back the original cluster, run {command}.", command: ovnha("recover") },
+      {
+        text: `To keep the new cluster instead, set expected.clusterIds.${database} to ${joined} in the site file`,
+        needs: "site-file",
+      },
+    ],
   );
 }
 
@@ -188,7 +202,11 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
   const { question: doubt } = findContradiction(situation, server) ?? {};
   // The plan stops the server, and waits until no member hears it.
   if (doubt !== undefined && doubt.code !== "NOT_SILENT") {
-    findings.refuse(doubt.code, `${database} on ${doubt.text}`, doubt.remedy ?? "run `ovnha doctor` to find the cause");
+    findings.refuse(
+      doubt.code,
+      `${database} on ${doubt.text}`,
+      adviceOf(doubt.remedy === undefined ? FIND_CAUSE : doubt),
+    );
   } else if (leader === undefined || server.disk === undefined) {
     findings.refuse(
       "NO_FILE",
@@ -198,11 +216,10 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
   } else if (clusterId === own) {
     const repair = guardNewerFile(situation, { server, kind: "rejoin", problem: "replaced" }, lastIndexOf(leader));
     if (repair.kind === "needs-operator" && server.view.row?.connected !== true)
-      findings.refuse(
-        "NEWER_FILE",
-        `${database} on ${repair.question.text}`,
-        "run `ovnha recover` to see how to keep or discard these entries",
-      );
+      findings.refuse("NEWER_FILE", `${database} on ${repair.question.text}`, {
+        text: "run {command} to see how to keep or discard these entries",
+        command: ovnha("recover"),
+      });
   } else if (!isJoining && server.file?.hasLeft !== true) {
     if (judgeOther(server, servers, listed, {}) === "ended") {
       if (!isCarriedOver(situation, server) && options.rows?.[key]?.[clusterId] !== 0)
@@ -210,7 +227,7 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
           "SECOND_CLUSTER",
           `${what} belongs to cluster ${clusterId}, and may have data that cluster ${own} lacks. ` +
             "That data would be discarded (the file is kept)",
-          "run `ovnha recover` to compare the two clusters",
+          { text: "run {command} to compare the two clusters", command: ovnha("recover") },
         );
     }
     // Packages and start scripts make such a database on a new host.
@@ -225,7 +242,10 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
       findings.refuse(
         "NOT_THE_MEMBER",
         `${what} is one of ${server.listed.length} members of a different cluster, ${clusterId}, which may be in use`,
-        "if this is the wrong host, correct the site file. Otherwise, make the server leave that cluster first",
+        [
+          { text: "if this is the wrong host, correct the site file.", needs: "site-file" },
+          "Otherwise, make the server leave that cluster first",
+        ],
       );
   }
 }
@@ -242,7 +262,10 @@ export function checkNeighbour(situation: Situation, name: string, findings: Fin
     `stopping ${name} also stops its ${database} server, ` +
       `which would leave that cluster without a quorum (${others.length} of ${listed.length} connected)`,
     connected.length === listed.length
-      ? `first add members to ${database} with \`ovnha join MEMBER\` until there are three`
-      : `bring another member of ${database} back first with \`ovnha recover\``,
+      ? {
+          text: `first add members to ${database} with {command} until there are three`,
+          command: ovnha("join", "MEMBER"),
+        }
+      : { text: `bring another member of ${database} back first with {command}`, command: ovnha("recover") },
   );
 }
