@@ -53,7 +53,7 @@ export function judgeCluster(restore: Restore, findings: Findings): void {
           "NO_COMMANDS",
           `ovnha has no commands to stop and start ${DATABASE_NAMES[key]} on ${member.name}`,
           profile.pods?.statefulSets === undefined
-            ? 'add "stop" and "start" commands to the site file'
+            ? { text: 'add "stop" and "start" commands to the site file', needs: "site-file" }
             : noFilesRemedy(profile),
         );
     }
@@ -81,7 +81,7 @@ function judgeLayout({ current }: Restore, findings: Findings, key: DatabaseKey)
     findings.refuse(
       "NOT_CLUSTERED",
       `${named("relay")}: relays have no ${DATABASE_NAMES[key]} database file to restore`,
-      'list the Raft members in the site file, and mark each relay with "relay: true"',
+      { text: 'list the Raft members in the site file, and mark each relay with "relay: true"', needs: "site-file" },
     );
   if (named("standalone") !== "" && named("clustered") === "")
     findings.refuse(
