@@ -52,7 +52,7 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     ...["take", "verify", "archive", "follow", "tool", "rehearse", "checked"],
   ],
   cluster: [
-    ...["input", "status", "control", "site", "reach", "observe", "quorum", "history"],
+    ...["input", "status", "control", "site", "reach", "observe", "quorum", "history", "advice"],
     ...["findings", "verdict", "notices", "paste", "metrics", "checked"],
   ],
   cli: [

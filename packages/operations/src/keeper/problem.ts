@@ -1,7 +1,7 @@
 /** Describes a fault that no action of the keeper can repair. */
 import { folderOf, weightOf } from "@ovnha/cluster/core";
+import { checkTasks } from "../planners/check-advice.ts";
 import { restoredBackup } from "../planners/recover/continuous.ts";
-import { checkTasks } from "../examine/remedies.ts";
 import { summarize } from "../planners/recover/summary.ts";
 import { type Decision, hasQuestion, isInDoubt, isRebuilt } from "../steps/decision.ts";
 import { ALWAYS } from "./actions.ts";

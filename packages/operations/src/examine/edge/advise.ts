@@ -1,11 +1,12 @@
 /** Checks an examination's advice against the planners, as `ovnha doctor` does. */
 import type { FoundNotice, Site } from "@ovnha/cluster/core";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
+import { checkTasks, type Refusal } from "../../planners/check-advice.ts";
 import { planConversion } from "../../convert/edge/plan.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
 import { outlineRecovery, type RecoveryPlan } from "../../planners/recover/plan.ts";
 import { mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
-import { checkRemedies, checkTasks, type Refusal } from "../remedies.ts";
+import { checkRemedies } from "../remedies.ts";
 import type { Examination } from "./examination.ts";
 import { prepareRecovery, type RecoveryRequest } from "./prepare-recovery.ts";
 

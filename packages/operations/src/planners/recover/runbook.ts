@@ -11,7 +11,7 @@ import {
   weightOf,
 } from "@ovnha/cluster/core";
 import { adviceOf, renderAdvice, withObservedMembers, worstHealth } from "@ovnha/cluster/internal";
-import { checkTasks } from "../../examine/remedies.ts";
+import { checkTasks } from "../check-advice.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { type RenderFormat, stepLines, styleOf } from "../../plan/render.ts";
 import { keyOfDatabase, memberOf, pathsOf, runAt } from "../../plan/site.ts";
