@@ -33,7 +33,11 @@ void inLab({ name: "start", about }, async (lab) => {
 
 /** Without a backup, `ovnha status` would advise taking one. */
 async function takeBackup({ site, folder }: Lab): Promise<void> {
-  await using command = ovnha(["backup", "take"], "pipe", { OVNHA_SITE: site.path, XDG_STATE_HOME: folder });
+  await using command = ovnha(["backup", "take"], "pipe", {
+    OVNHA_SITE: site.path,
+    XDG_STATE_HOME: folder,
+    OVNHA_PROGRESS: "off",
+  });
   if ((await command.exitCode) !== 0) throw new Error("ovnha backup take failed");
 }
 
