@@ -5,7 +5,8 @@ import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/in
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected } from "../plan/obstacles.ts";
 import { plural } from "../plan/plural.ts";
-import { noFilesRemedy } from "../plan/site.ts";
+import { isInDatabasePod, noFilesRemedy } from "../plan/site.ts";
+import type { Target } from "../steps/context.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";
 import {
   hostFacts,
@@ -14,6 +15,7 @@ import {
   type RestoreFacts,
   type SourceFacts,
 } from "../survey/facts.ts";
+import type { RestoreOptions } from "./restore/options.ts";
 
 /** Blockers that an operator can accept by their codes. All others must be solved. */
 export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
@@ -33,17 +35,6 @@ export const ACCEPTABLE: ReadonlySet<PlanCode> = new Set<PlanCode>([
 ]);
 
 const riskOf = (code: PlanCode): string => code.toLowerCase().replaceAll("_", "-");
-
-export interface FindingOptions {
-  readonly nowMs: number;
-  /** A source older than this is refused, in ms. */
-  readonly sourceAgeMsMax: number;
-  readonly accept: readonly PlanCode[];
-  /** Databases that are restored. */
-  readonly databases: readonly DatabaseKey[];
-  /** Whether to restore entries of a member's file that it does not mark as committed. */
-  readonly includeUncommitted: boolean;
-}
 
 export class Findings {
   readonly blockers: PlanFinding[] = [];
@@ -90,6 +81,26 @@ export function refusalOfPlatform(site: Site): Partial<RestorePlan> {
   return { blockers: [refusal], warnings: [], steps: [], members: [], sources: [], losses: [] };
 }
 
+/**
+ * Returns why a plan cannot exchange a member's file. It must stop the server, and then reach the host without it.
+ * `isNewCluster`: all members get a file, so a platform may stop them with one command.
+ */
+export function whyNoFileExchange(
+  { profile }: Site,
+  { member, key }: Target,
+  isNewCluster: boolean,
+): { readonly text: string; readonly remedy: Sentences } | undefined {
+  const { stop, start } = member.databases[key];
+  const commands = isNewCluster && profile.control === "together" ? [profile.stopAll, profile.startAll] : [stop, start];
+  if (commands.some((command) => command.length === 0)) {
+    const text = `ovnha has no commands to stop and start ${DATABASE_NAMES[key]} on ${member.name}`;
+    const add = { text: 'add "stop" and "start" commands to the site file', needs: "site-file" } as const;
+    return { text, remedy: profile.pods?.statefulSets === undefined ? add : noFilesRemedy(profile) };
+  }
+  const text = `ovnha can access the database files on ${member.name} only through the database pod, which this operation must stop`;
+  return isInDatabasePod(member) ? { text, remedy: noFilesRemedy(profile) } : undefined;
+}
+
 /** From this size on, a busy leader can be silent for longer than a joining server waits (docs/operate/members.md). */
 const LARGE_BYTES = 200e6;
 const HOUR_MS = 3_600_000;
@@ -102,18 +113,19 @@ const hours = (ms: number): string => {
 const PAIR_MS = 5 * 60_000;
 
 /** Everything that is wrong with the sources. */
-export function judgeSources(sources: readonly SourceFacts[], findings: Findings, options: FindingOptions): void {
-  for (const key of options.databases) {
-    const source = sources.find(({ database }) => database === key);
-    if (source === undefined) continue;
-    judgeSource(source, findings, options);
-  }
+export function judgeSources(
+  sources: readonly SourceFacts[],
+  findings: Findings,
+  options: RestoreOptions,
+  nowMs: number,
+): void {
+  for (const source of sources) judgeSource(source, findings, options, nowMs);
   const [first, second] = sources;
   if (first !== undefined && second !== undefined) judgePair(first, second, findings);
 }
 
-function judgeSource(source: SourceFacts, findings: Findings, options: FindingOptions): void {
-  const { nowMs, sourceAgeMsMax, includeUncommitted } = options;
+function judgeSource(source: SourceFacts, findings: Findings, options: RestoreOptions, nowMs: number): void {
+  const { sourceAgeMsMax = 24 * HOUR_MS, includeUncommitted = true } = options;
   const { path } = source;
   const wanted = DATABASE_NAMES[source.database];
   if (source.databaseName !== wanted)
@@ -188,13 +200,12 @@ export function judgeMembers(
   site: Site,
   facts: RestoreFacts,
   findings: Findings,
-  options: FindingOptions,
-  workFolder: string,
+  databases: readonly DatabaseKey[],
   only?: string,
 ): void {
   const addresses = new Map<string, string>();
   for (const member of site.members) {
-    for (const key of options.databases.filter((one) => member.serves.includes(one))) {
+    for (const key of databases.filter((one) => member.serves.includes(one))) {
       const address = member.addresses[key];
       if (address === undefined) {
         findings.refuse("ADDRESS", `${member.name} has no Raft address for ${DATABASE_NAMES[key]}`, {
@@ -212,12 +223,12 @@ export function judgeMembers(
       addresses.set(address, member.name);
     }
   }
-  for (const key of options.databases) judgePlaces(facts, findings, key);
+  for (const key of databases) judgePlaces(facts, findings, key);
   for (const member of facts.members) {
     if (only !== undefined && member.name !== only) continue;
-    judgeMember(member, findings, options);
+    judgeMember(member, findings, databases);
   }
-  const bare = options.databases.flatMap((key) => {
+  const bare = databases.flatMap((key) => {
     const names = facts.members.flatMap((member) => {
       if (!member.reachable || (only !== undefined && member.name !== only)) return [];
       const found = member.databases[key];
@@ -232,7 +243,7 @@ export function judgeMembers(
         `so the new files get the default owner and mode of the ${site.profile.name} profile`,
       { text: "if the servers run as another user, set layout.owner in the site file", needs: "site-file" },
     );
-  for (const { at, path, bytes, freeBytes, what } of diskNeeds(site, facts, options.databases, workFolder, only))
+  for (const { at, path, bytes, freeBytes, what } of diskNeeds(site, facts, databases, only))
     if (freeBytes < bytes)
       findings.refuse(
         "SPACE",
@@ -259,7 +270,7 @@ function judgePlaces(facts: RestoreFacts, findings: Findings, key: DatabaseKey):
   }
 }
 
-function judgeMember(member: MemberFacts, findings: Findings, options: FindingOptions): void {
+function judgeMember(member: MemberFacts, findings: Findings, databases: readonly DatabaseKey[]): void {
   if (!member.reachable) {
     findings.refuse("MEMBER_UNREACHABLE", `${member.name} (${member.where}) is unreachable: ${member.reason}`, [
       "make the member reachable.",
@@ -279,7 +290,7 @@ function judgeMember(member: MemberFacts, findings: Findings, options: FindingOp
         { text: "If they are already installed, set toolPrefix in the site file", needs: "site-file" },
       ],
     );
-  for (const key of options.databases) {
+  for (const key of databases) {
     const found = member.databases[key];
     if (found !== undefined) judgeDatabase(member.name, key, found, findings);
   }

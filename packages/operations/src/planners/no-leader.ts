@@ -1,7 +1,7 @@
 /** The refusal of a change that must be sent to the leader's control socket. */
 import { advised, type Advised, leaderByRow, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
-import type { Judged } from "../survey/conditions.ts";
+import { changeUnderWay, type Judged } from "../survey/conditions.ts";
 import { whyNoCluster } from "../survey/unclustered.ts";
 
 /**
@@ -34,3 +34,30 @@ export function whyNoLeaderStatus(judged: Judged): Pick<PlanFinding, "text" | "r
 
 /** The remedy of a blocker whose cause the planner does not know. */
 export const FIND_CAUSE: Advised = advised({ text: "run {command} to find the cause", command: ovnha("doctor") });
+
+/** Returns why the leader cannot commit a configuration change now. `consequence` says what is impossible without a leader. */
+export function changeBlockers(judged: Judged, consequence: string): PlanFinding[] {
+  const { view, verdict } = judged;
+  const blockers: PlanFinding[] = [];
+  const { state } = verdict.quorum;
+  if (view.leader === undefined)
+    blockers.push({
+      code: "NO_LEADER",
+      text: `the cluster has no leader, so ${consequence}`,
+      ...FIND_CAUSE,
+      ...whyNoLeaderStatus(judged),
+    });
+  else if (state !== "yes" && state !== "presumed")
+    blockers.push({
+      code: "NO_QUORUM",
+      text: `this change needs a confirmed quorum (quorum: ${state})`,
+      ...FIND_CAUSE,
+    });
+  const change = changeUnderWay(view);
+  if (change !== undefined)
+    blockers.push({
+      code: "CHANGE_UNDER_WAY",
+      text: `another change is in progress (${change}). Wait for it to finish, then try again`,
+    });
+  return blockers;
+}

@@ -1,9 +1,9 @@
 /** What `kick` and `leave` have in common: when a cluster can do without one of its servers. */
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../plan/plural.ts";
-import { changeUnderWay, type JudgeOptions, type Judged } from "../survey/conditions.ts";
+import type { JudgeOptions, Judged } from "../survey/conditions.ts";
 import type { PlanFinding } from "../plan/plan.ts";
-import { FIND_CAUSE, whyNoLeaderStatus } from "./no-leader.ts";
+import { changeBlockers } from "./no-leader.ts";
 
 export type RemoveOptions = JudgeOptions & {
   /** Schema name, such as `OVN_Southbound`. */
@@ -21,22 +21,7 @@ export interface QuorumAfter {
 }
 
 export function removalBlockers(judged: Judged, after: QuorumAfter): PlanFinding[] {
-  const { view, verdict } = judged;
-  const blockers: PlanFinding[] = [];
-  const { state } = verdict.quorum;
-  if (view.leader === undefined)
-    blockers.push({
-      code: "NO_LEADER",
-      text: "the cluster has no leader, so no server can be removed",
-      ...FIND_CAUSE,
-      ...whyNoLeaderStatus(judged),
-    });
-  else if (state !== "yes" && state !== "presumed")
-    blockers.push({
-      code: "NO_QUORUM",
-      text: `this change needs a confirmed quorum (quorum: ${state})`,
-      ...FIND_CAUSE,
-    });
+  const blockers = changeBlockers(judged, "no server can be removed");
   if (after.configured === 0)
     blockers.push({
       code: "LAST_MEMBER",
@@ -48,14 +33,8 @@ export function removalBlockers(judged: Judged, after: QuorumAfter): PlanFinding
       code: "QUORUM_AFTER",
       text:
         "the removal would leave no quorum, " +
-        `with ${after.live} of ${plural(after.configured, "server")} up and ${after.needed} needed. ` +
-        "Bring the other members back first with `ovnha recover`",
-    });
-  const change = changeUnderWay(view);
-  if (change !== undefined)
-    blockers.push({
-      code: "CHANGE_UNDER_WAY",
-      text: `another change is in progress (${change}). Wait for it to finish, then try again`,
+        `with ${after.live} of ${plural(after.configured, "server")} up and ${after.needed} needed`,
+      ...advised({ text: "bring the other members back first with {command}", command: ovnha("recover") }),
     });
   return blockers;
 }

@@ -1,12 +1,11 @@
 /** Changes the election timer: through the leader, at most by a factor of two at a time, each change committed first. */
 import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, type Observation, type Site } from "@ovnha/cluster/core";
 import { timerLadder } from "@ovnha/simulator/core";
-import type { Advised } from "@ovnha/cluster/internal";
-import { changeUnderWay, expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
+import { expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { appctl } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";
-import { FIND_CAUSE, whyNoLeaderStatus } from "./no-leader.ts";
+import { changeBlockers } from "./no-leader.ts";
 
 export type TimerOptions = JudgeOptions & {
   /** Schema name, such as `OVN_Southbound`. */
@@ -23,8 +22,8 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
     title: `Set the ${database} election timer to ${toMs} ms`,
     databases: [database],
   } as const;
-  const refuse = (code: PlanFinding["code"], text: string, remedy?: Advised): Plan =>
-    makePlan(seen, { ...base, blockers: [{ code, text, ...remedy }] });
+  const refuse = (code: PlanFinding["code"], text: string): Plan =>
+    makePlan(seen, { ...base, blockers: [{ code, text }] });
   if (!Number.isInteger(toMs) || toMs < ELECTION_TIMER_MIN_MS || toMs > ELECTION_TIMER_MAX_MS)
     return refuse(
       "OUT_OF_RANGE",
@@ -32,31 +31,15 @@ export function planTimer(site: Site, seen: Observation, toMs: number, options: 
     );
   const judged = judge(seen, expectedBy(site, options)).get(database);
   if (judged === undefined) return refuse("NOT_FOUND", `no status was collected for ${database}`);
-  const obstacle = whyNoLeaderStatus(judged);
-  if (obstacle !== undefined) return makePlan(seen, { ...base, blockers: [{ code: "NO_LEADER", ...obstacle }] });
-  const { view, verdict } = judged;
-  const leader = view.leader;
-  const fromMs = leader?.status?.electionTimer?.ms;
-  if (leader === undefined)
-    return refuse("NO_LEADER", "the cluster has no leader, so the election timer cannot be changed", FIND_CAUSE);
+  const blockers = changeBlockers(judged, "the election timer cannot be changed");
+  const { leader } = judged.view;
+  if (leader === undefined) return makePlan(seen, { ...base, blockers });
+  const fromMs = leader.status?.electionTimer?.ms;
   if (fromMs === undefined)
     return refuse(
       "OUT_OF_RANGE",
       `${leader.member} does not report an election timer. Changing the timer requires Open vSwitch 2.12 or later`,
     );
-  const blockers: PlanFinding[] = [];
-  if (verdict.quorum.state !== "yes" && verdict.quorum.state !== "presumed")
-    blockers.push({
-      code: "NO_QUORUM",
-      text: `this change needs a confirmed quorum (quorum: ${verdict.quorum.state})`,
-      ...FIND_CAUSE,
-    });
-  const change = changeUnderWay(view);
-  if (change !== undefined)
-    blockers.push({
-      code: "CHANGE_UNDER_WAY",
-      text: `another change is in progress (${change}). Wait for it to finish, then try again`,
-    });
   const rungs = timerLadder(fromMs, toMs);
   const set = (ms: number) => appctl(site, leader.member, database, "cluster/change-election-timer", database, `${ms}`);
   const effects = (ms: number) => [{ type: "timer", database, member: leader.member, ms } as const];

@@ -20,7 +20,6 @@ export function diskNeeds(
   site: Site,
   facts: RestoreFacts,
   databases: readonly DatabaseKey[],
-  workFolder: string,
   only?: string,
 ): DiskNeed[] {
   const needs = new Map<string, DiskNeed>();
@@ -56,7 +55,7 @@ export function diskNeeds(
   // A copy of the source, the standalone file, a file for each member, and the fresh backup.
   const copies = site.members.length + 2;
   const bytes = facts.sources.reduce((sum, source) => sum + source.sizeBytes + source.contentBytes * copies, 0);
-  const work = { at: HERE, path: workFolder, bytes, freeBytes: facts.workFreeBytes, what: "the work directory" };
+  const work = { at: HERE, path: facts.workFolder, bytes, freeBytes: facts.workFreeBytes, what: "the work directory" };
   if (bytes > 0) add(facts.workDisk ?? "work", work);
   return [...needs.values()];
 }

@@ -66,7 +66,7 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
   const freezes = exchange.freezes && site.profile.freeze.length > 0;
   const patient = (one: Step): Step => (patienceMs === undefined ? one : { ...one, patienceMs });
   return [
-    preflightStep(all, diskNeeds(site, { ...hosts, sources }, databases, context.workFolder)),
+    preflightStep(all, diskNeeds(site, { ...hosts, sources }, databases)),
     ...clusters.flatMap((cluster) => prepareSteps(context, cluster)),
     stageStep(context, "send", files),
     ...onceReady,

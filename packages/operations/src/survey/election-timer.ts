@@ -5,6 +5,7 @@ import { expectedTimerMs } from "./conditions.ts";
 import type { MemberTimer, RestoreFacts, SourceFacts } from "./facts.ts";
 import { Lineage } from "./lineage.ts";
 import type { Situation } from "./situation.ts";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 
 type TimerFacts = Pick<RestoreFacts, "timers" | "records" | "accidental">;
 
@@ -47,7 +48,10 @@ export function timerWarnings(site: Site, facts: TimerFacts, sources: readonly S
       return {
         code: "TIMER_UNKNOWN",
         text: `the ${source.databaseName} backup does not record its election timer, so the new cluster uses ${used}`,
-        remedy: `if ${source.databaseName} had a longer election timer, set it after the restore with \`ovnha timer ${source.database} TIME\``,
+        ...advised({
+          text: `if ${source.databaseName} had a longer election timer, set it after the restore with {command}`,
+          command: ovnha("timer", source.database, "TIME"),
+        }),
       };
     });
 }

@@ -7,7 +7,7 @@ import { northdSituation } from "../../northd/state.ts";
 import { rowsIn } from "../../plan/places.ts";
 import { makePlan, type Plan, type PlanFinding } from "../../plan/plan.ts";
 import { openRecords, unfinishedRecords } from "../../plan/record.ts";
-import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
+import { noFilesRemedy } from "../../plan/site.ts";
 import { hasOnlyAddresses, NEEDS_HOST_ACCESS, withSiteFileHints } from "../../plan/site-file-advice.ts";
 import type { Step } from "../../plan/step.ts";
 import type { PlanContext } from "../../steps/context.ts";
@@ -28,6 +28,7 @@ import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
 import { findRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { memberTimers, timerWarnings } from "../../survey/election-timer.ts";
+import { whyNoFileExchange } from "../findings.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
 import { neutronWarnings } from "../neutron.ts";
 import { newerPortsLoss, type StageOptions, stageBlockers, UNTRANSLATED_PORTS } from "../northbound-first.ts";
@@ -218,20 +219,19 @@ export function clusterFields(decisions: readonly Decision[]): Pick<Plan, "clust
   };
 }
 
-/** Files are exchanged while a server is stopped, so the plan must be able to stop it and to reach its host without it. */
-export function missingCommands({ profile }: Site, decisions: readonly Decision[]): PlanFinding[] {
+/** Returns why the platform cannot carry out the decisions. */
+export function missingCommands(site: Site, decisions: readonly Decision[]): PlanFinding[] {
+  const { profile } = site;
   const started = decisions.flatMap(startedBy);
   const names = decisions.flatMap((decision) => {
     const { key, outcome } = decision;
     const replaced =
       outcome.kind === "rebuild" ? outcome.members : changesOf(decision).rejoins.map(({ server }) => server);
-    const isTogether = outcome.kind === "rebuild" && profile.control === "together";
-    return replaced.flatMap(({ name, member }) => {
-      const { stop, start } = isTogether ? { stop: profile.stopAll, start: profile.startAll } : member.databases[key];
-      return stop.length === 0 || start.length === 0 || isInDatabasePod(member) || member.host.kind === "none"
-        ? [name]
-        : [];
-    });
+    return replaced
+      .filter(
+        ({ member }) => member.host.kind === "none" || whyNoFileExchange(site, { member, key }, isRebuilt(decision)),
+      )
+      .map(({ name }) => name);
   });
   if (names.length === 0 && started.length > 0 && profile.pods?.onlyRestarts === true) {
     const text =

@@ -12,7 +12,6 @@ import {
 import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
 import { withSiteFileHints } from "../../plan/site-file-advice.ts";
-import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import { changesOf, connectedAfter, type Decision } from "../../steps/decision.ts";
 import { diskNeeds } from "../../steps/disk-needs.ts";
 import { proofSteps } from "../../steps/proof.ts";
@@ -21,7 +20,7 @@ import { hadFiles, type RestoreFacts, stoppedWith } from "../../survey/facts.ts"
 import { newFileAddress } from "../../survey/protocol.ts";
 import { findRelays, markRelays, withoutRelays } from "../../survey/relays.ts";
 import { type Situation, situationsOf } from "../../survey/situation.ts";
-import { Findings, judgeMembers, refusalOfPlatform } from "../findings.ts";
+import { Findings, judgeMembers, refusalOfPlatform, whyNoFileExchange } from "../findings.ts";
 import { northdSituation } from "../../northd/state.ts";
 import { clusterFields } from "../recover/plan.ts";
 import { repairContext, repairSteps } from "../recover/steps.ts";
@@ -64,8 +63,7 @@ function planForMember(
   const { accept = [], connectMs = 180_000, survey } = options;
   const databases = facts.databases.filter((key) => target.serves.includes(key));
   const findings = new Findings(accept);
-  const judging = { nowMs: atMs, sourceAgeMsMax: 0, accept, databases, includeUncommitted: false };
-  judgeMembers(site, facts, findings, judging, workFolder, name);
+  judgeMembers(site, facts, findings, databases, name);
   // The operator has named the member, so the cluster of the others is the one to join, unless the whole site speaks against it.
   const others = {
     ...observation,
@@ -102,21 +100,8 @@ function planForMember(
       );
       return [];
     }
-    const { stop, start } = target.databases[key];
-    if (stop.length === 0 || start.length === 0)
-      findings.refuse(
-        "NO_COMMANDS",
-        `ovnha has no commands to stop and start ${DATABASE_NAMES[key]} on ${name}`,
-        site.profile.pods?.statefulSets === undefined
-          ? { text: 'add "stop" and "start" commands to the site file', needs: "site-file" }
-          : noFilesRemedy(site.profile),
-      );
-    else if (isInDatabasePod(target))
-      findings.refuse(
-        "NO_COMMANDS",
-        `ovnha can access the database files on ${name} only through the database pod, which this operation must stop`,
-        noFilesRemedy(site.profile),
-      );
+    const obstacle = whyNoFileExchange(site, { member: target, key }, false);
+    if (obstacle !== undefined) findings.refuse("NO_COMMANDS", obstacle.text, obstacle.remedy);
     const situation = situations.find((one) => one.key === key);
     if (situation === undefined)
       findings.refuse(
@@ -159,7 +144,7 @@ function planForMember(
     steps: [
       preflightStep(
         databases.map((key) => ({ member: target, key })),
-        diskNeeds(site, facts, databases, workFolder, name),
+        diskNeeds(site, facts, databases, name),
       ),
       ...repair.steps,
       // Other members of the site may be down, or may not have joined yet.

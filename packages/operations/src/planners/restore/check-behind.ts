@@ -4,10 +4,14 @@ import { hostFacts, type RestoreFacts, type RowReference, type SourceFacts } fro
 import { Lineage } from "../../survey/lineage.ts";
 import type { Findings } from "../findings.ts";
 import type { Restore } from "./decide.ts";
+import { ovnha } from "@ovnha/cluster/internal";
 
 type File = Pick<RowReference, "what" | "cid" | "index" | "isSetAside">;
 
-const REMEDY = "run `ovnha recover` instead, which finds the newest database file and may avoid any data loss";
+const REMEDY = {
+  text: "run {command} instead, which finds the newest database file and may avoid any data loss",
+  command: ovnha("recover"),
+};
 
 export function checkBehind({ facts, current, options }: Restore, findings: Findings, source: SourceFacts): void {
   const { database: key, path, cid, index } = source;
@@ -21,7 +25,10 @@ export function checkBehind({ facts, current, options }: Restore, findings: Find
       "SOURCE_BEHIND",
       `${ahead.name} is at log index ${applied}, but ${path} ends at ${index}, ` +
         `so ${plural(applied - index, "log entry", "log entries")} will be lost`,
-      "to keep the newer data, back up that member first, or restore from its database file (see `ovnha file rank`)",
+      {
+        text: "to keep the newer data, back up that member first, or restore from its database file (see {command})",
+        command: ovnha("file rank"),
+      },
     );
   const newer = newerFiles(facts, source);
   const [newest] = newer;

@@ -3,23 +3,22 @@ import { plural } from "../../plan/plural.ts";
 import { CONVERT_TO_CLUSTER } from "../../survey/unclustered.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { isWorking } from "../../plan/server.ts";
-import { isInDatabasePod, noFilesRemedy } from "../../plan/site.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { namesOf } from "../../survey/server.ts";
-import type { Findings } from "../findings.ts";
+import { type Findings, whyNoFileExchange } from "../findings.ts";
 import { serving } from "../../steps/context.ts";
 import type { Restore } from "./decide.ts";
+import { ovnha } from "@ovnha/cluster/internal";
 
 /** Judges the cluster as a whole: its size, its commands and its layout. */
 export function judgeCluster(restore: Restore, findings: Findings): void {
   const { site, sources, cleared, databases } = restore;
   const { profile, members } = site;
   if (sources.length === 0)
-    findings.refuse(
-      "SOURCE_MISMATCH",
-      "no file to restore from was specified",
-      "specify a backup or database file: `ovnha restore FILE`",
-    );
+    findings.refuse("SOURCE_MISMATCH", "no file to restore from was specified", {
+      text: "specify a backup or database file: {command}",
+      command: ovnha("restore", "FILE"),
+    });
   if (members.length === 0)
     findings.refuse("MEMBER_COUNT", "the site file lists no members", "add the members to the site file");
   for (const size of new Set(sources.map(({ database }) => serving(site, database).length)))
@@ -37,25 +36,8 @@ export function judgeCluster(restore: Restore, findings: Findings): void {
     );
   for (const key of databases)
     for (const member of serving(site, key)) {
-      const { stop, start } = member.databases[key];
-      const isBare =
-        profile.control === "each"
-          ? stop.length === 0 || start.length === 0
-          : profile.stopAll.length === 0 || profile.startAll.length === 0;
-      if (!isBare && isInDatabasePod(member))
-        findings.refuse(
-          "NO_COMMANDS",
-          `ovnha can access the database files on ${member.name} only through the database pod, which the restore must stop`,
-          noFilesRemedy(profile),
-        );
-      if (isBare)
-        findings.refuse(
-          "NO_COMMANDS",
-          `ovnha has no commands to stop and start ${DATABASE_NAMES[key]} on ${member.name}`,
-          profile.pods?.statefulSets === undefined
-            ? { text: 'add "stop" and "start" commands to the site file', needs: "site-file" }
-            : noFilesRemedy(profile),
-        );
+      const obstacle = whyNoFileExchange(site, { member, key }, true);
+      if (obstacle !== undefined) findings.refuse("NO_COMMANDS", obstacle.text, obstacle.remedy);
     }
   for (const key of databases) {
     judgeLayout(restore, findings, key);
@@ -107,7 +89,10 @@ export function judgeAlive({ site, current }: Restore, findings: Findings, key: 
         `(${leader === undefined ? "election in progress" : `leader ${leader.name}`}, ` +
         `${connected.length} of ${plural(size, "member")} connected). ` +
         "A restore loses all writes newer than the restored file",
-      "if only one member is broken, run `ovnha replace NAME` instead. If you do want to roll back, take a backup first",
+      [
+        { text: "if only one member is broken, run {command} instead.", command: ovnha("replace", "NAME") },
+        "If you do want to roll back, take a backup first",
+      ],
     );
   else if (quorum === "possible")
     findings.refuse(

@@ -1,11 +1,11 @@
 /** Explains the choice between a periodic backup and the continuous backup. Only the operator knows which one is right. */
-import { folderOf } from "@ovnha/cluster/core";
+import { type AdvisedCommand, folderOf } from "@ovnha/cluster/core";
 import { hasLaterChanges } from "@ovnha/backup/internal";
-import { quote } from "../../plan/text.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
 import { timeText } from "../recover/time-text.ts";
 import type { Restore } from "./decide.ts";
+import { joinSentences, ovnha } from "@ovnha/cluster/internal";
 
 /** Says what the sources include or lose, and names the command for the other kind of backup. */
 export function checkContinuous({ facts, current }: Restore, findings: Findings): void {
@@ -16,11 +16,15 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
     const periodic =
       alternative === undefined
         ? ""
-        : `. To use the periodic backup from ${timeText(alternative.takenMs)}, run ${otherCommand(sources, continuous)}`;
+        : {
+            text: `To use the periodic backup from ${timeText(alternative.takenMs)}, run {command}`,
+            command: otherCommand(sources, continuous),
+          };
+    const earlier = ovnha("restore", folderOf(path), "--at", "TIME");
     findings.warn(
       "SOURCE_CONTINUOUS",
       `the continuous backup restores every change up to ${timeText(takenMs)}, including any mistake`,
-      `to go back to before a mistake, run \`ovnha restore ${quote(folderOf(path))} --at TIME\`${periodic}`,
+      joinSentences({ text: "to go back to before a mistake, run {command}", command: earlier }, periodic),
     );
   }
   for (const source of sources) {
@@ -36,7 +40,7 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
     const text =
       `you are restoring the ${chosen} ${databaseName} backup from ${timeText(takenMs)}, ` +
       `but the ${other} backup has later changes, up to ${timeText(alternative.takenMs)}`;
-    const remedy = `to keep those changes, run ${otherCommand(sources, source)}`;
+    const remedy = { text: "to keep those changes, run {command}", command: otherCommand(sources, source) };
     // Going back is the purpose of a restore over the working cluster. A newly bootstrapped empty cluster does not count.
     const { quorum, servers } = current[key];
     const isRollback = quorum !== "lost" && servers.every(({ cid }) => cid === alternative.cid);
@@ -46,9 +50,9 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
 }
 
 /** Returns the command in which every source of the same kind as `replaced` is exchanged for its alternative. */
-function otherCommand(sources: readonly SourceFacts[], replaced: SourceFacts): string {
+function otherCommand(sources: readonly SourceFacts[], replaced: SourceFacts): AdvisedCommand {
   const paths = sources.map(({ path, isContinuous, alternative }) =>
     isContinuous === replaced.isContinuous ? (alternative?.path ?? path) : path,
   );
-  return `\`ovnha restore ${paths.map(quote).join(" ")}\``;
+  return ovnha("restore", ...paths);
 }

@@ -6,6 +6,7 @@ import { Lineage } from "../../survey/lineage.ts";
 import { sharesAddress } from "../../survey/server.ts";
 import type { Findings } from "../findings.ts";
 import { otherClusters, type Restore } from "./decide.ts";
+import { ovnha } from "@ovnha/cluster/internal";
 
 /** Reports the clusters that have taken the place of the site's own, by the same rule as a recovery. */
 export function checkOtherClusters(restore: Restore, findings: Findings, source: SourceFacts): void {
@@ -24,8 +25,10 @@ export function checkOtherClusters(restore: Restore, findings: Findings, source:
     findings.refuse(
       "SECOND_CLUSTER",
       `the members are in ${others} instead of the expected cluster ${known}. The restore discards their current data`,
-      "if the current cluster holds your data, for example after a manual rebuild, " +
-        "keep it by running `ovnha doctor --accept content-lost`",
+      {
+        text: "if the current cluster holds your data, for example after a manual rebuild, keep it by running {command}",
+        command: ovnha("doctor", "--accept", "content-lost"),
+      },
     );
 }
 
@@ -33,7 +36,10 @@ export function checkOtherClusters(restore: Restore, findings: Findings, source:
 export function checkDoubt(findings: Findings, { path, cid, doubt }: SourceFacts): void {
   if (doubt === undefined) return;
   const text = `${path} may be empty, or from an earlier installation. It is from cluster ${cid}, which ${doubt}`;
-  findings.refuse("SOURCE_CLUSTER", text, "to get the site's own data back, run `ovnha recover`");
+  findings.refuse("SOURCE_CLUSTER", text, {
+    text: "to get the site's own data back, run {command}",
+    command: ovnha("recover"),
+  });
 }
 
 /** Refuses a source from another cluster, because a directory can hold backups of several sites. */
@@ -48,9 +54,10 @@ export function checkOrigin(
   const present = current[key].clusterIds;
   const family = cid === undefined ? [] : new Lineage(facts.records, key).generations(cid);
   if ((present.length > 0 ? present : [known]).some((id) => family.includes(id ?? ""))) return;
-  const remedy =
-    "choose a backup of this cluster (`ovnha backup list`). " +
-    "Backups from an earlier installation of this site also have a different cluster ID";
+  const remedy = [
+    { text: "choose a backup of this cluster ({command}).", command: ovnha("backup list") },
+    "Backups from an earlier installation of this site also have a different cluster ID",
+  ];
   const own = site.members.flatMap((member) => member.addresses[key] ?? []);
   if (addresses !== undefined && !sharesAddress(addresses, own))
     findings.refuse("SOURCE_CLUSTER", `${path} is from another site, with members at ${addresses.join(", ")}`, remedy);
@@ -86,7 +93,10 @@ export function checkNorthbound({ facts, current }: Restore, findings: Findings)
     const text =
       `the members are split across ${clusters.length} ${DATABASE_NAMES.nb} clusters. ` +
       "ovn-northd could connect to the wrong one and erase Southbound";
-    findings.refuse("SECOND_CLUSTER", text, "repair Northbound first with `ovnha recover`");
+    findings.refuse("SECOND_CLUSTER", text, {
+      text: "repair Northbound first with {command}",
+      command: ovnha("recover"),
+    });
   }
   const north = facts.references?.find(({ database, rows }) => database === "nb" && Object.keys(rows).length > 0);
   if (north === undefined) return;

@@ -4,6 +4,7 @@ import { plural } from "../../plan/plural.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
 import type { RestoreFacts, RowReference, SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";
+import { ovnha } from "@ovnha/cluster/internal";
 
 type Rows = Readonly<Record<string, number>>;
 
@@ -23,12 +24,11 @@ export function judgeRows({ sources, references = [] }: RestoreFacts, findings: 
       .flatMap((reference) => compare(rows, reference))
       .sort((a, b) => b.lost - a.lost);
     if (worst === undefined) continue;
-    findings.refuse(
-      "SOURCE_SMALLER",
-      `${source.path} ${worst.text}`,
-      "look for a backup (`ovnha backup list`) or member database file (`ovnha file rank`) with the complete " +
-        `${DATABASE_NAMES[source.database]} data`,
-    );
+    findings.refuse("SOURCE_SMALLER", `${source.path} ${worst.text}`, [
+      { text: "look for a backup ({command})", command: ovnha("backup list") },
+      { text: "or member database file ({command})", command: ovnha("file rank") },
+      `with the complete ${DATABASE_NAMES[source.database]} data`,
+    ]);
   }
 }
 

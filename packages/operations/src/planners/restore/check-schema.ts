@@ -1,6 +1,7 @@
 /** Whether a restore takes back a schema conversion. */
 import type { RestoreFacts } from "../../survey/facts.ts";
 import { compareVersions, type Findings } from "../findings.ts";
+import { ovnha } from "@ovnha/cluster/internal";
 
 /** Compares each source with the members' files, whose schema can be newer than the one that is installed on the hosts. */
 export function checkSchema({ sources, references = [] }: RestoreFacts, findings: Findings): void {
@@ -11,7 +12,11 @@ export function checkSchema({ sources, references = [] }: RestoreFacts, findings
       "SCHEMA_OLD",
       `the restore downgrades the ${databaseName} schema from ${present} to ${restored}, ` +
         "so clients that need the newer schema will fail",
-      "run `ovnha convert` after the restore to upgrade the schema again",
+      {
+        text: "run {command} after the restore to upgrade the schema again",
+        command: ovnha("convert"),
+        needs: "earlier-steps",
+      },
     );
   }
 }

@@ -13,23 +13,20 @@ import { checkDoubt, checkNorthbound, checkOrigin, checkOtherClusters } from "./
 import { judgeRows } from "./check-rows.ts";
 import { checkSchema } from "./check-schema.ts";
 import { otherClusters, type Restore } from "./decide.ts";
-
-const DAY_MS = 24 * 3_600_000;
+import { advised, ovnha } from "@ovnha/cluster/internal";
 
 /** Returns the blockers and warnings. `given` has the sources of both stages. */
 export function checkRestore(restore: Restore, given: readonly SourceFacts[]): Findings {
   const { site, facts, options, sources, databases } = restore;
-  const { sourceAgeMsMax = DAY_MS, accept = [], includeUncommitted = true } = options;
-  const limits = { nowMs: facts.atMs, sourceAgeMsMax, accept, databases, includeUncommitted };
-  const findings = new Findings(accept);
+  const findings = new Findings(options.accept ?? []);
 
   // The sources are usable, and so are the hosts.
   checkStage(restore, findings, given);
-  judgeSources(facts.sources, findings, limits);
+  judgeSources(sources, findings, options, facts.atMs);
   checkContinuous(restore, findings);
   checkSchema(facts, findings);
   judgeRows(facts, findings);
-  judgeMembers(site, facts, findings, limits, facts.workFolder);
+  judgeMembers(site, facts, findings, databases);
   judgeCluster(restore, findings);
 
   // The members have no data that the operator would rather keep.
@@ -60,7 +57,10 @@ function checkStage(restore: Restore, findings: Findings, given: readonly Source
       `this stage of the restore needs a backup of ${DATABASE_NAMES[stage]}`,
       stage === "nb"
         ? "specify both the Northbound and the Southbound backup"
-        : "specify both the Northbound and the Southbound backup, or run `ovnha recover --resynchronized`",
+        : {
+            text: "specify both the Northbound and the Southbound backup, or run {command}",
+            command: ovnha("recover", "--resynchronized"),
+          },
     );
   // A confirmation that is given twice must not lead to another restore of Northbound.
   const isRepeated = facts.records?.some(({ awaitsResync }) => awaitsResync) === true;
@@ -76,11 +76,14 @@ function checkEarlierPlans({ facts, stage, finished }: Restore, findings: Findin
       "NOT_HEALTHY",
       `an earlier operation (${kind} ${plan}) is unfinished, ` +
         `and this restore does not finish it${isPaused ? ", so ovn-northd stays paused" : ""}`,
-      "after the restore, run `ovnha recover`",
+      { text: "after the restore, run {command}", command: ovnha("recover"), needs: "earlier-steps" },
     );
   if (!isAwaited(facts.records)) return;
   if (stage === "all")
     findings.blockers.push({ ...AWAITED, remedy: `${AWAITED.remedy}. Then run this command with --resynchronized` });
   else if (finished.length === 0)
-    findings.blockers.push({ ...AWAITED, remedy: "repair Northbound first: `ovnha recover`" });
+    findings.blockers.push({
+      ...AWAITED,
+      ...advised({ text: "repair Northbound first: {command}", command: ovnha("recover") }),
+    });
 }
