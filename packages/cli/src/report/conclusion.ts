@@ -71,15 +71,11 @@ export function shownNotices({ notices, operations }: Pick<Report, "notices" | "
 /** Prints the notices and the last lines. `allIsWell` follows the words "Nothing is wrong"; without it, they are left out. */
 export function printConclusion(terminal: Terminal, report: Report, conclusion: Conclusion, allIsWell?: string): void {
   const { headline, text, commands, risks = [] } = conclusion;
-  if (report.operations.length > 0) {
-    printNotices(terminal, shownNotices(report));
-    return printUnderWay(terminal, report.operations);
-  }
-  printNotices(
-    terminal,
-    report.notices.map((notice) => withoutRepetition(notice, conclusion)),
-  );
+  const isUnderWay = report.operations.length > 0;
+  const notices = shownNotices(report).map((notice) => (isUnderWay ? notice : withoutRepetition(notice, conclusion)));
+  printNotices(terminal, notices);
   for (const risk of risks) print(terminal, `\n${risk}\n`);
+  if (isUnderWay) return printUnderWay(terminal, report.operations);
   if (headline === "Nothing is wrong" && allIsWell === undefined) return;
   const mark = headline === "What to do" ? ":" : ";";
   const rest = headline === "Nothing is wrong" ? ` ${allIsWell}` : `${mark}${text === undefined ? "" : ` ${text}`}`;

@@ -40,7 +40,7 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
             text: "run {command} to discard this cluster (its files are kept) and restore the continuous backup,",
             command: ovnha("recover", "--accept", "second-cluster"),
           },
-          `which ends at ${timeText(continuous.takenMs)}`,
+          `which ends at ${timeText(continuous.takenMs)}. Keep any other options that you have used`,
         ]
       : [
           { text: "run {command} with the newest backup from before the loss.", command: ovnha("restore", "BACKUP") },
