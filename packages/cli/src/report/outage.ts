@@ -19,11 +19,15 @@ export function shortenForRecovery(verdict: Verdict, tasks: readonly PlanFinding
     // The recovery planner looks for backups, and explains the last resort if it finds none.
     return needs !== "no-backup" && protects !== "traffic" && !ofTasks.has(text);
   };
-  const shorten = (finding: Finding): Finding =>
-    withRemedyOf(
+  const shorten = (finding: Finding): Finding => {
+    const parts = adviceOf(finding);
+    // An alternative, such as accepting a loss, must not become the first command on the screen.
+    const hasAlternative = parts.some((part) => isNeeded(finding, part) && part.command?.args.includes("--accept"));
+    return withRemedyOf(
       finding,
-      adviceOf(finding).filter((part) => isNeeded(finding, part)),
+      parts.filter((part) => isNeeded(finding, part) || (hasAlternative && part.command?.name === "recover")),
     );
+  };
   const risks = verdict.databases
     .flatMap(({ findings }) => findings.flatMap(adviceOf))
     .flatMap(({ text, protects }) => (protects === "traffic" && !ofTasks.has(text) ? text : []));

@@ -20,6 +20,11 @@ it("findings leave the command to the conclusion, and keep their warnings", () =
   expect(after.map(({ protects }) => protects)).toContain("data");
 });
 
+it("the command that accepts a loss is never the first one", () => {
+  const commands = partsIn(shortenForRecovery(lost, []).verdict).flatMap(({ command }) => command?.name ?? []);
+  expect(commands.slice(0, 2)).toEqual(["recover", "doctor"]);
+});
+
 it("a risk that several findings share is shown once", () => {
   const { verdict, risks } = shortenForRecovery(lost, []);
   expect(risks).toHaveLength(1);
