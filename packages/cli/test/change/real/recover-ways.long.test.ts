@@ -155,6 +155,19 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     await expectAllWrites(lab);
   });
 
+  it("stops with the error of a start command, although the other members accept writes", async () => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    await lab.server("m2").service("stop");
+    const original = readFileSync(lab.path, "utf8");
+    const broken = JSON.parse(original);
+    broken.members[1].nb.start = [["sh", "-c", "exit 5"]];
+    writeFileSync(lab.path, JSON.stringify(broken));
+    expect(await expectRun(lab, "recover --yes", 1)).toMatch(/Stopped at .*exit\s+code\s+5/s);
+    writeFileSync(lab.path, original);
+    await expectRun(lab, "recover --yes", 0);
+    await expectAllWrites(lab);
+  });
+
   it("replaces all members in turn when their files were deleted under the running servers", async () => {
     await using lab = await startLoopback({ databases: ["nb"] });
     for (const { file } of lab.servers("nb")) rmSync(file);

@@ -1,6 +1,6 @@
 /** What actions and checks of one execution are carried out with. */
 import type { DatabaseKey } from "@ovnha/cluster/core";
-import type { FactRef } from "../../plan/step.ts";
+import type { FactRef, ServerRef } from "../../plan/step.ts";
 import type { Places } from "../../survey/edge/places.ts";
 
 /**
@@ -19,6 +19,8 @@ export interface Context extends Places {
   readonly freshBackup: FreshBackup | undefined;
   /** Called if work that does not use these places has failed, which an outage may explain. */
   readonly suspectLinks?: () => void;
+  /** Returns the error of any of these servers that this execution has started, and that stays down. */
+  readonly findFailedStart?: (servers: readonly ServerRef[]) => Promise<string | undefined>;
   /** Whether the plan sends this local file to a host, and therefore needs its hash. */
   readonly isUploaded?: (path: string) => boolean;
   /** The value that an earlier step has recorded. Throws BackupError `JOURNAL` if there is none. */

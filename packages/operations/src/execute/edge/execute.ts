@@ -150,6 +150,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     signal,
     freshBackup,
     suspectLinks: () => links.suspect(),
+    findFailedStart: (servers) => run.starts.findFailure([{ kind: "together", servers }]),
     isUploaded: (path) => plan.steps.some((step) => step.do.some((one) => one.kind === "put" && one.from === path)),
     planName: `${plan.kind} ${plan.id}`,
     fact: ({ fact }) => {
@@ -316,7 +317,7 @@ function interrupted(signal: AbortSignal, { plan, state }: Run, workFolder: stri
       remedy:
         workFolder === undefined
           ? "check the cluster with `ovnha doctor`, then run the command again"
-          : `to continue, run: ${resumeCommand(plan.kind, workFolder, state().undoing ? "--undo" : "--resume")}`,
+          : `to continue, run \`${resumeCommand(plan.kind, workFolder, state().undoing ? "--undo" : "--resume")}\``,
     },
   );
 }

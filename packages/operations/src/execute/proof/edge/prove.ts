@@ -14,6 +14,7 @@ import { northdProof, proveRows, proveWrite } from "./databases.ts";
 import { provePods } from "./pods.ts";
 
 const PING_MS = 30_000;
+const FIX_START = "fix the error that keeps the server from starting";
 
 /** Returns the note of the proof. @throws PlanError `TOOL_FAILED` with the last reason and the remedy. */
 export async function prove(
@@ -28,6 +29,8 @@ export async function prove(
       return await attempt();
     } catch (cause) {
       signal?.throwIfAborted();
+      const failedStart = proof.type === "write" ? await context.findFailedStart?.(proof.servers) : undefined;
+      if (failedStart !== undefined) throw new PlanError("TOOL_FAILED", failedStart, { remedy: FIX_START, cause });
       const waitedMs = performance.now() - startMs;
       const reason = `${(cause as Error).message} (waited ${formatDuration(waitedMs)})`;
       if (waitedMs > waitMs) throw new PlanError("TOOL_FAILED", reason, { remedy, cause });
