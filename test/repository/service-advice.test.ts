@@ -64,7 +64,9 @@ const isUnsafe = (text: string): boolean =>
 function passagesOf(path: string): string[] {
   const text = readFileSync(join(ROOT, path), "utf8");
   if (path.endsWith(".md")) return text.split(/\n(?=\n|- |\||\d+\. )/).map((part) => part.replace(/\s+/g, " "));
-  return text.split("\n").filter((line) => !/^\s*(\/\/|\/?\*)/.test(line));
+  // A part of a remedy has its command on the line after its text.
+  const rendered = text.replace(/\n\s*command: ovnha\("/g, " ovnha ");
+  return rendered.split("\n").filter((line) => !/^\s*(\/\/|\/?\*)/.test(line));
 }
 
 test.each(HAZARDS)("unsafe advice is recognized: $example", ({ example }) => {

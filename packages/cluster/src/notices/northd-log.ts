@@ -24,9 +24,8 @@ const SILENT_ENDS_LEAST = 5;
 
 /** The unit of the packages runs `ovn-ctl stop_northd` whenever the process ends, and its start leaves the databases alone. */
 export const RESTART_NORTHD: Sentences = [
-  "Restarting the ovn-northd service can stop both databases on its host and leave them down. On Debian and Ubuntu, restart ovn-central instead.",
   {
-    text: "Restart one member at a time: run the safety check {command} before each restart,",
+    text: "Restarting the ovn-northd service can stop both databases on its host and leave them down. On Debian and Ubuntu, restart ovn-central instead. Restart one member at a time: run the safety check {command} before each restart,",
     command: ovnha("gate", "--wait"),
   },
   { text: "and {command} after it.", command: ovnha("recover"), needs: "earlier-steps" },
