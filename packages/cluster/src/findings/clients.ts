@@ -1,4 +1,5 @@
 /** Clients, certificates and scripts. */
+import { MISSING_TOOL } from "./local-tool.ts";
 import { FIX_LOCAL_TLS, isBlockedByLocalTls, LOCAL_TLS_TITLE, localTlsError } from "./local-tls.ts";
 import { hostOf } from "../address.ts";
 import type { Line } from "../observe/log-lines.ts";
@@ -78,6 +79,7 @@ export const controlSilent: FindingDefinition<"control-silent"> = {
     view.members.flatMap(({ member, seen: { server, status } }) => {
       if (server?.ok !== true || status?.ok !== false) return [];
       const subject = { members: [member], evidence: [unanswered(failureText(status))] };
+      if (status.error.isToolMissing === true) return [{ ...subject, ...MISSING_TOOL }];
       if (status.error.reason === "TRANSPORT_FAILED") return [{ ...subject, remedy: NO_COMMANDS }];
       return isNoAnswer(status) ? [subject] : [];
     }),

@@ -1,4 +1,5 @@
 /** Whether enough members are alive, and how many more can fail. */
+import { isToolMissing, MISSING_TOOL } from "./local-tool.ts";
 import { FIX_LOCAL_TLS, isBlockedByLocalTls, LOCAL_TLS_TITLE } from "./local-tls.ts";
 import { ovnha } from "../advice/advice.ts";
 import { toleranceOf } from "../quorum/quorum.ts";
@@ -147,6 +148,7 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
     const evidence = members.map(({ failure = "no answer", member }) => unanswered(`${member}: ${failure}`));
     if (isBlockedByLocalTls(members))
       return [{ members: [], evidence, title: LOCAL_TLS_TITLE, remedy: advice("inspect", FIX_LOCAL_TLS) }];
+    if (members.every(({ seen }) => isToolMissing(seen))) return [{ members: [], evidence, ...MISSING_TOOL }];
     const isDenied = members.some(({ seen: { status } }) => status?.ok === false && status.error.isDenied === true);
     // A server that fails in the TLS handshake is running, so starting it does not help.
     const causes = new Set(

@@ -28,6 +28,8 @@ export type AnswerError = {
   readonly connectError?: string;
   /** ssh, sudo or Kubernetes has refused this user. That shows nothing about the server. */
   readonly isDenied?: true;
+  /** A program such as ssh or kubectl is not installed on this machine. That shows nothing about the server. */
+  readonly isToolMissing?: true;
 };
 
 /** The row of one database in `_Server` (ovsdb-server(7), `_Server(5)`). */

@@ -174,9 +174,9 @@ describe("a rebuild", () => {
     expect(confirmed.losses).toEqual([expect.stringContaining("m2, m3")]);
   });
 
-  it("does not offer to call a member stopped that has only refused this user", () => {
+  it.each(["isDenied", "isToolMissing"])("does not offer to call a member stopped after an error with %s", (cause) => {
     const refuse = (answer: unknown): unknown =>
-      typeof answer === "object" && answer !== null && "message" in answer ? { ...answer, isDenied: true } : answer;
+      typeof answer === "object" && answer !== null && "message" in answer ? { ...answer, [cause]: true } : answer;
     const refused = JSON.parse(JSON.stringify(observed(away)), (_key, value) => refuse(value)) as Observation;
     const { blockers } = plan(refused);
     expect(codes(plan(refused))).toEqual(["MEMBER_UNREACHABLE"]);

@@ -106,7 +106,9 @@ async function start(command: string, args: readonly string[], options: object):
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     if (code === "ENOENT")
-      throw new RunnerError("NOT_FOUND", `${command} was not found; install it, or give its path`, { cause });
+      throw new RunnerError("NOT_FOUND", `${command} was not found on this machine; install it, or give its path`, {
+        cause,
+      });
     throw new RunnerError("NOT_STARTED", `${command} could not be started: ${message}`, { cause });
   }
 }

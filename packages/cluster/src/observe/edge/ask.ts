@@ -44,8 +44,11 @@ export async function timed<T>(via: string, question: () => Promise<T>): Promise
     const value = await question();
     return { ok: true, value, ...when() };
   } catch (error) {
-    const isDenied = [error, (error as Error).cause].some((one) => one instanceof RunnerError && one.isDenied);
-    return { ok: false, error: { ...answerError(error), ...(isDenied && { isDenied }) }, ...when() };
+    const ofRunner = [error, (error as Error).cause].filter((one) => one instanceof RunnerError);
+    const isDenied = ofRunner.some((one) => one.isDenied);
+    const isToolMissing = ofRunner.some(({ code }) => code === "NOT_FOUND");
+    const causes = { ...(isDenied && { isDenied }), ...(isToolMissing && { isToolMissing }) };
+    return { ok: false, error: { ...answerError(error), ...causes }, ...when() };
   }
 }
 

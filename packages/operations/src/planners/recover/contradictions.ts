@@ -10,7 +10,13 @@ export function isDenied({ view: { seen } }: Server): boolean {
   return [seen.disk, seen.status].some((answer) => answer?.ok === false && answer.error.isDenied === true);
 }
 
+/** Whether this machine lacks the program that reaches the member, such as ssh. */
+export function isToolMissing({ view: { seen } }: Server): boolean {
+  return [seen.disk, seen.status].some((answer) => answer?.ok === false && answer.error.isToolMissing === true);
+}
+
 function unknownStatusRemedy(situation: Situation, server: Server): Sentences {
+  if (isToolMissing(server)) return "install the missing program on this machine. The member may be healthy";
   if (isDenied(server))
     return "correct the login or grant the missing permissions. Access was denied, so the member may still be running";
   const { status } = server.view.seen;

@@ -8,7 +8,7 @@ import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { withoutBackup } from "../neutron.ts";
 import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.ts";
-import { isDenied } from "./contradictions.ts";
+import { isDenied, isToolMissing } from "./contradictions.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { type Diagnosis, refuse } from "./diagnosis.ts";
 import { ask, isBlockedBy, type MemberRepair, questionsOf } from "./repair.ts";
@@ -241,7 +241,7 @@ function laterBackup({ options, key, lineage, accidental }: Situation, own: Sour
 function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair {
   const { server } = repair;
   if (repair.kind === "needs-operator") {
-    if (!mayBeStopped(situation, server) || isDenied(server)) return repair;
+    if (!mayBeStopped(situation, server) || isDenied(server) || isToolMissing(server)) return repair;
     const { question } = repair;
     const remedy = joinSentences(
       adviceOf(question),
