@@ -162,7 +162,7 @@ describe.skipIf(realOvs() === "skip")("ovnha recover", () => {
     const broken = JSON.parse(original);
     broken.members[1].nb.start = [["sh", "-c", "exit 5"]];
     writeFileSync(lab.path, JSON.stringify(broken));
-    expect(await expectRun(lab, "recover --yes", 1)).toMatch(/Stopped at .*exit\s+code\s+5/s);
+    expect(await expectRun(lab, "recover --yes", 3)).toMatch(/Stopped at .*exit\s+code\s+5/s);
     writeFileSync(lab.path, original);
     await expectRun(lab, "recover --yes", 0);
     await expectAllWrites(lab);
