@@ -150,7 +150,7 @@ export async function execute(plan: Plan, options: ExecuteOptions): Promise<Resu
     signal,
     freshBackup,
     suspectLinks: () => links.suspect(),
-    findFailedStart: (servers) => run.starts.findFailure([{ kind: "together", servers }]),
+    findFailedStart: (servers) => run.starts.findFailure([{ kind: "together", servers, cid: undefined }]),
     isUploaded: (path) => plan.steps.some((step) => step.do.some((one) => one.kind === "put" && one.from === path)),
     planName: `${plan.kind} ${plan.id}`,
     fact: ({ fact }) => {
