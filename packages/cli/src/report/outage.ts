@@ -9,6 +9,9 @@ export type OutageReport = {
   readonly risks: readonly string[];
 };
 
+/** Precedes the command that accepts a loss, which would otherwise look like the remedy. */
+export const SEE_RECOVERY: Advice = { text: "To recover the data, follow the instructions at the end of this report." };
+
 /** Returns the findings without the advice that the conclusion gives. `tasks` are the manual tasks that it lists. */
 export function shortenForRecovery(verdict: Verdict, tasks: readonly PlanFinding[]): OutageReport {
   const ofTasks = new Set(tasks.flatMap(adviceOf).map(({ text }) => text));
@@ -20,13 +23,9 @@ export function shortenForRecovery(verdict: Verdict, tasks: readonly PlanFinding
     return needs !== "no-backup" && protects !== "traffic" && !ofTasks.has(text);
   };
   const shorten = (finding: Finding): Finding => {
-    const parts = adviceOf(finding);
-    // An alternative, such as accepting a loss, must not become the first command on the screen.
-    const hasAlternative = parts.some((part) => isNeeded(finding, part) && part.command?.args.includes("--accept"));
-    return withRemedyOf(
-      finding,
-      parts.filter((part) => isNeeded(finding, part) || (hasAlternative && part.command?.name === "recover")),
-    );
+    const kept = adviceOf(finding).filter((part) => isNeeded(finding, part));
+    const offersToAccept = kept.some(({ command }) => command?.args.includes("--accept"));
+    return withRemedyOf(finding, offersToAccept ? [SEE_RECOVERY, ...kept] : kept);
   };
   const risks = verdict.databases
     .flatMap(({ findings }) => findings.flatMap(adviceOf))

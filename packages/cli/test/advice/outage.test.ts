@@ -3,7 +3,7 @@ import { assess, FINDINGS, type Verdict } from "@ovnha/cluster/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, it } from "vitest";
 import { adviceOf, advised, withRemedyOf } from "@ovnha/cluster/internal";
-import { shortenForRecovery } from "../../src/report/outage.ts";
+import { SEE_RECOVERY, shortenForRecovery } from "../../src/report/outage.ts";
 
 const down = assess(new SampleCluster(3).kill(2).kill(3).observation());
 const LOST = adviceOf(FINDINGS["content-lost"]);
@@ -20,9 +20,10 @@ it("findings leave the command to the conclusion, and keep their warnings", () =
   expect(after.map(({ protects }) => protects)).toContain("data");
 });
 
-it("the command that accepts a loss is never the first one", () => {
-  const commands = partsIn(shortenForRecovery(lost, []).verdict).flatMap(({ command }) => command?.name ?? []);
-  expect(commands.slice(0, 2)).toEqual(["recover", "doctor"]);
+it("a finding refers to the recovery before it offers to accept a loss", () => {
+  const parts = partsIn(shortenForRecovery(lost, []).verdict);
+  expect(parts[0]).toEqual(SEE_RECOVERY);
+  expect(parts.map(({ command }) => command?.name)).not.toContain("recover");
 });
 
 it("a risk that several findings share is shown once", () => {
