@@ -73,7 +73,7 @@ const KUBERNETES: Suite = {
   file: "packages/testkit/test/kubernetes/trials.long.test.ts",
   variable: "OVNHA_KUBERNETES_TRIALS",
   cases: Object.keys(KUBERNETES_TRIALS),
-  essential: ["founding", "keeper-rebuilds"],
+  essential: ["founding"],
 };
 const SUITES = [HOSTS, PAIRS, KUBERNETES];
 /** The cases of one job share a build of the command, and on Kubernetes also a lab. */
