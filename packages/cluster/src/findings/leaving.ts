@@ -108,27 +108,29 @@ export const removingLiveMember: FindingDefinition<"removing-live-member"> = {
     }),
 };
 
+const BRING_BACK = defineRemedy({
+  kind: "rejoin",
+  text: [
+    {
+      text: "To bring the member back, run {command}, which rejoins it with a new server ID and database file (the old file is kept).",
+      command: ovnha("recover"),
+    },
+    { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
+  ],
+  untilConfirmed: [
+    { text: "Keep the database file.", protects: "data" },
+    { text: "To bring the member back, run {command} and review the proposed repair.", command: ovnha("recover") },
+    { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
+  ],
+});
+
 export const kickedFile: FindingDefinition<"kicked-file"> = {
   code: "kicked-file",
   area: "joining",
   severity: "critical",
   title: "the database file belongs to a server that left the cluster",
   explanation: "The server cannot start with this file, because a removed server ID can never rejoin the cluster.",
-  remedy: defineRemedy({
-    kind: "rejoin",
-    text: [
-      {
-        text: "To bring the member back, run {command}, which rejoins it with a new server ID and database file (the old file is kept).",
-        command: ovnha("recover"),
-      },
-      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
-    ],
-    untilConfirmed: [
-      { text: "Keep the database file.", protects: "data" },
-      { text: "To bring the member back, run {command} and review the proposed repair.", command: ovnha("recover") },
-      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
-    ],
-  }),
+  remedy: BRING_BACK,
   sources: ["log", "file"],
   sightings: 1,
   log: {
@@ -251,21 +253,7 @@ export const notAMember: FindingDefinition<"not-a-member"> = {
   title: "a server no longer serves the database",
   explanation:
     "The process is running, but the server has left the cluster, was removed from it, or had a storage failure.",
-  remedy: defineRemedy({
-    kind: "rejoin",
-    text: [
-      {
-        text: "To bring the member back, run {command}, which rejoins it with a new server ID and database file (the old file is kept).",
-        command: ovnha("recover"),
-      },
-      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
-    ],
-    untilConfirmed: [
-      { text: "Keep the database file.", protects: "data" },
-      { text: "To bring the member back, run {command} and review the proposed repair.", command: ovnha("recover") },
-      { text: "If you no longer need the member, remove it from the site file.", needs: "site-file" },
-    ],
-  }),
+  remedy: BRING_BACK,
   sources: ["status", "server"],
   sightings: 1,
   check: (context) => notServing(context, "gone"),
