@@ -23,7 +23,7 @@ const noListener: NoticeDefinition = {
   explanation:
     "The Southbound servers listen only on Unix sockets, so remote chassis cannot connect. A new, empty Southbound has no listener in its Connection table.",
   remedy:
-    "Add a listener with the protocol and address that your chassis use, for example `ovn-sbctl set-connection pssl:6642`.",
+    "Check that Southbound has all your ports. Then add a listener with the protocol and address that your chassis use, for example `ovn-sbctl set-connection pssl:6642`.",
   command: ["ovn-sbctl", "get-connection"],
   check(facts) {
     const { limits, chassis } = facts;
@@ -148,7 +148,7 @@ const chassisStale: NoticeDefinition = {
     if (late.length + stale.duplicate === 0) return { text: parts.join(" "), severity: "info" };
     if (rows === 0 || late.length < rows) return { text: parts.join(" ") };
     const remedy =
-      "All chassis are affected. Check ovn-controller.log on one of them for a common cause: the Southbound listener, a certificate, a rebuilt Southbound, or ovn-match-northd-version. Do not restart any ovn-controller until you know the cause.";
+      "All chassis are affected. Check ovn-controller.log on one of them for a common cause: the Southbound listener, a certificate, a rebuilt Southbound, or ovn-match-northd-version. Do not restart any ovn-controller or relay until you know the cause.";
     return { text: parts.join(" "), severity: "critical", remedy };
   },
 };

@@ -22,7 +22,7 @@ function awaitingResync(plan: string, { readings }: NoticeFacts): Occurrence {
   return {
     text,
     remedy:
-      "Do not restart any ovn-controller or ovn-northd. Wait until Neutron or Kubernetes has recreated its ports in Northbound, and then run the following command.",
+      "Do not restart any ovn-controller, relay or ovn-northd. Wait until Neutron or Kubernetes has recreated its ports in Northbound, and then run the following command.",
     command: ["ovnha", "recover", "--resynchronized"],
   };
 }

@@ -38,7 +38,7 @@ export const MASTER_NOTICES: readonly NoticeDefinition[] = [
     explanation:
       "kube-ovn-controller and ovs-ovn connect to the addresses in OVN_DB_IPS. The controller cannot reach a leader that is missing from this list, and no client can connect once every listed master is gone.",
     remedy:
-      "Add the missing addresses to OVN_DB_IPS, in the configuration that generates these workloads. Then make sure that their pods restart.",
+      "Add the missing addresses to OVN_DB_IPS, in the configuration that generates these workloads. Then make sure that their pods restart. If a DaemonSet has the strategy OnDelete, delete its pods one at a time.",
     command: ["ovnha", "doctor"],
     check(facts) {
       const { staleClients = [], retired = [] } = comparedMasters(facts) ?? {};

@@ -83,7 +83,7 @@ export function replacementStep(comparison: MasterComparison, obstacles: RepairO
       );
     case "upgrade":
       return step(
-        "The old voter has been removed, so the upgrade is safe.",
+        "The old voter has been removed. If the new master needs more than 30 s to join, writes can pause during the upgrade.",
         `Upgrade Kube-OVN now, so that NODE_IPS and OVN_DB_IPS list ${masters?.labelled?.map(({ addresses }) => addresses[0]).join(", ")}.`,
       );
     case "await-rollout":

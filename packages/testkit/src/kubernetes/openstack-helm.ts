@@ -34,7 +34,8 @@ function database(lab: KubernetesLab, key: Key): Manifest[] {
   const volumeMounts = [
     { name: "run-openvswitch", mountPath: "/var/run/openvswitch" },
     { name: "run-openvswitch", mountPath: "/var/run/ovn" },
-    { name: "data", mountPath: "/var/lib/ovn" },
+    // Southbound has the directory of Atmosphere's chart, which `init` must find.
+    { name: "data", mountPath: key === "nb" ? "/var/lib/ovn" : "/etc/ovn" },
   ];
   const container = { name: "ovsdb", command: ["/kube-ovn/start-openstack.sh", key], volumeMounts };
   const spec = {

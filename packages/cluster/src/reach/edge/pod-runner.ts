@@ -18,7 +18,12 @@ export interface Pod {
     readonly annotations?: Readonly<Record<string, string>>;
     readonly creationTimestamp?: string;
   };
-  readonly spec?: { readonly nodeName?: string };
+  readonly spec?: {
+    readonly nodeName?: string;
+    readonly containers?: readonly {
+      readonly volumeMounts?: readonly { readonly name?: string; readonly mountPath?: string }[];
+    }[];
+  };
   readonly status?: {
     readonly hostIP?: string;
     readonly phase?: string;

@@ -4,7 +4,7 @@ import type { KubernetesPlace } from "../../site/aim.ts";
 import { databasesOfPod, type LayoutProfile } from "../../site/profile.ts";
 import { type PodSpec, runnerOfPod } from "../../site/runner-spec.ts";
 import type { MemberFile } from "../../site/site-file.ts";
-import { getPods } from "./pod-runner.ts";
+import { getPods, type Pod } from "./pod-runner.ts";
 
 export interface FoundPods {
   readonly profile: LayoutProfile;
@@ -15,6 +15,8 @@ export interface FoundPods {
   readonly hosts: ReadonlyMap<string, MemberFile>;
   /** The names of all pods. */
   readonly names: readonly string[];
+  /** Where each pod mounts its volume `data`, by pod name. */
+  readonly dataMounts: ReadonlyMap<string, string | undefined>;
   /** What each member needs so that kubectl finds the same cluster. */
   readonly own: Pick<MemberFile, "pod">;
   /** The namespace, if it is not that of the profile. */
@@ -63,7 +65,13 @@ export async function findPods(
   const names = all.flatMap(({ metadata }) => metadata?.name ?? []);
   const { namespace = profile.pods.namespace } = spec;
   const values = namespace === profile.pods.namespace ? undefined : { namespace };
-  return { profile, spec, node, hosts: new Map(hosts), names, own, values };
+  const dataMounts = new Map(all.map((pod) => [pod.metadata?.name ?? "", dataMountOf(pod)]));
+  return { profile, spec, node, hosts: new Map(hosts), names, dataMounts, own, values };
+}
+
+function dataMountOf({ spec }: Pod): string | undefined {
+  const mounts = spec?.containers?.flatMap(({ volumeMounts = [] }) => volumeMounts);
+  return mounts?.find(({ name }) => name === "data")?.mountPath?.replace(/\/+$/, "");
 }
 
 function hasLabels(labels: Readonly<Record<string, string>>, selector: string): boolean {

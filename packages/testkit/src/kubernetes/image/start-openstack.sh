@@ -18,6 +18,7 @@ rm -f /var/run/ovn/ovn${key}_db.pid
 until leader=$(leader_among $key "$(all $key)" 2) && [[ -n $leader || $POD_NAME == *-0 ]]; do pause 1; done
 options=(cluster-local-addr=$POD_NAME.ovn-ovsdb-$key.openstack.svc.cluster.local cluster-{local,remote}-port=${raft_port[$key]})
 options+=(port=${client_port[$key]} create-insecure-remote=yes election-timer=5000 ${leader:+cluster-remote-addr=$leader})
-OVN_DBDIR=/var/lib/ovn /usr/share/ovn/scripts/ovn-ctl run_${key}_ovsdb --no-monitor "${options[@]/#/--db-$key-}" \
+declare -A directory=([nb]=/var/lib/ovn [sb]=/etc/ovn)
+OVN_DBDIR=${directory[$key]} /usr/share/ovn/scripts/ovn-ctl run_${key}_ovsdb --no-monitor "${options[@]/#/--db-$key-}" \
   --ovn-$key-log="-vconsole:info -vfile:info" &
 wait $!

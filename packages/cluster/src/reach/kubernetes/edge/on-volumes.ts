@@ -1,4 +1,5 @@
 /** Prepares a site whose members are the pods of StatefulSets, as far as their volumes allow. */
+import { folderOf } from "../../../site/profile.ts";
 import { z } from "zod";
 import { getPods, isDown } from "../../edge/pod-runner.ts";
 import { runnerOf } from "../../edge/runners.ts";
@@ -28,7 +29,7 @@ export async function hostedSite(
   asking: Asking,
 ): Promise<Site> {
   const { central } = workloads;
-  const nodes = await nodesOfVolumes(site, site.members, () => central, asking);
+  const nodes = await nodesOfVolumes(site.members, () => central, asking);
   const why = whyNoStop(central, nodes);
   if (why !== undefined) {
     asking.onNote?.(`ovnha cannot replace database files in this cluster, because ${why}`);
@@ -65,7 +66,7 @@ export async function withFilesOfStoppedPods(site: Site, asking: Asking): Promis
       setOf(member)?.container,
     ),
   );
-  const nodes = await nodesOfVolumes(site, stopped, setOf, asking);
+  const nodes = await nodesOfVolumes(stopped, setOf, asking);
   const members = site.members.map(async (member) => {
     const [set, node] = [setOf(member), nodes[stopped.indexOf(member)]];
     if (set === undefined || node === undefined || member.host.kind !== "pod") return member;
@@ -82,7 +83,6 @@ const named = z.object({ metadata: z.object({ name: z.string() }) });
 
 /** Returns the node of each member's volume; undefined if it has no volume, or one that several nodes can have. */
 async function nodesOfVolumes(
-  { profile }: Site,
   members: readonly SiteMember[],
   setOf: (member: SiteMember) => Workload | undefined,
   { at, signal }: Asking,
@@ -91,7 +91,8 @@ async function nodesOfVolumes(
     names.length === 0 ? [] : kubectlGet(at, [kind, ...names, "--ignore-not-found"], signal);
   const claims = members.map((member) => {
     const set = setOf(member);
-    return set && claimOf(set, podNameOf(member), profile.pods?.databaseFolder ?? "");
+    const [key = "nb"] = member.serves;
+    return set && claimOf(set, podNameOf(member), folderOf(member.databases[key].file));
   });
   const volumes = boundVolumes(
     await get(

@@ -1,4 +1,5 @@
 /** Reads the workloads of Kube-OVN from the API server. */
+import { addressesOfAll, outdatedDaemonSets } from "../outdated-pods.ts";
 import type { PodSpec } from "../../../site/runner-spec.ts";
 import { parseWorkloads, WORKLOAD_NAMES, type Workloads } from "../workloads.ts";
 import { kubectlGet, skipUnreadable } from "./kubectl-get.ts";
@@ -13,12 +14,29 @@ export async function readWorkloads(at: Omit<PodSpec, "kind">, signal?: AbortSig
   return parseWorkloads(await kubectlGet(at, [...WORKLOAD_NAMES, "--ignore-not-found"], signal));
 }
 
-/** Like {@link readWorkloads}, with ovs-ovn among the clients if this user may read it. Roles of earlier versions do not allow that. */
+/** The other workloads with `OVN_DB_IPS`. The second list is for a role that allows only ovs-ovn. */
+const OTHER_CLIENTS = [
+  ["daemonset/ovs-ovn", "daemonset/ovs-ovn-dpdk", "deployment/ovn-ic-controller"],
+  ["daemonset/ovs-ovn"],
+];
+
+/** Like {@link readWorkloads}, with as many of the other clients as this user may read. */
 export async function readWorkloadsAndAgents(
   at: Omit<PodSpec, "kind">,
   signal?: AbortSignal,
 ): Promise<Workloads | undefined> {
-  const words = [...WORKLOAD_NAMES, "daemonset/ovs-ovn", "--ignore-not-found"];
-  const objects = await kubectlGet(at, words, signal).catch(skipUnreadable);
-  return objects === undefined ? readWorkloads(at, signal) : parseWorkloads(objects);
+  const get = (...words: readonly string[]): Promise<unknown[] | undefined> =>
+    kubectlGet(at, words, signal).catch(skipUnreadable);
+  for (const others of OTHER_CLIENTS) {
+    const objects = await get(...WORKLOAD_NAMES, ...others, "--ignore-not-found");
+    if (objects === undefined) continue;
+    const workloads = parseWorkloads(objects);
+    const clients = [...(workloads?.clients ?? [])];
+    for (const { name, selector } of outdatedDaemonSets(objects)) {
+      const addresses = addressesOfAll((await get("pods", `--selector=${selector}`)) ?? []);
+      if (addresses !== undefined) clients.push({ name: `a running ${name} pod`, addresses });
+    }
+    return workloads && { ...workloads, clients };
+  }
+  return readWorkloads(at, signal);
 }
