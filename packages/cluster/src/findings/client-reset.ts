@@ -1,6 +1,6 @@
 /**
- * The advice to reset the clients of a rebuilt database, with its precondition. A chassis keeps its flows only as long as it
- * rejects an empty Southbound, so all advice that offers a reset comes from here.
+ * The advice to reset the clients of a rebuilt database, with its precondition. A chassis keeps its flows only as long as it,
+ * or its relay, rejects an empty Southbound, so all advice that offers a reset comes from here.
  */
 import type { DatapathCounts } from "../observe/surroundings/types.ts";
 
@@ -8,7 +8,7 @@ const NEUTRON_GUIDE = "run neutron-ovn-db-sync-util as described in docs/operate
 
 /** Returns the way forward for an operator without a backup. `neutronSteps` says how to run Neutron's synchronization. */
 export function refillAdvice(neutronSteps: string = NEUTRON_GUIDE): string {
-  return `If Northbound is lost and has no backup, refill it from Kube-OVN or Neutron first. For Kube-OVN, restart kube-ovn-controller. For Neutron, ${neutronSteps}. Reset the chassis only after Southbound has all your ports again.`;
+  return `If Northbound is lost and has no backup, refill it from Kube-OVN or Neutron first. For Kube-OVN, restart kube-ovn-controller. For Neutron, ${neutronSteps}. Reset the chassis, or restart a relay, only after Southbound has all your ports again.`;
 }
 
 export const RESET_PRECONDITION =
@@ -29,9 +29,9 @@ export function insteadOfReset(
   counts: DatapathCounts | undefined,
 ): string | undefined {
   if (counts?.north === 0)
-    return `Northbound has no switches or routers. Do not reset or restart ovn-northd or any ovn-controller, because the chassis would lose their flows. Restore Northbound from a backup. ${refillAdvice()}`;
+    return `Northbound has no switches or routers. Do not reset or restart ovn-northd or any ovn-controller or relay, because the chassis would lose their flows. Restore Northbound from a backup. ${refillAdvice()}`;
   if (counts === undefined || client === "ovn-northd" || !lacksMostDatapaths(counts)) return undefined;
-  return `Southbound has only ${counts.south} of Northbound's ${counts.north} switches and routers. Do not reset or restart any ovn-controller until ovn-northd has recreated them. Check that ovn-northd is active. If it rejects Southbound as stale, reset only ovn-northd.`;
+  return `Southbound has only ${counts.south} of Northbound's ${counts.north} switches and routers. Do not reset or restart any ovn-controller or relay until ovn-northd has recreated them. Check that ovn-northd is active. If it rejects Southbound as stale, reset only ovn-northd.`;
 }
 
 /** Returns whether more than half of Northbound's switches and routers are missing from Southbound. */

@@ -192,8 +192,8 @@ export function withRemedyOf<Found extends { readonly remedy: Remedy }>(finding:
   return { ...finding, remedy: { ...finding.remedy, ...remedyText(sentences) } };
 }
 
-/** ovn-controller refuses a lower log index only as long as it remembers the higher one. */
+/** ovn-controller and a relay refuse a lower log index only while they remember the higher one. A relay's clients compare none. */
 export const TRAFFIC_AT_RISK: Advice = {
-  text: "Traffic is at risk: do not restart any ovn-controller before the repair, because it could accept an empty Southbound and delete its flows.",
+  text: "Traffic is at risk: do not restart any ovn-controller or relay before the repair, because a chassis that accepts an empty Southbound deletes its flows.",
   protects: "traffic",
 };

@@ -152,8 +152,16 @@ function aboutStandby(server: MemberView): Subject {
 
 const START_RELAY = advice(
   "repair",
-  "If the relay is down, start it. Otherwise check the network path to it. The quorum does not depend on the relay.",
+  "If the relay is down, start it, but only while its database has all your data: chassis accept even an empty Southbound from a newly started relay. Otherwise check the network path to it. The quorum does not depend on the relay.",
 );
+
+const MISADDRESSED_RELAY: Pick<Subject, "title" | "remedy"> = {
+  title: "a relay's entry in the site file leads to a Raft member",
+  remedy: advice("repair", {
+    text: 'Give the relay its own client address in the site file, as in sb: { relay: true, remote: "tcp:HOST:PORT" }. On Kolla, the first relay has port 16641.',
+    needs: "site-file",
+  }),
+};
 
 export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
   code: "relay-disconnected",
@@ -164,13 +172,17 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
     "The relay's clients receive no updates and cannot write. A relay reports this 30 s after it loses the connection.",
   remedy: {
     kind: "repair",
-    text: 'Check that the servers in the relay\'s "relay:" argument are running, and check the network and certificates between them and the relay. The relay reconnects automatically.',
+    text: 'Check that the servers in the relay\'s "relay:" argument are running, and check the network and certificates between them and the relay. The relay reconnects automatically, so repair an empty Southbound first.',
   },
   sources: ["server"],
   sightings: 2,
   order: "consequence",
   check: ({ view }) =>
-    serversWith(view, "relay").flatMap(({ member, row }): Subject[] => {
+    [...serversWith(view, "relay"), ...misaddressedRelays(view)].flatMap(({ member, row }): Subject[] => {
+      if (row?.model === "clustered")
+        return [
+          { ...MISADDRESSED_RELAY, members: [member], evidence: [inServerRow(member, 'the model is "clustered"')] },
+        ];
       if (row === undefined)
         return [
           { members: [member], evidence: [inServerRow(member, "the relay is not responding")], remedy: START_RELAY },
@@ -179,6 +191,10 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
       return row.connected ? [] : [{ members: [member], evidence: [inServerRow(member, text)] }];
     }),
 };
+
+function misaddressedRelays({ relays = [] }: DatabaseView): MemberView[] {
+  return relays.filter(({ row }) => row?.model === "clustered");
+}
 
 const NAME_SOURCE: Sentences = [
   "Give ovnha the addresses of the servers that accept writes.",

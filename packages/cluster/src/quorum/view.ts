@@ -157,7 +157,8 @@ export type Known = {
 export function viewDatabase(seen: DatabaseObservation, known: Known = {}): DatabaseView {
   const all = seen.members.map(viewOf);
   // A relay has no vote and no file. It is judged only if nothing else is observed.
-  const servers = all.filter((view) => !isRelay(view.seen));
+  const relays = all.filter((view) => isRelay(view.seen) || isMisaddressedRelay(view, all));
+  const servers = all.filter((view) => !relays.includes(view));
   const members = servers.length > 0 ? servers : all;
   const clusterId = chooseCluster(members, known.clusterId);
   const isForeign = (view: MemberView): boolean =>
@@ -176,7 +177,6 @@ export function viewDatabase(seen: DatabaseObservation, known: Known = {}): Data
     DEFAULT_TIMER_MS;
   const listed = (authority?.status?.servers ?? []).map((line) => configuredServer(line, members, isForeign));
   const configured = nameSilent(listed, members, known);
-  const relays = all.filter((view) => isRelay(view.seen));
   return {
     database: seen.database,
     members,
@@ -189,6 +189,12 @@ export function viewDatabase(seen: DatabaseObservation, known: Known = {}): Data
     configured,
     timerMs,
   };
+}
+
+/** Returns whether a relay's entry reaches the server of a member's entry, which must not be counted twice. */
+function isMisaddressedRelay({ seen, serverId }: MemberView, all: readonly MemberView[]): boolean {
+  if (seen.asked.isRelay !== true || serverId === undefined) return false;
+  return all.some((other) => other.seen.asked.isRelay !== true && other.serverId === serverId);
 }
 
 function configuredServer(

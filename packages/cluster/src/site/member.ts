@@ -58,9 +58,13 @@ export function resolveMember(member: MemberFile, site: SiteFile, profile: Layou
     const given = { ...renamed(site[key] ?? {}), ...renamed(own) };
     // The profile's restart would bypass the operator's own stop and start.
     const { restart: _restart, ...withoutRestart } = base;
-    const changed: DatabaseLayout = { ...(given.stop && given.start ? withoutRestart : base), ...given };
+    const { service, ...changed }: DatabaseLayout = {
+      ...(given.stop && given.start ? withoutRestart : base),
+      ...given,
+    };
     return {
       ...changed,
+      ...(service === undefined || given.start !== undefined ? {} : { service }),
       stop: fillCommands(changed.stop, values),
       start: fillCommands(changed.start, values),
       ...(changed.restart === undefined ? {} : { restart: fillCommands(changed.restart, values) }),

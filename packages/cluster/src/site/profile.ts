@@ -40,6 +40,15 @@ export interface DatabaseLayout {
   readonly stop: readonly Command[];
   /** Starts the server. Can be repeated. */
   readonly start: readonly Command[];
+  /** What `start` needs on the host. Undefined if the site file has its own `start`. */
+  readonly service?:
+    | {
+        /** The systemd unit. */
+        readonly unit: string;
+        /** The Kolla container that the unit starts. The first word of `toolPrefix` is its engine. */
+        readonly container?: string | undefined;
+      }
+    | undefined;
   /** Restarts it. Default: `stop`, then `start`. */
   readonly restart?: readonly Command[] | undefined;
   /** While its host is off: keeps the server from starting when the host comes back, until `start`. Runs where `stop` does. */

@@ -1,4 +1,5 @@
 /** Fills in what a site file leaves to its profile. */
+import { hostOf } from "../address.ts";
 import { ClusterError } from "../error.ts";
 import { databaseName } from "./targets.ts";
 import { podOf, resolveMember } from "./member.ts";
@@ -13,7 +14,7 @@ import {
 import { findProfile } from "./profiles.ts";
 import { forClusterOf, type PodSpec, runnerOfSsh } from "./runner-spec.ts";
 import type { SiteFile } from "./site-file.ts";
-import type { Expected, Site } from "./site.ts";
+import type { Expected, Site, SiteMember } from "./site.ts";
 
 /**
  * Turns the content of a site file into a site. `source` is for messages. `base`: a profile that is not in the table.
@@ -26,7 +27,8 @@ export function resolveSite(
 ): Site {
   const [first] = file.members;
   const profile = profileOf(file, aimedAt(first && podOf(first, file, base), base));
-  const members = file.members.map((member) => resolveMember(member, file, profile));
+  const resolved = file.members.map((member) => resolveMember(member, file, profile));
+  const members = resolved.map((member) => (sharesServerPaths(member, resolved) ? withoutHost(member) : member));
   const names = new Set<string>();
   for (const { name } of members) {
     if (names.has(name))
@@ -46,6 +48,23 @@ export function resolveSite(
     ...(file.identity === undefined ? {} : { identity: file.identity }),
     ...(file.keeper === undefined ? {} : { keeper: file.keeper }),
   };
+}
+
+/** Returns whether an entry has only relays, on the host and with the control socket of a Raft member. */
+function sharesServerPaths({ serves, relays, remotes, databases }: SiteMember, all: readonly SiteMember[]): boolean {
+  if (relays?.length !== serves.length) return false;
+  return relays.every((key) => {
+    const host = hostOf(remotes[key] ?? "");
+    const neighbours = all.filter((other) => host !== undefined && hostOf(other.addresses[key] ?? "") === host);
+    return neighbours.some(
+      (other) => other.serves.includes(key) && other.databases[key].controlSocket === databases[key].controlSocket,
+    );
+  });
+}
+
+/** The paths and commands of such a relay would reach the Raft member, so only its client address is used. */
+function withoutHost({ northd: _northd, ...member }: SiteMember): SiteMember {
+  return { ...member, host: { kind: "none" }, tools: { kind: "none" } };
 }
 
 /** The commands for all members use the cluster and the namespace of the first member's pod. */

@@ -28,6 +28,7 @@ host=$2
 echo ovnha-ssh-started
 case "$host $3" in
   "10.0.0.3 "*) echo "root@10.0.0.3: Permission denied (publickey)." >&2; exit 255 ;;
+  *"kolla-ovn_sb_db_relay_"*) printf "$RELAYS" ;;
   *" hostname;"*) echo "ovn\${host##*.}" ;;
   *"is-active ovn-northd.service ovn-db@nb.service ovn-db@sb.service;"*) printf "%s\\n" $UNITS ;;
   *" ls "*) printf "%s\\n" $EXISTING; exit 2 ;;
@@ -52,6 +53,7 @@ beforeAll(() => {
 const socketsIn = (...folders: readonly string[]): string =>
   folders.flatMap((run) => [`${run}/ovnnb_db.ctl`, `${run}/ovnsb_db.ctl`]).join(" ");
 beforeEach(() => {
+  vi.stubEnv("RELAYS", "relay * ");
   vi.stubEnv("SB_ROWS", JSON.stringify([{ target: "ptcp:6642" }]));
   vi.stubEnv("EXISTING", `${socketsIn("/var/run/ovn")} /lib/systemd/system/ovn-db@.service`);
 });
@@ -124,6 +126,22 @@ test.each([
     file: `${volumes}/ovn_sb_db/_data/ovnsb.db`,
     toolPrefix: [engine, "exec", "--interactive", "ovn_sb_db"],
   });
+});
+
+test("kolla's relays get their own ports, and none of the paths and commands of their hosts' members", async () => {
+  vi.stubEnv("EXISTING", KOLLA_UNITS);
+  vi.stubEnv("ENGINE", "docker");
+  vi.stubEnv("RELAYS", "relay 1 ptcp:17001\nrelay 12 \n");
+  const { members, expected } = parseSite((await discoverSite({ ssh: "root@10.0.0.1" })).text, "site.yaml");
+  expect(members.slice(3).map(({ name, remotes }) => `${name} ${remotes.sb}`)).toEqual([
+    "ovn1-relay1 tcp:10.0.0.1:17001",
+    "ovn1-relay12 tcp:10.0.0.1:16652",
+    "ovn2-relay1 tcp:10.0.0.2:17001",
+    "ovn2-relay12 tcp:10.0.0.2:16652",
+  ]);
+  for (const { relays, host, northd } of members.slice(3))
+    expect([relays, host.kind, northd]).toEqual([["sb"], "none", undefined]);
+  expect(expected).toEqual({ members: 3 });
 });
 
 test("a volume of kolla that its engine does not name is said to be assumed", async () => {

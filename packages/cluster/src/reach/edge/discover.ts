@@ -1,4 +1,5 @@
 /** Finds the members of a cluster from one of them, for `ovnha init`. */
+import { withKollaRelays } from "./kolla-relays.ts";
 import { localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { z } from "zod";
 import type { Control } from "../../control/control.ts";
@@ -86,7 +87,8 @@ export async function discoverSite(start: SiteStart = {}, options: DiscoverOptio
   }
   const found =
     pods === undefined ? await fromHost(start, options, missing) : await fromPod(start, pods, options, missing);
-  const file = withOtherLayouts(describeSite(found), found, missing);
+  const described = withOtherLayouts(describeSite(found), found, missing);
+  const file = described.profile === "kolla" ? await withKollaRelays(described, missing, options.signal) : described;
   if (
     Object.values(found.servers).some((one) => one !== "silent" && one?.own !== undefined && one.members.length === 1)
   )

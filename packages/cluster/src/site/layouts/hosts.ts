@@ -1,6 +1,13 @@
 /** The profiles of servers that a host starts. */
 import { databaseDirectory, nodeDatabase, ROOT, runDirectory, tlsDirectory } from "../directories.ts";
-import { type ClientReset, type Command, DATABASE_KEYS, type DatabaseKey, type LayoutProfile } from "../profile.ts";
+import {
+  baseName,
+  type ClientReset,
+  type Command,
+  DATABASE_KEYS,
+  type DatabaseKey,
+  type LayoutProfile,
+} from "../profile.ts";
 import { databases, ON_EVERY_CHASSIS, reset } from "./parts.ts";
 
 const OPENVSWITCH = { user: "openvswitch", group: "openvswitch" } as const;
@@ -41,6 +48,7 @@ export const DEBIAN: LayoutProfile = {
     log: (key) => `/var/log/ovn/ovsdb-server-${key}.log`,
     stop: (key) => [["systemctl", "stop", `ovn-ovsdb-server-${key}.service`]],
     start: (key) => [startUnit("start", `ovn-ovsdb-server-${key}.service`)],
+    service: (key) => ({ unit: `ovn-ovsdb-server-${key}.service` }),
     restart: (key) => [startUnit("restart", `ovn-ovsdb-server-${key}.service`)],
   }),
   owner: ROOT,
@@ -118,6 +126,7 @@ export const RPM: LayoutProfile = {
     ...RPM_PLACES,
     stop: (key) => [["systemctl", "stop", `ovn-db@${key}.service`]],
     start: (key) => [startOrRevive(key)],
+    service: (key) => ({ unit: `ovn-db@${key}.service` }),
     restart: (key) => [["systemctl", "restart", `ovn-db@${key}.service`]],
   }),
   owner: OPENVSWITCH,
@@ -138,6 +147,7 @@ export const RPM_NORTHD: LayoutProfile = {
   databases: databases({
     ...RPM_PLACES,
     stop: (key) => [[OVN_CTL, `stop_${key}_ovsdb`]],
+    service: () => ({ unit: "ovn-northd.service" }),
     start: (key) => [asNorthdService(`start_${key}_ovsdb`)],
   }),
 };
@@ -178,6 +188,7 @@ export const MICROOVN: LayoutProfile = {
     schemas: "/snap/microovn/current/share/ovn",
     stop: (key) => [["snap", "stop", `microovn.ovn-ovsdb-server-${key}`]],
     start: (key) => [["snap", "start", `microovn.ovn-ovsdb-server-${key}`]],
+    service: (key) => ({ unit: `snap.microovn.ovn-ovsdb-server-${key}.service` }),
     restart: (key) => [["snap", "restart", `microovn.ovn-ovsdb-server-${key}`]],
   }),
   northd: false,
@@ -225,6 +236,7 @@ export const KOLLA: LayoutProfile = {
     toolFile: (key) => `/var/lib/openvswitch/ovn-${key}/ovn${key}.db`,
     stop: (key) => [unit("stop", container(key))],
     start: (key) => [unit("start", container(key))],
+    service: (key) => ({ unit: baseName(kollaUnit(key)), container: container(key) }),
     restart: (key) => [unit("restart", container(key))],
   }),
   northd: false,
@@ -234,7 +246,7 @@ export const KOLLA: LayoutProfile = {
     {
       who: "southbound relay",
       command: unit("restart", "ovn_sb_db_relay_1"),
-      note: "if relays are enabled: repeat for each relay number on every host, before the chassis",
+      note: "for each relay number on every host, and only if Southbound has all your ports, because a restarted relay also passes an empty database to the chassis",
     },
     { ...CONTROLLER, command: reset(["{engine}", "exec", "ovn_controller"], "ovn-controller", "sb") },
   ],

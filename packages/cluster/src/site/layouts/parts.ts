@@ -16,6 +16,7 @@ type DatabasePlaces = {
   readonly toolFile?: (key: DatabaseKey) => string;
   readonly stop?: (key: DatabaseKey) => readonly Command[];
   readonly start?: (key: DatabaseKey) => readonly Command[];
+  readonly service?: (key: DatabaseKey) => DatabaseLayout["service"];
   readonly restart?: (key: DatabaseKey) => readonly Command[];
 };
 
@@ -35,6 +36,7 @@ export function databases(places: DatabasePlaces): Readonly<Record<DatabaseKey, 
     ...(places.toolFile === undefined ? {} : { toolFile: places.toolFile(key) }),
     stop: places.stop?.(key) ?? [],
     start: places.start?.(key) ?? [],
+    ...(places.service === undefined ? {} : { service: places.service(key) }),
     ...(places.restart === undefined ? {} : { restart: places.restart(key) }),
   });
   return { nb: one("nb"), sb: one("sb") };
