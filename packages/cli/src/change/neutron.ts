@@ -4,6 +4,6 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 
 export function printNeutronSync(terminal: Terminal, warnings: readonly PlanFinding[]): void {
-  const notice = warnings.find(({ code }) => code === "NEUTRON_SYNC");
-  if (notice !== undefined) print(terminal, `${notice.text}.\nNext step: ${notice.remedy}.\n`);
+  for (const { code, text, remedy } of warnings)
+    if (code === "NEUTRON_SYNC" || code === "VLAN_TAGS") print(terminal, `${text}.\nNext step: ${remedy}.\n`);
 }

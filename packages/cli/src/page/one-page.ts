@@ -36,7 +36,7 @@ Without a quorum, the network cannot be changed, but existing traffic usually ke
 <table class="what">${situations(site).map(([when, command]) => markup`<tr><td>${when}</td><td><code>${command}</code></td></tr>`)}</table>
 <h2>Without ovnha</h2>${byHand(site, keys)}
 <div class="never"><h2>Never</h2><ul>${NEVER.map(([rule, reason]) => markup`<li><b>${rule}</b> ${reason}</li>`)}${caution && markup`<li><b>${caution}.</b></li>`}</ul></div>
-<footer><span>On call:</span><span>Spare copy of ovnha.mjs and the site file:</span></footer>`;
+<footer><span>On call:</span><span>Spare copy of ovnha and the site file:</span></footer>`;
   return htmlPage({ title: "OVN databases: what to do in an outage", style: STYLE, body: body.text });
 }
 
@@ -50,7 +50,8 @@ function majorities(site: Site, keys: readonly DatabaseKey[]): string {
 }
 
 function membersTable(site: Site, keys: readonly DatabaseKey[]): Markup {
-  const members = site.members.map(({ name, host, serves, addresses }) => {
+  const voters = site.members.filter((member) => keys.some((key) => membersOf(site, key).includes(member)));
+  const members = voters.map(({ name, host, serves, addresses }) => {
     const cells = keys.map((key) => markup`<td><code>${serves.includes(key) ? addresses[key] : "none"}</code></td>`);
     return markup`<tr><th>${name}</th><td><code>${loginOf(host)}</code></td>${cells}</tr>`;
   });
@@ -90,5 +91,5 @@ const NEVER: readonly (readonly [rule: string, reason: string])[] = [
   ["Never start a member without its file.", "It may bootstrap a new, empty cluster that clients then use."],
   ["Never use cluster/kick or cluster/leave to regain a quorum.", "Both need a quorum, and cannot be undone."],
   ["Never create a new cluster while an old member can still start.", "That causes a split brain."],
-  ["Never restart ovn-controller or Open vSwitch during the outage.", "They hold the flows that still work."],
+  ["Never restart ovn-controller, a relay or Open vSwitch during the outage.", "Working flows could be lost."],
 ];

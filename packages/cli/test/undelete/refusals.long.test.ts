@@ -37,6 +37,18 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     expect([misspelled.code, misspelled.err]).toEqual([64, expect.stringContaining("you mean Logical_Router?")]);
   });
 
+  test("warns about a VLAN tag without a request, which a backup of Neutron's rows counts too", async () => {
+    const site = await startSite(1);
+    await write(site, "ls-add sw", "lsp-add sw old", "lsp-add sw new", "lsp-add sw plain");
+    await write(site, "set Logical_Switch_Port old tag=7", "set Logical_Switch_Port new tag=8 tag_request=8");
+    await write(site, 'set Logical_Switch sw external_ids:"neutron:network_name"=sw');
+    await site.ovnha("backup", "take", "--db", "nb", "--into", site.at("m1", "saved"));
+    const { out } = await site.ovnha("restore", site.at("m1", "saved"));
+    expect(flat(out)).toContain("VLAN tag of 1 restored port ");
+    await write(site, "ls-del sw");
+    expect(flat(await undeleted(site, "Logical_Switch sw"))).toContain("VLAN tag of 1 restored port ");
+  });
+
   test("names a missing target or parent, and its command works", async () => {
     const site = await startSite(1);
     await write(

@@ -6,6 +6,7 @@ import type { PlanState } from "../plan/progress.ts";
 import { serverRef } from "../plan/server.ts";
 import type { ServerRef } from "../plan/step.ts";
 import { commandText } from "../plan/text.ts";
+import { storesDatabase } from "../survey/relays.ts";
 
 export interface ClientAddress {
   readonly address: string;
@@ -22,7 +23,7 @@ export function clientAddressesOf(site: Site): ClientAddress[] {
   return site.members.flatMap((member) =>
     member.serves.flatMap((key) => {
       const address = member.remotes[key];
-      if (address === undefined) return [];
+      if (address === undefined || !storesDatabase(member, key)) return [];
       // A `kubectl port-forward` ends when its pod is replaced.
       const isLoopback = /^(127\.|::1$|localhost$)/.test(networkEndpoint(address)?.host ?? "");
       const { kind } = member.tools;

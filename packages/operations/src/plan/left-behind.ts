@@ -41,7 +41,7 @@ export function leftBehind(plan: Plan, { platform, profile, members }: Site, sta
     paused.size > 0 && `ovn-northd on ${list(paused)} is paused or stopped, so network changes do not take effect.`,
     profile.pods === undefined &&
       isHalfDone(plan, state) &&
-      "Until the cluster is back, do not run a deployment tool such as OpenStack-Ansible. It can delete the old database files and bootstrap an empty cluster.",
+      "Until the cluster is back, do not run a deployment tool such as OpenStack-Ansible, unless ovnha asks for it. It can delete the old database files and bootstrap an empty cluster.",
   ].filter((text) => text !== false);
   if (found.length === 0) return [];
   const byHand = hasPods ? "Do not delete these pods" : "Do not start anything manually";

@@ -163,6 +163,8 @@ export type PlanCode =
   | "FILE_MISMATCH"
   | "OWNER_UNKNOWN"
   | "LOCK_UNKNOWN"
+  | "CANNOT_START"
+  | "VLAN_TAGS"
   | "STILL_ALIVE"
   | "NOT_RESYNCHRONIZED"
   | "NEUTRON_SYNC"

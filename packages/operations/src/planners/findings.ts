@@ -1,4 +1,5 @@
 /** Judges the sources and the hosts of a restore. */
+import { whyCannotStart } from "./cannot-start.ts";
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
@@ -206,6 +207,9 @@ export function judgeMembers(
   const addresses = new Map<string, string>();
   for (const member of site.members) {
     for (const key of databases.filter((one) => member.serves.includes(one))) {
+      const obstacle = member.name === (only ?? member.name) ? whyCannotStart(facts, { member, key }) : undefined;
+      if (obstacle !== undefined)
+        findings.refuse("CANNOT_START", `${member.name}: ${obstacle.reason}`, obstacle.remedy);
       const address = member.addresses[key];
       if (address === undefined) {
         findings.refuse("ADDRESS", `${member.name} has no Raft address for ${DATABASE_NAMES[key]}`, {
@@ -304,7 +308,7 @@ function judgeDatabase(name: string, key: DatabaseKey, found: MemberDatabaseFact
       `the database file configured for ${what} contains ${found.fileDatabase} instead`,
       { text: "correct the paths and commands of nb and sb in the site file", needs: "site-file" },
     );
-  if (found.folder === "missing")
+  if (found.folder === "missing" && found.startObstacle === undefined)
     findings.refuse("FOLDER", `the data directory of ${what} does not exist`, [
       "mount the directory's file system.",
       { text: "For details, run {command}", command: ovnha("backup check-dirs") },

@@ -1,4 +1,5 @@
 /** Neutron compares only its own SQL tables, so it does not notice that Northbound has gone back to earlier rows. */
+import { vlanTagWarnings } from "../survey/vlan-tags.ts";
 import type { Advice, DatabaseKey, Site } from "@ovnha/cluster/core";
 import { ovnha, partsOf, refillAdvice } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
@@ -31,7 +32,8 @@ function syncRemedy(foreignRows: SourceFacts["foreignRows"]): string {
 
 const START_EMPTY =
   "For the refill, let your platform create an empty Northbound. " +
-  "If Southbound has survived, keep every ovn-northd stopped until the refill is complete, or it will erase Southbound.";
+  "If Southbound has survived, keep every ovn-northd stopped until the refill is complete, or it will erase Southbound. " +
+  "Otherwise keep every relay stopped, because its chassis would accept the empty Southbound.";
 
 /** Returns the last sentences of a refusal that asks for a backup. Only Northbound has them, because ovn-northd refills Southbound. */
 export function withoutBackup(key: DatabaseKey, isRunning: boolean): Advice[] {
@@ -48,7 +50,7 @@ export function withoutBackup(key: DatabaseKey, isRunning: boolean): Advice[] {
 /** For a Kube-OVN database that Neutron shares, if no Northbound backup was restored. */
 export const KUBE_OVN_NOTE: string = `${KUBE_OVN_DELETES_ACLS}. Use the script from "A Northbound that Neutron shares" in docs/operate/undelete.md, which keeps Kube-OVN's rows`;
 
-/** Returns the warning for a plan that restores these sources, if Neutron manages one of them. */
+/** Returns the warnings for a plan that restores these sources, if Neutron manages one of them. */
 export function neutronWarnings(site: Site, sources: readonly SourceFacts[]): PlanFinding[] {
   const source = sources.find(({ isNeutron }) => isNeutron);
   if (source === undefined) return [];
@@ -56,7 +58,10 @@ export function neutronWarnings(site: Site, sources: readonly SourceFacts[]): Pl
     "Neutron does not resynchronize a restored Northbound automatically. " +
     "Newer ports stay offline, and revoked security rules stay in force";
   const kubeOvn = site.profile.name.startsWith("kube-ovn") ? `. ${KUBE_OVN_DELETES_ACLS}` : "";
-  return [{ code: "NEUTRON_SYNC", text, remedy: syncRemedy(source.foreignRows) + kubeOvn }];
+  return [
+    { code: "NEUTRON_SYNC", text, remedy: syncRemedy(source.foreignRows) + kubeOvn },
+    ...vlanTagWarnings(source.unrequestedTags),
+  ];
 }
 
 /** Returns the warning for undeleting rows in a database that Neutron manages. */

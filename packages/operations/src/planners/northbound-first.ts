@@ -21,15 +21,21 @@ export function isAwaited(records: readonly PlanRecord[] = []): boolean {
 }
 
 /** What the plan would be about without the operator's stage. */
-type Scope = { readonly databases?: readonly DatabaseKey[] | undefined; readonly restoresNorthbound: boolean };
+type Scope = {
+  readonly databases?: readonly DatabaseKey[] | undefined;
+  readonly restoresNorthbound: boolean;
+  /** The site has Southbound relays, and a newly bootstrapped Southbound is running. */
+  readonly relaysEmptySouthbound: boolean;
+};
 
 /** Returns why the stage that the operator asks for is not possible. */
 export function stageBlockers(
   site: Site,
   records: readonly PlanRecord[] | undefined,
   options: StageOptions,
-  { databases, restoresNorthbound }: Scope,
+  { databases, restoresNorthbound, relaysEmptySouthbound }: Scope,
 ): PlanFinding[] {
+  if (options.northboundFirst === true && relaysEmptySouthbound && !isAwaited(records)) return [BEHIND_RELAYS];
   if (options.northboundFirst === true)
     return databases?.includes("nb") === false && !isAwaited(records) ? [WITHOUT_NORTHBOUND] : stageRefusals(site);
   if (options.resynchronized !== true || isAwaited(records)) return [];
@@ -42,6 +48,15 @@ export function stageBlockers(
     "Use --resynchronized only afterwards, once Northbound is resynchronized";
   return [{ code: "NOT_FOUND", text, remedy, flags: ["--northbound-first"] }];
 }
+
+/** The first stage relies on the chassis to reject that Southbound as stale, which they cannot do through a new relay. */
+const BEHIND_RELAYS: PlanFinding = {
+  code: "SECOND_CLUSTER",
+  text: "--northbound-first would leave an empty Southbound running, and chassis accept it from a newly started relay",
+  remedy:
+    "run the command without --northbound-first. " +
+    "If your guests still have connectivity, you can instead stop the empty Southbound servers and try again",
+};
 
 const WITHOUT_NORTHBOUND: PlanFinding = {
   code: "SOURCE_MISMATCH",
@@ -85,7 +100,7 @@ export const AWAITED: PlanFinding = {
     "so that the chassis keep their flows",
   remedy:
     "have Neutron or Kubernetes write its ports to Northbound again, " +
-    "without restarting any ovn-controller or ovn-northd",
+    "without restarting any ovn-controller, relay or ovn-northd",
   flags: ["--resynchronized"],
 };
 

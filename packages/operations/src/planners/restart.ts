@@ -1,5 +1,12 @@
 /** Restarts members one after another, each only when the gate is open. */
-import { layoutOf, type Observation, type Site } from "@ovnha/cluster/core";
+import {
+  type DatabaseObservation,
+  type DatabaseView,
+  layoutOf,
+  type Observation,
+  type Site,
+  viewDatabase,
+} from "@ovnha/cluster/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../plan/plural.ts";
 import { checkAccepted, CRASHING, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
@@ -10,7 +17,7 @@ import { alsoDown, keyOfDatabase, memberOf, serviceActions, serviceEffects } fro
 import { type Check, observed, type Step, step } from "../plan/step.ts";
 
 export type RestartOptions = JudgeOptions & {
-  /** The members to restart. Default: all. */
+  /** The members to restart. Default: all, except relays. */
   readonly members?: readonly string[] | undefined;
   /** How long a member may take to come back and catch up, in ms. Default: 120,000. */
   readonly recoverMs?: number | undefined;
@@ -41,7 +48,7 @@ export function nextMember(
 /** Plans a rolling restart. It is refused while any database is unhealthy, or could not lose a member. */
 export function planRestart(site: Site, seen: Observation, options: RestartOptions = {}): RestartPlan {
   const judged = judge(seen, expectedBy(site, options));
-  const members = options.members ?? membersIn(seen);
+  const members = options.members ?? membersIn(seen.databases.map((database) => viewDatabase(database)));
   const order = members
     .map((member) => ({ member, leads: ledBy(judged, member) }))
     .sort((one, other) => one.leads.length - other.leads.length);
@@ -70,7 +77,7 @@ export function planRestart(site: Site, seen: Observation, options: RestartOptio
   return { ...plan, kind: "restart", order };
 }
 
-function membersIn({ databases }: Observation): string[] {
+function membersIn(databases: readonly (DatabaseObservation | DatabaseView)[]): string[] {
   return [...new Set(databases.flatMap(({ members }) => members.map(({ member }) => member)))];
 }
 
@@ -83,7 +90,7 @@ export function restartBlockers(
   accept: readonly string[] = [],
 ): PlanFinding[] {
   checkAccepted(accept);
-  const all = membersIn(seen);
+  const all = membersIn(seen.databases);
   const blockers: PlanFinding[] = [];
   for (const member of members)
     if (!all.includes(member))

@@ -44,6 +44,13 @@ export interface MemberDatabaseFacts {
   readonly fileCid?: string | undefined;
   readonly lock: "free" | "held" | "unknown";
   readonly folder: "writable" | "missing" | "not writable";
+  /** Why the start command would fail. Undefined if nothing is known to be missing. */
+  readonly startObstacle?:
+    | {
+        readonly kind: "no-program" | "no-unit" | "masked-unit" | "invalid-unit" | "no-container";
+        readonly name: string;
+      }
+    | undefined;
   /** Why files in the folder must not be changed, and what to do. */
   readonly unsafe?: { readonly reason: string; readonly remedy: string } | undefined;
   readonly freeBytes: number | undefined;
@@ -101,6 +108,8 @@ export interface SourceFacts {
   readonly isNeutron?: boolean | undefined;
   /** With `isNeutron`: the number of other clients' rows that Neutron's database repair can delete, by table. Absent if unknown. */
   readonly foreignRows?: Readonly<Record<string, number>> | undefined;
+  /** With `isNeutron`: the number of switch ports with a `tag` but no `tag_request`. */
+  readonly unrequestedTags?: number | undefined;
   readonly databaseName: string;
   readonly schemaVersion: string | undefined;
   readonly sizeBytes: number;

@@ -151,6 +151,15 @@ export function withoutRelays(
   return { site: { ...site, members }, hosts: { ...hosts, members: facts, northd } };
 }
 
+/** Returns whether an entry serves a database, and is not marked as its relay. */
+export function storesDatabase({ serves, relays = [] }: SiteMember, key: DatabaseKey): boolean {
+  return serves.includes(key) && !relays.includes(key);
+}
+
+export function hasSouthboundRelays({ relays = [] }: RestoreFacts): boolean {
+  return relays.some(({ key }) => key === "sb");
+}
+
 function markedRelays({ members }: Site): FoundRelay[] {
   if (members.every(({ serves, relays }) => serves.length === relays?.length)) return [];
   return members.flatMap(({ name, relays = [] }) => relays.map((key) => ({ member: name, key, isInferred: false })));

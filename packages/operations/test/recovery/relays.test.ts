@@ -1,12 +1,13 @@
 import { parseSite, type Site } from "@ovnha/cluster";
 import type { MemberObservation } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
-import { planRecovery, planReplace, planRestore } from "../../src/index.ts";
+import { planRecovery, planReplace, planRestart, planRestore } from "../../src/index.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
+import { planTakeBack } from "../../src/planners/recover/take-back.ts";
 import { findRelays, quorumMembers, trackSite } from "../../src/survey/relays.ts";
 import type { Survey } from "../../src/survey/survey.ts";
-import { addressOf, CLUSTER, SB } from "../rehearse/states.ts";
-import { site, spares, surveyOf } from "./surveys.ts";
+import { addressOf, CLUSTER, OTHER, SB } from "../rehearse/states.ts";
+import { NEXT, record, remembers, rivals, site, spares, surveyOf } from "./surveys.ts";
 
 /** Adds a Southbound server whose host cannot be reached. */
 function withEntry(entry: object, survey: Survey): [Site, Survey] {
@@ -78,4 +79,33 @@ test("an entry that may be a Raft member is not taken for a relay", () => {
 
 test("a relay cannot have a Raft address", () => {
   expect(() => withEntry({ sb: { relay: true, address: "tcp:10.0.0.9:6644" } }, twoWiped)).toThrow("no Raft address");
+});
+
+test("Northbound is not restored first while a relay could serve an empty Southbound", () => {
+  const known = { ...rivals(), history: remembers(CLUSTER), backups: spares({}) };
+  const blockersOf = (lost: Survey) => {
+    const [withRelay, survey] = withEntry(RELAYS[0][1], lost);
+    return planRecovery(withRelay, { ...lost, ...survey }, { northboundFirst: true }).blockers.map(({ code }) => code);
+  };
+  expect(blockersOf(surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), known))).toEqual(["SECOND_CLUSTER"]);
+  expect(blockersOf(surveyOf((state) => state.with("wiped", 1, 2, 3), known))).toEqual([]);
+});
+
+test("a rolling restart leaves a relay out", () => {
+  const [withRelay, { observation }] = withEntry(
+    RELAYS[0][1],
+    surveyOf((state) => state),
+  );
+  expect(
+    planRestart(withRelay, observation)
+      .order.map(({ member }) => member)
+      .sort(),
+  ).toEqual(["m1", "m2", "m3"]);
+});
+
+test("a relay does not block an undo from another machine", () => {
+  const placed = record("placed");
+  const rebuilt = surveyOf((state) => state.cluster(NEXT, [1, 2, 3]), { hosts: { records: [placed] } });
+  const { steps, blockers } = planTakeBack(site, rebuilt, placed, true);
+  expect(planTakeBack(...withEntry(RELAYS[0][1], rebuilt), placed, true)).toMatchObject({ steps, blockers });
 });

@@ -69,3 +69,36 @@ describe.skipIf(realOvs() === "skip").each([true, false])("a stopped relay, mark
     await connected();
   });
 });
+
+test.skipIf(realOvs() === "skip")(
+  "a recovery tells a relay that has reconnected from one that only claims so",
+  { timeout: 400_000 },
+  async () => {
+    await using lab = await startLoopback();
+    const remotes = lab.servers("sb").map(({ remote }) => remote);
+    await using good = await startStandalone({ relayOf: { database: SB, remotes: remotes.join(",") } });
+    await using middle = await startStandalone({ relayOf: { database: SB, remotes: remotes.join(",") } });
+    await using cutOff = await startStandalone({ relayOf: { database: SB, remotes: middle.remote } });
+    for (const relay of [good, cutOff])
+      await waitFor(async () => (await serverRow(relay.unix, SB))?.connected, { what: "the relay" });
+    const site = JSON.parse(readFileSync(lab.path, "utf8"));
+    const withRelays = (addresses: Record<string, string | undefined>) => {
+      const relays = Object.entries(addresses).map(([name, remote]) => ({
+        name,
+        nb: false,
+        sb: { relay: true, remote },
+      }));
+      writeFileSync(lab.path, JSON.stringify({ ...site, members: [...site.members, ...relays] }));
+    };
+
+    withRelays(Object.fromEntries(remotes.map((remote, index) => [`mistaken${index}`, remote])));
+    expect(await ovnha(lab, ["doctor"])).toMatchObject({ code: 1, output: expect.stringContaining("a relay's entry") });
+
+    withRelays({ good: good.remote, "cut-off": cutOff.remote });
+    await fault(lab, "dead", "m3");
+    await middle.kill();
+    const { code, output } = await ovnha(lab, ["recover", "--yes"]);
+    expect([code, /^relays: (.*?) not/m.exec(output)?.[1]], output).toEqual([0, "cut-off"]);
+    expect(await serverRow(cutOff.unix, SB)).toMatchObject({ model: "relay" });
+  },
+);

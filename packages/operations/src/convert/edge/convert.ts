@@ -5,6 +5,7 @@ import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import { protect } from "../../execute/lock/edge/protect.ts";
 import { PlanError } from "../../plan/error.ts";
 import { placesOf } from "../../survey/edge/places.ts";
+import { storesDatabase } from "../../survey/relays.ts";
 import { type ConversionOptions, type ConversionPlan, look, planNow } from "./plan.ts";
 import { askClient, CONVERSION_MS, type ServerAt } from "./servers.ts";
 
@@ -54,7 +55,7 @@ export async function convertSchemas(
   const places = placesOf(site, undefined, signal);
   for (const { database: key, leader, to } of now.conversions) {
     const servers = site.members
-      .filter(({ serves }) => serves.includes(key))
+      .filter((member) => storesDatabase(member, key))
       .map((member) => ({ places, member, key }));
     for (const at of servers.filter(({ member }) => member.name === leader))
       await askClient(at, "convert", at.member.databases[key].schema, CONVERSION_MS).catch((error: Error) => {

@@ -1,4 +1,5 @@
 /** Executes a plan, or takes it back, with a journal from which any later process can continue. */
+import { relayNotes } from "./relay-notes.ts";
 import { isAbsolute } from "node:path";
 import { BackupError } from "@ovnha/backup/core";
 import { accidentText } from "../../plan/text.ts";
@@ -229,7 +230,11 @@ async function moveOn(run: Run, { direction, workFolder, links, clients, afterOu
     if (closed !== undefined) return { ...closed, state: state(), notes };
     if (move.kind === "close") await run.record({ type: "closed", outcome: move.outcome });
     if (move.kind === "close" && move.outcome === "done" && workFolder !== undefined)
-      notes.push(...(await neutronNotes(plan, site, signal)), ...(await tidyCopies(plan, workFolder, run.context)));
+      notes.push(
+        ...(await relayNotes(plan, run.options)),
+        ...(await neutronNotes(plan, site, signal)),
+        ...(await tidyCopies(plan, workFolder, run.context)),
+      );
     if (move.kind === "close" && failure?.outcome === "stopped") {
       const { repair } = failure;
       const remedy = failure.remedy === repair ? repair : withNextStep(repair, "run the command again");

@@ -45,8 +45,8 @@ export async function executeAction(execution: Execution): Promise<KeeperResult>
   await recordSetAside(state, setAside);
   const lost = losses.length === 0 ? [] : [`Lost: ${losses.join("; ")}`];
   const next = plan.warnings
-    .filter(({ code }) => code === "NEUTRON_SYNC" || code === "TIMER_UNKNOWN")
-    .map(({ remedy }) => `Next: ${remedy}`);
+    .filter(({ code }) => code === "NEUTRON_SYNC" || code === "TIMER_UNKNOWN" || code === "VLAN_TAGS")
+    .map(({ code, text, remedy }) => (code === "VLAN_TAGS" ? `${text}; ${remedy}` : `Next: ${remedy}`));
   return { ...result, text: [result.text, ...setAside.map(describeSetAside), ...lost, ...next].join(". "), setAside };
 }
 

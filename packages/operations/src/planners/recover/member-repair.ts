@@ -1,10 +1,11 @@
 /** What each member needs. `decide.ts` decides what the cluster can afford. */
+import { whyCannotStart } from "../cannot-start.ts";
 import { arrivalsOf, type Finding, folderOf, majorityOf } from "@ovnha/cluster/core";
 import { findContradiction } from "./contradictions.ts";
 import { joinProtocolRemedy } from "./join-protocol.ts";
 import { repairOfOutsider } from "./other-clusters.ts";
 import { isDeclaredStopped } from "../../survey/stopped.ts";
-import { ask, type MemberRepair } from "./repair.ts";
+import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";
 import { ROOM_BYTES } from "../../steps/disk-needs.ts";
 import { isOneWorkload, lists } from "../../survey/clusters.ts";
 import { isListedAs, isSameAddress, namesOf, type Server } from "../../survey/server.ts";
@@ -20,7 +21,10 @@ import {
 import { connectionCause, joinSentences } from "@ovnha/cluster/internal";
 
 export function chooseRepair(situation: Situation, server: Server): MemberRepair {
-  const repair = findContradiction(situation, server) ?? repairByIdentity(situation, server);
+  const needed = findContradiction(situation, server) ?? repairByIdentity(situation, server);
+  // A reinstalled host lacks its data directory too, which the installer must create.
+  const needsStart = needed.kind === "start" || needed.kind === "rejoin" || isBlockedBy(needed, "FOLDER");
+  const repair = needsStart ? requireStart(situation, needed) : needed;
   const isDoubtful = repair.kind === "needs-operator" && repair.question.code !== "CUT_OFF";
   const isFull = (server.disk?.freeBytes ?? ROOM_BYTES) < ROOM_BYTES;
   if (isDoubtful || !isFull) return repair;
@@ -32,6 +36,14 @@ export function chooseRepair(situation: Situation, server: Server): MemberRepair
     `free up space in ${folder}. Do not restart the server until you have done so`,
   );
   return { ...full, discards: repair.discards && "other" };
+}
+
+/** Leaves a member to the operator if its start command would fail. A second cluster on it is still stopped. */
+export function requireStart({ key, options }: Situation, repair: MemberRepair): MemberRepair {
+  const { server, discards } = repair;
+  const obstacle = whyCannotStart(options.hosts, { member: server.member, key });
+  if (obstacle === undefined) return repair;
+  return { ...ask(server, "cannot be started", "CANNOT_START", obstacle.remedy, obstacle.reason), discards };
 }
 
 function repairByIdentity(situation: Situation, server: Server): MemberRepair {

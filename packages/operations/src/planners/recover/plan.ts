@@ -26,7 +26,7 @@ import {
 import { standaloneFile } from "../../steps/new-files.ts";
 import { proofSteps } from "../../steps/proof.ts";
 import type { Evidence, Survey } from "../../survey/survey.ts";
-import { findRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
+import { findRelays, hasSouthboundRelays, markRelays, relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { memberTimers, timerWarnings } from "../../survey/election-timer.ts";
 import { whyNoFileExchange } from "../findings.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
@@ -82,7 +82,11 @@ function lacksHostAccess(site: Site, { problems }: RecoverySummary): boolean {
 export function planRecovery(site: Site, facts: RecoveryFacts, options: RecoveryOptions = {}): RecoveryPlan {
   const relays = findRelays(site, facts.observation, { ...facts, ...options });
   const { site: voting, hosts } = withoutRelays(site, facts.hosts, relays);
-  const plan = planForMembers(voting, { ...facts, hosts, observation: markRelays(facts.observation, relays) }, options);
+  const plan = planForMembers(
+    voting,
+    { ...facts, hosts: { ...hosts, relays }, observation: markRelays(facts.observation, relays) },
+    options,
+  );
   return { ...plan, warnings: [...plan.warnings, ...relayWarnings(relays)] };
 }
 
@@ -133,7 +137,9 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const restoresNorthbound = decisions.some(
     (decision) => decision.key === "nb" && restoredBackup(decision) !== undefined,
   );
-  const stageRefusals = stageBlockers(site, hosts.records, options, { databases: only, restoresNorthbound });
+  const relaysEmptySouthbound = hasSouthboundRelays(hosts) && decisions.some(runsEmptySouthbound);
+  const scope = { databases: only, restoresNorthbound, relaysEmptySouthbound };
+  const stageRefusals = stageBlockers(site, hosts.records, options, scope);
   const plan = makePlan(observation, {
     id: hosts.id,
     kind: "recovery",
@@ -180,6 +186,11 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
     workFolder: hosts.workFolder,
     rebuilt: rebuilt.map(({ database }) => database),
   };
+}
+
+function runsEmptySouthbound(decision: Decision): boolean {
+  const running = decision.servers.filter(({ state }) => state !== "stopped");
+  return decision.key === "sb" && running.some(({ clusterId = "" }) => bootstrappedIn(decision).includes(clusterId));
 }
 
 function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decision[]): string[] {

@@ -1,4 +1,5 @@
 /** Creates a new cluster from the newest data, if too few usable files are left for a quorum. See ovsdb(7). */
+import { requireStart } from "./member-repair.ts";
 import { type Advice, HERE } from "@ovnha/cluster/core";
 import { adviceOf, advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
 import { tooFewServers } from "../../plan/obstacles.ts";
@@ -74,8 +75,16 @@ function groupMembers(diagnosis: Diagnosis, { source, lastIndex }: Chosen): Memb
   const foreign = repairs.filter((repair) => isBlockedBy(repair, "NOT_THE_MEMBER"));
   const included = repairs
     .filter((repair) => !away.includes(repair.server) && !foreign.includes(repair))
-    .map((repair) => guardNewerFile(diagnosis, requireAccess(diagnosis, repair), lastIndex));
+    .map((repair) => guardNewerFile(diagnosis, requireAccess(diagnosis, repair), lastIndex))
+    .map((repair) => (isDispensable(repair.server) ? offerToLeaveOut(repair) : repair));
   return { included, away, foreign };
+}
+
+/** A host that takes long to repair need not delay the quorum. */
+function offerToLeaveOut(repair: MemberRepair): MemberRepair {
+  if (repair.kind !== "needs-operator" || repair.question.code !== "CANNOT_START") return repair;
+  const remedy = joinSentences(adviceOf(repair.question), "To rebuild without such a member, add --stopped MEMBER");
+  return { ...repair, question: { ...repair.question, ...advised(remedy) } };
 }
 
 /** Returns the questions about the files, members and listed servers that could have newer data, or could keep the old cluster running. */
@@ -237,7 +246,7 @@ function laterBackup({ options, key, lineage, accidental }: Situation, own: Sour
   ];
 }
 
-/** Asks about a member that ovnha cannot read, because a rebuild must stop every old server and compare every log. */
+/** Asks about a member that ovnha cannot read or start, because a rebuild compares every log and replaces every server. */
 function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair {
   const { server } = repair;
   if (repair.kind === "needs-operator") {
@@ -251,7 +260,7 @@ function requireAccess(situation: Situation, repair: MemberRepair): MemberRepair
     return { ...repair, question: { ...question, ...advised(remedy), flags: ["--stopped", server.name] } };
   }
   const { disk } = server.view.seen;
-  if (disk?.ok === true) return repair;
+  if (disk?.ok === true) return requireStart(situation, repair);
   const problem = `cannot read the database file (${disk?.error.message ?? "no access to its host"})`;
   return ask(server, problem, "NO_FILE", "check the member's host, and that this machine can run commands on it");
 }

@@ -1,4 +1,5 @@
 /** Takes back a rebuild or a restore from what the members remember of it, on a machine that does not have its journal. */
+import { whyCannotStart } from "../cannot-start.ts";
 import { baseName, DATABASE_NAMES, type DatabaseKey, folderOf, type Site } from "@ovnha/cluster/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { pausedBy } from "../../northd/needs.ts";
@@ -21,6 +22,7 @@ import { moveStep } from "../../steps/files.ts";
 import { controlAll, freezeStep, staleAfterUndo, stopAllStep, thawStep } from "../../steps/new-cluster.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { isSameAddress } from "../../survey/server.ts";
+import { withoutRelays } from "../../survey/relays.ts";
 import { type Situation, situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import type { RecoveryPlan } from "./plan.ts";
@@ -29,6 +31,11 @@ const CONNECT_MS = 180_000;
 
 /** `losesWrites`: the operator accepts the loss of what clients have written to the new cluster. */
 export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, losesWrites: boolean): RecoveryPlan {
+  const { site: voting, hosts } = withoutRelays(site, survey.hosts);
+  return planForMembers(voting, { ...survey, hosts }, record, losesWrites);
+}
+
+function planForMembers(site: Site, survey: Survey, record: PlanRecord, losesWrites: boolean): RecoveryPlan {
   const { observation, hosts } = survey;
   const context = contextOf(site, hosts, CONNECT_MS);
   const created = record.successions.filter(({ source }) => source !== undefined);
@@ -66,6 +73,7 @@ export function planTakeBack(site: Site, survey: Survey, record: PlanRecord, los
   const blockers = [
     ...undoBlockers(site, record),
     ...northd.blockers,
+    ...ran.flatMap((target) => startRefusals(survey, target)),
     ...refusals(survey, record, created.length > 0),
     ...(isPlaced && returned.length === 0 && changed.length > 0
       ? [NOTHING_OLD]
@@ -137,6 +145,12 @@ function refusals({ hosts }: Survey, { kind, plan }: PlanRecord, hasMovedAll: bo
           },
         ],
   );
+}
+
+function startRefusals({ hosts }: Survey, target: Target): PlanFinding[] {
+  const obstacle = whyCannotStart(hosts, target);
+  if (obstacle === undefined) return [];
+  return [{ code: "CANNOT_START", text: `${targetText([target])}: ${obstacle.reason}`, ...advised(obstacle.remedy) }];
 }
 
 const LOSES_WRITES: PlanFinding = {

@@ -1,4 +1,5 @@
 /** The part of a survey that is about the hosts: folders, tools, ovn-northd, and what earlier plans have left. Asks all members at the same time, and changes nothing. */
+import { readStartObstacle } from "./start-obstacle.ts";
 import { randomBytes, randomUUID } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { Host } from "@ovnha/backup";
@@ -182,12 +183,13 @@ async function askDatabase(member: SiteMember, key: DatabaseKey, places: Places)
   const layout = member.databases[key];
   const folder = folderOf(layout.file);
   const host = places.host(member.name);
-  const [file, folderFound, installed, tool] = await Promise.all([
+  const [file, folderFound, installed, tool, startObstacle] = await Promise.all([
     host.find(layout.file),
     host.find(folder),
     schemaVersion(host, layout.schema).catch(() => undefined),
     // ovsdb-server itself is not on the PATH of every user.
     host.run([...layout.toolPrefix, "ovsdb-tool", "--version"]).catch(() => undefined),
+    places.site.profile.commandsAt === "member" ? readStartObstacle(host, layout).catch(() => undefined) : undefined,
   ]);
   const isFolder = folderFound?.isFolder === true;
   return {
@@ -196,6 +198,7 @@ async function askDatabase(member: SiteMember, key: DatabaseKey, places: Places)
         ? undefined
         : { sizeBytes: file.sizeBytes, modifiedMs: file.modifiedMs, mode: file.mode, owner: file.owner },
     fileSid: undefined,
+    ...(startObstacle && { startObstacle }),
     ...(isFolder ? await askFolder(host, folder, layout.file) : { lock: "free", folder: "missing" }),
     freeBytes: isFolder ? await host.freeBytes(folder) : undefined,
     disk: isFolder ? `${host.runner.name} ${folderFound.device}` : undefined,

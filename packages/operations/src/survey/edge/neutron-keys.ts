@@ -1,4 +1,5 @@
 /** Recognizes a Northbound database that OpenStack Neutron manages. */
+import { hasUnrequestedTag, PORT_TABLE } from "../vlan-tags.ts";
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
 import { countRows } from "@ovnha/dbfile/stream";
 import { type DatabaseSchema, RowCodec, type Uuid } from "@ovnha/ovsdb/core";
@@ -19,7 +20,7 @@ export async function hasNeutronKeys(file: DbFile, signal: AbortSignal | undefin
   return false;
 }
 
-type NeutronFacts = Pick<SourceFacts, "isNeutron" | "foreignRows">;
+type NeutronFacts = Pick<SourceFacts, "isNeutron" | "foreignRows" | "unrequestedTags">;
 
 /** Reads whether Neutron manages a file's rows, and which it does not. Verification reports an unreadable file, so this ignores it. */
 export async function readNeutronFacts(path: string, signal: AbortSignal | undefined): Promise<NeutronFacts> {
@@ -27,28 +28,33 @@ export async function readNeutronFacts(path: string, signal: AbortSignal | undef
     using file = await openDbFile(path, { signal });
     if (!(await hasNeutronKeys(file, signal))) return {};
     // Without a count, the advice assumes that there are foreign rows.
-    const foreignRows = await countForeignRows(file, signal).catch(() => void signal?.throwIfAborted());
-    return { isNeutron: true, foreignRows };
+    const counts = await countSpecialRows(file, signal).catch(() => void signal?.throwIfAborted());
+    return { isNeutron: true, ...counts };
   } catch (error) {
     if (error instanceof DbFileError && signal?.aborted !== true) return {};
     throw error;
   }
 }
 
-async function countForeignRows(file: DbFile, signal: AbortSignal | undefined): Promise<Record<string, number>> {
+async function countSpecialRows(file: DbFile, signal: AbortSignal | undefined): Promise<NeutronFacts> {
+  const tagged = new Set<string>();
   const foreign = new ForeignRows();
   const codecs = new Map<string, RowCodec>();
   const decoder = new TextDecoder();
   const onSchema = (schema: DatabaseSchema): void => {
     for (const [name, table] of schema.tables) {
-      const columns = ownershipColumns(schema).get(name);
+      const hasTags = name === PORT_TABLE && table.columns.has("tag_request");
+      const columns = hasTags ? ["tag", "tag_request"] : ownershipColumns(schema).get(name);
       if (columns !== undefined) codecs.set(name, new RowCodec(table, columns, () => "auto"));
     }
   };
   const onRow = (table: string, uuid: string, json: Uint8Array): void => {
     const row = codecs.get(table)?.decodeFull(uuid as Uuid, JSON.parse(decoder.decode(json)));
-    if (row !== undefined) foreign.add(table, row);
+    if (row === undefined) return;
+    foreign.add(table, row);
+    if (hasUnrequestedTag(table, row)) tagged.add(uuid);
+    else tagged.delete(uuid);
   };
   await countRows(file, { onSchema, onRow, includeUncommitted: true, untilBad: true, signal });
-  return foreign.counts();
+  return { foreignRows: foreign.counts(), unrequestedTags: tagged.size };
 }

@@ -14,7 +14,7 @@ import {
 import { forwarded } from "../../arguments.ts";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
-import { findRelays } from "../relays.ts";
+import { findRelays, withoutRelays } from "../relays.ts";
 import { clustersOf } from "../clusters.ts";
 import { memberTimers } from "../election-timer.ts";
 import type { RestoreFacts } from "../facts.ts";
@@ -89,7 +89,8 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
     const interval = pause(INTERVAL_MS, false, { signal });
     interval.catch(() => {});
     // This sample comes too soon after the first to confirm a finding, so it does not enter the history.
-    const mayBeSure = number === 1 && (await Promise.race([interval, asked.then(lacksMostFiles)]));
+    const mayBeSure =
+      number === 1 && (await Promise.race([interval, asked.then((hosts) => lacksMostFiles(site, hosts))]));
     const early = mayBeSure ? await ifSure(await sample(true), number) : undefined;
     if (early !== undefined) return early;
     history = track(history, observation, { expected: site.expected }).history;
@@ -99,7 +100,8 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
 }
 
 /** Whether all hosts answer, and each database has a file on some, but not on a majority. Waiting brings no quorum back then. */
-function lacksMostFiles({ members, databases }: RestoreFacts): boolean {
+function lacksMostFiles(site: Site, facts: RestoreFacts): boolean {
+  const { members, databases } = withoutRelays(site, facts).hosts;
   const hosts = members.filter((member) => member.reachable);
   const isLost = (key: DatabaseKey): boolean => {
     const found = hosts.flatMap((host) => host.databases[key] ?? []);

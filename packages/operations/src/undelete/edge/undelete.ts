@@ -1,4 +1,5 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
+import { hasUnrequestedTag, vlanTagWarnings } from "../../survey/vlan-tags.ts";
 import { BackupError } from "@ovnha/backup";
 import { backupDirectoryOf, covers, readLiveRows, type StreamState } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
@@ -178,6 +179,7 @@ async function planFrom(
   const changes = planChanges(lost, live, accept, name !== wanted);
   const readUuids = (tables: readonly string[]): Promise<LiveRows> =>
     readLive(database, new Map(tables.filter((one) => database.schema.tables.has(one)).map((one) => [one, []])));
+  const tagged = [...lost.rows.values()].filter((one) => hasUnrequestedTag(one.table, one.row));
   const warnings = [
     ...(stream === undefined ? doubts : gapWarnings(stream.state, deleted?.dateMs, atMs)),
     ...(isBehind ? [`${place} lacks the newest writes, so the restored row may be out of date`] : []),
@@ -185,6 +187,7 @@ async function planFrom(
       ? ["the rows will be restored as they are in this backup or file, without any later changes"]
       : await otherLosses(file, lost, state, deleted, readUuids, signal)),
     ...changes.warnings,
+    ...vlanTagWarnings(tagged.length).map(({ text, remedy }) => `${text}; ${remedy}`),
   ];
   return {
     ...changes,

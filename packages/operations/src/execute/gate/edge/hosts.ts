@@ -26,6 +26,7 @@ import { readStarts } from "../../lock/edge/starts.ts";
 import type { GateReason } from "../gate.ts";
 import { whyNotDeleted } from "../pod-deletion.ts";
 import { unreadyPods } from "../../../survey/edge/pods.ts";
+import { storesDatabase } from "../../../survey/relays.ts";
 
 /** What an observation must contain for all checks of the gate. */
 export const GATE_EXTRAS: ObserveOptions["extras"] = ["storage", "memory", "disk", "log", "version"];
@@ -79,7 +80,7 @@ async function conversionAtStart(
   const seen = observation.databases.find((each) => each.database === database);
   if (seen === undefined || endedByConversion(seen.members).length === 0) return [];
   const asked = site.members
-    .filter(({ name }) => seen.members.some(({ member }) => member === name))
+    .filter((one) => storesDatabase(one, key) && seen.members.some(({ member }) => member === one.name))
     .map(({ name: member, databases }) => {
       const { controlSocket: control, toolPrefix } = databases[key];
       const { runner, signal = new AbortController().signal } = tools(member);

@@ -1,0 +1,47 @@
+/** The refusal for a server that could not be started. Every planner asks here before it moves that server's file. */
+import { ovnha, type Sentences } from "@ovnha/cluster/internal";
+import type { Target } from "../steps/context.ts";
+import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
+
+/**
+ * The first two commands create the containers, but no listener. `deploy` would open one, also on an empty Southbound.
+ * Without `--limit`, Kolla would restart all surviving containers whose image or settings differ.
+ */
+const REDEPLOY_KOLLA: Sentences = [
+  { text: "first check that the disk with the container volumes is mounted.", protects: "data" },
+  "If the host was reinstalled, run `kolla-ansible genconfig` and then `kolla-ansible deploy-containers`, both with `--tags ovn-db --limit HOSTS` for only the reinstalled hosts.",
+  { text: "Then run {command}.", command: ovnha("recover"), needs: "earlier-steps" },
+  {
+    text: "Run `kolla-ansible deploy` only after the recovery, because it could serve an empty Southbound to the chassis",
+    protects: "traffic",
+  },
+];
+
+const INSTALL: Sentences = [
+  "install OVN on that host, but do not let its servers start, because they could bootstrap an empty cluster.",
+  { text: 'If OVN is installed, correct "profile" or "start" in the site file', needs: "site-file" },
+];
+
+/** Returns why the start command of a server would fail, or undefined if the survey has found no obstacle. */
+export function whyCannotStart(
+  hosts: Pick<RestoreFacts, "members"> | undefined,
+  { member, key }: Target,
+): { readonly reason: string; readonly remedy: Sentences } | undefined {
+  const obstacle = hostFacts(hosts, member.name, key)?.startObstacle;
+  if (obstacle === undefined) return undefined;
+  const { kind, name } = obstacle;
+  const because = (cause: string): string => `the server cannot be started, because ${cause}`;
+  if (kind === "masked-unit")
+    return { reason: because(`${name} is masked`), remedy: "unmask that unit, but do not start it" };
+  if (kind === "invalid-unit")
+    return { reason: because(`${name} is invalid`), remedy: "correct that unit, but do not start it" };
+  if (member.databases[key].service?.container !== undefined)
+    return {
+      reason: because(`its Kolla ${kind === "no-unit" ? "unit" : "container"} does not exist`),
+      remedy: REDEPLOY_KOLLA,
+    };
+  return {
+    reason: because(`${name} ${kind === "no-unit" ? "does not exist" : "is not an executable"}`),
+    remedy: INSTALL,
+  };
+}
