@@ -36,6 +36,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   recover: 9_000,
   "recover-flows": 1_800,
   "recover-both": 3_000,
+  binary: 900,
   server: 240,
   alerts: 240,
 };

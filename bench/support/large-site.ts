@@ -139,9 +139,13 @@ export function tidy(lab: Lab): void {
 export type Ended = { readonly wallMs: number; readonly cpuMs: number; readonly peakMB: number };
 
 /** Runs the built command under time(1). The peak is that of its largest process; servers detach, and do not count. */
-export async function runOvnha(lab: Lab, args: readonly string[]): Promise<Ended> {
+export async function runOvnha(
+  lab: Lab,
+  args: readonly string[],
+  ovnha: readonly string[] = [process.execPath, OVNHA],
+): Promise<Ended> {
   const usage = join(lab.folder, "usage");
-  const program = ["env", `XDG_STATE_HOME=${join(lab.folder, "state")}`, process.execPath, OVNHA];
+  const program = ["env", `XDG_STATE_HOME=${join(lab.folder, "state")}`, ...ovnha];
   const command = [...program, ...args, "--site", lab.path, "--yes"];
   await runCommand("/usr/bin/time", ["-o", usage, "-f", "%e %U %S %M", ...command], LIMIT_MS);
   const [wall = 0, user = 0, system = 0, kib = 0] = readFileSync(usage, "utf8").split(" ").map(Number);

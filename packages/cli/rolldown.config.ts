@@ -15,12 +15,13 @@ const PROGRAM = "ovnha.mjs";
 /** It is inside the script of the page, so it is not among the modules. */
 const PREACT = join(import.meta.dirname, "../simulator/node_modules/preact");
 
-/** Takes the place of `edge/worker-program.ts` of the simulator. `sweep-worker` is handled in `src/main.ts`. */
+export const WORKER_PROGRAM_MODULE: RegExp = /simulator[\\/]src[\\/]edge[\\/]worker-program\.ts$/;
+/** Takes the place of that module. `sweep-worker` is handled in `src/main.ts`. */
 const WORKER_PROGRAM =
   'export const workerProgram = () => ({ module: import.meta.filename, args: ["sweep-worker"], execArgv: [] });';
 
 /** Returns the folders of the npm packages that these modules belong to. */
-function packagesOf(paths: readonly string[]): string[] {
+export function packagesOf(paths: readonly string[]): string[] {
   const all = [...paths, realpathSync(PREACT)];
   return [...new Set(all.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []))].sort();
 }
@@ -28,13 +29,13 @@ function packagesOf(paths: readonly string[]): string[] {
 const nameOf = (folder: string): string => folder.replace(/^.*node_modules\//, "");
 
 /** The licences of the bundled packages require that their texts go with every copy. */
-function licences(folders: readonly string[]): string {
+export function licences(folders: readonly string[]): string {
   const texts = folders.map((folder) => {
     const licence = readdirSync(folder).find((name) => /^licen[cs]e/i.test(name));
     const text = licence === undefined ? "See its package on npmjs.com." : readFileSync(join(folder, licence), "utf8");
     return `${nameOf(folder)}\n\n${text.trim()}`;
   });
-  return `/* This file contains these packages:\n\n${texts.join("\n\n----\n\n").replaceAll("*/", "* /")}\n*/\n`;
+  return `This file contains these packages:\n\n${texts.join("\n\n----\n\n")}\n`;
 }
 
 /** For the SBOM of a release. */
@@ -50,7 +51,7 @@ function bundled(folders: readonly string[]): string {
 const oneFile: Plugin = {
   name: "one-file",
   load(path) {
-    if (/simulator[\\/]src[\\/]edge[\\/]worker-program\.ts$/.test(path)) return WORKER_PROGRAM;
+    if (WORKER_PROGRAM_MODULE.test(path)) return WORKER_PROGRAM;
     if (SHIPPED_MODULE.test(path)) return builtShipped();
     if (PAGE_SCRIPT_MODULE.test(path)) return builtModule();
     // Messages are English; the other languages of zod are 0.4 MB.
@@ -81,7 +82,7 @@ const options: RolldownOptions = {
     format: "esm",
     codeSplitting: false,
     minify: false,
-    postFooter: ({ moduleIds }) => licences(packagesOf(moduleIds)),
+    postFooter: ({ moduleIds }) => `/* ${licences(packagesOf(moduleIds)).replaceAll("*/", "* /")}*/\n`,
   },
 };
 

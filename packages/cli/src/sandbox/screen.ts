@@ -1,5 +1,5 @@
 /** What a sandbox shows: commands to try, and its members. */
-import { basename } from "node:path";
+import { basename, isAbsolute } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
@@ -16,7 +16,8 @@ const KEYS: Readonly<Record<string, Verb>> = {
 /** Commands for another terminal. `program` is the path of this program; `tool` is an installed client of Open vSwitch. */
 export function hintsText({ cluster, database, site }: Sandbox, program: string, tool: string | undefined): string {
   const isClone = program.endsWith(".ts");
-  const ovnha = isClone ? "npm run ovnha --" : basename(program) === "ovnha" ? "ovnha" : `node ${program}`;
+  const typed = program.endsWith(".mjs") ? `node ${program}` : program;
+  const ovnha = isClone ? "npm run ovnha --" : isAbsolute(program) && basename(program) === "ovnha" ? "ovnha" : typed;
   const isOvn = Object.values(DATABASE_NAMES).includes(database);
   const verbs = isOvn ? ["status", "restart", "backup take", "recover"] : ["status", "doctor"];
   const lines = [

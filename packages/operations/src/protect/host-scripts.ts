@@ -1,5 +1,6 @@
 /** The POSIX shell scripts of `protect`, and what the first of them reports. Paths and texts are arguments, never code. */
 import { KEY_FILE } from "@ovnha/backup/internal";
+import type { HostSystem } from "./binary.ts";
 import { PROGRAM, UNIT_FOLDER, type UnitSet } from "./units.ts";
 
 /** A unit finds Node.js only in systemd's own path. */
@@ -17,9 +18,16 @@ echo "user $(id -u)"
 echo machine $(uname -n; cat /etc/machine-id /proc/sys/kernel/random/boot_id)
 node --version | tag node
 sha256sum < ${PROGRAM} | cut -c-64 | tag program
+[ "$(head -c 4 ${PROGRAM} | tail -c 3)" != ELF ] || echo binary yes
+uname -m | tag architecture
+getconf GNU_LIBC_VERSION
+ldconfig -p | grep -F -m 1 libstdc++.so.6 | tag c++
+directory=${PROGRAM}; until [ -d "$directory/" ]; do directory=\${directory%/*}; done
+stat -f -c 'free %f %S' "$directory/"
+findmnt --noheadings --output OPTIONS --target "$directory/" | tail -n 1 | tag mount
 date -r ${KEY_FILE} +%s | tag keys
 tag identity < "$1"
-systemctl list-units --state=active --plain --no-legend 'ovn*' | cut -d' ' -f1 | tag active
+systemctl list-units --state=active --plain --no-legend 'ovn*' 'kolla-ovn*' | cut -d' ' -f1 | tag active
 systemctl list-units --state=failed --plain --no-legend 'ovnha-*' | cut -d' ' -f1 | tag failed
 systemctl show --value -p Environment -p ExecStart ovnha-keep ovnha-backup ovnha-continuous-backup ovnha-metrics |
   grep -oE '(OVNHA_SITE=|XDG_STATE_HOME=|--(site|listen)[ =])[^ ]+' | tag setting
@@ -43,6 +51,9 @@ export type HostState = {
   readonly node: string | undefined;
   /** The SHA-256 of the installed program. */
   readonly program: string | undefined;
+  /** The installed program is the single executable. */
+  readonly hasBinary?: boolean | undefined;
+  readonly system?: HostSystem | undefined;
   /** When the off-site key file last changed, to the second. Undefined without the file. */
   readonly keysModifiedMs?: number | undefined;
   /** The text of the identity file; empty without one. */
@@ -66,11 +77,20 @@ export function readHostState(output: string): HostState {
   const lines = (word: string): string[] =>
     output.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
   const names = [...new Set(output.match(/(?<=^text:)\S+/gm))];
+  const [blocks, blockBytes = 0] = lines("free")[0]?.split(" ").map(Number) ?? [];
   return {
     isRoot: lines("user")[0] === "0",
     machine: lines("machine")[0],
     node: lines("node")[0],
     program: lines("program")[0],
+    hasBinary: lines("binary").length > 0,
+    system: {
+      architecture: lines("architecture")[0],
+      glibc: lines("glibc")[0],
+      hasCppLibrary: lines("c++").length > 0,
+      freeBytes: blocks === undefined ? undefined : blocks * blockBytes,
+      mountOptions: lines("mount")[0]?.split(",") ?? [],
+    },
     keysModifiedMs: lines("keys").map((seconds) => Number(seconds) * 1_000)[0],
     identity: lines("identity").join("\n"),
     active: lines("active"),
@@ -88,6 +108,11 @@ export function readHostState(output: string): HostState {
 export function hasNode({ node }: HostState): boolean {
   const [major = 0, minor = 0] = node?.match(/\d+/g)?.map(Number) ?? [];
   return major > 20 || (major === 20 && minor >= 19);
+}
+
+/** Returns whether the host has the single executable, or the Node.js that the npm package's program needs. */
+export function hasRuntime(host: HostState): boolean {
+  return host.hasBinary === true || hasNode(host);
 }
 
 /** Returns the command that runs a script with arguments, and ends at its first failure. */

@@ -1,4 +1,5 @@
 /** Decides what `protect` installs. Each step enables its units last, so the next run repeats a step that was interrupted. */
+import { type Binary, binaryObstacle } from "./binary.ts";
 import { baseName, DATABASE_OF, type Observation, serverRowOf } from "@ovnha/cluster/core";
 import type { Site, SiteMember, Verdict } from "@ovnha/cluster/core";
 import { localTlsError, parseSite } from "@ovnha/cluster/internal";
@@ -53,7 +54,8 @@ export type ProtectionFacts = {
 };
 
 export type InstallFacts = ProtectionFacts & {
-  readonly shipped: ProtectionFiles & { readonly sha256: string };
+  /** `binary` is set if the program is the single executable. */
+  readonly shipped: ProtectionFiles & { readonly sha256: string; readonly binary?: Binary | undefined };
   /** The versions of the installed and the new programs, by SHA-256. */
   readonly versions?: ReadonlyMap<string, string> | undefined;
   readonly observation: Observation;
@@ -115,7 +117,7 @@ function findDoubts({ verdict, observation }: InstallFacts): string[] {
     const doubts = [
       ...findings.filter(({ severity }) => severity === "critical").map(({ title }) => title),
       ...members
-        .filter((seen) => !serverRowOf(seen)?.connected)
+        .filter((seen) => seen.asked?.isRelay !== true && !serverRowOf(seen)?.connected)
         .map(({ member }) => `${member} is not connected to the cluster`),
     ];
     if (doubts.length === 0) return [];
@@ -127,7 +129,11 @@ function planHost(facts: InstallFacts, host: ProtectedHost): PlanPart {
   const guard = host.member === undefined ? {} : arm(facts, host, host.member);
   const work = joinPlans([guard, host.isHere ? startServices(facts, host) : {}]);
   if (work.steps.length + host.usingProgram.length === 0) return work;
-  if (!hasNode(host)) return { warnings: [...work.warnings, missingNodeText(host)], isPartial: true };
+  const { binary, sha256 } = facts.shipped;
+  if (binary === undefined && !hasNode(host))
+    return { warnings: [...work.warnings, missingNodeText(host)], isPartial: true };
+  const obstacle = host.program === sha256 ? undefined : binary && host.system && binaryObstacle(binary, host.system);
+  if (obstacle !== undefined) return { blockers: [`${host.name}: ${obstacle}`] };
   return { ...work, steps: withRollback([...putProgram(facts, host), ...work.steps]) };
 }
 
@@ -137,7 +143,8 @@ function missingNodeText({ name, node, member, isHere }: ProtectedHost): string 
     ...(member === undefined ? [] : ["the disk guard"]),
     ...(isHere ? ["the keeper", "backups", "restore tests", "the exporter"] : []),
   ];
-  const remedy = "Install Node.js 20.19 or newer in /usr/bin or /usr/local/bin, and run `ovnha protect` again.";
+  const remedy =
+    "Install Node.js 20.19 or newer in /usr/bin or /usr/local/bin, and run `ovnha protect` again. The single executable of ovnha needs no Node.js.";
   return `${name}: found ${found} in systemd's PATH. Skipped on this host: ${skipped.join(", ")}. ${remedy}`;
 }
 
@@ -214,7 +221,7 @@ function arm(facts: InstallFacts, host: ProtectedHost, member: SiteMember): Plan
       ],
     };
   if (guard === undefined) {
-    const text = `Cannot install the disk guard on ${host.name}: its servers do not use the systemd units or file names of the Debian or RPM packages.`;
+    const text = `Cannot install the disk guard on ${host.name}: its servers do not use the systemd units or file names of the Debian or RPM packages, or of Kolla.`;
     return {
       warnings: [`${text} Run \`ovnha backup check-dirs\` before each server start. Its --help has an example.`],
     };

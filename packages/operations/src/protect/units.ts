@@ -3,10 +3,16 @@ import { baseName, folderOf, type Site, type SiteMember } from "@ovnha/cluster/c
 import { IDENTITY_PATH } from "../survey/facts.ts";
 
 export const UNIT_FOLDER = "/etc/systemd/system";
-/** A copy of its own, so that neither npm nor the operator changes what a server needs for its start. */
+/**
+ * A copy of its own, so that neither npm nor the operator changes what a server needs for its start. The single executable gets the
+ * same name, so one rename switches all units between the two, including those that the operator has edited.
+ */
 export const PROGRAM = "/usr/local/lib/ovnha/ovnha.mjs";
 export const BACKUPS = "/var/backups/ovn";
-const DATABASES = "/var/lib/ovn";
+
+/** The usual directory of the database files, and their paths below it. `%i` is nb or sb. */
+const OF_PACKAGES = { directory: "/var/lib/ovn", file: "/ovn%i_db.db" };
+const OF_KOLLA = { directory: "/var/lib/docker/volumes", file: "/ovn_%i_db/_data/ovn%i.db" };
 
 /** Unit files that belong together, and the units of them that are enabled. */
 export type UnitSet = { readonly files: readonly string[]; readonly units: readonly string[] };
@@ -31,6 +37,7 @@ const SERVER_UNITS: Readonly<Record<string, string>> = {
   debian: "ovn-ovsdb-server-%i.service",
   rpm: "ovn-db@%i.service",
   "rpm-northd": "ovn-northd.service",
+  kolla: "kolla-ovn_%i_db-container.service",
 };
 
 /** `changes` replace parts of the shipped text. */
@@ -41,8 +48,9 @@ export function guardOf(site: Site, member: SiteMember, active: readonly string[
   const { name } = site.profile;
   const server = SERVER_UNITS[name];
   const files = member.serves.map((key) => member.databases[key].file);
-  const folder = folderOf(files[0] ?? "");
-  const isUsual = member.serves.every((key, index) => files[index] === `${folder}/ovn${key}_db.db`);
+  const usual = name === "kolla" ? OF_KOLLA : OF_PACKAGES;
+  const folder = (files[0] ?? "").slice(0, -usual.file.length);
+  const isUsual = member.serves.every((key, index) => files[index] === folder + usual.file.replaceAll("%i", key));
   if (server === undefined || !isUsual) return undefined;
   if (!member.serves.every((key) => active.includes(server.replace("%i", key)))) return undefined;
   const isTogether = !server.includes("%i");
@@ -50,18 +58,38 @@ export function guardOf(site: Site, member: SiteMember, active: readonly string[
   const flags = [
     `--profile ${name}`,
     ...(isTogether ? ["--together", `--db ${member.serves.join(" ")}`] : []),
-    ...(folder === DATABASES ? [] : [`--moved ${DATABASES}=${folder}`]),
+    ...(folder === usual.directory ? [] : [`--moved ${usual.directory}=${folder}`]),
   ];
   const changes = {
-    [`${DATABASES}/`]: `${folder}/`,
-    [`RequiresMountsFor=${DATABASES}\n`]: `RequiresMountsFor=${folder}\n`,
+    [`${OF_PACKAGES.directory}/`]: `${folder}/`,
+    [OF_PACKAGES.file]: usual.file,
+    [`RequiresMountsFor=${OF_PACKAGES.directory}\n`]: `RequiresMountsFor=${folder}\n`,
     [mountUnitsAbove(IDENTITY_PATH)]: mountUnitsAbove(identity),
     [IDENTITY_PATH]: identity,
     "--profile debian": flags.join(" "),
     "ovn-ovsdb-server-%i.service": server,
     "ovn-ovsdb-server-nb.service ovn-ovsdb-server-sb.service": server,
+    ...(usual === OF_KOLLA && admitNewVolume(member, folder, `${flags.join(" ")} --db %i --identity ${identity}`)),
   };
   return { ...(isTogether ? GUARD_OF_BOTH : guardOfEach(member.serves)), changes };
+}
+
+/**
+ * Returns the change that lets Kolla deploy or replace a member. It then creates both the volume and the container, whereas an
+ * upgrade keeps the volume, and a wiped member keeps its container.
+ */
+function admitNewVolume({ databases }: SiteMember, volumes: string, flags: string): Guard["changes"] {
+  const engine = databases.nb.toolPrefix.includes("podman") ? "podman" : "docker";
+  const lines = [
+    "Type=oneshot",
+    "# Forget the previous server if Kolla has just created the volume, and the container has never run.",
+    "ExecStartPre=-/bin/sh -c '\\",
+    `  [ -n "$$(find ${volumes}/ovn_%i_db -maxdepth 0 -mmin -10)" ] || exit 0; \\`,
+    `  [ "$$(timeout 30 ${engine} container inspect --format {{.State.Status}} ovn_%i_db)" = created ] || exit 0; \\`,
+    `  timeout --signal=KILL 60 "$$@" >/dev/null' ovnha-check-dirs \\`,
+    `  ${PROGRAM} backup check-dirs ${flags} --remember --accept new-identity`,
+  ];
+  return { "Type=oneshot": lines.join("\n") };
 }
 
 /** The program as one file, and the texts of the files in `deploy/` by their names. */

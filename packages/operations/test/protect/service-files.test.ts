@@ -1,4 +1,6 @@
 /** Mistakes on the services' host that the protection check must report as faults, and not as unreadable. */
+import { createServer } from "node:http";
+import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +12,7 @@ import {
   findBrokenServices,
   findStorageInRam,
   readServiceFiles,
+  scrapeExporter,
 } from "../../src/protect/check/edge/service-files.ts";
 import { working } from "../../src/protect/check/facts.ts";
 
@@ -52,4 +55,17 @@ test.each([
   ["did you mean keeper?", "did you mean keeper?"],
 ])("the cause %j ends with one punctuation mark", (cause, expected) => {
   expect(cannotRead("it")(new Error(cause)).message).toBe(`Cannot read it: ${expected}`);
+});
+
+test.skipIf(process.platform !== "linux")("the exporter works only if a scrape shows a member", async () => {
+  let members = 3;
+  const server = createServer((_, reply) => reply.end(`ovn_cluster_members_observed{db="nb"} ${members}\n`));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const line = `--listen 0.0.0.0:${(server.address() as { port: number }).port}`;
+  const scrape = () => scrapeExporter({ host: "h", runner: localRunner(), signal: undefined }, line);
+  expect(await scrape()).toMatchObject({ state: "working" });
+  members = 0;
+  expect(await scrape()).toEqual(fault("no member"));
+  await once(server.close(), "close");
+  expect(await scrape()).toEqual(fault("no connection"));
 });

@@ -25,7 +25,8 @@ export async function readHosts(
 ): Promise<{ readonly hosts: ProtectedHost[]; readonly failures: string[] }> {
   const failures: string[] = [];
   const command = ["sh", "-c", SURVEY_SCRIPT, "ovnha", site.identity ?? IDENTITY_PATH];
-  const members = site.members.filter(({ serves }) => serves.length > 0);
+  // A relay has no file to guard.
+  const members = site.members.filter(({ serves, relays = [] }) => serves.length > relays.length);
   const answers = [...members, undefined].map(async (member): Promise<ProtectedHost[]> => {
     const name = member?.name ?? HERE;
     try {

@@ -3,7 +3,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { checkDirectories, digestFile } from "@ovnha/backup";
+import { checkDirectories } from "@ovnha/backup";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, type Site } from "@ovnha/cluster/core";
 import { withRemedy } from "@ovnha/ovsdb/internal";
@@ -24,7 +24,7 @@ import { guardOf, type ProtectionFiles } from "../units.ts";
 import { hostAt, isForPractice, readHosts } from "./hosts.ts";
 import { checkDisks, checkOffsite } from "./storage.ts";
 import { INSTALL_CHART } from "./unprotected.ts";
-import { readVersions } from "./versions.ts";
+import { readShipped, readVersions } from "./programs.ts";
 
 const SURVEY_MS = 30_000;
 /** The unit of the backup has the longest limit, one hour. */
@@ -73,7 +73,7 @@ export async function planProtection(given: Site, options: PlanProtectionOptions
   }
   const disks = await checkDisks(facts, acceptInRam);
   const { offsite, ...bucket } = await checkOffsite(facts, signal);
-  const shipped = { ...install, sha256: (await digestFile(install.program, signal)).sha256 };
+  const shipped = await readShipped(install, signal);
   const versions = await readVersions({ site, hosts, shipped }, signal);
   const { observation, verdict, history } = await examine(site, {
     depth: "databases",

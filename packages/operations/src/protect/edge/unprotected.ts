@@ -12,7 +12,7 @@ import { IDENTITY_PATH } from "../../survey/facts.ts";
 import type { ChartSurvey } from "../check/edge/on-kubernetes.ts";
 import { cannotRead } from "../check/edge/service-files.ts";
 import { type HostSurvey, isUnarmed, runs, unitStatus } from "../check/systemd.ts";
-import { hasNode } from "../host-scripts.ts";
+import { hasRuntime } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
 import type { Unprotected } from "../types.ts";
 import { BACKUP, CONTINUOUS_BACKUP, KEEPER, siteLine, type UnitSet } from "../units.ts";
@@ -153,8 +153,10 @@ async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undef
 function unarmedText(hosts: readonly ProtectedHost[]): string {
   const namesOf = (some: readonly ProtectedHost[]): string => some.map(({ name }) => name).join(", ");
   const text = `The disk guard is not active on ${namesOf(hosts)}. A server that starts on an empty disk can bootstrap a second cluster (split brain).`;
-  const withoutNode = hosts.filter((host) => host.isRoot && !hasNode(host));
-  return withoutNode.length === 0 ? text : `${text} First install Node.js 20.19 or newer on ${namesOf(withoutNode)}.`;
+  const withoutNode = hosts.filter((host) => host.isRoot && !hasRuntime(host));
+  return withoutNode.length === 0
+    ? text
+    : `${text} Unless you use the single executable of ovnha, first install Node.js 20.19 or newer on ${namesOf(withoutNode)}.`;
 }
 
 /** Names a unit that `protect` has installed, if it runs on no host. */

@@ -25,12 +25,16 @@ done
 printf '%s\\0' "$PWD" "$([ ! -f "$1" ] || date -r "$1" +%s)"
 date +%s`;
 
-/** A Node.js program, because the image has no other HTTP client. Its argument is the URL. */
-const SCRAPE = `fetch(process.argv[1], { signal: AbortSignal.timeout(${SCRAPE_MS}) })
-  .then((reply) => reply.text())
-  .then((text) => /^ovn_cluster_members_observed\\S* [1-9]/m.test(text) ? "ok" : "it reports no member")
-  .catch((error) => error.cause?.code ?? error.name)
-  .then(console.log)`;
+/** Arguments: a host and a port. It uses bash, because the image has no curl, and a host may have no Node.js. */
+const SCRAPE = `
+exec 3<>"/dev/tcp/$1/$2" || { echo "no connection"; exit; }
+printf 'GET /metrics HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3
+timeout ${SCRAPE_MS / 1_000} grep -Eq '^ovn_cluster_members_observed[^ ]* [1-9]' <&3
+case $? in
+  0) echo ok ;;
+  1) echo "it reports no member" ;;
+  *) echo "no complete answer" ;;
+esac`;
 
 export type ServiceHost = { readonly host: string; readonly runner: Runner; readonly signal: AbortSignal | undefined };
 
@@ -135,10 +139,10 @@ export async function findStorageInRam({ host, runner }: ServiceHost, files: Ser
 /** Scrapes the exporter from its own host. `commandLine` is that of the exporter. */
 export async function scrapeExporter({ host, runner, signal }: ServiceHost, commandLine: string): Promise<Status> {
   const [, address = "", port = "9476"] = /--listen[ =](\S*):(\d+)/.exec(commandLine) ?? [];
-  const url = `http://${["", "0.0.0.0", "[::]"].includes(address) ? "127.0.0.1" : address}:${port}/metrics`;
-  const args = ["-c", 'PATH=/usr/local/bin:$PATH exec node -e "$@"', "ovnha", SCRAPE, url];
+  const target = ["", "0.0.0.0", "[::]"].includes(address) ? "127.0.0.1" : address.replace(/^\[|\]$/g, "");
+  const args = ["-c", SCRAPE, "ovnha", target, port];
   try {
-    const { exitCode, stdout, stderr } = await runner.run("sh", args, { timeoutMs: SCRAPE_MS + READ_MS, signal });
+    const { exitCode, stdout, stderr } = await runner.run("bash", args, { timeoutMs: SCRAPE_MS + READ_MS, signal });
     if (exitCode !== 0) throw new Error(stderr.trim());
     if (stdout.trim() === "ok") return working(`serves metrics on port ${port}`);
     return failing(`A scrape of port ${port} on ${host} failed (${stdout.trim()}). Read the exporter's log.`);

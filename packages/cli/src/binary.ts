@@ -1,0 +1,6 @@
+/** The entry of the single executable. Node.js runs it as CommonJS, which has no top-level `await`. */
+import { getAsset } from "node:sea";
+import { main } from "./main.ts";
+
+if (process.argv[2] === "--licenses") console.log(getAsset("licenses", "utf8"));
+else void main();
