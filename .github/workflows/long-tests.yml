@@ -36,11 +36,12 @@ jobs:
     container:
       image: node:24-bookworm
       options: --init --privileged --cgroupns=host
-      volumes: ["/dev:/dev"]
+      # ovnha does not trust a database on overlayfs or tmpfs, so the temporary directories are volumes.
+      volumes: ["/dev:/dev", /tmp, /var/tmp]
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       # The checkout belongs to the runner's user, and git refuses a repository of another user.
       - run: chown -R root .

@@ -32,6 +32,8 @@ jobs:
     container:
       image: node:${{ matrix.node }}-bookworm
       options: --init --privileged
+      # ovnha does not trust a database on overlayfs or tmpfs, so the temporary directories are volumes.
+      volumes: [/tmp, /var/tmp]
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }

@@ -125,6 +125,7 @@ describe("examples of deployment", () => {
       "init",
       "protect",
       "protect",
+      "protect",
       "recover",
       "protect",
       "backup",

@@ -1,7 +1,8 @@
 # Install this chart in the same namespace as ovn-central.
 # Installation guide: https://github.com/ovnha/ovnha/blob/main/docs/operate/install.md#kubernetes
 
-# The image that you have built from deploy/Dockerfile. Its registry should work while OVN is down.
+# Default in a published chart: the image of its release. Otherwise, build one from deploy/Dockerfile.
+# The image's registry should work while OVN is down.
 image: ""
 # For example: [{ name: my-registry }]
 imagePullSecrets: []

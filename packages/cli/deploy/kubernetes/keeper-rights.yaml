@@ -11,7 +11,7 @@ rules:
   - { apiGroups: [batch], resources: [jobs], verbs: [create, delete] }
   - apiGroups: [apps]
     resources: [deployments, statefulsets, daemonsets]
-    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn]
+    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn, ovs-ovn-dpdk, ovn-ic-controller]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -49,7 +49,7 @@ rules:
   - { apiGroups: [policy], resources: [poddisruptionbudgets], resourceNames: [ovnha-gate], verbs: [get] }
   - apiGroups: [apps]
     resources: [deployments, statefulsets, daemonsets]
-    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn]
+    resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn, ovs-ovn-dpdk, ovn-ic-controller]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -227,7 +227,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   ])("a keeper that may %j: creates pods %s; stops the controllers %s", (may, creates, recovers) => {
     const all = JSON.stringify(objectsOf(render([`keeper.may={${may}}`])));
     expect(all.includes('"verbs":["create","delete"')).toBe(creates);
-    for (const word of ["ovnha-freeze-", "kube-ovn-controller-", "ovs-ovn-", '"--interval","10s"'])
+    for (const word of ["ovnha-freeze-", "kube-ovn-controller-", "'ovs-ovn-'", '"--interval","10s"'])
       expect(all.includes(word), word).toBe(recovers);
   });
 

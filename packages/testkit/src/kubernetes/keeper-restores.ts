@@ -1,4 +1,5 @@
 /** Trials in which all masters are wiped, and the chart's keeper restores from the continuous backup. */
+import { installAsInGuide } from "./guide.ts";
 import assert from "node:assert/strict";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { DATABASES, KEYS } from "../lab/server.ts";
@@ -6,24 +7,14 @@ import { cutPowerDuringWrites, mustHaveWrites, type PowerCut, timedWrite } from 
 import { AGENTS, agentsOn } from "./agents.ts";
 import { NAMESPACE } from "./api.ts";
 import { mustLackNothing } from "./audit.ts";
-import { firstBackupRemoved, helm, NODE, TIDY_MS } from "./chart.ts";
+import { firstBackupRemoved, NODE, TIDY_MS } from "./chart.ts";
 import { KeeperPod } from "./keeper-pod.ts";
-import { fetchPackage, IMAGE } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Oracle } from "./oracle.ts";
 import type { PodServer } from "./server.ts";
 import type { Trial } from "./trial.ts";
 
 const STREAMS = "/var/backups/ovnha/ovn-backups/continuous";
-/** The values of docs/operate/install.md. */
-const VALUES = [
-  `image=${IMAGE}`,
-  `hostPath.node=${NODE}`,
-  "backups.continuous=true",
-  "keeper.may={start,remove-ids,rejoin,hand-over,contain,rebuild,restore}",
-  "keeper.evidenceSeconds=60",
-  "keeper.restoreMaxLostEntries=1000",
-];
 /** Only the writes of this last period before the power cut may be lost. */
 const LOSS_MS = 1_000;
 
@@ -68,8 +59,7 @@ export const KEEPER_REBOOTS_FIRST: Trial = {
 };
 
 async function install(lab: KubernetesLab): Promise<void> {
-  await fetchPackage(lab);
-  await helm(lab, "install", "ovnha", "deploy/chart", ...VALUES.flatMap((value) => ["--set", value]));
+  await installAsInGuide(lab);
   await new KeeperPod(lab, NODE).says(/^idle/);
   await firstBackupRemoved(lab);
 }

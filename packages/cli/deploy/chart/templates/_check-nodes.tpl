@@ -54,8 +54,8 @@
     {{- $problem := include "ovnha.nodeProblem" (dict "Values" $.Values "Release" $.Release "node" .) }}
     {{- if $problem }}
       {{- $problems = append $problems (print .metadata.name " " $problem) }}
-    {{- else if and $neverPulls (include "ovnha.lacksImage" (dict "node" . "image" $.Values.image)) }}
-      {{- fail (printf "the node %s does not report the image %s, and imagePullPolicy is Never; import the image there, and allow a minute for the kubelet to report it" .metadata.name $.Values.image) }}
+    {{- else if and $neverPulls (include "ovnha.lacksImage" (dict "node" . "image" (include "ovnha.image" $))) }}
+      {{- fail (printf "the node %s does not report the image %s, and imagePullPolicy is Never; import the image there, and allow a minute for the kubelet to report it" .metadata.name (include "ovnha.image" $)) }}
     {{- end }}
   {{- end }}
   {{- if and $problems (eq (len $problems) (len $nodes)) }}

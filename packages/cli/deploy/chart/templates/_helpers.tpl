@@ -1,7 +1,7 @@
 {{- /* "helm upgrade --reuse-values" ignores the new values.yaml, so every value added since 0.2.0 needs a default in the templates. */}}
 
 {{- define "ovnha.image" -}}
-{{ required "image is not set; build an image from deploy/Dockerfile, and add --set image=REGISTRY/ovnha:TAG" .Values.image }}
+{{ required "image is not set; build an image from deploy/Dockerfile, and add --set image=REGISTRY/ovnha:TAG" (.Values.image | default .Chart.Annotations.defaultImage) }}
 {{- end }}
 
 {{- /* Not empty if the keeper carries out steps of "ovnha recover" that stop the controllers. */}}
@@ -17,7 +17,7 @@
 {{- define "ovnha.workloads" -}}
 - apiGroups: [apps]
   resources: [deployments, statefulsets, daemonsets]
-  resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn]
+  resourceNames: [ovn-central, kube-ovn-controller, kube-ovn-monitor, kube-ovn-cni, kube-ovn-pinger, ovs-ovn, ovs-ovn-dpdk, ovn-ic-controller]
   verbs: [get]
 {{- end }}
 
@@ -86,7 +86,7 @@ securityContext:
 {{- /* The fields of a container that takes backups in the keeper's pod. */}}
 {{- define "ovnha.backupContainer" -}}
 {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") -}}
-{{ include "ovnha.container" (dict "Values" .Values "requests" .requests "env" $env "usesBucket" true) }}
+{{ include "ovnha.container" (dict "Values" .Values "Chart" .Chart "requests" .requests "env" $env "usesBucket" true) }}
 volumeMounts:
   - { name: site, mountPath: /etc/ovnha, readOnly: true }
   - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -119,7 +119,7 @@ volumeMounts:
   {{- end }}
   {{- $env := list }}
   {{- with $settings }}{{ $env = list (dict "name" "BACKUP_SETTINGS" "value" (toYaml .)) }}{{ end }}
-  {{- include "ovnha.container" (dict "Values" .Values "env" $env) | nindent 2 }}
+  {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "env" $env) | nindent 2 }}
   command: [sh, -c, {{ .Files.Get "find-site.sh" | toJson }}, find-site, {{ quote .Release.Namespace }}, /etc/ovnha]
   volumeMounts:
     - { name: site, mountPath: /etc/ovnha }
@@ -159,7 +159,7 @@ template:
     # The containers run one after the other; rotation begins when a new backup is whole, and only then.
     initContainers:
       {{- if include "ovnha.backupDirectory" . }}
-      {{- include "ovnha.setOwner" (dict "Values" .Values "volumes" (list "backups")) | nindent 6 }}
+      {{- include "ovnha.setOwner" (dict "Values" .Values "Chart" .Chart "volumes" (list "backups")) | nindent 6 }}
       {{- end }}
       {{- if not .Values.siteConfigMap }}
       {{- include "ovnha.findSite" . | nindent 6 }}
@@ -173,7 +173,7 @@ template:
         {{- if $requiresDisk }}
         {{- $env = append $env (dict "name" "OVNHA_REQUIRE_DISK" "value" "/var/backups/ovn:/volumes/state") }}
         {{- end }}
-        {{- include "ovnha.container" (dict "Values" .Values "env" $env "usesBucket" true) | nindent 8 }}
+        {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "env" $env "usesBucket" true) | nindent 8 }}
         volumeMounts: &mounts
           - { name: site, mountPath: /etc/ovnha, readOnly: true }
           - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -188,7 +188,7 @@ template:
     containers:
       - name: rotate
         args: [backup, rotate, --keep, {{ quote .Values.backups.keep }}, --yes]
-        {{- include "ovnha.container" (dict "Values" .Values "usesBucket" true) | nindent 8 }}
+        {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "usesBucket" true) | nindent 8 }}
         volumeMounts: *mounts
     volumes:
       {{- include "ovnha.siteVolume" . | nindent 6 }}

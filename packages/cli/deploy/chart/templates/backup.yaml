@@ -40,5 +40,5 @@ metadata:
 spec:
   # Helm leaves a Job that has failed, so that its log can be read.
   ttlSecondsAfterFinished: 86400
-  {{- include "ovnha.backupJob" (dict "Values" .Values "Files" .Files "Release" .Release "isFirst" true) | nindent 2 }}
+  {{- include "ovnha.backupJob" (dict "Values" .Values "Chart" .Chart "Files" .Files "Release" .Release "isFirst" true) | nindent 2 }}
 {{- end }}

@@ -59,7 +59,7 @@ spec:
             periodSeconds: 30
             timeoutSeconds: 120
             failureThreshold: 1
-          {{- include "ovnha.container" (dict "Values" .Values "env" (include "ovnha.followEnv" . | fromYamlArray)) | nindent 10 }}
+          {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "env" (include "ovnha.followEnv" . | fromYamlArray)) | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha{{ if .Values.siteConfigMap }}, readOnly: true{{ end }} }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }

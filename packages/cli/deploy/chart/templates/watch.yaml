@@ -51,7 +51,7 @@ spec:
         {{- if include "ovnha.node" . }}{{ $volumes = append $volumes "state" }}{{ end }}
         {{- if include "ovnha.backupDirectory" . }}{{ $volumes = append $volumes "backups" }}{{ end }}
         {{- if $volumes }}
-        {{- include "ovnha.setOwner" (dict "Values" .Values "volumes" $volumes) | nindent 8 }}
+        {{- include "ovnha.setOwner" (dict "Values" .Values "Chart" .Chart "volumes" $volumes) | nindent 8 }}
         {{- end }}
         # The keeper refuses a directory that others can write to, as they often can to the top of a volume.
         - name: private-folder
@@ -89,7 +89,7 @@ spec:
                 - cd "$XDG_STATE_HOME/ovnha"; for each in . */; do [ ! -d "$each" ] || echo >"$each/.writable"; done
             periodSeconds: 20
             timeoutSeconds: 10
-          {{- include "ovnha.container" (dict "Values" .Values "env" $keeperEnv "usesBucket" true) | nindent 10 }}
+          {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "env" $keeperEnv "usesBucket" true) | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha{{ if .Values.siteConfigMap }}, readOnly: true{{ end }} }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -108,7 +108,7 @@ spec:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
-          {{- include "ovnha.container" (dict "Values" .Values "env" $observerEnv) | nindent 10 }}
+          {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "env" $observerEnv) | nindent 10 }}
           volumeMounts:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
@@ -121,13 +121,13 @@ spec:
         - name: continuous-backup
           args: [backup, take, --follow{{ with .Values.backups.continuousKeepSize }}, --keep-size, {{ quote . }}{{ end }}]
           # It uses only the client ports, so it does not depend on the API server.
-          {{- include "ovnha.backupContainer" (dict "Values" .Values) | nindent 10 }}
+          {{- include "ovnha.backupContainer" (dict "Values" .Values "Chart" .Chart) | nindent 10 }}
         {{- end }}
         {{- if and .Values.backups.atInstall (include "ovnha.backupDirectory" .) }}
         # Not an init container, because the keeper must not wait for it. It sleeps afterwards.
         - name: first-backup
           command: [sh, -c, {{ .Files.Get "first-backup.sh" | toJson }}, first-backup, /var/backups/ovn, /tmp/first-backup-done]
-          {{- include "ovnha.backupContainer" (dict "Values" .Values "requests" (dict "cpu" "10m" "memory" "16Mi")) | nindent 10 }}
+          {{- include "ovnha.backupContainer" (dict "Values" .Values "Chart" .Chart "requests" (dict "cpu" "10m" "memory" "16Mi")) | nindent 10 }}
         {{- end }}
       volumes:
         {{- include "ovnha.siteVolume" . | nindent 8 }}
