@@ -18,6 +18,8 @@ export class Host {
     nb: "/var/lib/ovn/ovnnb_db.db",
     sb: "/var/lib/ovn/ovnsb_db.db",
   };
+  /** Its servers run in containers, whose process IDs differ from those on the host. */
+  hasContainers = false;
   readonly #hub: Hub;
   readonly #hasSshd: boolean;
   #init: Init | undefined;

@@ -180,7 +180,8 @@ export class Lab implements AsyncDisposable {
 
   /** Copies the transcript, and the logs, disks and operators' files of all hosts. */
   copyTo(folder: string): void {
-    const filter = (path: string): boolean => !/\/(filler|lost\+found|[^/]*\.(sock|ctl))$/.test(path);
+    const filter = (path: string): boolean =>
+      !/\/(filler|vfs|backingFsBlockDev|lost\+found|[^/]*\.(sock|ctl))$/.test(path);
     for (const host of this.#hosts)
       for (const part of ["log", "var/lib/ovn", "root/.config", "root/.local"])
         if (existsSync(host.path(part)))

@@ -1,4 +1,5 @@
 /** The server of one database on one host. The lab asks it through its Unix sockets, so a cut link hides nothing. */
+import { readdirSync } from "node:fs";
 import { type RawJson, rawCall, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
 import type { Host, Verb } from "./host.ts";
 import { textOf } from "../processes.ts";
@@ -38,7 +39,7 @@ export class Server {
 
   /** The id on the host. Undefined: the server does not run. */
   pid(): number | undefined {
-    const pid = Number(textOf(this.#run("pid")));
+    const pid = Number(this.host.hasContainers ? this.#findProcess() : textOf(this.#run("pid")));
     return this.host.isOn && textOf(this.host.procPath(`${pid}/comm`)) === "ovsdb-server\n" ? pid : undefined;
   }
 
@@ -83,6 +84,15 @@ export class Server {
     const where = name === undefined ? [] : [["name", "==", name]];
     const [rows = []] = await this.transact([{ op: "select", table, where, columns }]).catch(() => []);
     return rows;
+  }
+
+  #findProcess(): string | undefined {
+    const isServer = (pid: string): boolean => {
+      const commandLine = textOf(this.host.procPath(`${pid}/cmdline`));
+      return commandLine.startsWith("ovsdb-server") && commandLine.includes(`ovn${this.key}_db.ctl`);
+    };
+    const names = this.host.isOn ? readdirSync(this.host.procPath("")) : [];
+    return names.find((name) => /^\d/.test(name) && isServer(name));
   }
 
   #run(ending: string): string {

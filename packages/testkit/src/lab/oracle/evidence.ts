@@ -53,7 +53,7 @@ export function recordsBelow(folder: string, database: string): string {
   const read = (entry: Dirent): string => {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) return recordsBelow(path, database);
-    const records = entry.name === "filler" ? "" : recordsIn(path);
+    const records = entry.name === "filler" || !entry.isFile() ? "" : recordsIn(path);
     return records.includes(`"name":"${database}"`) ? records : "";
   };
   try {

@@ -83,6 +83,9 @@ boot() {
   for folder in etc var root home tmp; do echo "$PWD/$folder /$folder none rbind"; done >mounts
   printf '%s\n' "$PWD/log /var/log none bind" "$PWD/backups /var/backups none bind" "$PWD/dev /dev none bind" >>mounts
   echo "$PWD/lib /usr/local/lib none bind" >>mounts
+  # A trial can give a host its own programs, and so take Node.js away.
+  if [ -d root/bin ]; then printf '%s\n' "$PWD/root/bin /usr/local/bin none bind" >>mounts; fi
+  if [ -d root/bin ] && [ -e /usr/bin/node ]; then echo "/dev/null /usr/bin/node none bind" >>mounts; fi
   umount --lazy /sys /dev
   mount --all --fstab mounts
   # The programs of another release name their libraries by absolute paths.

@@ -41,15 +41,19 @@ export async function wipeAllMembers(lab: Lab): Promise<BeforeCut> {
   return { writes, clusterIds };
 }
 
-/** Waits until the keeper on this operator's host has restored the site, and verifies the writes and the continuous backup. */
-export async function expectRestore(lab: Lab, operator: Operator, { writes, clusterIds }: BeforeCut): Promise<void> {
-  const isIdle = async (): Promise<boolean> =>
-    /done: .*restore the continuous backup.* idle/s.test(await journal(operator));
+/** Waits until the journal of the services on this operator's host matches. */
+export async function expectHealing(lab: Lab, operator: Operator, pattern: RegExp): Promise<void> {
+  const isHealed = async (): Promise<boolean> => pattern.test(await journal(operator));
   try {
-    await waitFor(isIdle, { what: "the keeper to restore", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
+    await waitFor(isHealed, { what: "the keeper to heal the site", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
   } finally {
     lab.note(await journal(operator));
   }
+}
+
+/** Waits until the keeper on this operator's host has restored the site, and verifies the writes and the continuous backup. */
+export async function expectRestore(lab: Lab, operator: Operator, { writes, clusterIds }: BeforeCut): Promise<void> {
+  await expectHealing(lab, operator, /done: .*restore the continuous backup.* idle/s);
   assert.match(
     await journal(operator),
     /refusing to back up cluster/,

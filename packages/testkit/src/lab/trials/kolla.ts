@@ -1,87 +1,28 @@
-/** The members as kolla-ansible lays them out: real units of systemd around an imitation of Docker. */
+/** Trials on Kolla's layout, with real Docker, and with chassis that connect through relays. */
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
 import { settle } from "../damage.ts";
 import type { Host } from "../host.ts";
 import { RECOVER } from "../interruptions.ts";
-import { type Lab, pauseMs, remotesOf } from "../lab.ts";
-import { DATABASES, KEYS } from "../server.ts";
+import {
+  convertToKolla,
+  deployContainers,
+  RELAY,
+  recreateDatabase,
+  reinstallController,
+  UNITS,
+  unitOf,
+  VOLUMES,
+  wipeVolumes,
+} from "../kolla.ts";
+import { type Lab, pauseMs } from "../lab.ts";
+import { KEYS } from "../server.ts";
+import { expectHealing } from "./keeper-restore.ts";
 import { recoverAndUndo } from "./misled-standby.ts";
 import type { Trial } from "./trial.ts";
 
-/** The volumes are on the disk that a host can lose. That is not Docker's usual place, so only the engine can name them. */
-const VOLUMES = "/var/lib/ovn/volumes";
-const ENGINE = "/usr/local/lib/engine";
-const CONTAINERS = ["ovn_nb_db", "ovn_sb_db", "ovn_northd"] as const;
-
-const unitOf = (container: string): string => `kolla-${container}-container.service`;
-const UNITS = CONTAINERS.map(unitOf);
-
-/** A container has its own mounts, and shares all else with its host. Without a file, every server creates a cluster of its own. */
-const docker = (lab: Lab, host: Host): string => `#!/bin/sh
-case "$1 $3" in
-"volume "*) echo "${VOLUMES}/$4/_data" ;;
-"start ovn_northd")
-  exec ovn-northd --pidfile=/run/ovn/ovn-northd.pid --log-file=/var/log/kolla/openvswitch/ovn-northd.log \\
-    --ovnnb-db=${remotesOf(lab.members, "nb")} --ovnsb-db=${remotesOf(lab.members, "sb")} ;;
-"start "*)
-  key=$(echo "$3" | cut -d_ -f2)
-  volume=${VOLUMES}/$3/_data inside=/var/lib/openvswitch/ovn-$key
-  mkdir -p "$volume" "$inside"
-  exec unshare --mount sh -c 'mount --bind "$1" "$2" && shift 2 && exec "$@"' sh "$volume" "$inside" \\
-    /usr/share/ovn/scripts/ovn-ctl "run_$key"_ovsdb "--db-$key-cluster-local-addr=${host.address}" \\
-    "--db-$key-file=$inside/ovn$key.db" "--ovn-$key-logfile=/var/log/kolla/openvswitch/ovn-$key-db.log" ;;
-"exec "*)
-  pid=$(systemctl show --value -p MainPID "${unitOf("$3")}")
-  [ "$pid" != 0 ] || { echo "Error response from daemon: container $3 is not running" >&2; exit 1; }
-  shift 3
-  exec nsenter --target "$pid" --mount "$@" ;;
-*) echo "docker $*: not imitated" >&2; exit 1 ;;
-esac
-`;
-
-const unit = (container: string): string => `[Unit]
-DefaultDependencies=no
-StartLimitIntervalSec=120
-StartLimitBurst=10
-
-[Service]
-ExecStart=${ENGINE}/docker start -a ${container}
-Restart=always
-RestartSec=11
-
-[Install]
-WantedBy=multi-user.target
-`;
-
-/** Moves a member from Debian's units to those of kolla, with its files. */
-async function convert(lab: Lab, host: Host): Promise<void> {
-  const install = `mkdir -p ${ENGINE} && printf %s "$1" >${ENGINE}/docker && chmod 755 ${ENGINE}/docker`;
-  await host.run("sh", "-c", install, "sh", docker(lab, host));
-  writeFileSync(host.path("root/.bashrc"), `PATH=${ENGINE}:$PATH\n`);
-  mkdirSync(host.path("log/kolla/openvswitch"), { recursive: true });
-  for (const name of CONTAINERS) writeFileSync(host.path(`etc/systemd/system/${unitOf(name)}`), unit(name));
-  await host.run("systemctl", "enable", ...UNITS);
-  await host.service("stop", "ovn-central");
-  for (const key of KEYS) {
-    const file = `${VOLUMES}/ovn_${key}_db/_data/ovn${key}.db`;
-    await host.run("sh", "-c", 'mkdir -p "$(dirname "$2")" && mv "$1" "$2"', "sh", host.databaseFiles[key], file);
-    host.databaseFiles[key] = file;
-  }
-  await host.run("systemctl", "start", ...UNITS);
-}
-
-async function convertAll(lab: Lab): Promise<void> {
-  // These rows are the only listeners.
-  for (const key of KEYS)
-    await lab
-      .member("m1")
-      .run(`ovn-${key}ctl`, "--no-leader-only", "set-connection", `ptcp:${DATABASES[key].clientPort}`);
-  await Promise.all(lab.members.map((host) => convert(lab, host)));
-  await lab.connected();
-  await lab.moreWrites();
-}
+const ON_KOLLA = { needsDocker: true, losesNoPacket: true, setUp: convertToKolla } as const;
 
 /** Starts the unit until systemd refuses that, as after a crash loop. */
 async function useUpStarts(host: Host, name: string): Promise<void> {
@@ -99,16 +40,86 @@ async function recoverWithWrongPaths({ operator }: Lab): Promise<void> {
   operator.siteText = siteText;
 }
 
+/** Runs `doctor`, and then only what it prints. */
+async function followAdvice(lab: Lab): Promise<void> {
+  const { output } = await lab.operator.ovnha(["doctor"]);
+  assert.match(output, /ovnha recover/, "doctor does not name the recovery");
+  if (/genconfig.*deploy-containers/s.test(output)) {
+    const early = await lab.operator.ovnha(RECOVER);
+    assert.match(`${early.code} ${early.output}`, /^1 .*Nothing was changed/s, "recover does not wait for Kolla");
+    await settle(lab, await deployContainers(lab));
+  }
+  assert.match(await lab.operator.must(...RECOVER), /relays: /, "recover does not report the relays");
+}
+
+function losing(count: number, how: "wiped" | "reinstalled"): [string, Trial] {
+  const trial: Trial = {
+    about: `${count} of the Kolla controllers ${count === 1 ? "is" : "are"} ${how}, and the operator follows the printed advice`,
+    ...ON_KOLLA,
+    async damage(lab) {
+      await lab.operator.must("backup", "take");
+      const hosts = lab.members.slice(0, count);
+      await Promise.all(hosts.map(how === "wiped" ? wipeVolumes : reinstallController));
+      if (how === "wiped") await settle(lab, hosts);
+    },
+    act: followAdvice,
+  };
+  return [`kolla-${count}-${how}`, trial];
+}
+
+/** The guards must let Kolla replace a member, and recreate its containers. */
+async function replaceLikeKolla(lab: Lab, host: Host): Promise<void> {
+  for (const key of KEYS) {
+    const [old, other] = [lab.server(host.name, key), lab.server("m1", key)];
+    const id = (await old.control("cluster/sid", old.database)).trim();
+    await recreateDatabase(host, key, other.host);
+    await lab.connected([host], [key]);
+    await other.control("cluster/kick", other.database, id);
+    await recreateDatabase(host, key);
+    await lab.connected();
+  }
+}
+
+async function stopRelays(lab: Lab): Promise<void> {
+  for (const host of lab.members) await host.run("systemctl", "stop", unitOf(RELAY));
+  const { code, output } = await lab.operator.ovnha(["doctor"]);
+  assert.match(`${code} ${output}`, /^1 .*relay-disconnected.*m3-relay1/s, "doctor misses the stopped relays");
+  for (const host of lab.members) await host.run("systemctl", "start", unitOf(RELAY));
+}
+
 export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
+  ...Object.fromEntries([1, 2, 3].flatMap((count) => [losing(count, "wiped"), losing(count, "reinstalled")])),
+  "kolla-protected": {
+    about:
+      "restart skips the relays; doctor sees stopped relays; the guards admit Kolla's replacement of m3 and block two wiped members; the keeper repairs",
+    ...ON_KOLLA,
+    async damage(lab) {
+      await lab.operator.must("restart", "--yes");
+      await stopRelays(lab);
+      await lab.operator.must("protect", "--yes");
+      await replaceLikeKolla(lab, lab.member("m3"));
+      assert.match((await lab.operator.ovnha(["protect", "--check"])).output, /on m1, m2, m3/, "a guard is not active");
+      const wiped = lab.members.slice(1);
+      await Promise.all(wiped.map(wipeVolumes));
+      for (const host of wiped) {
+        await assert.rejects(host.run("systemctl", "start", unitOf("ovn_nb_db")), "a wiped server has started");
+        assert(!KEYS.some((key) => existsSync(host.path(host.databaseFiles[key]))), "a wiped server has a new file");
+      }
+    },
+    async act(lab) {
+      lab.operator.siteText += "keeper: { may: [start, contain, rebuild], evidenceSeconds: 10 }\n";
+      await expectHealing(lab, lab.operator, /done: .*rebuild.* idle/s);
+      await lab.operator.must("doctor");
+    },
+  },
   "kolla-founding": {
     about:
       "the founding story on kolla's layout; each empty member creates clusters of its own, and a unit has no starts left",
-    setUp: convertAll,
+    ...ON_KOLLA,
     async damage(lab) {
       assert.match(lab.operator.siteText, /^profile: kolla$/m);
       for (const host of [lab.member("m3"), lab.member("m2")]) {
-        await host.wipe();
-        await host.powerOn();
+        await wipeVolumes(host);
         await settle(lab, [host]);
       }
       await useUpStarts(lab.member("m2"), unitOf("ovn_northd"));
@@ -121,11 +132,10 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
   },
   "kolla-rollback": {
     about: "the recovery of the wiped m3 is undone and repeated, and never stops the ovn-northd containers",
-    setUp: convertAll,
+    ...ON_KOLLA,
     async damage(lab) {
       const m3 = lab.member("m3");
-      await m3.wipe();
-      await m3.powerOn();
+      await wipeVolumes(m3);
       await settle(lab, [m3]);
     },
     async act(lab) {

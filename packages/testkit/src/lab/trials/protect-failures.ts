@@ -10,7 +10,7 @@ const PROGRAM = "/usr/local/lib/ovnha/ovnha.mjs";
 const SERVICES = ["ovnha-keep", "ovnha-backup.timer", "ovnha-rehearse.timer", "ovnha-metrics"];
 
 /** Lists every file and link of `protect` on a host, with the hash of its content. */
-function installedFiles(host: Host): Promise<string> {
+export function installedFiles(host: Host): Promise<string> {
   const find = "find /etc/systemd/system /usr/local/lib -path '*ovnha*' ! -path '*/lab/*' ! -type d";
   return host.run("sh", "-c", `${find} | sort | xargs -r sha256sum`);
 }

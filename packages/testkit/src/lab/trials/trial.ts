@@ -9,6 +9,8 @@ export type Trial = {
   readonly hasTls?: true;
   /** The trial needs an S3 server, and its test is skipped without one. */
   readonly needsS3?: true;
+  /** The trial needs Docker, and its test is skipped without it. */
+  readonly needsDocker?: true;
   /** Runs before the oracle watches. */
   readonly setUp?: (lab: Lab) => Promise<void>;
   /** The operator has run `ovnha init` and `ovnha status` on the healthy site before this. */

@@ -1,4 +1,5 @@
 /** Situations that real sites get into, and what an operator does in each. A new trial is one entry. */
+import { BINARY_TRIALS } from "./binary.ts";
 import { randomUUID } from "node:crypto";
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -72,6 +73,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "keeper-restores": KEEPER_RESTORE,
   "replace-masters": REPLACE_MASTERS,
   offsite: OFFSITE,
+  ...BINARY_TRIALS,
   ...KOLLA_TRIALS,
   ...NEWER_PORT_TRIALS,
   "outdated-northd": OUTDATED_NORTHD,
