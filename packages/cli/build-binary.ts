@@ -60,7 +60,7 @@ async function bundle(directory: string): Promise<void> {
     licences(packagesOf(moduleIds)),
   ];
   writeFileSync(join(directory, "ovnha.cjs"), code);
-  writeFileSync(join(directory, "licenses.txt"), texts.join("\n----\n\n"));
+  writeFileSync(join(directory, "licenses.txt"), texts.join("\n----\n\n").replaceAll("\r", ""));
 }
 
 /** Adds the bundle to a copy of Node.js, and returns the path of that copy. */
