@@ -3,7 +3,7 @@ import { roleOf, type ServerRole } from "../observe/standalone.ts";
 import type { DatabaseView, MemberView } from "./view.ts";
 
 export type Layout = {
-  /** `"relays"`: nothing but relays answered. `"unknown"`: no server answered that has the database. */
+  /** `"relays"`: only relays have the database, and no other server is down. `"unknown"`: no server answered that stores it. */
   readonly kind: "cluster" | "standalone" | "active-standby" | "relays" | "unknown";
   /** By member, for the servers that answered and are no members of a cluster. */
   readonly roles: Readonly<Record<string, ServerRole>>;
@@ -21,7 +21,8 @@ export function layoutOf(view: DatabaseView): Layout {
   if (servers.some(isOfCluster)) return { kind: "cluster", roles };
   if (has("standby")) return { kind: "active-standby", roles };
   if (has("active") || has("unknown")) return { kind: "standalone", roles };
-  return { kind: has("relay") ? "relays" : "unknown", roles };
+  const isSourceDown = servers.some(({ member, hasAnswered }) => roles[member] !== "relay" && !hasAnswered);
+  return { kind: has("relay") && !isSourceDown ? "relays" : "unknown", roles };
 }
 
 /** A member that is down still shows its cluster in its file. */

@@ -1,5 +1,5 @@
 import { parseSite, type Site } from "@ovnha/cluster";
-import type { MemberObservation } from "@ovnha/cluster/core";
+import { layoutOf, type MemberObservation, viewDatabase } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
 import { planRecovery, planReplace, planRestart, planRestore } from "../../src/index.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
@@ -108,4 +108,12 @@ test("a relay does not block an undo from another machine", () => {
   const rebuilt = surveyOf((state) => state.cluster(NEXT, [1, 2, 3]), { hosts: { records: [placed] } });
   const { steps, blockers } = planTakeBack(site, rebuilt, placed, true);
   expect(planTakeBack(...withEntry(RELAYS[0][1], rebuilt), placed, true)).toMatchObject({ steps, blockers });
+});
+
+test("a site whose members are all wiped is not taken for one that lists only relays", () => {
+  const [, { observation }] = withEntry(
+    RELAYS[0][1],
+    surveyOf((state) => state.with("wiped", 1, 2, 3)),
+  );
+  expect(observation.databases.map((seen) => layoutOf(viewDatabase(seen)).kind)).toEqual(["unknown", "unknown"]);
 });
