@@ -152,7 +152,7 @@ function aboutStandby(server: MemberView): Subject {
 
 const START_RELAY = advice(
   "repair",
-  "If the relay is down, start it, but only while its database has all your data: chassis accept even an empty Southbound from a newly started relay. Otherwise check the network path to it. The quorum does not depend on the relay.",
+  "If the relay is down, start it, but only while the cluster has all your data: chassis accept even an empty Southbound from a newly started relay. Otherwise check the network path to it. The quorum does not depend on the relay.",
 );
 
 const MISADDRESSED_RELAY: Pick<Subject, "title" | "remedy"> = {
@@ -185,7 +185,12 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
         ];
       if (row === undefined)
         return [
-          { members: [member], evidence: [inServerRow(member, "the relay is not responding")], remedy: START_RELAY },
+          {
+            title: "a relay is down or unreachable",
+            members: [member],
+            evidence: [inServerRow(member, "the relay is not responding")],
+            remedy: START_RELAY,
+          },
         ];
       const text = `the relay reports that it is not connected${row?.hasSchema === false ? "; it has never reached an upstream server" : ""}`;
       return row.connected ? [] : [{ members: [member], evidence: [inServerRow(member, text)] }];

@@ -7,6 +7,7 @@ import {
   serverRowOf,
 } from "@ovnha/cluster/core";
 import { memberServerIds, statusesOfCluster, unknownServerIds } from "../survey/unknown-servers.ts";
+import { raftMembersOf } from "../survey/raft-members.ts";
 
 export interface ObservedCluster {
   /** The highest log index that a server has applied, and when the keeper first saw it, in ms since 1970. */
@@ -30,7 +31,9 @@ const SERVERS_MAX = 32;
 
 /** Adds an observation of the clusters that the history knows as the site's own. */
 export function learnClusters(before: ObservedClusters, observation: Observation, history: History): ObservedClusters {
-  const updates = observation.databases.flatMap(({ database, members }) => {
+  const updates = observation.databases.flatMap((observed) => {
+    const { database } = observed;
+    const members = raftMembersOf(observed);
     const clusterId = history.databases[database]?.clusterId;
     if (clusterId === undefined) return [];
     const past = before[clusterId] ?? NOTHING_OBSERVED;

@@ -2,6 +2,7 @@
 import { type DiskFacts, diskOf, type History, type Observation } from "@ovnha/cluster/core";
 import { changesOf, type Decision } from "../steps/decision.ts";
 import { isSameAddress, type Server } from "../survey/server.ts";
+import { raftMembersOf } from "../survey/raft-members.ts";
 
 type Volume = NonNullable<DiskFacts["volume"]>;
 
@@ -21,7 +22,9 @@ function isSame(before: Volume | undefined, now: Volume | undefined): boolean {
 
 /** Returns `before` itself if the observation shows nothing new. */
 export function learnVolumes(before: Volumes, { databases }: Observation, history: History): Volumes {
-  const news = databases.flatMap(({ database, members }) => {
+  const news = databases.flatMap((observed) => {
+    const { database } = observed;
+    const members = raftMembersOf(observed);
     const { clusterId } = history.databases[database] ?? {};
     const disks = members.map(diskOf);
     const mayBeListed = (id: string): boolean =>

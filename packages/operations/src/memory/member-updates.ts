@@ -7,6 +7,7 @@ import {
   presentClusters,
   type SiteRecord,
 } from "../survey/shared-identity.ts";
+import { raftMembersOf } from "../survey/raft-members.ts";
 
 export interface MemberUpdate {
   readonly member: string;
@@ -28,7 +29,7 @@ export function siteRecordUpdates(
   const present = presentClusters(seen);
   const others = present.filter((id) => id !== clusterId);
   const record: SiteRecord = { version: 1, clusterId, ancestors, content, others, backups };
-  const isIntact = seen.members.every((member) => clusterIdOf(member) === clusterId) && present.length > 0;
+  const isIntact = raftMembersOf(seen).every((member) => clusterIdOf(member) === clusterId) && present.length > 0;
   return seen.members.flatMap((member): MemberUpdate[] => {
     const disk = diskOf(member);
     // Without free space in the report, the directory does not exist.

@@ -9,7 +9,7 @@ import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
  */
 const REDEPLOY_KOLLA: Sentences = [
   { text: "first check that the disk with the container volumes is mounted.", protects: "data" },
-  "If the host was reinstalled, run `kolla-ansible genconfig` and then `kolla-ansible deploy-containers`, both with `--tags ovn-db --limit HOSTS` for only the reinstalled hosts.",
+  "If it is, run `kolla-ansible genconfig` and then `kolla-ansible deploy-containers`, both with `--tags ovn-db --limit HOSTS` for only the affected hosts.",
   { text: "Then run {command}.", command: ovnha("recover"), needs: "earlier-steps" },
   {
     text: "Run `kolla-ansible deploy` only after the recovery, because it could serve an empty Southbound to the chassis",
@@ -37,7 +37,7 @@ export function whyCannotStart(
     return { reason: because(`${name} is invalid`), remedy: "correct that unit, but do not start it" };
   if (member.databases[key].service?.container !== undefined)
     return {
-      reason: because(`its Kolla ${kind === "no-unit" ? "unit" : "container"} does not exist`),
+      reason: because(`${kind === "no-unit" ? "its Kolla unit" : `the container ${name}`} does not exist`),
       remedy: REDEPLOY_KOLLA,
     };
   return {

@@ -3,6 +3,7 @@ import { DATABASE_NAMES, type Site, type SiteMember } from "@ovnha/cluster/core"
 import type { PlanFinding } from "../plan/plan.ts";
 import { appctl, memberOf, pathsOf } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";
+import { storesDatabase } from "../survey/relays.ts";
 
 /**
  * The server chooses its successor, as it does before each snapshot, so writes pause for some milliseconds only. It has no other
@@ -48,7 +49,7 @@ export function handOverBlockers(site: Site, database: string, member: string): 
 }
 
 function servedBy(member: SiteMember | undefined): string[] {
-  return member === undefined
-    ? []
-    : [...member.serves.map((key) => DATABASE_NAMES[key]), ...Object.keys(member.others)];
+  if (member === undefined) return [];
+  const stored = member.serves.filter((key) => storesDatabase(member, key));
+  return [...stored.map((key) => DATABASE_NAMES[key]), ...Object.keys(member.others)];
 }

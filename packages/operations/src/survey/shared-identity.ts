@@ -15,6 +15,7 @@ import {
 } from "@ovnha/cluster/core";
 import type { PlanRecord } from "../plan/record.ts";
 import { Lineage } from "./lineage.ts";
+import { raftMembersOf } from "./raft-members.ts";
 
 export type SiteRecord = NonNullable<IdentityRecords["site"]>;
 export type Acceptance = NonNullable<IdentityRecords["accepted"]>;
@@ -174,5 +175,5 @@ function supersedes(acceptance: Acceptance, known: KnownCluster, seen: DatabaseO
   if (replaces.includes(known.clusterId)) return true;
   const workedMs = workedAtMs(known);
   if (workedMs !== undefined) return acceptedMs > workedMs;
-  return seen.members.every((member) => clusterIdOf(member) === clusterId);
+  return raftMembersOf(seen).every((member) => clusterIdOf(member) === clusterId);
 }

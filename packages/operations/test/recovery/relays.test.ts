@@ -1,7 +1,8 @@
 import { parseSite, type Site } from "@ovnha/cluster";
-import { layoutOf, type MemberObservation, viewDatabase } from "@ovnha/cluster/core";
+import { diskOf, layoutOf, type MemberObservation, viewDatabase } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
 import { planRecovery, planReplace, planRestart, planRestore } from "../../src/index.ts";
+import { siteRecordUpdates } from "../../src/memory/member-updates.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
 import { planTakeBack } from "../../src/planners/recover/take-back.ts";
 import { findRelays, quorumMembers, trackSite } from "../../src/survey/relays.ts";
@@ -116,4 +117,16 @@ test("a site whose members are all wiped is not taken for one that lists only re
     surveyOf((state) => state.with("wiped", 1, 2, 3)),
   );
   expect(observation.databases.map((seen) => layoutOf(viewDatabase(seen)).kind)).toEqual(["unknown", "unknown"]);
+});
+
+test("a relay does not keep the keeper's outage record on a healthy site", () => {
+  const [, { observation }] = withEntry(
+    RELAYS[0][1],
+    surveyOf((state) => state),
+  );
+  const seen = structuredClone(observation.databases.find(({ database }) => database === SB)!);
+  Object.assign(diskOf(seen.members[0]!)!, { freeBytes: 1e9, identity: { site: { clusterId: CLUSTER, others: [] } } });
+  expect(siteRecordUpdates(seen, { clusterId: CLUSTER }, undefined)).toMatchObject([
+    { member: "m1", record: undefined },
+  ]);
 });

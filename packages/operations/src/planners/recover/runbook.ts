@@ -23,6 +23,7 @@ import { uncheckedLosses } from "./lost-content.ts";
 import { needsRepair } from "./other-databases.ts";
 import { planRecovery, type RecoveryFacts, type RecoveryOptions } from "./plan.ts";
 import { type Execs, WithKubectl } from "./with-kubectl.ts";
+import { raftMembersOf } from "../../survey/raft-members.ts";
 
 export type RunbookSection = {
   readonly title: string;
@@ -189,7 +190,7 @@ function lookSteps(site: Site, verdict: Verdict, observation: Observation): Step
     step({ id, phase: "look", title, do: [{ ...action, mayFail: true }], acts: false });
   for (const { database, health } of verdict.databases) {
     if (health === "not-applicable") continue;
-    for (const { member } of observation.databases.find((one) => one.database === database)?.members ?? []) {
+    for (const { member } of observation.databases.filter((one) => one.database === database).flatMap(raftMembersOf)) {
       const { logFile, toolPrefix, ...paths } = pathsOf(site, member, database);
       const remote = socketInPod(site, member, database) ?? paths.remote;
       const query = JSON.stringify([

@@ -91,10 +91,9 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
   ...Object.fromEntries([1, 2, 3].flatMap((count) => [losing(count, "wiped"), losing(count, "reinstalled")])),
   "kolla-protected": {
     about:
-      "restart skips the relays; doctor sees stopped relays; the guards admit Kolla's replacement of m3 and block two wiped members; the keeper repairs",
+      "doctor sees stopped relays; the guards admit Kolla's replacement of m3 and block two wiped members; the keeper repairs",
     ...ON_KOLLA,
     async damage(lab) {
-      await lab.operator.must("restart", "--yes");
       await stopRelays(lab);
       await lab.operator.must("protect", "--yes");
       await replaceLikeKolla(lab, lab.member("m3"));
@@ -110,6 +109,17 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       lab.operator.siteText += "keeper: { may: [start, contain, rebuild], evidenceSeconds: 10 }\n";
       await expectHealing(lab, lab.operator, /done: .*rebuild.* idle/s);
       await lab.operator.must("doctor");
+    },
+  },
+  "kolla-routine": {
+    about: "routine commands do not take the relays for members",
+    ...ON_KOLLA,
+    damage: async () => {},
+    async act({ operator }) {
+      await operator.must("gate", "m1", "--wait");
+      await operator.must("convert", "--dry-run");
+      await operator.must("drill", "--db", "sb", "--yes");
+      await operator.must("restart", "--yes");
     },
   },
   "kolla-founding": {

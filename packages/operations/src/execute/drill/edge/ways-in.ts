@@ -18,6 +18,7 @@ export async function findWaysIn(
   const remotes = new Map<string, string>();
   let target: ProbeTarget | undefined;
   for (const server of targetsOf(accessesOf(site), [database]).get(database) ?? []) {
+    if (server.isRelay === true) continue;
     let why = 'the site file has no "remote" for this member that this machine can use';
     for (const remote of remotesForClients(site, server)) {
       const probe = await probeWrite(remote, { database, target, tls: tlsOf(site), transport: dialerOf(site), signal });
