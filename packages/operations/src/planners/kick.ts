@@ -1,7 +1,7 @@
 /** Removes a dead server from the cluster. */
 import { hostOf, type Observation, type Site, statusOf, type Voter } from "@ovnha/cluster/core";
 import { advised, type Advised, ovnha } from "@ovnha/cluster/internal";
-import { whyNoCluster } from "../survey/unclustered.ts";
+import { relayRefusal, whyNoCluster } from "../survey/unclustered.ts";
 import { expectedBy, isDead, judge, type Judged, quorumWithout, silenceMs } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { appctl, pathsOf, runAt } from "../plan/site.ts";
@@ -48,6 +48,8 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   const refuse = (code: PlanFinding["code"], text: string, remedy?: string): KickPlan =>
     makePlan(seen, { ...base, blockers: [{ code, text, remedy }] });
   if (judged === undefined) return refuse("NOT_FOUND", `no status was collected for ${database}`);
+  const relay = relayRefusal(judged, target);
+  if (relay !== undefined) return makePlan(seen, { ...base, blockers: [relay] });
   const layout = whyNoCluster(judged);
   if (layout !== undefined)
     return refuse(

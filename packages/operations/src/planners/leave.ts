@@ -1,6 +1,7 @@
 /** Lets a live member leave its cluster. */
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { expectedBy, judge, quorumWithout } from "../survey/conditions.ts";
+import { relayRefusal } from "../survey/unclustered.ts";
 import { makePlan, type Plan } from "../plan/plan.ts";
 import { appctl, keyOfDatabase } from "../plan/site.ts";
 import { observed, step } from "../plan/step.ts";
@@ -19,6 +20,8 @@ export function planLeave(site: Site, seen: Observation, member: string, options
       ...base,
       blockers: [{ code: "NOT_FOUND", text: `no status was collected for ${database}` }],
     });
+  const relay = relayRefusal(judged, member);
+  if (relay !== undefined) return makePlan(seen, { ...base, blockers: [relay] });
   const { view, verdict } = judged;
   const own = view.members.find((one) => one.member === member);
   const voter = verdict.quorum.voters.find((one) => one.member === member);

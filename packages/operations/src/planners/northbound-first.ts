@@ -86,8 +86,9 @@ function stageRefusals(site: Site): PlanFinding[] {
 }
 
 /** What a plan from a backup of Northbound costs the guests, and how to avoid it. */
-export function newerPortsLoss(site: Site): string {
-  const offer = stageRefusals(site).length > 0 ? "" : ". To keep them online meanwhile, add --northbound-first";
+export function newerPortsLoss(site: Site, relaysEmptySouthbound: boolean): string {
+  const isRefused = relaysEmptySouthbound || stageRefusals(site).length > 0;
+  const offer = isRefused ? "" : ". To keep them online meanwhile, add --northbound-first";
   return `connectivity of newer ports, until Neutron or Kubernetes has recreated them${offer}`;
 }
 

@@ -2,7 +2,6 @@
 import {
   type DatabaseObservation,
   type DatabaseView,
-  layoutOf,
   type Observation,
   type Site,
   viewDatabase,
@@ -10,7 +9,7 @@ import {
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../plan/plural.ts";
 import { checkAccepted, CRASHING, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
-import { whyNoCluster } from "../survey/unclustered.ts";
+import { relayRefusal, whyNoCluster } from "../survey/unclustered.ts";
 import { isOnlyObserved, expectedBy, judge, type JudgeOptions, type Judged } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { alsoDown, keyOfDatabase, memberOf, serviceActions, serviceEffects } from "../plan/site.ts";
@@ -98,16 +97,15 @@ export function restartBlockers(
   for (const [database, one] of judged) {
     const { quorum, health } = one.verdict;
     if (isOnlyObserved(one) || (health === "not-applicable" && members.length === 0)) continue;
-    const relays = members.filter((member) => layoutOf(one.view).roles[member] === "relay");
-    const layout =
-      whyNoCluster(one) ??
-      (relays.length > 0 ? `${relays.join(", ")}: relays are not members of the ${database} cluster` : undefined);
+    const layout = whyNoCluster(one);
     if (layout !== undefined) {
       // A promoted standby that starts with its old options drops its rows and copies those of the other server.
       const remedy = "specify only Raft cluster members. Restart other servers with the tool that manages them";
       blockers.push({ code: "NOT_CLUSTERED", text: layout, remedy });
       continue;
     }
+    const relays = members.flatMap((member) => relayRefusal(one, member) ?? []);
+    if (relays.length > 0) return relays;
     if (health !== "ok") blockers.push(...healthBlockers(one, members, accept));
     if (quorum.live - 1 < quorum.needed)
       blockers.push({

@@ -1,5 +1,6 @@
 /** Databases that are no Raft cluster. No plan changes the roles of their servers, because another program or a person manages them. */
 import { layoutOf } from "@ovnha/cluster/core";
+import type { PlanFinding } from "../plan/plan.ts";
 import type { Judged } from "./conditions.ts";
 
 const WORDS: Readonly<Record<string, string>> = {
@@ -18,6 +19,17 @@ export const CONVERT_TO_CLUSTER: string =
 export function whyNoCluster({ view }: Judged): string | undefined {
   const words = WORDS[layoutOf(view).kind];
   return words === undefined ? undefined : `${view.database} is not a Raft cluster (it is ${words})`;
+}
+
+/** Returns the refusal of a command for Raft members if it names a relay. */
+export function relayRefusal({ view }: Judged, name: string): PlanFinding | undefined {
+  if (layoutOf(view).roles[name] !== "relay") return undefined;
+  return {
+    code: "NOT_CLUSTERED",
+    text: `${name} is a relay of ${view.database}, and not a member of its Raft cluster`,
+    remedy:
+      "stop or restart the relay with the tool that manages it. It has no file or vote, and copies all data when it starts",
+  };
 }
 
 /** Returns why a member of a database that is not clustered must not go down; undefined if another server takes the writes. */

@@ -1,7 +1,7 @@
 import { parseSite, type Site } from "@ovnha/cluster";
 import { diskOf, layoutOf, type MemberObservation, viewDatabase } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
-import { planRecovery, planReplace, planRestart, planRestore } from "../../src/index.ts";
+import { planKick, planLeave, planRecovery, planReplace, planRestart, planRestore } from "../../src/index.ts";
 import { siteRecordUpdates } from "../../src/memory/member-updates.ts";
 import { decide } from "../../src/planners/recover/decide.ts";
 import { planTakeBack } from "../../src/planners/recover/take-back.ts";
@@ -129,4 +129,28 @@ test("a relay does not keep the keeper's outage record on a healthy site", () =>
   expect(siteRecordUpdates(seen, { clusterId: CLUSTER }, undefined)).toMatchObject([
     { member: "m1", record: undefined },
   ]);
+});
+
+test("kick, leave, replace and restart refuse a relay for that reason alone", () => {
+  const [withRelay, { observation, hosts }] = withEntry(
+    RELAYS[0][1],
+    surveyOf((state) => state),
+  );
+  const plans = [
+    planKick(withRelay, observation, "r1", { database: SB }),
+    planLeave(withRelay, observation, "r1", { database: SB }),
+    planReplace(withRelay, observation, hosts, "r1"),
+    planRestart(withRelay, observation, { members: ["r1"] }),
+  ];
+  for (const { blockers } of plans) expect(blockers.map(({ code }) => code)).toEqual(["NOT_CLUSTERED"]);
+});
+
+test("--northbound-first is offered only where relays do not block it", () => {
+  const known = { ...rivals(), history: remembers(CLUSTER), backups: spares({}) };
+  const offers = (lost: Survey) => {
+    const [withRelay, survey] = withEntry(RELAYS[0][1], lost);
+    return planRecovery(withRelay, { ...lost, ...survey }).losses.some((loss) => loss.includes("--northbound-first"));
+  };
+  expect(offers(surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), known))).toBe(false);
+  expect(offers(surveyOf((state) => state.with("wiped", 1, 2, 3), known))).toBe(true);
 });

@@ -137,8 +137,7 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   const restoresNorthbound = decisions.some(
     (decision) => decision.key === "nb" && restoredBackup(decision) !== undefined,
   );
-  const relaysEmptySouthbound = hasSouthboundRelays(hosts) && decisions.some(runsEmptySouthbound);
-  const scope = { databases: only, restoresNorthbound, relaysEmptySouthbound };
+  const scope = { databases: only, restoresNorthbound, relaysEmptySouthbound: relaysEmptySouthbound(facts, decisions) };
   const stageRefusals = stageBlockers(site, hosts.records, options, scope);
   const plan = makePlan(observation, {
     id: hosts.id,
@@ -188,9 +187,11 @@ function planForMembers(site: Site, facts: RecoveryFacts, options: RecoveryOptio
   };
 }
 
-function runsEmptySouthbound(decision: Decision): boolean {
-  const running = decision.servers.filter(({ state }) => state !== "stopped");
-  return decision.key === "sb" && running.some(({ clusterId = "" }) => bootstrappedIn(decision).includes(clusterId));
+function relaysEmptySouthbound({ hosts }: RecoveryFacts, decisions: readonly Decision[]): boolean {
+  const south = decisions.find(({ key }) => key === "sb");
+  if (south === undefined || !hasSouthboundRelays(hosts)) return false;
+  const running = south.servers.filter(({ state }) => state !== "stopped");
+  return running.some(({ clusterId = "" }) => bootstrappedIn(south).includes(clusterId));
 }
 
 function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decision[]): string[] {
@@ -199,7 +200,7 @@ function trafficLoss(site: Site, facts: RecoveryFacts, decisions: readonly Decis
     return backup !== undefined && (backup.isContinuous !== true || isBehindLastCommit(backup, facts));
   });
   if (first === undefined || awaitsResync(decisions)) return [];
-  return [first.key === "nb" ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
+  return [first.key === "nb" ? newerPortsLoss(site, relaysEmptySouthbound(facts, decisions)) : UNTRANSLATED_PORTS];
 }
 
 function proofsOf(context: PlanContext, decisions: readonly Decision[], { afterProof, staysDown }: NorthdPlan): Step[] {

@@ -1,6 +1,6 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
 import { planNorthd } from "../../northd/plan.ts";
-import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
+import { CONVERT_TO_CLUSTER, relayRefusal, whyNoCluster } from "../../survey/unclustered.ts";
 import {
   DATABASE_NAMES,
   type DatabaseKey,
@@ -84,19 +84,18 @@ function planForMember(
   for (const whole of situationsOf(site, observation, { ...survey, hosts: facts }))
     if (databases.includes(whole.key))
       checkJoined(whole, situations.find(({ key }) => key === whole.key)?.clusterId, findings);
+  const relays = situations.flatMap(({ key, judged }) => (databases.includes(key) && relayRefusal(judged, name)) || []);
   const decisions = databases.flatMap((key) => {
     const judged = situations.find((one) => one.key === key)?.judged;
-    const isRelay = judged !== undefined && layoutOf(judged.view).roles[name] === "relay";
-    const layout = isRelay ? `${name} is a relay of ${DATABASE_NAMES[key]}` : judged && whyNoCluster(judged);
+    const layout = judged && whyNoCluster(judged);
     if (layout !== undefined) {
       const isStandby = judged !== undefined && layoutOf(judged.view).roles[name] === "standby";
-      const needsCluster = !isRelay && (options.isNew === true || !isStandby);
       findings.refuse(
         "NOT_CLUSTERED",
         layout,
-        needsCluster
+        options.isNew === true || !isStandby
           ? CONVERT_TO_CLUSTER
-          : "no replacement is needed, because a standby or relay copies all data when it starts",
+          : "no replacement is needed, because a standby copies all data when it starts",
       );
       return [];
     }
@@ -139,7 +138,7 @@ function planForMember(
     ...clusterFields(decisions),
     ...repair.fields,
     isDone: false,
-    blockers: withSiteFileHints(site, findings.blockers),
+    blockers: relays.length > 0 ? relays : withSiteFileHints(site, findings.blockers),
     warnings: [...withSiteFileHints(site, findings.warnings), ...remaining],
     steps: [
       preflightStep(

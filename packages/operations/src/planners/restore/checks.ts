@@ -1,9 +1,8 @@
 /** All checks of a restore, in the order in which the plan reports them. */
-import { hasSouthboundRelays } from "../../survey/relays.ts";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { openRecords } from "../../plan/record.ts";
 import { timerWarnings } from "../../survey/election-timer.ts";
-import { hostFacts, type SourceFacts } from "../../survey/facts.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
 import { Findings, judgeMembers, judgeSources, judgeVersions } from "../findings.ts";
 import { keptSettingsWarnings } from "../kept-settings.ts";
 import { AWAITED, isAwaited, stageBlockers } from "../northbound-first.ts";
@@ -51,7 +50,7 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
 }
 
 function checkStage(restore: Restore, findings: Findings, given: readonly SourceFacts[]): void {
-  const { site, facts, options, stage, sources } = restore;
+  const { site, facts, options, stage, sources, relaysEmptySouthbound } = restore;
   if (stage !== "all" && sources.length === 0 && given.length > 0)
     findings.refuse(
       "SOURCE_MISMATCH",
@@ -66,8 +65,6 @@ function checkStage(restore: Restore, findings: Findings, given: readonly Source
   // A confirmation that is given twice must not lead to another restore of Northbound.
   const isRepeated = facts.records?.some(({ awaitsResync }) => awaitsResync) === true;
   const restoresNorthbound = !isRepeated && given.some(({ database }) => database === "nb");
-  const running = facts.members.flatMap(({ name }) => hostFacts(facts, name, "sb")?.server?.cid ?? []);
-  const relaysEmptySouthbound = hasSouthboundRelays(facts) && running.some((id) => facts.accidental?.includes(id));
   findings.blockers.push(...stageBlockers(site, facts.records, options, { restoresNorthbound, relaysEmptySouthbound }));
 }
 

@@ -4,6 +4,7 @@ import { openRecords, type PlanRecord } from "../../plan/record.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { withProtocolInUse } from "../../survey/protocol.ts";
+import { hasSouthboundRelays } from "../../survey/relays.ts";
 import { type CurrentDatabase, currentDatabase } from "./current.ts";
 import type { RestoreOptions } from "./options.ts";
 
@@ -26,6 +27,8 @@ export interface Restore {
   readonly databases: readonly DatabaseKey[];
   /** The interrupted plans that this restore finishes. */
   readonly finished: readonly PlanRecord[];
+  /** The site has Southbound relays, and a newly bootstrapped Southbound is running. */
+  readonly relaysEmptySouthbound: boolean;
 }
 
 /** Applies the operator's options to the survey of a site without relays. */
@@ -48,7 +51,21 @@ export function decideRestore(given: Site, surveyed: RestoreFacts, options: Rest
   const open = openRecords(facts.records ?? []);
   const repairsSite = databasesOf(site).every((key) => databases.includes(key) || isSettled(current[key], key, open));
   const finished = stage !== "nb" && repairsSite ? open : [];
-  return { site, facts, options, stage, current, knownIds, sources, cleared, databases, finished };
+  const relaysEmptySouthbound =
+    hasSouthboundRelays(facts) && current.sb.servers.some(({ cid = "" }) => facts.accidental?.includes(cid));
+  return {
+    site,
+    facts,
+    options,
+    stage,
+    current,
+    knownIds,
+    sources,
+    cleared,
+    databases,
+    finished,
+    relaysEmptySouthbound,
+  };
 }
 
 /** A Raft address that the site file spells out stays, because a restore is also a way to move a cluster to TLS. */

@@ -25,7 +25,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
 
   const { site, facts, stage, sources, databases, finished } = restore;
   const placesAllFiles = site.profile.form === "cluster";
-  const traffic = stage === "nb" ? [] : [databases.includes("nb") ? newerPortsLoss(site) : UNTRANSLATED_PORTS];
+  const traffic = databases.includes("nb") ? newerPortsLoss(site, restore.relaysEmptySouthbound) : UNTRANSLATED_PORTS;
   return {
     format: "ovnha-plan",
     formatVersion: PLAN_VERSION,
@@ -68,7 +68,7 @@ export function planRestore(written: Site, hosts: RestoreFacts, options: Restore
       sha256: source.sha256,
     })),
     clients: placesAllFiles ? [] : site.profile.clients,
-    losses: ["all writes newer than the restored data", ...traffic],
+    losses: ["all writes newer than the restored data", ...(stage === "nb" ? [] : [traffic])],
     ...refusalOfPlatform(site),
   };
 }
