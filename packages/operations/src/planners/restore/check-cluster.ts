@@ -82,7 +82,17 @@ export function judgeAlive({ site, current }: Restore, findings: Findings, key: 
   const connected = servers.filter(isWorking);
   const leader = connected.find((server) => server.leader);
   const size = serving(site, key).length;
-  if (quorum === "present")
+  const clusters = new Set(connected.map(({ cid }) => cid)).size;
+  if (quorum === "present" && clusters > 1)
+    findings.refuse(
+      "STILL_ALIVE",
+      `${DATABASE_NAMES[key]} is split into ${clusters} working clusters. A restore loses all their writes that the restored file lacks`,
+      {
+        text: "run {command} instead, which compares the clusters and can keep one of them",
+        command: ovnha("recover"),
+      },
+    );
+  else if (quorum === "present")
     findings.refuse(
       "STILL_ALIVE",
       `${DATABASE_NAMES[key]} still has a quorum ` +
