@@ -148,6 +148,8 @@ export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   readonly isFrozen: boolean;
   /** The members whose nodes may lack the label that ovn-central requires. */
   readonly unlabelled: readonly string[];
+  /** Why a member would get no new database pod, by its name. Members that an unfinished replacement retires are left out. */
+  readonly startObstacles?: Readonly<Record<string, "no-label" | "no-replica">> | undefined;
   /** When the workload of the databases was created, in ms since 1970. */
   readonly installedMs?: number | undefined;
   /** Gives the workload of the databases its replicas back. Empty if it has them. */

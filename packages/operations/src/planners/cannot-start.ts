@@ -35,6 +35,17 @@ export function whyCannotStart(
     return { reason: because(`${name} is masked`), remedy: "unmask that unit, but do not start it" };
   if (kind === "invalid-unit")
     return { reason: because(`${name} is invalid`), remedy: "correct that unit, but do not start it" };
+  if (kind === "no-label")
+    return {
+      reason: because("its node lacks the label that the ovn-central pod requires"),
+      remedy:
+        'put the master label back. If the node is being retired, follow "Replace a Kube-OVN master" in docs/operate/members.md',
+    };
+  if (kind === "no-replica")
+    return {
+      reason: because("ovn-central has fewer replicas than masters"),
+      remedy: "scale ovn-central to one replica for each master",
+    };
   if (member.databases[key].service?.container !== undefined)
     return {
       reason: because(`${kind === "no-unit" ? "its Kolla unit" : `the container ${name}`} does not exist`),

@@ -47,7 +47,14 @@ export interface MemberDatabaseFacts {
   /** Why the start command would fail. Undefined if nothing is known to be missing. */
   readonly startObstacle?:
     | {
-        readonly kind: "no-program" | "no-unit" | "masked-unit" | "invalid-unit" | "no-container";
+        readonly kind:
+          | "no-program"
+          | "no-unit"
+          | "masked-unit"
+          | "invalid-unit"
+          | "no-container"
+          | "no-label"
+          | "no-replica";
         readonly name: string;
       }
     | undefined;

@@ -108,6 +108,21 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await oracle.acceptUpgrade();
     },
   },
+  unlabelled: {
+    about:
+      "master2 keeps its pod without the master label; replace and restore refuse to stop it until the label is back",
+    async act(lab) {
+      const replace = ["replace", "master2", "--yes", "--accept", "still-alive"];
+      await backUp(lab);
+      await lab.kubectl("label", "node", "master2", "kube-ovn/role-");
+      for (const args of [replace, ["restore", "backups", "--yes", "--accept", "still-alive"]]) {
+        const { code, output } = await lab.operator.ovnha(args);
+        mustShow(`${code} ${output}`, /^1 .*master2: the server cannot be started/);
+      }
+      await lab.kubectl("label", "node", "master2", "kube-ovn/role=master");
+      await lab.operator.must(...replace);
+    },
+  },
   "node-off": {
     about: "after a power cut master1 is wiped and master2 stays off; later it returns with its old files",
     async damage(lab) {

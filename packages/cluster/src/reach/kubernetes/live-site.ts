@@ -15,7 +15,7 @@ import {
 } from "../../site/profile.ts";
 import { resolveSite } from "../../site/resolve.ts";
 import type { PodSpec } from "../../site/runner-spec.ts";
-import type { Site, SiteMember } from "../../site/site.ts";
+import type { PlatformState, Site, SiteMember } from "../../site/site.ts";
 import { beforeJoin } from "./before-join.ts";
 import { filePodOf } from "./file-pod.ts";
 import { CentralHolds, FREEZE, freezeCommands, HOLD, thawCommands } from "./holds.ts";
@@ -143,6 +143,13 @@ export function liveSite(
   const rank = (member: SiteMember): number =>
     addresses.findIndex((one) => begins(one, isSet ? podNameOf(member) : addressOf(member)));
   const isHeld = (member: SiteMember): boolean => pods.some(({ app, node }) => app === HOLD && node === nodeOf(member));
+  const startObstacles: Record<string, NonNullable<PlatformState["startObstacles"]>[string]> = {};
+  const labelledMembers = masters?.labelled === undefined ? [] : site.members.filter((member) => !lacksLabel(member));
+  for (const member of hasSuccessor || hasOwnStart(site, fitting.usual) ? [] : site.members) {
+    if (lacksLabel(member) && fitting.label(member).length === 0) startObstacles[member.name] = "no-label";
+    else if (!hasPod(member) && scaleUp.length === 0 && central.replicas < labelledMembers.length)
+      startObstacles[member.name] = "no-replica";
+  }
   return {
     ...site,
     profile,
@@ -153,12 +160,22 @@ export function liveSite(
       ...(isSet ? { needsAllPods: true } : {}),
       isFrozen: pods.some(({ app }) => app === FREEZE),
       unlabelled: !isSet && needsLabel(central) ? site.members.filter(mayLackLabel).map(({ name }) => name) : [],
+      startObstacles,
       masters,
       installedMs: central.createdMs,
       scaleUp,
       scaleUpController,
     },
   };
+}
+
+/** Returns whether the site file has its own start commands, which may label a node or scale a workload. */
+function hasOwnStart(site: Site, usual: Site): boolean {
+  const startsOf = ({ profile, members }: Site): unknown[] => [
+    profile.startAll,
+    ...members.flatMap(({ databases: { nb, sb } }) => [nb.start, sb.start]),
+  ];
+  return !isSame(startsOf(site), startsOf(usual));
 }
 
 function scale(at: Cluster, { kind, name }: Workload, replicas: string): Command {

@@ -197,3 +197,27 @@ test.each([false, true])("a start keeps the replica off a waiting master, except
     else expect(text).toMatch(/ovnha-hold-m4.*ovnha-hold \S+=m3.*get pods.*ovnha-hold \S+=m4$/s);
   }
 });
+
+const CONTROL_PLANE = { nodeSelector: { "node-role.kubernetes.io/control-plane": "" } };
+const WITHOUT_M3 = RUNNING.slice(0, 2);
+
+test.each([
+  ["nothing is missing", {}, RUNNING, [1, 2, 3], {}],
+  ["a running pod has outlived its label", {}, RUNNING, [1, 2], { m3: "no-label" }],
+  ["the start puts Kube-OVN's own label back", {}, WITHOUT_M3, [1, 2], {}],
+  ["a label of others is missing", CONTROL_PLANE, WITHOUT_M3, [1, 2], { m3: "no-label" }],
+  ["the label has moved to a successor", CONTROL_PLANE, WITHOUT_M3, [1, 2, 4], {}],
+  ["the Deployment is scaled to 2", { replicas: 2 }, WITHOUT_M3, [1, 2, 3], { m3: "no-replica" }],
+  ["the start scales the Deployment up from 0", { replicas: 0 }, [], [1, 2, 3], {}],
+])("the obstacles to a start if %s", (_, more, pods, numbers, expected) => {
+  const labelled = numbers.map((n) => ({ name: `m${n}`, addresses: [`10.0.0.${n}`], isReady: true }));
+  const obstaclesWith = (file: object) => {
+    const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: `10.0.0.${n}` }));
+    const site = parseSite(JSON.stringify({ profile: "kube-ovn", members, ...file }), "site.yaml");
+    const workloads = { ...WORKLOADS, central: { ...WORKLOADS.central, ...more } };
+    const masters = { nodeIps: WORKLOADS.addresses, labelled, clients: [] };
+    return liveSite(site, { namespace: "kube-system" }, workloads, pods, masters).platform?.startObstacles;
+  };
+  expect(obstaclesWith({})).toEqual(expected);
+  expect(obstaclesWith({ nb: { start: [["own-start"]] } })).toEqual({});
+});

@@ -2,7 +2,7 @@
 import { hostOf, type Site } from "@ovnha/cluster/core";
 import { compareMasters } from "@ovnha/cluster/internal";
 import type { Situation } from "../../survey/situation.ts";
-import { ask, type MemberRepair } from "./repair.ts";
+import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";
 
 /** Replaces the repair of a retired master with a question. Its pod cannot start, because the successor has taken that replica. */
 export function leaveRetired({ platform }: Site, { judged }: Situation, repair: MemberRepair): MemberRepair {
@@ -21,7 +21,7 @@ export function leaveRetired({ platform }: Site, { judged }: Situation, repair: 
   return ask(
     repair.server,
     "retired (its Node was deleted or has lost the master label)",
-    repair.kind === "needs-operator" ? repair.question.code : "ADDRESS",
+    repair.kind === "needs-operator" && !isBlockedBy(repair, "CANNOT_START") ? repair.question.code : "ADDRESS",
     remedy,
   );
 }

@@ -1,5 +1,5 @@
 /** The part of a survey that is about the hosts: folders, tools, ovn-northd, and what earlier plans have left. Asks all members at the same time, and changes nothing. */
-import { readStartObstacle } from "./start-obstacle.ts";
+import { podStartObstacle, readStartObstacle } from "./start-obstacle.ts";
 import { randomBytes, randomUUID } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { Host } from "@ovnha/backup";
@@ -189,7 +189,9 @@ async function askDatabase(member: SiteMember, key: DatabaseKey, places: Places)
     schemaVersion(host, layout.schema).catch(() => undefined),
     // ovsdb-server itself is not on the PATH of every user.
     host.run([...layout.toolPrefix, "ovsdb-tool", "--version"]).catch(() => undefined),
-    places.site.profile.commandsAt === "member" ? readStartObstacle(host, layout).catch(() => undefined) : undefined,
+    places.site.profile.commandsAt === "member"
+      ? readStartObstacle(host, layout).catch(() => undefined)
+      : podStartObstacle(places.site, member),
   ]);
   const isFolder = folderFound?.isFolder === true;
   return {

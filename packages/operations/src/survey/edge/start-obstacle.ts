@@ -1,6 +1,6 @@
-/** Asks a host whether the start command of a server can work, without running it. */
+/** Finds out whether the start command of a server can work, without running it. */
 import type { Host } from "@ovnha/backup";
-import type { DatabaseLayout } from "@ovnha/cluster/core";
+import type { DatabaseLayout, Site, SiteMember } from "@ovnha/cluster/core";
 import type { MemberDatabaseFacts } from "../facts.ts";
 
 type StartObstacle = NonNullable<MemberDatabaseFacts["startObstacle"]>;
@@ -36,4 +36,10 @@ export async function readStartObstacle(
     { kind: "no-container", name: container },
   ];
   return possible.find(({ kind }) => kind === stdout.trim());
+}
+
+/** Returns why Kubernetes would give the member no new pod, according to the workloads that `withWorkloads` has read. */
+export function podStartObstacle({ platform }: Site, { name }: SiteMember): StartObstacle | undefined {
+  const kind = platform?.startObstacles?.[name];
+  return kind && { kind, name };
 }
