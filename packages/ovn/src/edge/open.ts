@@ -104,7 +104,8 @@ function namesColumn(selection: unknown, column: string): boolean {
   if (Array.isArray(selection)) return true;
   const { columns, where } = Object(selection) as { readonly columns?: unknown; readonly where?: unknown };
   if (columns !== undefined) return true;
-  return Array.isArray(where) ? where.some((clause) => clause?.[0] === column) : column in Object(where);
+  const clauses = (Object(where) as { readonly anyOf?: unknown }).anyOf ?? where;
+  return Array.isArray(clauses) ? clauses.some((clause) => clause?.[0] === column) : column in Object(where);
 }
 
 /** The client knows no releases of OVN, so the methods that check names and values get that knowledge here. */

@@ -6,7 +6,7 @@ const reported = new Set<string>();
 
 /** Emits a warning, unless one with the same key was emitted before. */
 export function warnOnce(
-  code: "OVNHA_UNKNOWN_OPTION" | "OVNHA_INVALID_ARGUMENT",
+  code: "OVNHA_UNKNOWN_OPTION" | "OVNHA_INVALID_ARGUMENT" | "OVNHA_AMBIGUOUS_CONDITION",
   message: string,
   key: string = message,
 ): void {

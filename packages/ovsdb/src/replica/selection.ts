@@ -117,7 +117,7 @@ function monitorCondition(
     throw new ValueError(
       theirs.name,
       undefined,
-      `cannot filter a replica on ${columns} together, because OVSDB combines monitor conditions with OR; filter on one column, or pass a list of clauses to match any of them`,
+      `cannot filter a replica on ${columns} together, because OVSDB combines monitor conditions with OR; filter on one column, pass { anyOf: [...] } to match any of several clauses, or use db.view`,
     );
   }
   const isMissing = (column: unknown): column is string =>

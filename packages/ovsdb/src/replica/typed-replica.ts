@@ -1,7 +1,7 @@
 /** A replica with the types of its schema: a property per table, rows with the chosen columns only. */
 import type { AnySchema } from "../schema/define.ts";
 import type { Json } from "../wire/json.ts";
-import type { ColumnName, RowOf, TableName, WhereOf } from "../schema/row-types.ts";
+import type { ClauseOf, ColumnName, RowOf, TableName, WhereOf } from "../schema/row-types.ts";
 import type { Value } from "../value/value.ts";
 import { type Difference, diffAgainst } from "./audit.ts";
 import type { Batch } from "./batch.ts";
@@ -20,10 +20,11 @@ export type TableSelection<S extends AnySchema, T extends TableName<S>> =
       /** Default: all. */
       readonly columns?: readonly ColumnName<S, T>[];
       /**
-       * The server sends only rows that meet this; it can be changed later. Of a list of clauses, one suffices, as
-       * ovsdb-server has it for monitors; an object of several columns is refused. Default: all.
+       * The server sends only the rows that meet this condition, which `setConditions` can change. `{ anyOf: clauses }` selects
+       * the rows that meet any of the clauses. Unlike in `select`, a bare list means the same, and warns if it has several clauses.
+       * An object with several columns is refused. Default: all rows.
        */
-      readonly where?: WhereOf<S, T>;
+      readonly where?: WhereOf<S, T> | { readonly anyOf: readonly ClauseOf<S, T>[] };
       /**
        * Indexes to fill while the first rows arrive, rather than at the first `index` call with the same definition.
        */

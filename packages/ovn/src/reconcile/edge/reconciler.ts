@@ -107,7 +107,7 @@ export class Reconciler {
     const names = new Set(typeof ports === "string" ? [ports] : ports);
     if (names.size === 0) return;
     const left = this.#limit({ ...options, timeoutMs: options.timeoutMs ?? WAIT_MS });
-    const where = [...names].map((name) => ["name", "==", name] as const);
+    const where = { anyOf: [...names].map((name) => ["name", "==", name] as const) };
     const table = "Logical_Switch_Port";
     await using replica = await this.database.replicate(
       { [table]: { columns: ["name", "up"], where } },

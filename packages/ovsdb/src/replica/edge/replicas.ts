@@ -1,10 +1,11 @@
 import type { AnySchema } from "../../schema/define.ts";
 import { ClosedError, type OvsdbError, TimeoutError, type UnavailableError, ValueError } from "../../error/index.ts";
 import type { OperationEncoder } from "../../operation/encoder.ts";
+import { resolveAnyOf } from "../any-of.ts";
 import { Replica } from "../replica.ts";
 import { planSelection, type SelectionPlan, type TableWish } from "../selection.ts";
 import { faceOf, type ReplicaOf, type SelectionOf } from "../typed-replica.ts";
-import type { TableName, WhereOf } from "../../schema/row-types.ts";
+import type { ClauseOf, TableName, WhereOf } from "../../schema/row-types.ts";
 import type { DatabaseSchema } from "../../schema/schema.ts";
 import type { Conditions, Input, LifecycleEvent, MonitoredTables } from "../../session/index.ts";
 import type { OrRows } from "../../value/uuid.ts";
@@ -26,11 +27,15 @@ export interface ReplicaOwnMembers<S extends AnySchema = AnySchema, Sel = unknow
    */
   synced(options?: WaitOptions): Promise<void>;
   /**
-   * Replicates other rows: those that meet any of the clauses. Resolves when exactly these conditions are in force and
+   * Replicates other rows, with conditions as in `replicate`. Resolves when exactly these conditions are in force and
    * their rows are in the replica. After a `TimeoutError` (default limit: `limits.maxMs`) they can still take effect.
    */
   setConditions(
-    conditions: { readonly [T in keyof Sel & TableName<S>]?: OrRows<WhereOf<S, T>> },
+    conditions: {
+      readonly [T in keyof Sel & TableName<S>]?:
+        | OrRows<WhereOf<S, T>>
+        | { readonly anyOf: OrRows<readonly ClauseOf<S, T>[]> };
+    },
     options?: WaitOptions,
   ): Promise<void>;
   /**
@@ -115,7 +120,11 @@ export class Replicas {
     selection: Sel,
     options: ReplicateOptions,
   ): Promise<LiveReplica<S, Sel>> {
-    const wishes = new Map(Object.entries(selection).map(([table, wish]) => [table, wishOf(table, wish)]));
+    const wishes = new Map<string, TableWish>();
+    for (const [table, selected] of Object.entries(selection)) {
+      const wish = wishOf(table, selected);
+      wishes.set(table, this.#withCondition(table, wish, wish.where));
+    }
     const { replica, members } = await this.open<S, Sel>(() => wishes, options);
     return faceOf<S, Sel, ReplicaOwnMembers<S, Sel>>(replica, members);
   }
@@ -225,7 +234,7 @@ export class Replicas {
           const wish = wishes.get(table);
           if (wish === undefined)
             throw new ValueError(table, undefined, "is not part of this replica; name it in replicate(…) first");
-          wishes.set(table, { ...wish, where });
+          wishes.set(table, this.#withCondition(table, wish, where));
         }
         const { tables, missing } = this.#plan(wishes);
         held.wishes = wishes;
@@ -249,6 +258,10 @@ export class Replicas {
       close,
       [Symbol.asyncDispose]: close,
     };
+  }
+
+  #withCondition(table: string, wish: TableWish, where: unknown): TableWish {
+    return { ...wish, where: resolveAnyOf(this.#host.encoder().schema, table, where) };
   }
 
   #plan(wishes: ReadonlyMap<string, TableWish>): SelectionPlan {

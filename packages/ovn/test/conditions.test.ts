@@ -1,0 +1,57 @@
+/** How a replica combines several clauses. */
+import { startServer } from "@ovnha/server";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { Northbound, openNorthbound } from "../src/index.ts";
+
+const server = await startServer({
+  schema: Northbound,
+  rows: { Logical_Switch: ["a", "b", "c"].map((name) => ({ name })) },
+});
+const db = await openNorthbound({ remote: server.remote });
+afterAll(async () => {
+  await db.close();
+  await server.close();
+});
+
+const named = (...names: string[]) => names.map((name) => ["name", "==", name] as const);
+const namesOf = (rows: Iterable<{ name: string }>) => [...rows].map(({ name }) => name).sort();
+
+function warnings() {
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => spy.mockRestore());
+  return () => spy.mock.calls.map(([, options]) => (options as { code?: string }).code);
+}
+
+test("anyOf selects the rows that meet any clause, and none without a clause", async () => {
+  const codes = warnings();
+  await using nb = await db.replicate({ Logical_Switch: { where: { anyOf: named("a", "b") } } });
+  expect(namesOf(nb.Logical_Switch)).toEqual(["a", "b"]);
+  await nb.setConditions({ Logical_Switch: { anyOf: named("b", "c") } });
+  expect(namesOf(nb.Logical_Switch)).toEqual(["b", "c"]);
+  await nb.setConditions({ Logical_Switch: { anyOf: [] } });
+  expect(namesOf(nb.Logical_Switch)).toEqual([]);
+  await nb.setConditions({ Logical_Switch: named("c") });
+  expect([namesOf(nb.Logical_Switch), codes()]).toEqual([["c"], []]);
+});
+
+test("a bare list keeps meaning any of its clauses, and warns once", async () => {
+  const codes = warnings();
+  await using nb = await db.replicate({ Logical_Switch: { where: named("a", "b") } });
+  expect(namesOf(nb.Logical_Switch)).toEqual(["a", "b"]);
+  await nb.setConditions({ Logical_Switch: named("a", "c") });
+  expect([namesOf(nb.Logical_Switch), codes()]).toEqual([["a", "c"], ["OVNHA_AMBIGUOUS_CONDITION"]]);
+});
+
+test("a view with several clauses requires all of them, without a warning", async () => {
+  const codes = warnings();
+  const where = [
+    ["name", "!=", "a"],
+    ["name", "!=", "b"],
+  ] as const;
+  await using view = await db.view("Logical_Switch", { name: true }, { where });
+  expect([namesOf(view.rows()), codes()]).toEqual([["c"], []]);
+});
+
+test.each([{ anyOf: "a" }, { anyOf: named("a"), name: "b" }])("the condition %j is refused", async (where) => {
+  await expect(db.replicate({ Logical_Switch: { where: where as never } })).rejects.toMatchObject({ code: "VALUE" });
+});
