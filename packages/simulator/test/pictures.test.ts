@@ -45,3 +45,16 @@ test("the sequence diagram is one that mermaid reads", () => {
   for (const line of lines)
     expect(line).toMatch(/^ {2}(participant m\d|m\d->>m\d: [a-z_]+( t\d+)?|Note over m\d: [^;#<>{}]+)$/);
 });
+
+test("the story says when writes stop and resume, in the order of time", () => {
+  const stopped = simulate(findScenario("s5"), { seed: 1 });
+  for (const one of [run, stopped]) {
+    const story = storyOf(one, { limit: 10_000 });
+    const timesOf = (pattern: RegExp) => story.filter((line) => pattern.test(line)).map(Number.parseFloat);
+    const seconds = (us: number) => Number((us / 1e6).toFixed(3));
+    expect(one.outages).not.toEqual([]);
+    expect(timesOf(/writes stop/)).toEqual(one.outages.map(({ fromUs }) => seconds(fromUs)));
+    expect(timesOf(/writes resume/)).toEqual(one.outages.flatMap(({ toUs, healed }) => (healed ? seconds(toUs) : [])));
+    expect(timesOf(/./)).toEqual(timesOf(/./).sort((a, b) => a - b));
+  }
+});

@@ -61,6 +61,15 @@ export type StoryOptions = {
   readonly toUs?: number | undefined;
 };
 
+/** Returns the trace with a mark where each outage begins and ends. A new leader alone does not show that clients can write. */
+function withOutages({ trace, outages }: Run): TraceEvent[] {
+  const marks = outages.flatMap(({ fromUs, toUs, healed }): TraceEvent[] => {
+    const stop = { type: "mark", atUs: fromUs, text: "writes stop" } as const;
+    return healed ? [stop, { type: "mark", atUs: toUs, text: `writes resume after ${clock(toUs - fromUs)}` }] : [stop];
+  });
+  return [...trace, ...marks].sort((a, b) => a.atUs - b.atUs);
+}
+
 /** Returns what happened in a run, one event per line. */
 export function storyOf(run: Run, options: StoryOptions = {}): string[] {
   const { limit = 200, fromUs = 0, toUs = Number.POSITIVE_INFINITY } = options;
@@ -80,7 +89,7 @@ export function storyOf(run: Run, options: StoryOptions = {}): string[] {
     if (last !== undefined) tell(last.atUs, `… ${rest.length} more election attempts and ignored requests`);
     vain = [];
   };
-  for (const event of run.trace) {
+  for (const event of withOutages(run)) {
     if (event.atUs < fromUs || event.atUs > toUs) continue;
     const text = sentence(event);
     if (text === undefined) continue;
