@@ -60,7 +60,8 @@ test("concurrent calls start and end in the async context of their callers", asy
     request: method,
   }));
   expect(starts).toEqual(calls);
-  for (const call of calls) expect(ends).toContainEqual({ ...call, result: expect.anything() });
+  for (const call of calls)
+    expect(ends).toContainEqual({ ...call, endpoint: server.remote, result: expect.anything() });
 });
 
 test("a trace ends with the error of a callback that throws", async () => {
@@ -88,4 +89,17 @@ test("a retried edit is one successful trace", async () => {
   await Promise.all([append(), append()]);
   expect(attempts.map(({ outcome }) => outcome)).toContain("failed");
   expect(ends.map(({ method, error }) => error ?? method)).toEqual(["edit", "edit"]);
+});
+
+test("every kind of call names the server that received it", async () => {
+  await using db = await openNorthbound({ remote: server.remote });
+  await using nb = await db.replicate({ Logical_Switch: true });
+  const ends = collect<TransactionTrace>(`${TRACING}:asyncEnd`);
+  const events = collect<TransactionEvent>("ovnha:ovsdb:transaction");
+  await db.select("ACL");
+  await db.transact((tx) => tx.insert("Logical_Switch", {}));
+  await db.edit(nb, (tx) => tx.insert("Logical_Switch", {}));
+  await db.transactRaw([]);
+  expect(ends.map(({ endpoint }) => endpoint)).toEqual(Array(4).fill(server.remote));
+  expect(new Set(events.map(({ endpoint }) => endpoint))).toEqual(new Set([server.remote]));
 });

@@ -2,7 +2,7 @@
  * The checks that ovsdb-server makes only at the commit, for a dry run, which ends before them. Selects after the
  * operations fetch what the checks need. They report only what would certainly fail. Pure: the edge sends the probes.
  */
-import { errorFromResult, type OvsdbError } from "../error/index.ts";
+import { errorFromResult, type OvsdbError, ReferentialError } from "../error/index.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { LaidOperation } from "./layout.ts";
@@ -53,6 +53,29 @@ export async function commitError(
   return undefined;
 }
 
+/** How ovsdb-server words a refused delete. It counts the remaining references, but does not say where they are. */
+const REFUSED_DELETE = /^cannot delete (\w+) row /;
+
+/** Adds the columns that can refer to the row to the server's refusal of a delete. Other refusals name their columns already. */
+export function explainRefusal(encoder: OperationEncoder, error: unknown): unknown {
+  if (!(error instanceof ReferentialError)) return error;
+  const table = REFUSED_DELETE.exec(error.details ?? "")?.[1];
+  if (table === undefined) return error;
+  const columns = referringColumns(encoder.schema, table).map((one) => `${one.table}.${one.column.name}`);
+  return columns.length === 0 ? error : withDeleteRemedy(encoder, error, table, columns);
+}
+
+function withDeleteRemedy(
+  encoder: OperationEncoder,
+  { message, details, tag, operation }: OvsdbError,
+  table: string,
+  columns: readonly string[],
+): OvsdbError {
+  const effect = encoder.isRoot(table) ? " in the same transaction" : ". Removing its last reference deletes the row";
+  const remedy = `remove the reference from ${columns.join(" or ")}${effect}`;
+  return new ReferentialError(`${message}; ${remedy}`, { details, tag, operation });
+}
+
 function missingTargets(references: References, results: ReadonlyMap<number, JsonObject>): Question[] {
   const questions: Question[] = [];
   for (const [target, holders] of references.holders) {
@@ -91,7 +114,9 @@ async function stillReferred(
       for (const uuid of column.type.value === undefined ? uuidsOf(reply[position]).slice(0, SCANS_MAX) : []) {
         const details = `cannot delete the ${deleted} row ${uuid}, because ${table}.${column.name} would still refer to it`;
         const where = [[column.name, "includes", ["uuid", uuid]]];
-        questions.push({ table, where, judge: (uuids) => (uuids.length === 0 ? undefined : broken(details)) });
+        const refusal = (): OvsdbError =>
+          withDeleteRemedy(encoder, broken(details), deleted, [`${table}.${column.name}`]);
+        questions.push({ table, where, judge: (uuids) => (uuids.length === 0 ? undefined : refusal()) });
       }
   return questions;
 }

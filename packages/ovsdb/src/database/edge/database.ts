@@ -165,8 +165,9 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     options: SelectOptions<S, T, C> | SelectByRows<S, T, C> = {},
   ): Promise<readonly RowOf<S, T, C>[]> {
     const { where = true, columns, signal, timeoutMs } = options;
+    const limits = { signal, timeoutMs };
     const build = (tx: Transaction<S>): unknown => tx.select(table, { where, columns } as never);
-    const rows = await traced(this.#host, "select", () => transact(this.#host, build as never, { signal, timeoutMs }));
+    const rows = await traced(this.#host, "select", limits, (own) => transact(this.#host, build as never, own));
     return rows as readonly RowOf<S, T, C>[];
   }
 
@@ -182,8 +183,9 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * `OutcomeUnknownError` if it was sent and the reply is lost.
    */
   async transact<T>(build: (tx: Transaction<S>) => T, options: TransactOptions = {}): Promise<Answered<T>> {
+    const run = (own: TransactOptions): Promise<unknown> => transact(this.#host, build as never, own);
     // With `await`, the result needs fewer turns of the microtask queue.
-    return (await traced(this.#host, "transact", () => transact(this.#host, build as never, options))) as Answered<T>;
+    return (await traced(this.#host, "transact", options, run)) as Answered<T>;
   }
 
   /**
@@ -204,7 +206,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   ): Promise<Answered<T>> {
     const { freshness } = replica;
     if (freshness !== "live" && freshness.ended !== undefined) throw freshness.ended;
-    return traced(this.#host, "edit", () => edit<T>(this.#host, replica, change as never, options));
+    return traced(this.#host, "edit", options, (own) => edit<T>(this.#host, replica, change as never, own));
   }
 
   /**
@@ -212,8 +214,9 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * checked or added.
    */
   async transactRaw(operations: readonly JsonObject[], options: CallOptions = {}): Promise<readonly Json[]> {
-    const send = (): Promise<Json> => this.call("transact", [this.name, ...operations], { changes: true, ...options });
-    return (await traced(this.#host, "transactRaw", send)) as readonly Json[];
+    const send = ({ timeoutMs = this.#limits.transactMs, changes = true, ...own }: CallOptions): Promise<Json> =>
+      this.#calls.start("transact", [this.name, ...operations], timeoutMs, { ...own, changes });
+    return (await traced(this.#host, "transactRaw", options, send)) as readonly Json[];
   }
 
   /** Calls a method of the server. Like every other call, it waits until a server can be used. */

@@ -24,6 +24,8 @@ export type TransactionEvent = {
   /** The `clientName` of the client. */
   readonly client: string;
   readonly database: string;
+  /** The address of the server that received it, if it was sent. */
+  readonly endpoint?: string | undefined;
   /** How many operations it had. */
   readonly operations: number;
   /** The duration of the attempt, in milliseconds. */

@@ -53,3 +53,6 @@ export interface TransactHost extends ResolveHost {
   /** The connection that the next call would be sent on. */
   sentOn(): SentOn | undefined;
 }
+
+/** `onSent` is for traces, and is called with the connection of each attempt. */
+export type CommitOptions = TransactOptions & Pick<InnerOptions, "onSent">;

@@ -1,6 +1,6 @@
 /** Reports transactions to tracers such as OpenTelemetry. */
 import { tracingChannel } from "node:diagnostics_channel";
-import type { TransactHost } from "./host.ts";
+import type { CommitOptions, TransactHost } from "./host.ts";
 
 /**
  * Tracing channel `ovnha:ovsdb:transaction`: one call, including its retries. All events of a call receive the same object.
@@ -11,6 +11,8 @@ export type TransactionTrace = {
   readonly client: string;
   readonly database: string;
   readonly method: "transact" | "edit" | "select" | "transactRaw";
+  /** The address of the server that received the last attempt. It is absent at `start`, and if nothing was sent. */
+  readonly endpoint?: string | undefined;
   /** What the call resolved with. For `transactRaw`, this includes the errors of operations. */
   readonly result?: unknown;
   /** Why the call failed. After an `OutcomeUnknownError`, the transaction may still have committed. */
@@ -19,12 +21,18 @@ export type TransactionTrace = {
 
 const tracing = /* @__PURE__ */ tracingChannel<unknown, TransactionTrace>("ovnha:ovsdb:transaction");
 
-/** Runs a call, and traces it if there is a subscriber. */
-export function traced<T>(host: TransactHost, method: TransactionTrace["method"], run: () => Promise<T>): Promise<T> {
-  if (!hasSubscribers()) return run();
+/** Runs a call with its options, and traces it if there is a subscriber. */
+export function traced<Options extends object, T>(
+  host: TransactHost,
+  method: TransactionTrace["method"],
+  options: Options,
+  run: (options: Options) => Promise<T>,
+): Promise<T> {
+  if (!hasSubscribers()) return run(options);
   const trace: TransactionTrace = { client: host.clientName, database: host.database, method };
+  const onSent: CommitOptions["onSent"] = (connection) => void Object.assign(trace, { endpoint: connection?.endpoint });
   // The async function turns a synchronous error into a rejection, which would otherwise get no `asyncEnd`.
-  return tracing.tracePromise(async () => run(), trace) as unknown as Promise<T>;
+  return tracing.tracePromise(async () => run({ ...options, onSent }), trace) as unknown as Promise<T>;
 }
 
 /** Not every runtime has `TracingChannel.hasSubscribers`. */

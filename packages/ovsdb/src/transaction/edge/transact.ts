@@ -8,7 +8,7 @@ import {
 import type { SentOn } from "../../session/edge/life-lock.ts";
 import type { Json, JsonObject } from "../../wire/json.ts";
 import { TransactionBuilder } from "../builder.ts";
-import { commitError } from "../commit-checks.ts";
+import { commitError, explainRefusal } from "../commit-checks.ts";
 import {
   changesData,
   type Decision,
@@ -22,7 +22,7 @@ import { inWireOrder, type LaidOperation } from "../layout.ts";
 import type { Survival, SurvivalPlan } from "../survival.ts";
 import { answered, type Answered, type Pending, PendingRows } from "../symbols.ts";
 import { addGuard, DRY_RUN, noteUnguarded, read } from "./guard.ts";
-import type { TransactHost, TransactOptions } from "./host.ts";
+import type { CommitOptions, TransactHost, TransactOptions } from "./host.ts";
 import { readGuard, resolveOutcome } from "./resolve.ts";
 import { lookUp, resultLost } from "./returned.ts";
 
@@ -97,7 +97,7 @@ async function attemptCommit<T>(
   operations: LaidOperation[],
   rows: (SurvivalPlan & { readonly survival: Survival }) | undefined,
   value: T,
-  options: TransactOptions,
+  options: CommitOptions,
   deadlineMs: number,
 ): Promise<{ readonly value: Answered<T> } | Extract<Decision, { type: "beaten" | "unguarded" | "unwitnessed" }>> {
   const encoder = host.encoder();
@@ -112,6 +112,7 @@ async function attemptCommit<T>(
     publishTransaction({
       client: host.clientName,
       database: host.database,
+      endpoint: on?.endpoint,
       operations: operations.length,
       durationMs,
       outcome,
@@ -122,6 +123,7 @@ async function attemptCommit<T>(
   let on: SentOn | undefined;
   const onSent = (connection: SentOn | undefined): void => {
     on = connection;
+    options.onSent?.(connection);
   };
 
   let decision = await host
@@ -182,7 +184,7 @@ async function attemptCommit<T>(
     case "failed":
     case "ask the leader":
       publish("failed");
-      throw decision.error;
+      throw explainRefusal(encoder, decision.error);
     case "unknown": {
       publish("unknown");
       const { why, cause } = decision;
