@@ -148,7 +148,7 @@ export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   readonly isFrozen: boolean;
   /** The members whose nodes may lack the label that ovn-central requires. */
   readonly unlabelled: readonly string[];
-  /** Why a member would get no new database pod, by its name. Members that an unfinished replacement retires are left out. */
+  /** Why a member would get no new database pod, by its name. Empty while a new master waits, or if the site file has start commands. */
   readonly startObstacles?: Readonly<Record<string, "no-label" | "no-replica">> | undefined;
   /** When the workload of the databases was created, in ms since 1970. */
   readonly installedMs?: number | undefined;

@@ -144,10 +144,15 @@ export function liveSite(
     addresses.findIndex((one) => begins(one, isSet ? podNameOf(member) : addressOf(member)));
   const isHeld = (member: SiteMember): boolean => pods.some(({ app, node }) => app === HOLD && node === nodeOf(member));
   const startObstacles: Record<string, NonNullable<PlatformState["startObstacles"]>[string]> = {};
-  const labelledMembers = masters?.labelled === undefined ? [] : site.members.filter((member) => !lacksLabel(member));
+  // A plan can take the replica away from a node that is down.
+  const withReplica = site.members.filter(
+    (member) =>
+      pods.some(({ app, node }) => app !== FREEZE && app !== HOLD && node === nodeOf(member)) &&
+      masters?.labelled?.some(({ name, isReady }) => name === nodeOf(member) && isReady),
+  );
   for (const member of hasSuccessor || hasOwnStart(site, fitting.usual) ? [] : site.members) {
     if (lacksLabel(member) && fitting.label(member).length === 0) startObstacles[member.name] = "no-label";
-    else if (!hasPod(member) && scaleUp.length === 0 && central.replicas < labelledMembers.length)
+    else if (scaleUp.length === 0 && withReplica.filter((other) => other !== member).length >= central.replicas)
       startObstacles[member.name] = "no-replica";
   }
   return {

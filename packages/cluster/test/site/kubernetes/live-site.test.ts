@@ -200,6 +200,7 @@ test.each([false, true])("a start keeps the replica off a waiting master, except
 
 const CONTROL_PLANE = { nodeSelector: { "node-role.kubernetes.io/control-plane": "" } };
 const WITHOUT_M3 = RUNNING.slice(0, 2);
+const HELD_M3 = { app: "ovnha-hold", node: "m3" };
 
 test.each([
   ["nothing is missing", {}, RUNNING, [1, 2, 3], {}],
@@ -208,9 +209,15 @@ test.each([
   ["a label of others is missing", CONTROL_PLANE, WITHOUT_M3, [1, 2], { m3: "no-label" }],
   ["the label has moved to a successor", CONTROL_PLANE, WITHOUT_M3, [1, 2, 4], {}],
   ["the Deployment is scaled to 2", { replicas: 2 }, WITHOUT_M3, [1, 2, 3], { m3: "no-replica" }],
+  ["it is scaled to 2, and m3 has no label", { replicas: 2 }, WITHOUT_M3, [1, 2], { m3: "no-replica" }],
+  ["it is scaled to 2, and m3 is held", { replicas: 2 }, [...WITHOUT_M3, HELD_M3], [1, 2, 3], { m3: "no-replica" }],
+  ["a node that is down has one of 2 replicas", { replicas: 2 }, WITHOUT_M3, [-1, 2, 3], {}],
   ["the start scales the Deployment up from 0", { replicas: 0 }, [], [1, 2, 3], {}],
 ])("the obstacles to a start if %s", (_, more, pods, numbers, expected) => {
-  const labelled = numbers.map((n) => ({ name: `m${n}`, addresses: [`10.0.0.${n}`], isReady: true }));
+  // A negative number is a labelled node that is not ready.
+  const labelled = numbers
+    .map(Math.abs)
+    .map((n) => ({ name: `m${n}`, addresses: [`10.0.0.${n}`], isReady: numbers.includes(n) }));
   const obstaclesWith = (file: object) => {
     const members = [1, 2, 3].map((n) => ({ name: `m${n}`, address: `10.0.0.${n}` }));
     const site = parseSite(JSON.stringify({ profile: "kube-ovn", members, ...file }), "site.yaml");
