@@ -103,3 +103,15 @@ test("every kind of call names the server that received it", async () => {
   expect(ends.map(({ endpoint }) => endpoint)).toEqual(Array(4).fill(server.remote));
   expect(new Set(events.map(({ endpoint }) => endpoint))).toEqual(new Set([server.remote]));
 });
+
+test("a traced call keeps inherited options, and the default for a null timeout", async () => {
+  await using db = await openNorthbound({ remote: server.remote });
+  await using nb = await db.replicate({ Logical_Switch: true });
+  collect<TransactionTrace>(`${TRACING}:asyncEnd`);
+  const dry = Object.create({ dryRun: true });
+  await db.transact((tx) => void tx.insert("Logical_Switch", { name: "dry" }), dry);
+  await db.edit(nb, (tx) => void tx.insert("Logical_Switch", { name: "dry" }), dry);
+  expect(await db.select("Logical_Switch", { where: { name: "dry" } })).toEqual([]);
+  const wait = { op: "wait", table: "ACL", where: [], until: "!=", rows: [], timeout: 20 };
+  expect(await db.transactRaw([wait], { timeoutMs: null as never })).toMatchObject([{ error: "timed out" }]);
+});

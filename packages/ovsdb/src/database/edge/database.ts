@@ -10,22 +10,21 @@ import type { DatabaseSchema } from "../../schema/schema.ts";
 import type { LifecycleEvent, SessionStatus } from "../../session/index.ts";
 import type { Answered } from "../../transaction/symbols.ts";
 import type { Edit, Transaction } from "../../transaction/typed.ts";
-import { type CallOptions, Calls } from "../../session/edge/calls.ts";
+import { type CallOptions, Calls, type InnerOptions } from "../../session/edge/calls.ts";
 import { type Clock, systemClock } from "../../runtime/edge/clock.ts";
-import { socketDialer } from "../../connection/edge/socket.ts";
 import { SessionDriver } from "../../session/edge/driver.ts";
 import { edit, type EditOptions } from "../../transaction/edge/edit.ts";
 import { deliver, type Receivers } from "./effects.ts";
 import { ConnectionReports } from "../../session/edge/events.ts";
 import { type GrantedLock, Locks } from "../../session/edge/locks.ts";
 import { Outcomes } from "../../transaction/edge/outcomes.ts";
-import { endpointsOf, limitsOf, sessionOptions } from "./options.ts";
+import { dialerOf, endpointsOf, limitsOf, sessionOptions } from "./options.ts";
 import type { Limits, OpenOptions, SelectByRows, SelectOptions } from "./options.ts";
 import { type LiveReplica, Replicas, type ReplicateOptions } from "../../replica/edge/replicas.ts";
 import { parsedIfValid, schemaDifference, ServerSchema } from "../server-schema.ts";
 import { traced } from "../../transaction/edge/trace.ts";
 import { transact } from "../../transaction/edge/transact.ts";
-import type { TransactHost, TransactOptions } from "../../transaction/edge/host.ts";
+import type { OnSent, TransactHost, TransactOptions } from "../../transaction/edge/host.ts";
 import { type WaitOptions, within } from "../../runtime/edge/wait.ts";
 import { openView, type ViewOptions } from "../../view/edge/open-view.ts";
 import type { LiveView, OnlyKnown, ShapeOf } from "../../view/typed-view.ts";
@@ -63,9 +62,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     this.#limits = limitsOf(options.limits);
     const clientName = options.clientName ?? this.name;
     this.#reports = new ConnectionReports({ client: clientName, database: this.name }, this.#limits.eventsMax);
-    const { memoryMax, depthMax, sendQueueBytesMax } = this.#limits;
-    const dial =
-      options.transport ?? socketDialer({ tls: options.tls, limits: { memoryMax, depthMax, sendQueueBytesMax } });
+    const dial = dialerOf(options, this.#limits);
     this.#driver = new SessionDriver(
       sessionOptions(this.name, options, this.#limits, this.#clock),
       {
@@ -165,10 +162,9 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     options: SelectOptions<S, T, C> | SelectByRows<S, T, C> = {},
   ): Promise<readonly RowOf<S, T, C>[]> {
     const { where = true, columns, signal, timeoutMs } = options;
-    const limits = { signal, timeoutMs };
-    const build = (tx: Transaction<S>): unknown => tx.select(table, { where, columns } as never);
-    const rows = await traced(this.#host, "select", limits, (own) => transact(this.#host, build as never, own));
-    return rows as readonly RowOf<S, T, C>[];
+    const ask = (tx: Transaction<S>): unknown => tx.select(table, { where, columns } as never);
+    const run = (onSent: OnSent): Promise<unknown> => transact(this.#host, ask as never, { signal, timeoutMs }, onSent);
+    return (await traced(this.#host, "select", run)) as readonly RowOf<S, T, C>[];
   }
 
   /**
@@ -183,9 +179,9 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * `OutcomeUnknownError` if it was sent and the reply is lost.
    */
   async transact<T>(build: (tx: Transaction<S>) => T, options: TransactOptions = {}): Promise<Answered<T>> {
-    const run = (own: TransactOptions): Promise<unknown> => transact(this.#host, build as never, own);
+    const run = (onSent: OnSent): Promise<unknown> => transact(this.#host, build as never, options, onSent);
     // With `await`, the result needs fewer turns of the microtask queue.
-    return (await traced(this.#host, "transact", options, run)) as Answered<T>;
+    return (await traced(this.#host, "transact", run)) as Answered<T>;
   }
 
   /**
@@ -206,7 +202,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   ): Promise<Answered<T>> {
     const { freshness } = replica;
     if (freshness !== "live" && freshness.ended !== undefined) throw freshness.ended;
-    return traced(this.#host, "edit", options, (own) => edit<T>(this.#host, replica, change as never, own));
+    return traced(this.#host, "edit", (onSent) => edit<T>(this.#host, replica, change as never, options, onSent));
   }
 
   /**
@@ -214,13 +210,17 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * checked or added.
    */
   async transactRaw(operations: readonly JsonObject[], options: CallOptions = {}): Promise<readonly Json[]> {
-    const send = ({ timeoutMs = this.#limits.transactMs, changes = true, ...own }: CallOptions): Promise<Json> =>
-      this.#calls.start("transact", [this.name, ...operations], timeoutMs, { ...own, changes });
-    return (await traced(this.#host, "transactRaw", options, send)) as readonly Json[];
+    const send = (onSent: OnSent): Promise<Json> =>
+      this.#call("transact", [this.name, ...operations], { ...options, onSent });
+    return (await traced(this.#host, "transactRaw", send)) as readonly Json[];
   }
 
   /** Calls a method of the server. Like every other call, it waits until a server can be used. */
   call(method: string, params: readonly Json[] = [], options: CallOptions = {}): Promise<Json> {
+    return this.#call(method, params, options);
+  }
+
+  #call(method: string, params: readonly Json[], options: InnerOptions): Promise<Json> {
     // By default, these are not sent a second time when the reply is lost.
     const changes = options.changes ?? (method === "transact" || method === "convert");
     return this.#calls.start(method, params, options.timeoutMs ?? this.#limits.transactMs, { ...options, changes });

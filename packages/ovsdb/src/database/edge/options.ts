@@ -1,3 +1,4 @@
+import { socketDialer } from "../../connection/edge/socket.ts";
 import type { AnySchema } from "../../schema/define.ts";
 import { ValueError } from "../../error/index.ts";
 import { type Endpoint, parseRemotes } from "../../connection/remote.ts";
@@ -167,4 +168,9 @@ export function sessionOptions(
     seed: clock.seed(),
     lifeLock: `ovnha_${clock.randomUuid().replaceAll("-", "_")}`,
   };
+}
+
+/** Returns the caller's transport, or else one that uses sockets. */
+export function dialerOf(options: OpenOptions, { memoryMax, depthMax, sendQueueBytesMax }: Required<Limits>): Dialer {
+  return options.transport ?? socketDialer({ tls: options.tls, limits: { memoryMax, depthMax, sendQueueBytesMax } });
 }

@@ -2,7 +2,7 @@ import { ConflictError, ConstraintError, ValueError } from "../../error/index.ts
 import { EditBuilder } from "../edit-builder.ts";
 import { type Answered, answered } from "../symbols.ts";
 import { commit } from "./transact.ts";
-import type { TransactHost, TransactOptions } from "./host.ts";
+import type { OnSent, TransactHost, TransactOptions } from "./host.ts";
 import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 export type EditOptions = TransactOptions & {
@@ -32,6 +32,7 @@ export async function edit<T>(
   replica: EditedReplica,
   change: (tx: EditBuilder) => T,
   options: EditOptions,
+  onSent?: OnSent,
 ): Promise<Answered<T>> {
   const attempts = options.attempts ?? ATTEMPTS;
   const deadlineMs = host.clock.nowMs() + (options.timeoutMs ?? host.transactMs);
@@ -52,10 +53,7 @@ export async function edit<T>(
     const value = answered(result, (pending) => pending) as T;
     builder.verify(coarseTries < COARSE_TRIES);
     try {
-      return await commit(host, builder, value, {
-        ...options,
-        timeoutMs: Math.max(1, Math.ceil(deadlineMs - host.clock.nowMs())),
-      });
+      return await commit(host, builder, value, options, { deadlineMs, onSent });
     } catch (error) {
       // The server sends its updates before the reply, so the replica shows what the transaction has met.
       const isBeaten = error instanceof ConflictError || (error instanceof ConstraintError && builder.hasLostKey());

@@ -54,5 +54,11 @@ export interface TransactHost extends ResolveHost {
   sentOn(): SentOn | undefined;
 }
 
-/** `onSent` is for traces, and is called with the connection of each attempt. */
-export type CommitOptions = TransactOptions & Pick<InnerOptions, "onSent">;
+/** What a call adds to the caller's options. Those are never copied, because a copy would lose an inherited `dryRun`. */
+export type CallContext = {
+  readonly deadlineMs: number;
+  readonly onSent: OnSent;
+};
+
+/** Is called with the connection of each attempt, for traces. */
+export type OnSent = InnerOptions["onSent"];

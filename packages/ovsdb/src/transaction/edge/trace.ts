@@ -1,6 +1,6 @@
 /** Reports transactions to tracers such as OpenTelemetry. */
 import { tracingChannel } from "node:diagnostics_channel";
-import type { CommitOptions, TransactHost } from "./host.ts";
+import type { OnSent, TransactHost } from "./host.ts";
 
 /**
  * Tracing channel `ovnha:ovsdb:transaction`: one call, including its retries. All events of a call receive the same object.
@@ -21,18 +21,17 @@ export type TransactionTrace = {
 
 const tracing = /* @__PURE__ */ tracingChannel<unknown, TransactionTrace>("ovnha:ovsdb:transaction");
 
-/** Runs a call with its options, and traces it if there is a subscriber. */
-export function traced<Options extends object, T>(
+/** Runs a call, and traces it if there is a subscriber. */
+export function traced<T>(
   host: TransactHost,
   method: TransactionTrace["method"],
-  options: Options,
-  run: (options: Options) => Promise<T>,
+  run: (onSent?: OnSent) => Promise<T>,
 ): Promise<T> {
-  if (!hasSubscribers()) return run(options);
+  if (!hasSubscribers()) return run();
   const trace: TransactionTrace = { client: host.clientName, database: host.database, method };
-  const onSent: CommitOptions["onSent"] = (connection) => void Object.assign(trace, { endpoint: connection?.endpoint });
+  const onSent: OnSent = (connection) => void Object.assign(trace, { endpoint: connection?.endpoint });
   // The async function turns a synchronous error into a rejection, which would otherwise get no `asyncEnd`.
-  return tracing.tracePromise(async () => run({ ...options, onSent }), trace) as unknown as Promise<T>;
+  return tracing.tracePromise(async () => run(onSent), trace) as unknown as Promise<T>;
 }
 
 /** Not every runtime has `TracingChannel.hasSubscribers`. */

@@ -22,7 +22,7 @@ import { inWireOrder, type LaidOperation } from "../layout.ts";
 import type { Survival, SurvivalPlan } from "../survival.ts";
 import { answered, type Answered, type Pending, PendingRows } from "../symbols.ts";
 import { addGuard, DRY_RUN, noteUnguarded, read } from "./guard.ts";
-import type { CommitOptions, TransactHost, TransactOptions } from "./host.ts";
+import type { CallContext, OnSent, TransactHost, TransactOptions } from "./host.ts";
 import { readGuard, resolveOutcome } from "./resolve.ts";
 import { lookUp, resultLost } from "./returned.ts";
 
@@ -34,6 +34,7 @@ export function transact<T>(
   host: TransactHost,
   build: (tx: TransactionBuilder) => T,
   options: TransactOptions,
+  onSent?: OnSent,
 ): Promise<Answered<T>> {
   options.signal?.throwIfAborted();
   const encoder = host.encoder();
@@ -47,7 +48,8 @@ export function transact<T>(
       "the function given to transact must not be async; await what you need before calling transact",
     );
   }
-  return commit(host, builder, value, options);
+  const deadlineMs = host.clock.nowMs() + Number(options.timeoutMs ?? host.transactMs);
+  return commit(host, builder, value, options, { deadlineMs, onSent });
 }
 
 /** Sends what a builder holds; shared by `transact` and `edit`. */
@@ -56,6 +58,7 @@ export async function commit<T>(
   builder: TransactionBuilder,
   value: T,
   options: TransactOptions,
+  context: CallContext,
 ): Promise<Answered<T>> {
   builder.close();
   const hasWork = builder.operations.some(({ op, role }) => role === "caller" && op !== "comment");
@@ -64,18 +67,17 @@ export async function commit<T>(
   const returned = new Set<number>();
   if (survival !== undefined) answered(value, ({ operation }) => returned.add(operation.id));
   let needsWitness = options.once !== false && options.dryRun !== true;
-  const deadlineMs = host.clock.nowMs() + Number(options.timeoutMs ?? host.transactMs);
   const laid = inWireOrder(builder.operations);
   // The rows that an edit has read are outdated then, so only the whole edit can run again.
   const attempts = laid.some(({ role }) => role === "verify") ? 1 : GUARD_ATTEMPTS;
   for (let attempt = 1; ; attempt++) {
     const rows = survival && { survival, ...survival.plan(returned, needsWitness) };
     const operations = rows === undefined ? laid.slice() : laid.concat(rows.checks);
-    const outcome = await attemptCommit(host, operations, rows, value, options, deadlineMs);
+    const outcome = await attemptCommit(host, operations, rows, value, options, context);
     if ("value" in outcome) return outcome.value;
     if (outcome.type === "unwitnessed") needsWitness = false;
     if (outcome.type !== "beaten") continue;
-    if (attempt >= attempts || host.clock.nowMs() >= deadlineMs)
+    if (attempt >= attempts || host.clock.nowMs() >= context.deadlineMs)
       throw new ConflictError(
         attempt,
         "another writer changed the same rows on every attempt; nothing was committed, so you can retry",
@@ -97,11 +99,11 @@ async function attemptCommit<T>(
   operations: LaidOperation[],
   rows: (SurvivalPlan & { readonly survival: Survival }) | undefined,
   value: T,
-  options: CommitOptions,
-  deadlineMs: number,
+  options: TransactOptions,
+  context: CallContext,
 ): Promise<{ readonly value: Answered<T> } | Extract<Decision, { type: "beaten" | "unguarded" | "unwitnessed" }>> {
   const encoder = host.encoder();
-  const leftMs = (): number => Math.max(1, Math.ceil(deadlineMs - host.clock.nowMs()));
+  const leftMs = (): number => Math.max(1, Math.ceil(context.deadlineMs - host.clock.nowMs()));
   const adding = addGuard(host, operations, options, leftMs, rows?.sure);
   const guard = adding instanceof Promise ? await adding : adding;
   const sent: SentTransaction = { operations, guard, dryRun: options.dryRun === true };
@@ -123,7 +125,7 @@ async function attemptCommit<T>(
   let on: SentOn | undefined;
   const onSent = (connection: SentOn | undefined): void => {
     on = connection;
-    options.onSent?.(connection);
+    context.onSent?.(connection);
   };
 
   let decision = await host
