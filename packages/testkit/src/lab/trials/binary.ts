@@ -54,7 +54,7 @@ export const BINARY_TRIALS: Readonly<Record<string, Trial>> = {
       await KEEPER_RESTORE.act?.(lab);
       const { output } = await lab.operator.ovnha(["protect", "--check"]);
       assert.match(output, /serves metrics/, "the check cannot scrape the exporter");
-      assert.match(output, /on m1, m2, m3/, "a guard is not active");
+      assert.match(output, /disk guards +on m\d, m\d, m\d/, "a guard is not active");
     },
   },
   "binary-updates": {

@@ -97,7 +97,11 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       await stopRelays(lab);
       await lab.operator.must("protect", "--yes");
       await replaceLikeKolla(lab, lab.member("m3"));
-      assert.match((await lab.operator.ovnha(["protect", "--check"])).output, /on m1, m2, m3/, "a guard is not active");
+      assert.match(
+        (await lab.operator.ovnha(["protect", "--check"])).output,
+        /disk guards +on m\d, m\d, m\d/,
+        "a guard is not active",
+      );
       const wiped = lab.members.slice(1);
       await Promise.all(wiped.map(wipeVolumes));
       for (const host of wiped) {
