@@ -2,6 +2,15 @@
 import { warnOnce } from "../arguments/warn.ts";
 import { ValueError } from "../error/index.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
+import type { OrRows } from "../value/uuid.ts";
+
+type AnyOf<Where> = { readonly anyOf: Extract<Where, readonly unknown[]> };
+
+/** A condition, or `{ anyOf }` with a list of its clauses. */
+export type OrAnyOf<Where> = Where | AnyOf<Where>;
+
+/** Like `OrAnyOf`, but a row may stand for its uuid. */
+export type OrAnyOfWithRows<Where> = OrRows<Where> | AnyOf<OrRows<Where>>;
 
 /** Replaces `{ anyOf }` with its list of clauses. A bare list of several clauses means the same, but may have been meant as AND. */
 export function resolveAnyOf(schema: DatabaseSchema, table: string, where: unknown): unknown {

@@ -1,8 +1,9 @@
 /** A replica with the types of its schema: a property per table, rows with the chosen columns only. */
 import type { AnySchema } from "../schema/define.ts";
 import type { Json } from "../wire/json.ts";
-import type { ClauseOf, ColumnName, RowOf, TableName, WhereOf } from "../schema/row-types.ts";
+import type { ColumnName, RowOf, TableName, WhereOf } from "../schema/row-types.ts";
 import type { Value } from "../value/value.ts";
+import type { OrAnyOf } from "./any-of.ts";
 import { type Difference, diffAgainst } from "./audit.ts";
 import type { Batch } from "./batch.ts";
 import type { Subscription } from "./hub.ts";
@@ -24,7 +25,7 @@ export type TableSelection<S extends AnySchema, T extends TableName<S>> =
        * the rows that meet any of the clauses. Unlike in `select`, a bare list means the same, and warns if it has several clauses.
        * An object with several columns is refused. Default: all rows.
        */
-      readonly where?: WhereOf<S, T> | { readonly anyOf: readonly ClauseOf<S, T>[] };
+      readonly where?: OrAnyOf<WhereOf<S, T>>;
       /**
        * Indexes to fill while the first rows arrive, rather than at the first `index` call with the same definition.
        */

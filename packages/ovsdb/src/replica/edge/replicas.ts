@@ -1,14 +1,13 @@
 import type { AnySchema } from "../../schema/define.ts";
 import { ClosedError, type OvsdbError, TimeoutError, type UnavailableError, ValueError } from "../../error/index.ts";
 import type { OperationEncoder } from "../../operation/encoder.ts";
-import { resolveAnyOf } from "../any-of.ts";
+import { type OrAnyOfWithRows, resolveAnyOf } from "../any-of.ts";
 import { Replica } from "../replica.ts";
 import { planSelection, type SelectionPlan, type TableWish } from "../selection.ts";
 import { faceOf, type ReplicaOf, type SelectionOf } from "../typed-replica.ts";
-import type { ClauseOf, TableName, WhereOf } from "../../schema/row-types.ts";
+import type { TableName, WhereOf } from "../../schema/row-types.ts";
 import type { DatabaseSchema } from "../../schema/schema.ts";
 import type { Conditions, Input, LifecycleEvent, MonitoredTables } from "../../session/index.ts";
-import type { OrRows } from "../../value/uuid.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
 import { publishWarning } from "../../runtime/edge/diagnostics.ts";
 import { MonitorHost } from "./monitor-host.ts";
@@ -31,11 +30,7 @@ export interface ReplicaOwnMembers<S extends AnySchema = AnySchema, Sel = unknow
    * their rows are in the replica. After a `TimeoutError` (default limit: `limits.maxMs`) they can still take effect.
    */
   setConditions(
-    conditions: {
-      readonly [T in keyof Sel & TableName<S>]?:
-        | OrRows<WhereOf<S, T>>
-        | { readonly anyOf: OrRows<readonly ClauseOf<S, T>[]> };
-    },
+    conditions: { readonly [T in keyof Sel & TableName<S>]?: OrAnyOfWithRows<WhereOf<S, T>> },
     options?: WaitOptions,
   ): Promise<void>;
   /**
