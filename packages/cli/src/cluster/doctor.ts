@@ -75,7 +75,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const { samples, probe, content } = flags;
   const found = await examineShown(site, flags, terminal, { samples, probe, content, history: earlier });
   const examined = await adviseShown(site, found, terminal);
-  const { health, observation, verdict, causes, probes, contents, operations, nextStep } = examined;
+  const { health, observation, verdict, causes, probes, contents, operations, nextStep, logErrors } = examined;
   const recovery = outlineRecovery(site, observation, { history: examined.before });
   const notices = typedNotices(examined.notices, flags);
   // During a fault or an operation, the last lines must be about that.
@@ -84,7 +84,14 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const asked = { memory: memoryOf(site, terminal), observation, quick: true, signal: terminal.signal };
   const protection = isCalm ? await checkProtection(site, asked) : undefined;
   const lostProtection = protection && lostParts(protection);
-  const report = { health, verdict, notices, lostProtection, operations: completeRemedies(operations, flags) };
+  const report = {
+    health,
+    verdict,
+    notices,
+    lostProtection,
+    logErrors,
+    operations: completeRemedies(operations, flags),
+  };
   const rejected = notices.find(({ code }) => code === "pods-rejected");
   const next = recoveryStep(examined, flags);
   const conclusion = conclude(
@@ -94,7 +101,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   if (flags.json === true) {
     const result = { health, observation, verdict, causes, recovery, nextStep, probes, contents, operations, notices };
     const unprotected = protection && typedUnprotected(protection.unprotected, flags);
-    printJson(terminal, { ...result, logErrors: examined.logErrors, unprotected, lostProtection });
+    printJson(terminal, { ...result, logErrors, unprotected, lostProtection });
   } else {
     printHeadline(terminal, report, rejected === undefined ? "\n" : "");
     if (rejected !== undefined) {
@@ -105,7 +112,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const endsWithRecovery = conclusion.headline === "What to do" && replacementStep(notices) === undefined;
     const { verdict: shown, risks } = endsWithRecovery ? shortenForRecovery(verdict, tasks) : { verdict, risks: [] };
     printStatus(terminal, observation, withSiteOptions(shown, flags));
-    printLogErrors(terminal, examined.logErrors);
+    printLogErrors(terminal, logErrors);
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
     for (const { database, type } of contents)

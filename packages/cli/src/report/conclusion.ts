@@ -1,6 +1,7 @@
 /** The end of `status` and `doctor`: the exit code, and the last lines. */
-import { type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
+import { type Finding, type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
 import type { UnderWay } from "@ovnha/operations";
+import type { Examination } from "@ovnha/operations/site";
 import type { ProtectionPart } from "@ovnha/operations/watch";
 import { type Notice, printNotices } from "./notices.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
@@ -15,6 +16,8 @@ export type Report = {
   readonly operations: readonly UnderWay[];
   /** Protection that was set up, but is not known to work. It does not change the exit code, on which monitoring relies. */
   readonly lostProtection?: readonly ProtectionPart[] | undefined;
+  /** Errors in the server logs that no finding explains. */
+  readonly logErrors?: Examination["logErrors"];
 };
 
 /** What to do about the findings of the databases. */
@@ -38,9 +41,14 @@ export function protectionClause({ lostProtection = [] }: Report): string | unde
   return `some protection ${lostProtection.some(({ state }) => state === "failing") ? "is not working" : "could not be checked"}`;
 }
 
+/** Returns the findings that ask for anything, even if only to wait. With one of them, a healthy site is not called faultless. */
+export function doubtsOf({ verdict }: Report): Finding[] {
+  return verdict.databases.flatMap(({ findings }) => findings).filter(({ remedy }) => remedy.kind !== "none");
+}
+
 /** Returns the exit code, and the words for the health. `next` counts only if a database is not well. */
 export function conclude(report: Report, next?: NextStep): Conclusion {
-  const { health, verdict, notices } = report;
+  const { health, verdict, notices, logErrors = [] } = report;
   const end = { code: exitOfHealth(health), commands: [] };
   const findings = verdict.databases.flatMap((database) => database.findings);
   if (end.code === EXIT.good) {
@@ -48,9 +56,10 @@ export function conclude(report: Report, next?: NextStep): Conclusion {
     if (lost !== undefined) return { ...end, headline: "The databases work", text: `${lost}.` };
     if (findings.some(({ code }) => code === "not-judged"))
       return { ...end, headline: "The databases work", text: "some checks could not be run, as explained above." };
-    const hasAdvice = notices.length > 0 || findings.some(({ remedy }) => remedy.kind === "repair");
-    return hasAdvice
-      ? { ...end, headline: "The databases work", text: "see the advice above." }
+    if (notices.length > 0 || doubtsOf(report).length > 0)
+      return { ...end, headline: "The databases work", text: "see the advice above." };
+    return logErrors.length > 0
+      ? { ...end, headline: "The databases work", text: "review the log errors above." }
       : { ...end, headline: "Nothing is wrong" };
   }
   if (next !== undefined && exitOfHealth(verdict.health) !== EXIT.good)

@@ -4,7 +4,7 @@ import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
-import { protectionClause, type Report, shownNotices } from "./conclusion.ts";
+import { doubtsOf, protectionClause, type Report, shownNotices } from "./conclusion.ts";
 
 const LABELS = { ok: "OK", "not-applicable": "OK", warning: "Warning", critical: "CRITICAL", unknown: "Unknown" };
 
@@ -19,10 +19,10 @@ export function printHeadline(terminal: Terminal, report: Report, gap = "\n"): v
 function summaryOf(report: Report): string {
   const { health, verdict } = report;
   if (exitOfHealth(health) === EXIT.good) {
-    const lost = protectionClause(report);
-    return lost === undefined
+    const reservation = protectionClause(report) ?? doubtsOf(report)[0]?.title;
+    return reservation === undefined
       ? `no faults found in ${databaseList(verdict.databases)}`
-      : `the databases work, but ${lost}`;
+      : `the databases work, but ${reservation}`;
   }
   if (health === "unknown") return "the cluster's health could not be determined";
   const worst = verdict.databases

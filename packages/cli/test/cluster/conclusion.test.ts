@@ -4,7 +4,7 @@ import { diagnose } from "@ovnha/cluster/internal";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { conclude, printConclusion } from "../../src/report/conclusion.ts";
+import { conclude, printConclusion, type Report } from "../../src/report/conclusion.ts";
 import { printStatus } from "../../src/report/render.ts";
 import { statusPage } from "../../src/page/status-page.ts";
 import { fakeTerminal } from "../support/terminal.ts";
@@ -46,4 +46,17 @@ test("for any members that are down and any notices", () => {
     },
   );
   fc.assert(property, { seed: 25, numRuns: 150 });
+});
+
+test("a site with an unconfirmed or unrecognized error is not called faultless", () => {
+  const headlineOf = (logText: string, logErrors: Report["logErrors"] = []) => {
+    const cluster = new SampleCluster(3);
+    Object.assign(cluster.at(2), { logText });
+    const verdict = assess(cluster.observation());
+    return conclude({ health: verdict.health, verdict, notices: [], operations: [], logErrors }).headline;
+  };
+  const unrecognized = { database: "OVN_Southbound", member: "node2", count: 1, kinds: [{ text: "new", count: 1 }] };
+  expect(headlineOf("")).toBe("Nothing is wrong");
+  expect(headlineOf("", [unrecognized])).toBe("The databases work");
+  expect(headlineOf("error reading 300 bytes starting at offset 9000: End of file")).toBe("The databases work");
 });
