@@ -45,6 +45,8 @@ export type NoAnswerReason =
   | "NOT_LISTENING"
   /** A process has the socket open and does not answer: it is busy or frozen. */
   | "NOT_RESPONDING"
+  /** The address is its Raft port, which serves no clients. */
+  | "RAFT_PORT"
   /** The platform reports that its container or its named pod does not run. */
   | "CONTAINER_DOWN"
   /** Its node has no pod with the labels. */

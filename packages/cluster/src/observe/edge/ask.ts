@@ -23,6 +23,7 @@ import { noAnswerReason } from "../../control/tool-failure.ts";
 import { socketReason, unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
 import { formatDuration } from "../../input/quantities.ts";
+import { unlessRaftPort } from "./raft-port.ts";
 
 export type AskOptions = {
   /** Milliseconds for one question. */
@@ -159,7 +160,7 @@ function askHere<T>(target: Target, { params, read }: Question<T>, options: AskO
   return timed(remotes.join(","), async () => {
     try {
       await using session = openSession([...remotes], forwarded(sessionOptions(options)));
-      return read(await session.call("transact", params, { timeoutMs: options.timeoutMs }));
+      return read(await unlessRaftPort(session, session.call("transact", params, { timeoutMs: options.timeoutMs })));
     } catch (error) {
       if (runner === undefined || socket === undefined || !isForAnotherName(error)) throw error;
       return read(await queryThere(runner, socket, params, { ...options, toolPrefix }));

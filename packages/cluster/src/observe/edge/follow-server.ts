@@ -8,6 +8,7 @@ import { readServerRow, selectServer } from "../server-row.ts";
 import type { Answer, ServerRow } from "../types.ts";
 import { sessionOptions, timed } from "./ask.ts";
 import { pause } from "./pause.ts";
+import { unlessRaftPort } from "./raft-port.ts";
 
 export type FollowOptions = {
   readonly timeoutMs: number;
@@ -56,7 +57,7 @@ async function followSession(session: RawSession, target: Target, options: Follo
   try {
     while (!signal.aborted) {
       last = await timed(via, async () => {
-        if (!isMonitored) await session.call("monitor", monitorParams(), { timeoutMs });
+        if (!isMonitored) await unlessRaftPort(session, session.call("monitor", monitorParams(), { timeoutMs }));
         isMonitored = true;
         return selectServer(session, target.database, timeoutMs);
       });

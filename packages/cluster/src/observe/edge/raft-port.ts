@@ -1,0 +1,29 @@
+/** Recognizes a Raft port, which accepts a client's connection but never answers its requests. */
+import type { RawSession } from "@ovnha/ovsdb";
+import { ownClock } from "@ovnha/runner";
+import { ClusterError } from "../../error.ts";
+
+/** A server that answers sooner gets no further requests. */
+const CHECK_AFTER_MS = 500;
+
+/**
+ * Returns the reply to the first request of a session.
+ * @throws ClusterError `UNREACHABLE` with the reason `RAFT_PORT`, instead of waiting for a reply that will not come.
+ */
+export function unlessRaftPort<T>(session: RawSession, reply: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const cancel = ownClock.after(CHECK_AFTER_MS, async () => {
+      if (await isRaftPort(session))
+        reject(new ClusterError("UNREACHABLE", "this is a Raft port, not a client port", { reason: "RAFT_PORT" }));
+    });
+    void reply.then(resolve, reject).finally(cancel);
+  });
+}
+
+/** A client port answers these requests in order, however busy it is. A Raft port answers only the echo. */
+function isRaftPort(session: RawSession): Promise<boolean> {
+  const listed = session.call("list_dbs", []).then(() => false);
+  const echoed = session.call("echo", []).then(() => true);
+  // If the connection fails, the first request reports that.
+  return Promise.race([listed, echoed]).catch(() => false);
+}
