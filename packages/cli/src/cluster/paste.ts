@@ -46,7 +46,7 @@ function forTicket(terminal: Terminal): Terminal {
 
 function printReport(terminal: Terminal, report: PasteReport, names: readonly string[]): void {
   const { bold } = colours(terminal);
-  const { observation, verdict, logs, errors, unknowns, next } = report;
+  const { observation, verdict, errors, unknowns, next } = report;
   const parts = [
     `${conclusionOf(terminal, report)}\n`,
     names.map((name) => renderRead(terminal, report, name)).join(""),
@@ -54,7 +54,7 @@ function printReport(terminal: Terminal, report: PasteReport, names: readonly st
       const judged = verdict.databases.find(({ database }) => database === seen.database);
       return judged === undefined ? [] : [renderDatabase(terminal, report, seen, judged)];
     }),
-    ...withoutRepeatedNotes(logs)
+    ...withoutRepetition(report)
       .filter(isExplained)
       .map((log) => renderLog(terminal, log)),
     ...[...new Map(errors.map((error) => [error.text, error])).values()]
@@ -74,13 +74,16 @@ function printReport(terminal: Terminal, report: PasteReport, names: readonly st
   }
 }
 
-/** The logs of all members have the same kinds of lines, and one explanation of each is enough. */
-function withoutRepeatedNotes(logs: PasteReport["logs"]): PasteReport["logs"] {
+/** Returns the logs without the findings and notes that are printed for a database or an earlier log. */
+function withoutRepetition({ verdict, logs }: PasteReport): PasteReport["logs"] {
+  const shown = new Set(verdict.databases.flatMap(({ findings }) => findings));
   const said = new Set<string>();
   return logs.map((log) => {
+    const findings = log.findings.filter((finding) => !shown.has(finding));
+    for (const finding of findings) shown.add(finding);
     const notes = (log.notes ?? []).filter(({ meaning }) => !said.has(meaning));
     for (const { meaning } of notes) said.add(meaning);
-    return { ...log, notes };
+    return { ...log, findings, notes };
   });
 }
 
@@ -102,8 +105,8 @@ function renderRead(terminal: Terminal, { statuses, logs, errors, ignored }: Pas
       return { line, text: `cluster/status of ${member}, ${database}${notes.join("")}` };
     }),
     own(logs).map((log) => {
-      const result = isExplained(log) ? "" : "; no known problem";
-      const writer = log.writer === "other" ? "other programs" : `a ${log.writer}`;
+      const result = isExplained(log) ? "" : "; no rule matched";
+      const writer = log.member ?? (log.writer === "other" ? "other programs" : `a ${log.writer}`);
       return { line: log.line, text: `log of ${writer}, ${count(log.lines, "line")}${spanOf(log)}${result}` };
     }),
     own(errors).map(({ line }) => ({ line, text: "an error instead of cluster/status output" })),
@@ -193,13 +196,13 @@ function headlineOf({ quorum, leader, term }: DatabaseVerdict): string {
 function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string {
   const time = log.to === undefined ? "" : `, as of ${log.to}`;
   const head = `${colours(terminal).bold(`Log ${log.name}`)} (line ${log.line})${time}\n`;
-  // The heading names the log, so its findings do not.
+  // The heading names the log, so only a finding from several logs names them.
   const causes = groupByCause(
-    log.findings.map((finding) => ({
-      ...finding,
-      members: [],
-      evidence: finding.evidence.map(({ source, text }) => ({ source, text })),
-    })),
+    log.findings.map((finding) =>
+      finding.members.length > 1
+        ? finding
+        : { ...finding, members: [], evidence: finding.evidence.map(({ source, text }) => ({ source, text })) },
+    ),
   );
   const { notes = [], notices = [], unexplained, failure } = log;
   const listed = unexplained?.kinds.reduce((sum, kind) => sum + kind.count, 0);
@@ -226,8 +229,7 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
   const { bold } = colours(terminal);
   if (isEmpty(report)) return `${bold("Unknown")}: the input contains no cluster/status output and no log lines.`;
   const well = verdict.databases.filter((one) => one.health === "ok").map(({ database }) => database);
-  const unexplained = logs.reduce((sum, log) => sum + (log.unexplained?.count ?? 0), 0);
-  const but = unexplained === 0 ? "" : ` Review the ${count(unexplained, "unrecognized error line")} below.`;
+  const but = reservationOf(report);
   if (health === "ok") return `${bold("No fault")} found in the cluster/status output of ${well.join(" and ")}.${but}`;
   const failure = logs.findLast((log) => log.failure !== undefined)?.failure;
   if (health === "unknown" && failure !== undefined)
@@ -248,4 +250,18 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
   const notice = logs.flatMap(({ notices = [] }) => notices).find(({ severity }) => severity === health);
   const title = NOTICES.find(({ code }) => code === notice?.code)?.title;
   return `${word} at the time of capture: ${worst[0] ?? `${title} (in a log)`}.`;
+}
+
+/** Returns a blank and a sentence about the evidence that does not affect the health but may show a problem, or nothing. */
+function reservationOf({ verdict, logs }: PasteReport): string {
+  const codes = new Set([
+    ...[...verdict.databases, ...logs].flatMap(({ findings }) => findings.map(({ code }) => code)),
+    ...logs.flatMap(({ notices = [] }) => notices.map(({ code }) => code)),
+  ]);
+  const unexplained = logs.reduce((sum, log) => sum + (log.unexplained?.count ?? 0), 0);
+  const parts: string[] = [...codes];
+  if (logs.some(({ notes = [] }) => notes.some(({ isFrequent }) => isFrequent)))
+    parts.push("the frequent log messages");
+  if (unexplained > 0) parts.push(`the ${count(unexplained, "unrecognized error line")}`);
+  return parts.length === 0 ? "" : ` Review ${new Intl.ListFormat("en").format(parts)} below.`;
 }

@@ -18,6 +18,7 @@ export * from "./lists.ts";
 export * from "./members.ts";
 export * from "./mixed-up.ts";
 export * from "./quorum.ts";
+export * from "./raft-port.ts";
 export * from "./server-ids.ts";
 export * from "./slow.ts";
 export * from "./starts.ts";

@@ -3,7 +3,7 @@ import { MISSING_TOOL } from "./local-tool.ts";
 import { FIX_LOCAL_TLS, isBlockedByLocalTls, LOCAL_TLS_TITLE, localTlsError } from "./local-tls.ts";
 import { hostOf } from "../address.ts";
 import type { Line } from "../observe/log-lines.ts";
-import { failureText, isObserversFailure } from "../quorum/view.ts";
+import { failureText, isKnownByLogOnly, isObserversFailure } from "../quorum/view.ts";
 import { advice, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Answer } from "../observe/types.ts";
@@ -42,7 +42,7 @@ export const localTlsUnusable: FindingDefinition<"local-tls-unusable"> = {
   severity: "warning",
   title: LOCAL_TLS_TITLE,
   explanation:
-    "A TLS file on the machine that runs ovnha is missing, unreadable or invalid, so ovnha cannot connect to the client ports. This is not a fault of the cluster.",
+    "A TLS file on the machine that runs ovnha is missing, unreadable or invalid, so ovnha cannot connect to the client ports. This says nothing about the health of the cluster.",
   remedy: defineRemedy({ kind: "repair", text: FIX_LOCAL_TLS }),
   sources: ["observer"],
   sightings: 2,
@@ -144,7 +144,7 @@ export const clientsSeeStaleData: FindingDefinition<"clients-see-stale-data"> = 
     "A client rejects a server whose Raft log index is lower than one that the client has already seen. This happens when a cluster is recreated and its index starts again from the beginning.",
   remedy: {
     kind: "repair",
-    text: `${resetAdvice(RESET_ANY_CLIENT)} Do not restart the clients instead, because the ovn-northd service can also stop the databases on its host.`,
+    text: `A client has seen newer data than the server has. If clients reject only one member, check that it catches up. If they reject all members, the cluster was rebuilt or restored. ${resetAdvice(RESET_ANY_CLIENT)} Do not restart the clients instead, because the ovn-northd service can also stop the databases on its host.`,
   },
   sources: ["log"],
   sightings: 1,
@@ -165,7 +165,7 @@ export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
     "A client leaves a server that has lost contact with the cluster, and tries the next address in its list.",
   remedy: {
     kind: "inspect",
-    text: "Check that the clients have the addresses of all members, and check the disconnected member's network.",
+    text: "The server has no contact with a leader. Check whether it is partitioned or still joining, or the cluster has no quorum. Give the clients the addresses of all members.",
   },
   sources: ["log"],
   sightings: 1,
@@ -176,6 +176,8 @@ export const clientsDisconnected: FindingDefinition<"clients-disconnected"> = {
     lasts: "while repeated",
     pattern: /clustered database server is disconnected from cluster/,
     least: 3,
+    // A client's own log is the only evidence of what that client sees.
+    standsAlone: (_context, own) => isKnownByLogOnly(own) && own.seen.logText === undefined,
   },
 };
 
@@ -197,22 +199,22 @@ export const clientReconnects: FindingDefinition<"client-reconnects"> = {
   sightings: 1,
   log: {
     causedBy: "anyone",
-    explains: ["slow-poll"],
+    explains: ["slow-poll", "server-busy"],
     lasts: "while repeated",
     pattern: /: no response to inactivity probe/,
     least: SILENT_HOSTS_LEAST,
+    eventOf: (line) => droppedHost(line) ?? "",
     keep({ view }, _member, matching) {
-      const own = new Set(view.configured.map(({ address }) => hostOf(address)));
-      const hosts = new Map<string, Line>();
-      for (const line of matching) {
-        const end = line.text.indexOf(": no response to inactivity probe");
-        const host = hostOf(line.text.slice(line.text.lastIndexOf(" ", end - 1) + 1, end).replace(/^.*\|/, ""));
-        if (host !== undefined && !own.has(host)) hosts.set(host, line);
-      }
-      return [...hosts.values()].sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0));
+      const ignored = new Set([undefined, ...view.configured.map(({ address }) => hostOf(address))]);
+      return matching.filter((line) => !ignored.has(droppedHost(line)));
     },
   },
 };
+
+function droppedHost({ text }: Line): string | undefined {
+  const end = text.indexOf(": no response to inactivity probe");
+  return hostOf(text.slice(text.lastIndexOf(" ", end - 1) + 1, end).replace(/^.*\|/, ""));
+}
 
 export const tlsError: FindingDefinition<"tls-error"> = {
   code: "tls-error",
@@ -333,7 +335,7 @@ export const forcedCompaction: FindingDefinition<"forced-compaction"> = {
   severity: "warning",
   title: "something keeps requesting database compaction",
   explanation:
-    "The server has received at least four compaction commands in the last hour. Before Open vSwitch 3.1, each compaction on the leader causes an election.",
+    "The server has received at least four compaction commands in the last hour. It does not respond during a requested compaction, so a long one on the leader causes an election.",
   remedy: {
     kind: "repair",
     text: "Find what calls `ovsdb-server/compact`, such as a health check or a timer, and remove the call. The server compacts automatically.",
@@ -342,7 +344,7 @@ export const forcedCompaction: FindingDefinition<"forced-compaction"> = {
   sightings: 1,
   log: {
     causedBy: "anyone",
-    explains: ["compaction-elections"],
+    explains: ["slow-poll", "frequent-elections"],
     lasts: "while repeated",
     pattern: /compacting \S+ database by user request/,
     least: 4,

@@ -78,7 +78,7 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
   sightings: 1,
   log: {
     causedBy: "anyone",
-    explains: BROKEN_LINKS,
+    explains: [...BROKEN_LINKS, "peer-down"],
     isOfOthers: true,
     lasts: "until restarted",
     pattern: ATTEMPT,

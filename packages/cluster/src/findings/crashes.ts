@@ -2,7 +2,7 @@
 import { ovnha, type Sentences } from "../advice/advice.ts";
 import { crashLoopOf, type LastError, lastErrorOf } from "../observe/crashes.ts";
 import { diskOf, showsStopped } from "../observe/types.ts";
-import { lineOf, type MemberView } from "../quorum/view.ts";
+import { isKnownByLogOnly, lineOf, type MemberView } from "../quorum/view.ts";
 import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { SKEW_MAX_MS } from "./log-evidence.ts";
 import { quote } from "./logs.ts";
@@ -80,6 +80,10 @@ function subjectsOf(context: Context, isLoop: boolean): Subject[] {
 
 function errorOfEnd({ view, wallMs }: Context, own: MemberView): LastError | undefined {
   const { status, logText = "" } = own.seen;
+  if (isKnownByLogOnly(own)) {
+    const last = lastErrorOf(logText);
+    if (last?.isFatal === true) return last;
+  }
   const state = diskOf(own.seen)?.process ?? "unknown";
   const isDown = state === "unknown" ? status?.ok === false && showsStopped(status.error) : state === "stopped";
   const error = isDown && !own.hasAnswered ? lastErrorOf(logText) : undefined;

@@ -3,7 +3,7 @@ import { type Advice, partsOf, remedyText, renderAdvice, type Sentences } from "
 import type { DatabaseHistory, KnownCluster } from "../history/history.ts";
 import type { Line } from "../observe/log-lines.ts";
 import type { Quorum, Voter } from "../quorum/types.ts";
-import type { DatabaseView } from "../quorum/view.ts";
+import type { DatabaseView, MemberView } from "../quorum/view.ts";
 import type { Evidence, EvidenceSource, Remedy, RemedyKind, Severity } from "./types.ts";
 
 /** The groups of the reference. Findings of the same severity are listed in this order. */
@@ -70,6 +70,13 @@ export interface LogPattern {
   readonly isOfOthers?: true;
   /** How many lines must match. Default: 1. */
   readonly least?: number;
+  /**
+   * For events of the whole cluster, which the members log in turn: returns a key for the event that a line reports. The logs are
+   * then merged, `least` applies to the distinct events, and they count while they repeat.
+   */
+  readonly eventOf?: (line: Line) => string;
+  /** For a hint: whether it keeps its severity on this member, although no measured finding goes with it. */
+  readonly standsAlone?: (context: Context, member: MemberView) => boolean;
   /**
    * How long the lines count. Default: until the member acknowledges something. `"while repeated"` is for problems that a
    * working member can have, and `"until restarted"` for damage that stays hidden while the process runs.

@@ -16,11 +16,14 @@ const LONG_TURN = /\|\w{1,40}(?:\(([a-z_]{1,40})\d{0,10}\))?\|WARN\|Unreasonably
 /** How many of the last long turns give the length. Their median ignores a single freeze. */
 const TURNS = 5;
 
+/** Returns the length of the long turn that a line reports for a thread, or 0. The main thread has no name. */
+export function longTurnMs({ text }: Line, thread: string | undefined): number {
+  const [, name, ms = 0] = LONG_TURN.exec(text) ?? [];
+  return name === thread ? Number(ms) : 0;
+}
+
 function longTurns(context: Context, thread: string | undefined, leastMs: number): Delay[] {
-  const msOf = ({ text }: Line): number => {
-    const [, name, ms = 0] = LONG_TURN.exec(text) ?? [];
-    return name === thread ? Number(ms) : 0;
-  };
+  const msOf = (line: Line): number => longTurnMs(line, thread);
   return context.logs.flatMap(({ member, ofLastProcess }) => {
     const long = ofLastProcess.filter((line) => msOf(line) > leastMs);
     if (hasEnded(context, member, long, "while repeated")) return [];

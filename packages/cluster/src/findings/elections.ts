@@ -1,15 +1,15 @@
 /** Elections that come too often or take too long, and the election timer. */
 import { ovnha } from "../advice/advice.ts";
-import { HOUR_MS } from "../observe/log-lines.ts";
-import { decidedElections, LEADER } from "../observe/log-lines.ts";
+import { decidedElections, HOUR_MS, LEADER, termIn, undecidedElections } from "../observe/log-lines.ts";
 import { advice, type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { quote } from "./logs.ts";
 import { hasEnded, isRecurring } from "./expiry.ts";
+import { electionsWithoutWinner } from "./outage.ts";
+import { FREQUENT_PER_HOUR } from "./rates.ts";
 import { timerCommand } from "./timer-advice.ts";
 
-const ELECTIONS_PER_HOUR = 5;
 /** Of one member. A busy server compacts automatically, at most every 10 minutes. */
 const TRANSFERS_PER_HOUR = 7;
 
@@ -19,7 +19,7 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
   severity: "warning",
   title: "leader elections are too frequent",
   explanation:
-    "There were at least five elections in the last hour, and each pauses writes for about one election timeout. A longer election timer helps if servers stall, but not if they crash or lose their connections.",
+    "The members together started at least five elections in the last hour, and each pauses writes for about one election timeout. A longer election timer helps if servers stall, but not if they crash or lose their connections.",
   remedy: {
     kind: "inspect",
     text: "Check the members for a service that keeps restarting, network failures, a slow disk or high CPU load.",
@@ -31,32 +31,44 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
     causedBy: "itself",
     lasts: "while repeated",
     pattern: /timeout expired, starting election/,
-    least: ELECTIONS_PER_HOUR,
-    keep({ view, quorum }, _member, matching, all) {
-      // Without a majority a candidate tries again and again, and the timer is not the cause.
-      const isUnexplained = view.leader === undefined && (quorum.state === "at-risk" || quorum.state === "unknown");
-      return isUnexplained || matching.length === 0 ? matching : decidedElections(all);
+    least: FREQUENT_PER_HOUR,
+    // Several members can stand in the same election.
+    eventOf: (line) => String(termIn(line) ?? line.text),
+    keep(context, member, matching, all) {
+      if (matching.length === 0) return [];
+      return [...decidedElections(all), ...(mayHaveMajority(context, member) ? undecidedElections(all) : [])];
     },
   },
   check(context) {
     const { elections } = countElections(context);
-    if (elections < ELECTIONS_PER_HOUR) return [];
+    if (elections < FREQUENT_PER_HOUR) return [];
     const text = `at least ${elections} elections in the last hour (election timer ${context.view.timerMs} ms)`;
     return [{ members: leaderOf(context), evidence: [{ source: "history", text }] }];
   },
 };
 
+/** Returns whether a candidate may have enough voters. Otherwise it tries again and again, and the timer is not the cause. */
+function mayHaveMajority(context: Context, member: string): boolean {
+  const { view, quorum } = context;
+  if (view.leader !== undefined || (quorum.state !== "at-risk" && quorum.state !== "unknown")) return false;
+  const own = view.members.find((one) => one.member === member);
+  return own?.isUnreachable === false && electionsWithoutWinner(context, own).length === 0;
+}
+
+const FIND_TRANSFER_CAUSE =
+  "Check for a client that keeps rewriting rows, and for a script that transfers leadership. Let clients that need no lock use followers, so that they stay connected.";
+
 export const compactionElections: FindingDefinition<"compaction-elections"> = {
   code: "compaction-elections",
   area: "leader",
   severity: "warning",
-  title: "database compaction is causing frequent leader changes",
+  title: "leadership transfers for database compaction are frequent",
   explanation:
-    "Before Open vSwitch 3.1, the leader transfers leadership before each compaction. Something is triggering compaction more often than needed.",
+    "The leader transfers leadership before it compacts its file, and leader-only clients then reconnect. A server compacts once a day, or at most every 10 minutes if its file has doubled. Five transfers per hour in all logs together are info. Requested transfers, including those of ovnha's restarts and drills, log the same message.",
   remedy: {
     kind: "repair",
-    text: "Upgrade to Open vSwitch 3.1 or later. Until then, disable any health check or timer that calls `ovsdb-server/compact`.",
-    ifUpgraded: { version: "3.1", text: "Disable any health check or timer that calls `ovsdb-server/compact`." },
+    text: `Upgrade to Open vSwitch 3.1 or later if you have not yet, because versions before 2.17.3 and 3.0.1 can compact every 10 to 20 minutes without any load. ${FIND_TRANSFER_CAUSE}`,
+    ifUpgraded: { version: "3.1", text: FIND_TRANSFER_CAUSE },
   },
   sources: ["log", "history"],
   sightings: 1,
@@ -64,7 +76,8 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
     causedBy: "anyone",
     lasts: "while repeated",
     pattern: /Transferring leadership to write a snapshot/,
-    least: TRANSFERS_PER_HOUR,
+    least: FREQUENT_PER_HOUR,
+    eventOf: ({ text }) => text,
   },
   check(context) {
     const { transfers } = countElections(context);

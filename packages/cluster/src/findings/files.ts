@@ -47,11 +47,14 @@ export const uncommittedInFile: FindingDefinition<"uncommitted-in-file"> = {
   severity: "info",
   title: "a stopped server's database file may contain uncommitted entries",
   explanation:
-    "This is normal for a server that stopped during a write. The leader commits or replaces the entries when the server returns.",
-  remedy: {
+    "The server stopped before it learned whether its last entries were committed. The leader commits or replaces the entries when the server returns.",
+  remedy: defineRemedy({
     kind: "inspect",
-    text: "Nothing to do. Do not use this file as a backup, because it may contain writes that were never committed.",
-  },
+    text: [
+      "Keep this file, but do not use it as a backup, because it may contain writes that were never committed.",
+      { text: "To start the server, run {command}.", command: ovnha("recover") },
+    ],
+  }),
   sources: ["file"],
   sightings: 1,
   check: (context) =>
@@ -123,11 +126,11 @@ export const fileTorn: FindingDefinition<"file-torn"> = {
   severity: "info",
   title: "the last record of the database file is incomplete",
   explanation:
-    "This happens when a host loses power during a write. The cluster does not depend on this record, because every acknowledged write is stored on a majority of the members.",
+    "This happens when a host loses power during a write. The cluster then does not depend on this record, because every acknowledged write is stored on a majority of the members.",
   remedy: defineRemedy({
     kind: "wait",
     text: [
-      "The file needs no repair, because the server drops the record at startup and catches up.",
+      "If the server crashed or lost power, the file needs no repair: the server drops the record at startup and catches up. Otherwise check for a full disk or an incomplete copy.",
       { text: "If the server is down, run {command}.", command: ovnha("recover") },
     ],
   }),

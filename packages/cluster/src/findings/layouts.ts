@@ -213,7 +213,7 @@ export const notJudged: FindingDefinition<"not-judged"> = {
   title: "some checks are not possible for relays and standalone servers",
   explanation:
     "These servers report less than Raft members do, so ovnha lists what it could not check. If ovnha cannot identify the server that accepts writes, it reports the health as unknown.",
-  remedy: { kind: "none", text: "Nothing to do. If the unchecked items matter to you, verify them manually." },
+  remedy: { kind: "none", text: "If the unchecked items matter to you, verify them manually." },
   sources: ["server"],
   sightings: 1,
   check({ view }) {

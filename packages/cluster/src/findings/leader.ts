@@ -3,11 +3,12 @@ import { ovnha } from "../advice/advice.ts";
 import { formatDuration } from "../input/quantities.ts";
 import { followsLeader, isReplicationStalled } from "../quorum/quorum.ts";
 import { type DatabaseView, type MemberView, nameOf } from "../quorum/view.ts";
-import { advice, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
+import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, printEntries, printLinks, printQuorum, rolesOf } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
-import { remedyOfCause } from "./outage.ts";
+import { quote } from "./logs.ts";
+import { ASK_OTHERS, electionsWithoutWinner, remedyOfCause } from "./outage.ts";
 import { askedMs, givenMs } from "./times.ts";
 
 export const noLeader: FindingDefinition<"no-leader"> = {
@@ -34,7 +35,8 @@ export const noLeader: FindingDefinition<"no-leader"> = {
     const byRows = judgeRows(view, expected.members);
     const rowsKnowNone = byRows?.hasLeader === false;
     const onlyJoining = voices.length === 0 && quorum.state === "no";
-    if (!((!isKnown && !isPartial && voices.length > 0) || rowsKnowNone || onlyJoining)) return [];
+    if (!((!isKnown && !isPartial && voices.length > 0) || rowsKnowNone || onlyJoining))
+      return loggedCandidates(context);
     const fromRows = rows.map(({ member, row }) =>
       inServerRow(member, `leader ${row?.leader}, connected ${row?.connected}`),
     );
@@ -55,6 +57,17 @@ export const noLeader: FindingDefinition<"no-leader"> = {
     ];
   },
 };
+
+function loggedCandidates(context: Context): Subject[] {
+  return context.view.members.flatMap((own) => {
+    const lost = electionsWithoutWinner(context, own);
+    if (lost.length === 0) return [];
+    const title = "a server keeps starting elections, and its log shows no winner";
+    return [
+      { members: [own.member], title, evidence: [quote(own.member, lost)], remedy: advice("inspect", ASK_OTHERS) },
+    ];
+  });
+}
 
 export const staleLeader: FindingDefinition<"stale-leader"> = {
   code: "stale-leader",

@@ -1,7 +1,9 @@
 /** Listeners that cannot be opened, or that ignore their settings in the Connection table. */
 import { hostOf } from "../address.ts";
 import { type Line, ofLastProcess } from "../observe/log-lines.ts";
-import type { FindingDefinition } from "./definition.ts";
+import type { MemberView } from "../quorum/view.ts";
+import type { Context, FindingDefinition } from "./definition.ts";
+import { hasEnded } from "./expiry.ts";
 import { explainListenError } from "./socket-errors.ts";
 
 export const listenFailed: FindingDefinition<"listen-failed"> = {
@@ -32,6 +34,7 @@ export const listenFailed: FindingDefinition<"listen-failed"> = {
     pattern: /: listen failed/,
     // An earlier process may have had other options.
     keep: (_context, _member, matching, all) => since(ofLastProcess(all), matching),
+    standsAlone: isRaftPortClosed,
     advise: (_context, _member, matching) => {
       const lastOfEach = [true, false].flatMap(
         (isRaft) => matching.findLast((line) => isOfRaft(line) === isRaft) ?? [],
@@ -40,6 +43,17 @@ export const listenFailed: FindingDefinition<"listen-failed"> = {
     },
   },
 };
+
+/** No peer can cause this. The excluded errors also occur briefly while a host name is resolved. */
+const FAILED_RAFT_BIND = /\|raft\|WARN\|\S{1,300}: listen failed \((?!Resource temporarily|Address family)/;
+
+/** Returns whether a server could not bind its Raft port, and no incoming connection shows that it has since succeeded. */
+function isRaftPortClosed(context: Context, { member, status, isUnreachable }: MemberView): boolean {
+  if (isUnreachable || status?.connections?.some(({ direction }) => direction === "in") === true) return false;
+  const lines = context.logs.find((log) => log.member === member)?.ofLastProcess ?? [];
+  const failures = lines.filter(({ text }) => FAILED_RAFT_BIND.test(text));
+  return !hasEnded(context, member, failures, "while repeated");
+}
 
 function isOfRaft({ text }: Line): boolean {
   return text.split("|")[2] === "raft";
@@ -81,7 +95,7 @@ export const defaultProbe: FindingDefinition<"default-probe"> = {
   sightings: 1,
   log: {
     causedBy: "anyone",
-    explains: ["slow-poll"],
+    explains: ["slow-poll", "server-busy"],
     lasts: "while repeated",
     pattern: DROPPED,
     keep({ view }, _member, matching) {

@@ -1,10 +1,10 @@
 /** Weighs lines of a log against what was measured. */
 import { BETWEEN_SIGHTINGS_MS } from "../history/history.ts";
-import type { Context } from "./definition.ts";
+import type { Context, LogPattern } from "./definition.ts";
 import { compareSeverity, type Evidence, type Severity } from "./types.ts";
 import type { DatabaseHistory } from "../history/history.ts";
 import type { Voter } from "../quorum/types.ts";
-import { type ConfiguredServer, type DatabaseView, lineOf } from "../quorum/view.ts";
+import { type ConfiguredServer, type DatabaseView, isKnownByLogOnly, lineOf, nameOf } from "../quorum/view.ts";
 import type { Line } from "../observe/log-lines.ts";
 
 type Weighed = {
@@ -18,7 +18,7 @@ type Weighed = {
 
 const UNMEASURED: Evidence = {
   source: "observer",
-  text: "possibly harmless: a client or port scanner can cause this, and no other check confirms it",
+  text: "no other check confirms this; the peer may be a failing client of yours, or only a port scanner",
 };
 
 /** What a server logs about an incoming connection that does not speak its protocol, stays silent, or sends a bad request. */
@@ -32,16 +32,23 @@ function mayBeStray({ source, text }: Evidence): boolean {
 
 /**
  * The rule for lines that anyone can cause: a hint weighs at most as much as a measured finding that it explains, and without
- * one it is information. So it never changes the health.
+ * one it is information. So it never changes the health, unless its pattern says that it stands alone.
  */
 export function weighHint<T extends Weighed>(
-  { view }: Context,
+  context: Context,
   hint: T,
-  explains: readonly string[],
+  { explains = [], standsAlone }: Pick<LogPattern, "explains" | "standsAlone">,
   findings: readonly Weighed[],
 ): T {
+  const { view } = context;
+  const authors = view.members.filter(({ member }) => hint.members.includes(member));
+  if (authors.some((author) => standsAlone?.(context, author))) return hint;
+  const listed = view.configured.map(nameOf);
+  // A log whose author is not identified can be that of any member.
+  const isAnonymous = authors.some((author) => isKnownByLogOnly(author) && !listed.includes(author.member));
   const isOfAnother = (name: string): boolean =>
-    !hint.members.includes(name) && view.members.some(({ member }) => member === name);
+    !hint.members.includes(name) &&
+    view.members.some((other) => other.member === name && (!isAnonymous || isKnownByLogOnly(other)));
   const [measured = "info"] = findings
     .filter(({ code, isHint, isConfirmed }) => isHint !== true && isConfirmed && explains.includes(code))
     .filter(({ members }) => members.length === 0 || !members.every(isOfAnother))

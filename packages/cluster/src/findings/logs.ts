@@ -11,7 +11,8 @@ import { ownWords } from "../observe/quoted-text.ts";
 import { advice, type Context, type FindingDefinition, type MemberLog, type Subject } from "./definition.ts";
 import { leaderMissesSince } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
-import { hasEnded } from "./expiry.ts";
+import { hasEnded, isRecurring } from "./expiry.ts";
+import { describeRate, timesOf } from "./rates.ts";
 import type { MemberView } from "../quorum/view.ts";
 
 /** Returns the log of a member as the checks read it. */
@@ -27,35 +28,56 @@ export function recentLogs(servers: readonly MemberView[], wallMs: number): Memb
   );
 }
 
-/** Returns one occurrence for each member whose log has enough lines that match. */
+type Matches = { readonly member: string; readonly matching: readonly Line[] };
+
+/** Returns one occurrence for each member whose log has enough lines that match, or one for events of the whole cluster. */
 export function findInLogs({ log, remedy }: FindingDefinition, context: Context): Subject[] {
   if (log === undefined) return [];
-  const { pattern, least = 1, keep, isConfirmed = leaderMissesSince } = log;
+  const { pattern, least = 1, keep, eventOf, isConfirmed = leaderMissesSince } = log;
   const isHint = log.causedBy !== "itself";
+  const logs = [...context.logs, ...(log.isOfOthers ? logsOfOthers(context) : [])];
+  const matches = logs.map(({ member, lines, wholeLines = lines, ofLastProcess }): Matches => {
+    // An earlier process may have had another file, so its lines justify nothing destructive.
+    const own = remedy.untilConfirmed === undefined ? lines : ofLastProcess;
+    const all = (isHint ? wholeLines : own).filter(({ text }) => pattern.test(text));
+    return { member, matching: keep === undefined ? all : keep(context, member, all, lines) };
+  });
+  if (eventOf !== undefined)
+    return findClusterEvents(context, matches, eventOf, least).map((subject) => ({ ...subject, isHint }));
   const leader = context.view.leader?.member;
-  return [...context.logs, ...(log.isOfOthers ? logsOfOthers(context) : [])].flatMap(
-    ({ member, lines, wholeLines = lines, ofLastProcess }) => {
-      // An earlier process may have had another file, so its lines justify nothing destructive.
-      const own = remedy.untilConfirmed === undefined ? lines : ofLastProcess;
-      const counted = isHint ? wholeLines : own;
-      const all = counted.filter(({ text }) => pattern.test(text));
-      const matching = keep === undefined ? all : keep(context, member, all, lines);
-      if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
-      const voter = context.quorum.voters.find((one) => one.member === member);
-      const isWitness = leader !== undefined && leader !== member && isConfirmed(context, member, voter, matching);
-      const specific = log.advise?.(context, member, matching);
-      return [
-        {
-          members: [member],
-          ...(voter === undefined ? {} : { servers: [voter.key] }),
-          evidence: [quote(member, matching, pattern)],
-          witnesses: isWitness ? [leader] : [],
-          isHint,
-          ...(specific === undefined ? {} : { remedy: advice(remedy.kind, specific) }),
-        },
-      ];
-    },
-  );
+  return matches.flatMap(({ member, matching }) => {
+    if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
+    const voter = context.quorum.voters.find((one) => one.member === member);
+    const isWitness = leader !== undefined && leader !== member && isConfirmed(context, member, voter, matching);
+    const specific = log.advise?.(context, member, matching);
+    return [
+      {
+        members: [member],
+        ...(voter === undefined ? {} : { servers: [voter.key] }),
+        evidence: [quote(member, matching, pattern)],
+        witnesses: isWitness ? [leader] : [],
+        isHint,
+        ...(specific === undefined ? {} : { remedy: advice(remedy.kind, specific) }),
+      },
+    ];
+  });
+}
+
+/** Returns one occurrence if the logs together have enough distinct events, and these still repeat. */
+function findClusterEvents(
+  { wallMs }: Context,
+  matches: readonly Matches[],
+  eventOf: (line: Line) => string,
+  least: number,
+): Subject[] {
+  const involved = matches.filter(({ matching }) => matching.length > 0);
+  const lines = involved.flatMap(({ matching }) => matching).sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0));
+  const events = [...new Map(lines.map((line) => [eventOf(line), line])).values()];
+  const timesMs = timesOf(events);
+  if (events.length < least || (timesMs.length > 0 && !isRecurring(timesMs, wallMs))) return [];
+  const rate: Evidence = { source: "log", text: describeRate(events) };
+  const quotes = involved.map(({ member, matching }) => quote(member, matching));
+  return [{ members: involved.map(({ member }) => member), evidence: [rate, ...quotes] }];
 }
 
 function logsOfOthers({ view, wallMs }: Context): MemberLog[] {

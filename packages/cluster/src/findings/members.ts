@@ -91,7 +91,7 @@ export const oneWayLink: FindingDefinition<"one-way-link"> = {
         return { ...subject, remedy: advice("repair", text) };
       }
       const remedy = waitRemedy(
-        "No action is needed yet. Members can take 10 s to reconnect after a restart, so this becomes a warning only if it lasts longer.",
+        "Check again in 10 s, which members can take to reconnect after a restart. If the connection is still down, check the firewall and that the Raft port is open.",
       );
       return { ...subject, severity: "info", remedy };
     }),

@@ -14,6 +14,7 @@ import {
   TEMPORARY,
   waitRemedy,
 } from "./definition.ts";
+import { USE_CLIENT_PORT } from "./client-address.ts";
 import { inStatus, printLinks, printQuorum, rolesOf, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
@@ -149,6 +150,8 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
     if (isBlockedByLocalTls(members))
       return [{ members: [], evidence, title: LOCAL_TLS_TITLE, remedy: advice("inspect", FIX_LOCAL_TLS) }];
     if (members.every(({ seen }) => isToolMissing(seen))) return [{ members: [], evidence, ...MISSING_TOOL }];
+    if (members.every(({ seen: { server } }) => server?.ok === false && server.error.reason === "RAFT_PORT"))
+      return [{ members: members.map(({ member }) => member), evidence, remedy: advice("inspect", USE_CLIENT_PORT) }];
     const isDenied = members.some(({ seen: { status } }) => status?.ok === false && status.error.isDenied === true);
     // A server that fails in the TLS handshake is running, so starting it does not help.
     const causes = new Set(

@@ -1,7 +1,11 @@
 /** Members that work, but slowly: their disk, their link, or their main loop. */
-import { defineRemedy, type FindingDefinition } from "./definition.ts";
+import { networkEndpoint } from "../address.ts";
+import { formatDuration } from "../input/quantities.ts";
+import { busyPeriod, describeBusiestPeer } from "./busy-time.ts";
+import { defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { hasSlowDisk, lateAcknowledgements, pauses, slowDisks } from "./delays.ts";
-import { withLongerTimer } from "./timer-advice.ts";
+import { quote } from "./logs.ts";
+import { ifTimerUnknown, withLongerTimer } from "./timer-advice.ts";
 
 export const slowDisk: FindingDefinition<"slow-disk"> = {
   code: "slow-disk",
@@ -33,6 +37,7 @@ export const slowDisk: FindingDefinition<"slow-disk"> = {
       evidence: [evidence],
       ...(isNeeded ? withLongerTimer(context, longestMs, slowDisk.remedy.text) : {}),
       ...(isNeeded && view.leader === undefined && quorum.state !== "yes" ? { severity: "critical" } : {}),
+      ...ifTimerUnknown(context, slowDisk.remedy.text),
     }));
   },
 };
@@ -79,5 +84,43 @@ export const slowPoll: FindingDefinition<"slow-poll"> = {
         members: [member],
         evidence: [evidence],
         ...withLongerTimer(context, ms, slowPoll.remedy.text),
+        ...ifTimerUnknown(context, slowPoll.remedy.text),
       })),
+};
+
+/** The worst level comes first. */
+const LOAD_LEVELS = [
+  { severity: "warning", leastShare: 0.8, leastMs: 120_000 },
+  { severity: "info", leastShare: 0.5, leastMs: 60_000 },
+] as const;
+
+export const serverBusy: FindingDefinition<"server-busy"> = {
+  code: "server-busy",
+  area: "clients",
+  severity: "warning",
+  title: "a server is under sustained load",
+  explanation:
+    "The CPU usage and the stalls in the server's log add up to at least 80% of the last two minutes or more. The severity is info from 50% of one minute. One thread handles all clients and Raft messages, so replies are late, and more load can cause elections.",
+  remedy: {
+    kind: "repair",
+    text: "Check for a client that reconnects, writes or reads whole tables in a loop. If there is none, spread the clients over all members or add relays, and check the server's CPU limit and its host's load. A restart only moves the clients to the other members.",
+  },
+  sources: ["log"],
+  sightings: 1,
+  order: "cause",
+  check: ({ view, logs, wallMs }) =>
+    logs.flatMap(({ member, ofLastProcess }): Subject[] => {
+      for (const { severity, leastShare, leastMs } of LOAD_LEVELS) {
+        const period = busyPeriod(ofLastProcess, wallMs, leastShare);
+        if (period === undefined || period.durationMs < leastMs) continue;
+        const raftPorts = view.configured.flatMap(({ address }) => networkEndpoint(address)?.port ?? []);
+        const peer = describeBusiestPeer(period.lines, raftPorts);
+        const load = `busy for about ${Math.round(100 * period.share)}% of ${formatDuration(period.durationMs)}`;
+        const text = peer === undefined ? load : `${load}; ${peer}`;
+        return [
+          { members: [member], severity, evidence: [{ source: "log", member, text }, quote(member, period.lines)] },
+        ];
+      }
+      return [];
+    }),
 };

@@ -2,7 +2,7 @@
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { ovnha } from "../advice/advice.ts";
 import { WRITE_ERROR } from "../quorum/quorum.ts";
-import { lineOf, nameOf } from "../quorum/view.ts";
+import { isKnownByLogOnly, lineOf, nameOf } from "../quorum/view.ts";
 import { defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, printEntries } from "./evidence.ts";
 import { groupBy } from "./group.ts";
@@ -109,7 +109,7 @@ export const writeErrors: FindingDefinition<"write-errors"> = {
       const own = view.members.find((one) => one.member === member);
       const reports = lines.filter(({ text }) => /\|\w{1,40} reported I\/O error$/.test(text));
       // Of a pasted log no server was asked, so only the line names the one that fails.
-      if (own?.hasAnswered === false && !own.isUnreachable && !hasEnded(context, member, reports, "while repeated"))
+      if (own !== undefined && isKnownByLogOnly(own) && !hasEnded(context, member, reports, "while repeated"))
         return [{ members: [], evidence: [quote(member, reports)] }];
       return (own?.status?.servers ?? []).flatMap(({ nickname, short, address, isSelf }): Subject[] => {
         const matching = reports.filter(({ text }) => text.endsWith(`|${nickname} reported I/O error`));
@@ -275,7 +275,7 @@ export const versionsDiffer: FindingDefinition<"versions-differ"> = {
   severity: "info",
   title: "members are running different Open vSwitch versions",
   explanation:
-    "This is normal during a rolling upgrade. Older members can crash if a newer member converts the schema.",
+    "The versions should differ only during a rolling upgrade. Older members can crash if a newer member converts the schema.",
   remedy: {
     kind: "inspect",
     text: "Finish the upgrade on all members. Until then, do not let a start script convert the schema. Restart the leader last, after all members have caught up.",

@@ -24,3 +24,11 @@ export function withLongerTimer({ view }: Context, delayMs: number, repair: stri
     ]),
   };
 }
+
+/** Lowers a delay to information if the election timer is unknown. A proposed timer could then be shorter than the actual one. */
+export function ifTimerUnknown({ view, expected }: Context, repair: string): Pick<Subject, "severity" | "remedy"> {
+  const isReported = view.voices.length > 0 || view.members.some(({ status }) => status?.electionTimer !== undefined);
+  if (isReported || expected.electionTimerMs !== undefined) return {};
+  const text = `This finding assumes the default election timer of 1 s, because no cluster/status output shows the actual timer. ${repair}`;
+  return { severity: "info", remedy: advice("inspect", text) };
+}

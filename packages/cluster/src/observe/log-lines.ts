@@ -67,7 +67,8 @@ export function ofLastProcess(lines: readonly Line[]): readonly Line[] {
   return runsOf(lines).at(-1) ?? [];
 }
 
-const SERVER_ID = /^[^|]{0,40}\|\d{1,15}\|raft\|INFO\|local server ID is (\w{4})$/;
+/** Matches the line in which a starting server gives its ID. */
+export const SERVER_ID: RegExp = /^[^|]{0,40}\|\d{1,15}\|raft\|INFO\|local server ID is (\w{4})$/;
 const TERM = /^[^|]{0,40}\|\d{1,15}\|raft\|INFO\|(?:server \w{4} is leader for )?term (\d{1,20})(?::|$)/;
 
 /**
@@ -94,19 +95,34 @@ const ELECTION = /timeout expired, starting election/;
 /** Matches the line that names the winner of an election. */
 export const LEADER: RegExp = /elected leader by \d|is leader for term \d/;
 
+/** Returns the Raft term in a line about an election. */
+export function termIn({ text }: Line): number | undefined {
+  const digits = /\|(?:server \S{1,40} is leader for )?term (\d{1,15})(?::|$)/.exec(text)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/** The only member of a cluster elects itself at every start. */
+const UNOPPOSED = /elected leader by 1\+ of 1 /;
+
 /**
- * Returns one line for each election that a server started and that was decided. Without a majority a candidate starts many
- * elections, which are not the fault of the timer.
+ * Returns the line that names the winner of each election that a server started after a timeout. Without a majority, a candidate
+ * starts many elections, which count as one.
  */
 export function decidedElections(lines: readonly Line[]): Line[] {
   const decided: Line[] = [];
-  let started: Line | undefined;
+  let hasStarted = false;
   for (const line of lines) {
-    if (ELECTION.test(line.text)) started = line;
-    else if (started !== undefined && LEADER.test(line.text)) {
-      decided.push(started);
-      started = undefined;
+    if (ELECTION.test(line.text)) hasStarted = true;
+    else if (hasStarted && LEADER.test(line.text)) {
+      if (!UNOPPOSED.test(line.text)) decided.push(line);
+      hasStarted = false;
     }
   }
   return decided;
+}
+
+/** Returns the elections that a server has started since it last knew a leader. */
+export function undecidedElections(lines: readonly Line[]): Line[] {
+  const sinceLeader = lines.slice(lines.findLastIndex(({ text }) => LEADER.test(text)) + 1);
+  return sinceLeader.filter(({ text }) => ELECTION.test(text));
 }

@@ -1,49 +1,25 @@
-/** Compares each log with the statuses and the other logs of a paste. Statuses have no time, but terms only rise. */
-import { withRemedyOf } from "../findings/definition.ts";
-import { adviceOf } from "../advice/advice.ts";
+/** Evaluates the pasted statuses and logs of each database together. */
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
-import { DATABASE_OF } from "../site/targets.ts";
-import type { Finding, Verdict } from "../verdict/types.ts";
-import { inspect, judgeLog } from "./judge.ts";
-import { aboutRefused, notesOf } from "./notes.ts";
-import type { FoundLog } from "./read.ts";
-import type { PastedLog, PastedStatus } from "./types.ts";
-import { unexplainedIn } from "./unexplained.ts";
+import { compareSeverity } from "../findings/types.ts";
+import { findingKey } from "../history/history.ts";
+import type { DatabaseVerdict, Finding } from "../verdict/types.ts";
+import type { AssignedLog } from "./authors.ts";
+import { limitClaims } from "./judge.ts";
+import { timeText } from "./log-line.ts";
+import { assessAt, type Capture } from "./observation.ts";
+import { asInformation, forPastedText } from "./remedies.ts";
+import type { PastedStatus } from "./types.ts";
 
-const ELECTION = /\bterm (\d{1,15}): \d+ ms timeout expired, starting election/;
-/** Elections further apart than this are separate events. In ms. */
-const ELECTIONS_WITHIN_MS = 3_600_000;
-
-export function judgeLogs(
-  found: readonly FoundLog[],
-  statuses: readonly PastedStatus[],
-  verdict: Verdict,
-): PastedLog[] {
-  const read = found.map((log) => {
-    const database = databaseOf(log);
-    return { log, judged: judgeLog(log, timerOf(statuses, database)), database };
-  });
-  const shared = new Map<FoundLog | undefined, Finding[]>();
-  for (const [database, own] of groupBy(read, ({ database }) => database ?? "")) {
-    const isSaid = own.some(({ judged }) => judged.findings.some(({ code }) => ABOUT_ELECTIONS.has(code)));
-    if (database !== "" && !isSaid) shared.set(own[0]?.log, electionsOfAll(own.map(({ log }) => log)));
-  }
-  return read.map(({ log, judged, database }) => {
-    const now = verdict.databases.find((one) => one.database === database);
-    const lastTerm = electionsIn(log).reduce((most, { term }) => Math.max(most, term), 0);
-    const findings = [...judged.findings, ...(shared.get(log) ?? [])].map((finding): Finding => {
-      if (finding.code === "no-leader" && now?.health === "ok" && (now.term ?? 0) >= lastTerm) {
-        const text = `The cluster/status output shows that ${now.database} has since elected a leader (term ${now.term}). No action is needed.`;
-        return { ...finding, severity: "info", remedy: inspect(text) };
-      }
-      const more = aboutRefused(finding.evidence[0]?.text ?? "", statuses);
-      return withRemedyOf(finding, [adviceOf(finding), more.trim()]);
-    });
-    const newer = found.find((other) => continues(other, log));
-    const whole = newer === undefined ? { ...judged, findings } : asPast({ ...judged, findings }, newer);
-    return { ...whole, notes: notesOf(whole, log.lines, statuses), ...unexplainedIn(whole, log.lines) };
-  });
+/** Groups the logs with the statuses of their database. A rotated log, or one of an unknown database, stays alone. */
+export function capturesOf(logs: readonly AssignedLog[], statuses: readonly PastedStatus[]): Capture[] {
+  const groups = groupBy(logs, (log) => (log.continuesIn === undefined ? (log.database ?? log) : log));
+  return [...groups].map(([key, own]) => ({
+    database: own[0].database ?? "",
+    statuses: statuses.filter(({ database }) => database === key),
+    logs: own,
+    timerMs: timerOf(statuses, own[0].database),
+  }));
 }
 
 /** If the database of a log is unknown, the longest timer raises no false alarm. */
@@ -52,71 +28,56 @@ function timerOf(statuses: readonly PastedStatus[], database: string | undefined
   return Math.max(0, ...own.map(({ status }) => status.electionTimer?.ms ?? 0)) || undefined;
 }
 
-/** Whether `rotated` is from a file such as `nb.log.2.gz` or `nb.log-20260301`, and `log` from a later one beside it. */
-function continues(log: FoundLog, rotated: FoundLog): boolean {
-  const stem = ({ source }: FoundLog): string => source.replace(/(?<=\.log)[.-]\d[^/]*$/, "");
-  const endMs = ({ lines }: FoundLog): number => lines.findLast(({ atMs }) => atMs !== undefined)?.atMs ?? Number.NaN;
-  const isRotated = stem(rotated) !== rotated.source && log.source !== rotated.source;
-  return isRotated && stem(log) === stem(rotated) && log.writer === rotated.writer && endMs(log) > endMs(rotated);
+/** Returns whether a log is part of a finding's evidence. */
+function quotes({ evidence }: Finding, { author }: AssignedLog): boolean {
+  return evidence.some(({ source, member }) => source === "log" && member === author);
 }
 
-/** A rotated file ends at an arbitrary moment, so its problems are only information. */
-function asPast(log: PastedLog, newer: FoundLog): PastedLog {
-  const text = `This is an older log that continues in ${newer.source}. Check whether the problem has recurred.`;
-  return {
-    ...log,
-    findings: log.findings.map((finding) => ({ ...finding, severity: "info", remedy: inspect(text) })),
-    notices: (log.notices ?? []).map((notice) => ({ ...notice, severity: "info", remedy: text, command: [] })),
-  };
-}
-
-const ABOUT_ELECTIONS: ReadonlySet<string> = new Set(["no-leader", "frequent-elections"]);
-
-/** The name of the file or pod shows the database, or else the port of the Raft links. */
-function databaseOf({ name, lines }: FoundLog): string | undefined {
-  const named = (short: string): boolean => new RegExp(`(?<!ic)[-_/]${short}\\b|\\b(?:ovn)?${short}_?db`).test(name);
-  const linked = (port: string): boolean => lines.some(({ text }) => text.includes(`:${port}: connect`));
-  for (const [isNb, isSb] of [
-    [named("nb"), named("sb")],
-    [linked("6643"), linked("6644")],
-  ])
-    if (isNb !== isSb) return isNb ? DATABASE_OF.nb : DATABASE_OF.sb;
-  return undefined;
-}
-
-function electionsIn({ lines }: FoundLog): { readonly term: number; readonly atMs: number | undefined }[] {
-  return lines.flatMap(({ text, atMs }) => {
-    const term = ELECTION.exec(text)?.[1];
-    return term === undefined ? [] : [{ term: Number(term), atMs }];
+/** Returns the verdict as of the last line of any log. A log that ends earlier may have been saved earlier, so its end counts too. */
+export function judgeCapture(capture: Capture): DatabaseVerdict {
+  const lastMs = Math.max(...capture.logs.map(({ endMs = 0 }) => endMs));
+  const verdict = assessAt(capture, lastMs);
+  const keys = new Set(verdict.findings.map(({ code, members }) => findingKey(code, members)));
+  const earlier = capture.logs.flatMap((log) => {
+    if (log.endMs === undefined || log.endMs === lastMs) return [];
+    const codes = verdict.findings.filter((finding) => quotes(finding, log)).map(({ code }) => code);
+    return findingsAt({ ...capture, logs: [log] }, log.endMs).filter(
+      ({ code, members }) => !codes.includes(code) && !keys.has(findingKey(code, members)),
+    );
   });
+  const findings = [...verdict.findings, ...earlier].sort((one, other) =>
+    compareSeverity(one.severity, other.severity),
+  );
+  return limitClaims({ ...verdict, findings }, capture.statuses);
 }
 
-/** Members take turns in starting elections, so each log alone can have too few. */
-function electionsOfAll(logs: readonly FoundLog[]): Finding[] {
-  const { severity, remedy, log: { least = 1 } = {} } = FINDINGS["frequent-elections"];
-  const endMs = logs.reduce((most, { lines }) => Math.max(most, lines.at(-1)?.atMs ?? 0), 0);
-  const recent = logs.map((log) =>
-    electionsIn(log).filter(({ atMs }) => atMs !== undefined && endMs - atMs < ELECTIONS_WITHIN_MS),
-  );
-  const terms = [...new Set(recent.flat().map(({ term }) => term))].sort((one, other) => one - other);
-  const starters = recent.filter(({ length }) => length > 0).length;
-  if (starters < 2 || terms.length < least) return [];
-  const text = `${terms.length} elections in ${starters} logs within an hour, from term ${terms[0]} to ${terms.at(-1)}`;
-  return [
-    {
-      code: "frequent-elections",
-      severity,
-      title: "leader elections are too frequent",
-      database: "",
-      members: [],
-      servers: [],
-      witnesses: logs.filter((_, index) => recent[index]?.length).map(({ name }) => name),
-      sinceMs: endMs,
-      sightings: 1,
-      sightingsNeeded: 1,
-      isConfirmed: true,
-      evidence: [{ source: "log", text }],
-      remedy: inspect(`${remedy.text} If load is the cause, increase the election timer.`),
-    },
-  ];
+function findingsAt(capture: Capture, nowMs: number): Finding[] {
+  return assessAt(capture, nowMs).findings.filter((finding) => capture.logs.some((log) => quotes(finding, log)));
+}
+
+const NOT_IN_STATUS =
+  "The cluster/status output does not confirm this problem, but may be older than the log. Check with new output from every member.";
+
+/**
+ * Returns the findings of one log: its share of `current`, which are those of the whole capture. A problem that the statuses do not
+ * confirm, or that ended before the log does, is added as information.
+ */
+export function findingsOfLog(log: AssignedLog, capture: Capture, current: readonly Finding[]): Finding[] {
+  const findings = current.filter((finding) => quotes(finding, log));
+  const has = (code: string): boolean => findings.some((finding) => finding.code === code);
+  const alone = { ...capture, statuses: [], logs: [log] };
+  for (const finding of capture.statuses.length === 0 ? [] : findingsAt(alone, log.endMs ?? 0)) {
+    if (has(finding.code)) continue;
+    const ofDatabase = current.find(({ code, members }) => code === finding.code && members.length === 0);
+    findings.push(ofDatabase ?? asInformation(forPastedText(finding), NOT_IN_STATUS));
+  }
+  for (const { code, log: { pattern } = {} } of Object.values(FINDINGS)) {
+    if (pattern === undefined || has(code)) continue;
+    const atMs = log.lines.findLast(({ text }) => pattern.test(text))?.atMs;
+    if (atMs === undefined || atMs === log.endMs) continue;
+    const ended = findingsAt(alone, atMs).find((finding) => finding.code === code);
+    const text = `The log does not show this problem after ${timeText(atMs)}. Check whether it has recurred since the log was captured.`;
+    if (ended !== undefined) findings.push(asInformation(forPastedText(ended), text));
+  }
+  return findings;
 }

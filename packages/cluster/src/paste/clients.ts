@@ -24,7 +24,8 @@ const NAMES: Signs = [
   ["ovn-northd", /northd/],
   ["ovn-controller", /ovn[-_]controller|controller\.log/],
 ];
-const OF_A_CLIENT = /\|(?:ovsdb_(?:idl|cs)|inc_proc_eng|rconn|bridge|ofproto\w*)[|(]|: clustered database server /;
+const OF_A_CLIENT =
+  /\|(?:ovsdb_(?:idl|cs)|inc_proc_eng|rconn|bridge|ofproto\w*)[|(]|: clustered database server |(?:^|Z\|)(?:ovn-[ns]bctl|ovsdb-client): /;
 
 /** Returns the program that alone writes such a line. */
 export function programIn(text: string, signs: Signs = LINES): Program | undefined {

@@ -3,13 +3,18 @@
  * A truncated server list is ignored too, because it would give the wrong quorum size.
  */
 import { DATABASE_OF, databaseName } from "../site/targets.ts";
-import { judgeLogs } from "./compare.ts";
+import { assess } from "../verdict/assess.ts";
+import { type AssignedLog, assignLogs } from "./authors.ts";
+import { capturesOf, judgeCapture } from "./capture.ts";
 import { gapsOf } from "./gaps.ts";
-import { healthOf, judgeStatuses, observationOf, worstOf } from "./judge.ts";
+import { healthOf, limitClaims, worstOf } from "./judge.ts";
+import { reportLog } from "./log-report.ts";
 import { withAddressesOfIds } from "./masks.ts";
 import { assignStatuses } from "./members.ts";
-import { type Found, readPaste, refuse } from "./read.ts";
-import type { PastedText, PasteReport } from "./types.ts";
+import { withNotes } from "./notes.ts";
+import { observationOf } from "./observation.ts";
+import { type Found, type FoundLog, readPaste, refuse } from "./read.ts";
+import type { PastedLog, PastedStatus, PastedText, PasteReport } from "./types.ts";
 
 const CHARACTERS_MAX = 8 * 1024 * 1024;
 const LINES_MAX = 200_000;
@@ -36,9 +41,7 @@ export function explainPaste(
   const statuses = assignStatuses(withAddressesOfIds(found.statuses)).filter(
     ({ database }) => wanted?.includes(database) !== false,
   );
-  const observation = observationOf(statuses);
-  const verdict = judgeStatuses(observation, statuses);
-  const logs = judgeLogs(found.logs, statuses, verdict);
+  const { observation, verdict, logs } = judge(statuses, found.logs);
   const { errors, ignored } = found;
   const health = worstOf([
     verdict.health,
@@ -55,6 +58,29 @@ export function explainPaste(
         `The full content of ${name} before line ${excerpt.wholeFrom}. Only the latest cluster/status output and errors in that part were evaluated.`,
       );
   return { health, statuses, logs, errors, ignored, observation, verdict, ...gaps };
+}
+
+function judge(
+  statuses: readonly PastedStatus[],
+  found: readonly FoundLog[],
+): Pick<PasteReport, "observation" | "verdict" | "logs"> {
+  const observation = observationOf(statuses);
+  const ofStatuses = assess(observation).databases.map((verdict) => limitClaims(verdict, statuses));
+  const logs = assignLogs(found, statuses, ofStatuses);
+  const verdicts = new Map(ofStatuses.map((verdict) => [verdict.database, verdict]));
+  const reports = new Map<AssignedLog, PastedLog>();
+  for (const capture of capturesOf(logs, statuses)) {
+    const verdict = judgeCapture(capture);
+    if (capture.statuses.length > 0) verdicts.set(capture.database, verdict);
+    for (const log of capture.logs) reports.set(log, reportLog(log, capture, verdict.findings));
+  }
+  const databases = [...verdicts.values()];
+  const noted = withNotes(reports, statuses);
+  return {
+    observation,
+    verdict: { atMs: 0, health: worstOf(databases.map(({ health }) => health)), databases },
+    logs: logs.flatMap((log) => noted.get(log) ?? []),
+  };
 }
 
 function checkSize(texts: readonly string[]): void {

@@ -1,7 +1,7 @@
 /** Finds a line of a log behind whatever precedes it, and writes it as a log file of Open vSwitch has it. */
 import { FINDINGS } from "../findings/index.ts";
 import { LINE_CHARACTERS_MAX } from "../observe/log-lines.ts";
-import { timeIn } from "./clean.ts";
+import { NO_YEAR, timeIn } from "./clean.ts";
 
 export type LogLine = { readonly prefix: string; readonly text: string; readonly atMs: number | undefined };
 
@@ -58,4 +58,19 @@ export function logNamedIn(line: string): string | undefined {
   const file = /(?<![\w.-])[\w.-]{1,80}\.log(?:\.\d)?\b/.exec(start)?.[0];
   const other = /\b(?:logs|journalctl)\b.{0,200}?(?<![\w-])(ov[ns][\w.@-]{1,80})/.exec(start)?.[1];
   return file ?? other;
+}
+
+/** Returns the lines as the text of a log file. */
+export function textOf(lines: readonly LogLine[]): string {
+  return lines.map(({ text }) => text).join("\n");
+}
+
+/** Formats a timestamp to the second. */
+export function timeText(atMs: number | undefined): string | undefined {
+  return atMs === undefined ? undefined : withoutYear(new Date(atMs).toISOString().replace(/\.\d+Z/, "Z"));
+}
+
+/** Syslog prints neither the year nor the time zone, so none is shown. */
+export function withoutYear(text: string): string {
+  return text.replace(new RegExp(`\\b${NO_YEAR}-(\\d\\d-\\d\\d)T([\\d:]{8})[.\\d]*Z`), "$1 $2");
 }

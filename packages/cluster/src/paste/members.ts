@@ -1,16 +1,16 @@
 /** Decides which database and member each pasted status belongs to, and which statuses are judged together. */
 import { hostOf } from "../address.ts";
 import { groupBy } from "../findings/group.ts";
-import { DATABASE_OF, MEMBERS_MAX } from "../site/targets.ts";
+import { MEMBERS_MAX } from "../site/targets.ts";
 import { isSameId } from "../quorum/view.ts";
 import { knowsLeader } from "../status/leader.ts";
 import type { ClusterStatus } from "../status/types.ts";
+import { DATABASE_OF_PORT } from "./ports.ts";
 import { type FoundStatus, refuse } from "./read.ts";
 import type { PastedStatus } from "./types.ts";
 
 const UNNAMED = "unnamed database";
 const DATABASES_MAX = 16;
-const USUAL_PORTS: Readonly<Record<string, string>> = { 6643: DATABASE_OF.nb, 6644: DATABASE_OF.sb };
 
 /** Returns the statuses in the order of the paste. */
 export function assignStatuses(found: readonly FoundStatus[]): PastedStatus[] {
@@ -19,7 +19,7 @@ export function assignStatuses(found: readonly FoundStatus[]): PastedStatus[] {
     for (const address of addressesIn(status)) if (status.name !== undefined) nameAt.set(address, status.name);
   const databaseOf = ({ status }: FoundStatus): string => {
     const [address] = addressesIn(status);
-    return status.name ?? nameAt.get(address) ?? USUAL_PORTS[address?.split(":").at(-1) ?? ""] ?? UNNAMED;
+    return status.name ?? nameAt.get(address) ?? DATABASE_OF_PORT[address?.split(":").at(-1) ?? ""] ?? UNNAMED;
   };
   const databases = groupBy(found, databaseOf);
   if (databases.size > DATABASES_MAX) refuse("the text", `more than ${DATABASES_MAX} databases`);

@@ -34,14 +34,24 @@ export type PastedLog = Place & {
   readonly name: string;
   /** A client is a program such as ovn-northd or ovn-controller. `other` has the lines in other forms, such as those of Go or systemd. */
   readonly writer: "server" | "client" | "other";
+  /** The database whose statuses and other logs it was evaluated with. */
+  readonly database?: string | undefined;
+  /** The member that wrote it, if the log and the statuses show that. */
+  readonly member?: string | undefined;
   readonly lines: number;
   /** The times of its first and last line, as text: syslog prints no year. Absent if no line has a time. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
-  /** What the log shows at its own end. A problem that had ended by then is only information. */
+  /** The findings that the log shows, including those in the verdict. A problem that has ended is only information. */
   readonly findings: readonly Finding[];
   /** Common lines that alone prove no fault: the last of each kind, their number, and what they mean. */
-  readonly notes?: readonly { readonly text: string; readonly count: number; readonly meaning: string }[];
+  readonly notes?: readonly {
+    readonly text: string;
+    readonly count: number;
+    readonly meaning: string;
+    /** The logs of the database together have the line too often for a single start or election to explain it. */
+    readonly isFrequent?: boolean;
+  }[];
   /** What the log of ovn-northd or ovn-controller shows at its own end, by the rules of the live notices. */
   readonly notices?: readonly Pick<FoundNotice, "code" | "severity" | "text" | "remedy" | "command">[];
   /** The last line about a crash or a failed start. With one, the health is never "ok". */
@@ -66,7 +76,7 @@ export type PasteReport = {
   readonly ignored: readonly (Place & { readonly lastLine: number })[];
   /** The statuses that were judged. All times are 0, because a status has none. */
   readonly observation: Observation;
-  /** About the statuses. No remedy is destructive. */
+  /** About each database that has a status, together with its logs. No remedy is destructive. */
   readonly verdict: Verdict;
   /** What the paste does not show, in sentences. */
   readonly unknowns: readonly string[];

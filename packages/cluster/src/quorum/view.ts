@@ -319,3 +319,8 @@ export function printsAges({ status }: MemberView): boolean {
 export function nameOf(server: ConfiguredServer): string {
   return server.view?.member ?? `${server.short} (${server.address})`;
 }
+
+/** Returns whether nothing but a log is known about a server or client, so that no measurement can confirm or refute its lines. */
+export function isKnownByLogOnly({ hasAnswered, isUnreachable }: MemberView): boolean {
+  return !hasAnswered && !isUnreachable;
+}

@@ -21,7 +21,7 @@ export function findAll(context: Context): Finding[] {
   const relays = relayContextOf(context);
   for (const definition of DEFINITIONS) for (const finding of findOne(definition, context, relays)) found.push(finding);
   const weighed = found.map((finding) =>
-    finding.isHint === true ? weighHint(context, finding, FINDINGS[finding.code].log?.explains ?? [], found) : finding,
+    finding.isHint === true ? weighHint(context, finding, FINDINGS[finding.code].log ?? {}, found) : finding,
   );
   return withoutHarmfulStarts(weighed).sort(
     (one, other) => compareSeverity(weightOf(one), weightOf(other)) || rankOf(one.code) - rankOf(other.code),

@@ -27,8 +27,8 @@ export type Finding = {
   /** Seen often enough and for long enough. Until then, it does not change the health. */
   readonly isConfirmed: boolean;
   /**
-   * Its only evidence is log lines or counts that a client, a scanner or ovnha itself can cause. It is at most as severe as a measured
-   * finding that it explains, and the gate ignores it.
+   * Its only evidence is log lines or counts that a client, a scanner or ovnha itself can cause. It is only information unless other
+   * evidence supports it, and the gate ignores it.
    */
   readonly isHint?: true;
   readonly remedy: Remedy;

@@ -59,7 +59,7 @@ test.each([
 ])("on version %s, an upgrade to 3.1 is advised: %s", (version, isAdvised) => {
   const transfers = Array.from({ length: 8 }, () => "raft|INFO|Transferring leadership to write a snapshot.");
   const advice = adviceIn(logOf(`ovsdb_server|INFO|ovsdb-server (Open vSwitch) ${version}`, ...transfers));
-  expect([advice.includes("Upgrade"), advice.includes("ovsdb-server/compact")]).toEqual([isAdvised, true]);
+  expect([advice.includes("Upgrade"), advice.includes("rewriting rows")]).toEqual([isAdvised, true]);
 });
 
 test.each([

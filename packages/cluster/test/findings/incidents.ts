@@ -9,7 +9,7 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   A5: ["connected-without-quorum", "leader-silent"],
   A6: ["peer-hung", "peer-link-down", "one-way-link", "network-split"],
   A7: ["stuck-candidate"],
-  A8: ["frequent-elections", "slow-poll", "slow-disk", "slow-link", "timer-differs"],
+  A8: ["frequent-elections", "slow-poll", "server-busy", "slow-disk", "slow-link", "timer-differs"],
   A9: ["compaction-elections"],
   A10: ["successor-compacting"],
   A11: ["term-ahead", "link-flapping"],
@@ -66,5 +66,6 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
     "bad-answer",
     "partial-view",
     "wrong-database",
+    "client-on-raft-port",
   ],
 };

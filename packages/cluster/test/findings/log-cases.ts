@@ -1,6 +1,6 @@
 /** Failure modes that a log, or a file, tells. */
 import type { Expected, FindingCode } from "../../src/index.ts";
-import { type SampleCluster, idOf } from "@ovnha/testkit/sample-cluster";
+import { AT_MS, type SampleCluster, idOf } from "@ovnha/testkit/sample-cluster";
 
 export type Case = {
   readonly code: FindingCode;
@@ -14,6 +14,17 @@ const log = (text: string, times = 1): string =>
 const logs = (code: FindingCode, text: string, times = 1): Case => ({
   code,
   make: (built) => void Object.assign(built.at(2), { logText: log(text, times) }),
+});
+
+/** Returns a log that has one line every `everyMs`, and ends at `endMs`. */
+export function timedLog(texts: readonly string[], everyMs: number, endMs = AT_MS): string {
+  // The line numbers rise with the time, because a lower number marks a restart.
+  const header = (atMs: number) => `${new Date(atMs).toISOString()}|${atMs}`;
+  return texts.map((text, index) => `${header(endMs - (texts.length - 1 - index) * everyMs)}|${text}\n`).join("");
+}
+const repeats = (code: FindingCode, text: string, times: number): Case => ({
+  code,
+  make: (built) => void Object.assign(built.at(2), { logText: timedLog(Array(times).fill(text), 6_000) }),
 });
 
 export const LOG_CASES: readonly Case[] = [
@@ -59,7 +70,9 @@ export const LOG_CASES: readonly Case[] = [
         ).join(""),
       }),
   },
-  logs("compaction-elections", "Transferring leadership to write a snapshot.", 7),
+  repeats("compaction-elections", "raft|INFO|Transferring leadership to write a snapshot.", 7),
+  repeats("server-busy", "poll_loop|INFO|wakeup due to 0-ms timeout at ../lib/reconnect.c:677 (99% CPU usage)", 30),
+  logs("client-on-raft-port", "tcp:10.9.0.1:4000: ovsdb error: expecting notify RPC but received request"),
   {
     code: "frequent-elections",
     make: (built) =>
@@ -68,7 +81,9 @@ export const LOG_CASES: readonly Case[] = [
           [
             log(`term ${index}: 1200 ms timeout expired, starting election`),
             log(
-              index % 2 === 0 ? `term ${index}: elected leader by 2+ of 3 servers` : `server 1111 is leader for term 9`,
+              index % 2 === 0
+                ? `term ${index}: elected leader by 2+ of 3 servers`
+                : `server 1111 is leader for term ${index}`,
             ),
           ].join(""),
         ).join(""),

@@ -25,7 +25,7 @@ test("a server that is disconnected is a warning only if the client reports it r
 
 test("the reset of a client is advised only after a check of the rows", () => {
   const [log] = explainPaste(line(10, `ovsdb_cs|WARN|${refusal("has stale data")}`)).logs;
-  expect(log?.findings[0]?.remedy.text).toMatch(/check first .* flows\..* Only then reset/);
+  expect(log?.findings[0]?.remedy.text).toMatch(/Check first .* flows\..* Only then reset/);
 });
 
 test("a key that was not passed is not taken for a certificate to renew", () => {

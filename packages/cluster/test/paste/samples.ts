@@ -91,7 +91,14 @@ export const BREAKS: Readonly<Record<string, Disguise>> = {
 /** What a report claims, without the places in the text. */
 export function claimsOf({ health, verdict, statuses, logs, errors, next }: PasteReport): object {
   return {
-    ...{ health, verdict, next },
+    ...{ health, next },
+    // A quoted log line keeps the marks of its disguise.
+    verdict: verdict.databases.map((one) => ({
+      ...one,
+      findings: one.findings.map((finding) =>
+        finding.evidence.some(({ source }) => source === "log") ? [finding.code, finding.severity] : finding,
+      ),
+    })),
     statuses: statuses.map(({ status, cut, member }) => ({ status, cut, member })),
     logs: logs.flatMap(({ findings, to }) => findings.map(({ code, severity }) => ({ code, severity, to }))),
     errors: errors.map(({ meaning }) => meaning),
@@ -99,7 +106,8 @@ export function claimsOf({ health, verdict, statuses, logs, errors, next }: Past
 }
 
 export function codesOf({ verdict, logs }: PasteReport): string[] {
-  return [...verdict.databases, ...logs].flatMap(({ findings }) => findings.map(({ code }) => code));
+  const all = new Set([...verdict.databases, ...logs].flatMap(({ findings }) => findings));
+  return [...all].map(({ code }) => code);
 }
 
 /** Returns all the advice about the logs in a text. */

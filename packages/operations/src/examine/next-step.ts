@@ -27,10 +27,21 @@ const RECOVERABLE: readonly string[] = [DATABASE_NAMES.nb, DATABASE_NAMES.sb];
 /** Returns whether a recovery is worth planning. On a healthy site it is not, so that the advice costs nothing there. */
 export function mayNeedRecovery(verdict: Verdict, notices: readonly FoundNotice[], outline: RecoverySummary): boolean {
   const mayHaveProblems = outline.problems.length > 0 || outline.questions.includes(NEEDS_HOST_ACCESS);
+  const faults = withoutWrongAddresses(faultsOf(verdict));
   return (
-    faultsOf(verdict).some((finding) => mayHaveProblems || recommends(finding, "recover")) ||
+    faults.some((finding) => mayHaveProblems || recommends(finding, "recover")) ||
     notices.some(({ severity, command }) => severity !== "info" && command.join(" ") === "ovnha recover")
   );
+}
+
+/** Leaves out the findings that only follow from querying a running server at its Raft port. */
+function withoutWrongAddresses(faults: readonly Finding[]): Finding[] {
+  const misaddressed = faults.filter(({ code }) => code === "client-on-raft-port");
+  return faults.filter(({ database, members, evidence }) => {
+    const names = misaddressed.flatMap((finding) => (finding.database === database ? finding.members : []));
+    const isUnanswered = evidence.some(({ source }) => source === "observer");
+    return !(isUnanswered && members.length > 0 && members.every((member) => names.includes(member)));
+  });
 }
 
 /** Returns the next step for a simulated plan. */

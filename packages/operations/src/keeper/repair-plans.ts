@@ -1,4 +1,5 @@
 /** Builds the plans for repairs that keep the cluster. They consist of the steps of `ovnha recover`, with the same checks. */
+import { objectionsOf } from "../survey/accepted-warnings.ts";
 import { type NorthdPlan, planNorthd } from "../northd/plan.ts";
 import { northdSituation } from "../northd/state.ts";
 import { makePlan, type Plan } from "../plan/plan.ts";
@@ -60,12 +61,12 @@ export function proposeHandOvers(context: KeeperContext): Candidate[] {
   if (decisions.every(({ report }) => report.warnings.length === 0)) return [];
   const judged = judge(observation, expectedBy(site, { history }));
   return decisions.flatMap(({ key, database }): Candidate[] => {
-    const { view, verdict } = judged.get(database) ?? {};
-    const leader = view?.leader?.member;
-    const wrong = verdict?.findings.filter(({ severity }) => severity !== "info") ?? [];
+    const own = judged.get(database);
+    if (own === undefined) return [];
+    const leader = own.view.leader?.member;
+    const wrong = objectionsOf(own);
     const isOnlySlow = wrong.every(({ code, members }) => code === "slow-disk" && members.join() === leader);
-    if (leader === undefined || wrong.length === 0 || !isOnlySlow || (verdict?.quorum.toleranceLeft ?? 0) < 1)
-      return [];
+    if (leader === undefined || wrong.length === 0 || !isOnlySlow || own.verdict.quorum.toleranceLeft < 1) return [];
     if (handOverBlockers(site, database, leader).length > 0) return [];
     const title = `[${key}] transfer leadership away from ${leader}, which has a slow disk`;
     const plan = keeperPlan(context, decisions, title, { steps: [handOverStep(site, database, leader)] });

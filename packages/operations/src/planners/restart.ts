@@ -136,7 +136,7 @@ function healthBlockers(judged: Judged, members: readonly string[], accept: read
   };
   const isAcceptable = objections.every((finding) => going.every((member) => mayAccept(finding, judged, member)));
   const isKnown = health === "warning" || health === "critical";
-  if (!isKnown || objections.length === 0 || !isAcceptable) return [blocker];
+  if (!isKnown || !isAcceptable) return [blocker];
   const names = objections.map(({ code }) => (code === "crash-loop" ? CRASHING : code));
   const open = [...new Set(names)].filter((code) => !accept.includes(code));
   const flags = open.flatMap((code) => ["--accept", code]);

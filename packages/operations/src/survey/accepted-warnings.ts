@@ -54,9 +54,14 @@ export function checkAccepted(names: readonly string[] = []): void {
   }
 }
 
-/** Returns the findings that speak against taking a member down. A hint only repeats a measured finding. */
+/**
+ * Returns the findings that speak against taking a member down. A hint only repeats a measured finding. Load alone costs no vote,
+ * and each step of a rolling restart causes some, because the clients reconnect.
+ */
 export function objectionsOf({ verdict }: Judged): Finding[] {
-  return verdict.findings.filter(({ severity, isHint }) => severity !== "info" && isHint !== true);
+  return verdict.findings.filter(
+    ({ code, severity, isHint }) => severity !== "info" && isHint !== true && code !== "server-busy",
+  );
 }
 
 /** Returns whether a finding may be accepted if `member` goes down, or any member if none is given. */

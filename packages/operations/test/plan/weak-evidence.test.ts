@@ -21,6 +21,7 @@ const CAUSED = [
   "reconnect|ERR|tcp:10.9.0.#:4000: no response to inactivity probe after 5 seconds, disconnecting",
   'raft|INFO|tcp:10.9.0.1:4000: syntax "{}": Parsing raft hello_request RPC failed: wrong cluster 9999 (expected 1111)',
   `raft|INFO|tcp:10.9.0.1:4000: syntax "{}": misrouted message (addressed to ${shortOf(2)} but we're 3333)`,
+  "raft|INFO|tcp:10.9.0.1:4000: ovsdb error: expecting notify RPC but received request",
   "raft|INFO|current entry eid 11aa does not match prerequisite 22bb in execute_command_request",
   "raft|INFO|Transferring leadership to write a snapshot.",
   "ovsdb_server|INFO|compacting OVN_Southbound database by user request",
@@ -218,6 +219,17 @@ describe("a warning that the operator accepts", () => {
     expect([finishing.blockers, askedBy(finishing)]).toEqual([[], ["NOT_HEALTHY"]]);
     const { blockers } = planRestart(site, built.observation());
     expect(blockers.flatMap(({ flags = [] }) => flags)).toEqual(["--accept", "client-port-silent"]);
+  });
+
+  it("is not needed for sustained load, which blocks neither the gate nor a restart", () => {
+    const built = new SampleCluster(3);
+    const line = "poll_loop|INFO|wakeup due to 0-ms timeout at lib/reconnect.c:677 (99% CPU usage)";
+    const logText = Array.from({ length: 30 }, (_, at) => stamped(AT_MS - (30 - at) * 6_000, 5 + at, line)).join("");
+    for (const member of built.members) Object.assign(member, { logText });
+    const [site] = surveyed(built.observation());
+    const blockersOf = (cluster: SampleCluster) => planRestart(site, cluster.observation()).blockers;
+    expect([assess(built.observation()).health, ask(built, 2).isOpen]).toEqual(["warning", true]);
+    expect(blockersOf(built)).toEqual(blockersOf(new SampleCluster(3)));
   });
 
   it("must have a name that can be accepted", () => {

@@ -40,6 +40,20 @@ describe("findings about real servers", () => {
     expect((await run("status", "--control", `${path}.ctl`, "--nb", remote)).code).toBe(64);
   });
 
+  it.skipIf(realOvs() === "skip")("a Raft port is recognized, and is no reason for a recovery", async () => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    const servers = lab.servers("nb");
+    for (const wrong of [3, 1]) {
+      const remotes = servers.map(({ address, remote }, index) => (index < wrong ? address : remote));
+      const { out } = await run("doctor", "--samples", "2", "--nb", remotes.join());
+      expect(out).toContain("warning client-on-raft-port");
+      expect(out).not.toContain("recover");
+    }
+    const { verdict } = parsed((await run("doctor", "--json", "--samples", "1", "--site", lab.path)).out);
+    expect(verdict).toMatchObject({ health: "ok" });
+    expect(codes((verdict as Verdict).databases[0]!)).toContain("client-on-raft-port");
+  });
+
   it("a leader that leaves while a member is dead ends the quorum", async () => {
     await using lab = await startLoopback({ databases: ["nb"] });
     await (await follower(lab)).kill();
