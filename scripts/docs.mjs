@@ -1,12 +1,15 @@
 // npm run docs: builds one site with the manual, the API reference and the simulator. `npm run check` does the same.
+// In a terminal, or with --serve, it then serves the site, because a browser cannot load the search index from a file: URL.
+import { once } from "node:events";
+import { createServer } from "node:http";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { brokenLinks } from "./docs-links.mjs";
 import { bin, entriesOf, libraries, root, run, setup } from "./setup.mjs";
 
+const folder = join(root, "site");
+
 /** Returns an exit status. A broken link, a module without a description and a main function without an example are errors. */
 export function buildSite() {
-  const folder = join(root, "site");
   const entries = libraries().flatMap(entriesOf);
   const sources = entries.filter(({ name }) => name !== "internal").map(({ source }) => source);
   const writeSimulator = ["run", "--silent", "sim", "--", "page", "--write", join(folder, "simulator.html")];
@@ -17,12 +20,23 @@ export function buildSite() {
 
   const broken = brokenLinks(folder);
   for (const { page, link } of broken) console.error(`site/${page} links to ${link}, which does not exist.`);
-  if (broken.length > 0) return 1;
-  console.log(`The documentation is at ${pathToFileURL(join(folder, "index.html"))}`);
-  return 0;
+  return broken.length > 0 ? 1 : 0;
+}
+
+/** Serves the site on a free loopback port until the process is interrupted. */
+async function serveSite() {
+  // In a fresh clone, the package exists only after `setup`.
+  const { default: sirv } = await import("sirv");
+  const server = createServer(sirv(folder, { dev: true })).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  process.once("SIGINT", () => process.exit(0));
+  console.log(`The documentation is at http://127.0.0.1:${server.address().port}/ until you press Ctrl-C.`);
 }
 
 if (process.argv[1]?.endsWith("docs.mjs")) {
   setup();
-  process.exitCode = buildSite();
+  const status = buildSite();
+  if (status !== 0) process.exitCode = status;
+  else if (process.stdout.isTTY || process.argv.includes("--serve")) await serveSite();
+  else console.log(`The documentation is in ${folder}. To browse and search it, run: npm run docs -- --serve`);
 }

@@ -30,6 +30,11 @@ export function pathOf(document) {
   return relative(root, document.project.files.getReflectionPath(document));
 }
 
+/** Returns the title of the index's section that lists a document. */
+export function groupOf(document) {
+  return GROUPS.find(({ pages }) => pages.some(({ path }) => path === pathOf(document)))?.title ?? "Manual";
+}
+
 /** Returns a page's Markdown, in which links to files that are not on the site lead to the repository. */
 function withRepositoryLinks(page) {
   const { repository } = manifestOf(root).config;

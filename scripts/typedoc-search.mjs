@@ -1,33 +1,59 @@
-// Adapts TypeDoc's search, which is made for identifiers, to phrases, flags and pasted error messages.
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { Comment } from "typedoc";
+// Replaces TypeDoc's search, which shows neither sections nor excerpts, with Pagefind. TypeDoc's dialog and shortcuts stay.
+import { JSX } from "typedoc";
+import { apiEntry, sectionEntries, writeSearchIndex } from "./docs-search.mjs";
+import { groupOf } from "./typedoc-manual.mjs";
 
-/** Makes a word in the manual rank above the many properties of the same name. */
-const MANUAL_BOOST = 10;
-/** A page's text has the weight 1. */
-const HEADING_WEIGHT = 100;
+const CONTROLS = `<pagefind-input placeholder="Search the manual and the API"></pagefind-input>
+<pagefind-summary></pagefind-summary>
+<pagefind-results><script type="text/pagefind-template"><li class="search-result">
+<a href="{{ url | safeUrl }}">{{ meta.name | default(meta.title) }}</a>
+<small>{{ meta.place }}</small>
+<p>{{+ excerpt +}}</p>
+</li></script></pagefind-results>`;
 
-/** TypeDoc's script finds pages with any of the words, and fails on a colon, which it reads as query syntax. It has no option for that. */
-const ANY_WORD = /\.split\(" "\)\.map\(\w+=>\w+\.length\?`\*\$\{\w+\}\*`:""\)/;
-const ALL_WORDS = String.raw`.split(/\W+/).filter(Boolean).map(word=>"+*"+word+"*")`;
+/** Returns the names of the module and the declarations that contain a reflection. */
+function ownersOf({ parent }) {
+  if (parent.isProject()) return [];
+  return parent.isDeclaration() && parent.name !== "__type" ? [...ownersOf(parent), parent.name] : ownersOf(parent);
+}
 
-export function load(application) {
-  application.renderer.on("prepareIndex", ({ searchResults, searchFields, searchFieldWeights }) => {
-    searchFieldWeights.headings = HEADING_WEIGHT;
-    for (const [index, result] of searchResults.entries()) {
-      if (!result.isDocument()) continue;
-      const markdown = Comment.combineDisplayParts(result.content);
-      result.relevanceBoost = MANUAL_BOOST;
-      searchFields[index].headings = markdown.match(/(?<=^##+ ).*/gm)?.join("\n");
-    }
+/** Returns one entry for each name, without the copies that re-exports, inheritance and unions make. */
+function apiEntries(reflections, router) {
+  const entries = new Map();
+  for (const reflection of reflections) {
+    const { name, inheritedFrom, comment, signatures } = reflection;
+    if (!reflection.isDeclaration() || reflection.isReference() || inheritedFrom?.reflection) continue;
+    if (name === "__type" || name === "constructor") continue;
+    const summary = (comment ?? signatures?.[0].comment)?.summary ?? [];
+    const text = summary.map((part) => part.text.replaceAll("`", "")).join("");
+    const path = ownersOf(reflection);
+    const key = [...path.slice(1), name, text].join();
+    if (!entries.has(key)) entries.set(key, apiEntry({ url: router.getFullUrl(reflection), path, name, text }));
+  }
+  return [...entries.values()];
+}
+
+export function load({ renderer, logger }) {
+  const entries = [];
+  // Removing the names leaves TypeDoc's own index empty.
+  renderer.on("prepareIndex", ({ searchResults }) => {
+    entries.push(...apiEntries(searchResults.splice(0), renderer.router));
   });
 
-  application.renderer.on("endRender", ({ outputDirectory }) => {
-    const file = join(outputDirectory, "assets", "main.js");
-    const script = readFileSync(file, "utf8");
-    if (!ANY_WORD.test(script))
-      application.logger.warn("TypeDoc's search has changed. Update ANY_WORD in scripts/typedoc-search.mjs.");
-    writeFileSync(file, script.replace(ANY_WORD, ALL_WORDS));
+  renderer.hooks.on("head.begin", ({ relativeURL }) => {
+    const ui = relativeURL("pagefind/pagefind-component-ui");
+    const html = `<link rel="stylesheet" href="${ui}.css"/><script defer src="${ui}.js"></script>`;
+    return JSX.createElement(JSX.Raw, { html });
   });
+
+  renderer.on("endPage", (page) => {
+    const { model, url, contents } = page;
+    page.contents = contents.replace(/<dialog id="tsd-search"[^>]*>/, `$&${CONTROLS}`);
+    const [, html] = contents.match(/<div class="col-content">(.*)<div class="col-sidebar">/s) ?? [];
+    if (page.contents === contents || html === undefined)
+      logger.warn(`TypeDoc's layout of ${url} has changed. Update scripts/typedoc-search.mjs.`);
+    else if (model.isDocument()) entries.push(...sectionEntries({ url, path: [groupOf(model), model.name], html }));
+  });
+
+  renderer.postRenderAsyncJobs.push(({ outputDirectory }) => writeSearchIndex(outputDirectory, entries));
 }

@@ -1,0 +1,57 @@
+// Builds the site's search index with Pagefind. It ranks whole pages, so each section and API name is indexed as a page.
+import { join } from "node:path";
+import * as pagefind from "pagefind";
+
+const SEPARATOR = " › ";
+/** Makes a word in the manual, which has the weight 1, rank above the many properties of the same name. */
+const API_WEIGHT = 0.5;
+
+const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+
+/** Splits a page of the manual at its headings. Each entry's `place` lists `path` and the headings above it. */
+export function sectionEntries({ url, path, html }) {
+  const sections = html.matchAll(/<h([1-6]) id="([^"]+)"[^>]*>(.*?)<\/h\1>(.*?)(?=<h[1-6] id=|$)/gs);
+  const headings = [];
+  return [...sections].map(([, level, anchor, heading, body]) => {
+    const title = heading.replace(/<[^>]+>/g, "");
+    headings.length = level - 1;
+    const place = [...path.map(escaped), ...headings.slice(1)].filter(Boolean).join(SEPARATOR);
+    headings.push(title);
+    return {
+      url: level === "1" ? url : `${url}#${anchor}`,
+      place,
+      html: `<h2 data-pagefind-meta="title">${title}</h2>${body}`,
+    };
+  });
+}
+
+/** Returns the entry of a name in the API reference. `path` lists the module and the types that contain the name. */
+export function apiEntry({ url, path, name, text }) {
+  // The name is not marked as a title, because Pagefind ranks a match in a title much higher.
+  return {
+    url,
+    place: escaped(["API reference", ...path].join(SEPARATOR)),
+    html: `<p data-pagefind-meta="name">${escaped(name)}</p><p data-pagefind-weight="${API_WEIGHT}">${escaped(text)}</p>`,
+  };
+}
+
+/** Pagefind returns its errors instead of throwing them. */
+function checked(response) {
+  if (response.errors.length > 0) throw new Error(`Pagefind could not index the site: ${response.errors.join("; ")}`);
+  return response;
+}
+
+/** Writes the index and Pagefind's browser files to the directory `pagefind` of the site. */
+export async function writeSearchIndex(folder, entries) {
+  try {
+    const { index } = checked(await pagefind.createIndex({ excludeSelectors: ["button"], maxFragments: 500 }));
+    const add = async ({ url, place, html }) => {
+      const label = `<p data-pagefind-meta="place" data-pagefind-ignore>${place}</p>`;
+      checked(await index.addHTMLFile({ url, content: `<html lang="en"><body>${label}${html}</body></html>` }));
+    };
+    await Promise.all(entries.map(add));
+    checked(await index.writeFiles({ outputPath: join(folder, "pagefind") }));
+  } finally {
+    await pagefind.close();
+  }
+}

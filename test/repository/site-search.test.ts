@@ -1,0 +1,52 @@
+/** The search index of `npm run docs`, queried with the script that Pagefind gives to the browser. */
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+
+const { apiEntry, sectionEntries, writeSearchIndex } = await import(
+  join(import.meta.dirname, "../../scripts/docs-search.mjs")
+);
+
+const SEARCH = `
+import { readFileSync } from "node:fs";
+import { options, search } from "./pagefind/pagefind.js";
+globalThis.fetch = async (url) => new Response(readFileSync(url.split("?")[0]));
+await options({ basePath: "./pagefind/", baseUrl: "/ovnha/" });
+const { results } = await search(process.argv[2]);
+console.log(JSON.stringify(await Promise.all(results.map((result) => result.data()))));
+`;
+
+const GUIDE = `<h1 id="client">The OVSDB client</h1><p>Runs transactions.</p>
+<h2 id="connect">Connect</h2><h3 id="tls">TLS</h3><p>Pass the certificates.</p>
+<h2 id="monitor">Monitor</h2><p>A replica is a cache.</p>
+<h3 id="conditional">Conditional monitoring<a href="#conditional"></a></h3><p>The server sends the matching rows.</p>`;
+
+test("a search finds sections and API names, each with its place and an excerpt", async () => {
+  const site = mkdtempSync(join(tmpdir(), "ovnha-search-"));
+  onTestFinished(() => rmSync(site, { recursive: true }));
+  await writeSearchIndex(site, [
+    ...sectionEntries({ url: "client.html", path: ["Learn", "The client"], html: GUIDE }),
+    apiEntry({ url: "Database.html#trylock", path: ["Database"], name: "tryLock", text: "Acquires a <free> lock." }),
+  ]);
+  writeFileSync(join(site, "package.json"), '{ "type": "module" }');
+  writeFileSync(join(site, "search.js"), SEARCH);
+  const search = (words: string): unknown =>
+    JSON.parse(execFileSync(process.execPath, ["search.js", words], { cwd: site, encoding: "utf8" }));
+
+  expect(search("conditional monitoring")).toMatchObject([
+    {
+      url: "/ovnha/client.html#conditional",
+      meta: { title: "Conditional monitoring", place: "Learn › The client › Monitor" },
+      excerpt: expect.stringContaining("the matching rows"),
+    },
+  ]);
+  expect(search("tryLock")).toMatchObject([
+    {
+      url: "/ovnha/Database.html#trylock",
+      meta: { name: "tryLock", place: "API reference › Database" },
+      excerpt: expect.stringContaining("&lt;free"),
+    },
+  ]);
+});
