@@ -71,6 +71,22 @@ test("the programs of the manual import only the package that the README install
   expect(others).toEqual([]);
 });
 
+/** What the site's column shows in a window of 1280 px; see scripts/typedoc.css. */
+const EXAMPLE_COLUMNS = 90;
+
+test("the examples of the site and of the packages' READMEs fit the site's column", () => {
+  const readmes = DOCUMENTS.filter((path) => /^(packages\/(?!testkit)\w+\/)?README\.md$/.test(path));
+  const tooWide = [...new Set([...readmes, ...pagesLinkedFrom(INDEX)])].flatMap((page) =>
+    [...read(page).matchAll(/^ *```(\w*)\n(.*?)^ *```/gms)]
+      // A program's output is quoted exactly, and the site wraps it.
+      .filter(([, language]) => language !== "text")
+      .flatMap(([, , block = ""]) => block.split("\n"))
+      .filter((line) => line.length > EXAMPLE_COLUMNS)
+      .map((line) => `${page}: ${line}`),
+  );
+  expect(tooWide).toEqual([]);
+});
+
 test.each(DOCUMENTS)("%s names scripts that exist", (document) => {
   const { scripts } = JSON.parse(read("package.json")) as { scripts: Record<string, string> };
   const named = [...read(document).matchAll(/npm run ([\w:-]*\w)/g)].map(([, name = ""]) => name);
