@@ -7,6 +7,7 @@ const SEPARATOR = " › ";
 const API_WEIGHT = 0.5;
 
 const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+const metadata = (key, html) => `<p data-pagefind-meta="${key}" data-pagefind-ignore>${html}</p>`;
 
 /** Splits a page of the manual at its headings. Each entry's `place` lists `path` and the headings above it. */
 export function sectionEntries({ url, path, html }) {
@@ -20,6 +21,8 @@ export function sectionEntries({ url, path, html }) {
     return {
       url: level === "1" ? url : `${url}#${anchor}`,
       place,
+      // Many pages have a section of the same name.
+      prefix: level === "1" ? "" : `${escaped(path.at(-1))}:`,
       html: `<h2 data-pagefind-meta="title">${title}</h2>${body}`,
     };
   });
@@ -30,6 +33,7 @@ export function apiEntry({ url, path, name, text }) {
   // The name is not marked as a title, because Pagefind ranks a match in a title much higher.
   return {
     url,
+    prefix: path.length > 1 ? `${escaped(path.at(-1))}.` : "",
     place: escaped(["API reference", ...path].join(SEPARATOR)),
     html: `<p data-pagefind-meta="name">${escaped(name)}</p><p data-pagefind-weight="${API_WEIGHT}">${escaped(text)}</p>`,
   };
@@ -45,9 +49,9 @@ function checked(response) {
 export async function writeSearchIndex(folder, entries) {
   try {
     const { index } = checked(await pagefind.createIndex({ excludeSelectors: ["button"], maxFragments: 500 }));
-    const add = async ({ url, place, html }) => {
-      const label = `<p data-pagefind-meta="place" data-pagefind-ignore>${place}</p>`;
-      checked(await index.addHTMLFile({ url, content: `<html lang="en"><body>${label}${html}</body></html>` }));
+    const add = async ({ url, prefix, place, html }) => {
+      const labels = metadata("prefix", prefix) + metadata("place", place);
+      checked(await index.addHTMLFile({ url, content: `<html lang="en"><body>${labels}${html}</body></html>` }));
     };
     await Promise.all(entries.map(add));
     checked(await index.writeFiles({ outputPath: join(folder, "pagefind") }));

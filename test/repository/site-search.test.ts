@@ -28,7 +28,12 @@ test("a search finds sections and API names, each with its place and an excerpt"
   onTestFinished(() => rmSync(site, { recursive: true }));
   await writeSearchIndex(site, [
     ...sectionEntries({ url: "client.html", path: ["Learn", "The client"], html: GUIDE }),
-    apiEntry({ url: "Database.html#trylock", path: ["Database"], name: "tryLock", text: "Acquires a <free> lock." }),
+    apiEntry({
+      url: "Database.html#trylock",
+      path: ["ovsdb", "Database"],
+      name: "tryLock",
+      text: "Acquires a <free> lock.",
+    }),
   ]);
   writeFileSync(join(site, "package.json"), '{ "type": "module" }');
   writeFileSync(join(site, "search.js"), SEARCH);
@@ -38,14 +43,14 @@ test("a search finds sections and API names, each with its place and an excerpt"
   expect(search("conditional monitoring")).toMatchObject([
     {
       url: "/ovnha/client.html#conditional",
-      meta: { title: "Conditional monitoring", place: "Learn › The client › Monitor" },
+      meta: { prefix: "The client:", title: "Conditional monitoring", place: "Learn › The client › Monitor" },
       excerpt: expect.stringContaining("the matching rows"),
     },
   ]);
   expect(search("tryLock")).toMatchObject([
     {
       url: "/ovnha/Database.html#trylock",
-      meta: { name: "tryLock", place: "API reference › Database" },
+      meta: { prefix: "Database.", name: "tryLock", place: "API reference › ovsdb › Database" },
       excerpt: expect.stringContaining("&lt;free"),
     },
   ]);
