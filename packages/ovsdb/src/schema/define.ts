@@ -74,9 +74,15 @@ export type AnySchema = TypedSchema<SchemaLiteral, unknown>;
  * ```ts
  * export const Lab = defineSchema({
  *   name: "Lab",
- *   tables: { Host: { columns: { name: { type: "string" }, up: { type: { key: "boolean", min: 0 } } }, isRoot: true } },
+ *   tables: {
+ *     Host: {
+ *       columns: { name: { type: "string" }, up: { type: { key: "boolean", min: 0 } } },
+ *       isRoot: true,
+ *     },
+ *   },
  * } as const, { integers: "auto" });
- * type Host = Row<typeof Lab, "Host">;   // { _uuid: Uuid<"Host">; name: string; up: boolean | undefined }
+ * // { _uuid: Uuid<"Host">; name: string; up: boolean | undefined }
+ * type Host = Row<typeof Lab, "Host">;
  * ```
  */
 export function defineSchema<const S extends SchemaLiteral, const P extends PolicyLiteral<S> = "checked">(

@@ -8,7 +8,8 @@ import type { OvsdbTool, ToolOptions } from "./types.ts";
  * Returns the subcommands of ovsdb-tool(1) as typed calls. Most of them work without the program.
  *
  *     const tool = ovsdbTool({ engine: "auto" });
- *     await tool.clusterToStandalone({ target: "/backup/nb.db", source: "/var/lib/ovn/ovnnb_db.db" });
+ *     const source = "/var/lib/ovn/ovnnb_db.db";
+ *     await tool.clusterToStandalone({ target: "/backup/nb.db", source });
  *
  * Targets are always new files: a call never overwrites one, and leaves none behind if it fails.
  *

@@ -26,7 +26,8 @@ const PORT_MS = 1_000;
  * reached at its address if that works, and otherwise at its Unix socket, through ssh or `kubectl exec`. That may take some seconds.
  * `OVNHA_NO_TUNNEL=1` turns that fallback off, for a process that has no credentials for it.
  *
- *     await using session = openSession(clientRemote(member, "nb"), { transport: dialerOf(site), tls: tlsOf(site) });
+ *     const options = { transport: dialerOf(site), tls: tlsOf(site) };
+ *     await using session = openSession(clientRemote(member, "nb"), options);
  */
 export function dialerOf(site: Site, { tls = tlsOf(site), limits }: SocketOptions = {}): Dialer | undefined {
   if (process.env["OVNHA_NO_TUNNEL"] === "1") return undefined;
