@@ -93,3 +93,4 @@ export { worstHealth } from "./verdict/types.ts";
 export { isSameAddress, sharesAddress } from "./address.ts";
 export { doubtText } from "./notices/identity.ts";
 export type { ClusterDoubt } from "./notices/types.ts";
+export { isObjection } from "./verdict/to-findings.ts";

@@ -145,10 +145,8 @@ describe.sequential("a drill", { timeout: 180_000 }, () => {
     await healthyPlan();
     const folder = temporaryFolder();
     const [log, warned] = [join(folder, "log"), join(folder, "site.yaml")];
-    const texts = [2, 3, 4, 5, 6, 7].flatMap((term) => [
-      `term ${term}: 4000 ms timeout expired, starting election`,
-      `server 1234 is leader for term ${term}`,
-    ]);
+    const election = ["term 2: 4000 ms timeout expired, starting election", "server 1234 is leader for term 2"];
+    const texts = Array.from({ length: 6 }, () => election).flat();
     writeFileSync(log, texts.map((text, at) => `${new Date().toISOString()}|${at + 1}|raft|INFO|${text}\n`).join(""));
     writeFileSync(warned, readFileSync(file, "utf8").replace(join(both.nb.member(0).dir, "log"), log), { mode: 0o600 });
     const args = ["--site", warned, "--db", "nb", "--yes", "--max-pause", "1m"];

@@ -136,3 +136,11 @@ function sourcesOf(evidence: readonly Evidence[]): string[] {
 export function weightOf({ severity, isConfirmed }: Pick<Finding, "severity" | "isConfirmed">): Severity {
   return isConfirmed ? severity : "info";
 }
+
+/**
+ * Returns whether a finding is a reason to postpone maintenance. A hint is not, because outsiders can cause it. Neither is load
+ * alone: it costs no vote, and each step of a rolling restart causes some when the clients reconnect.
+ */
+export function isObjection({ code, severity, isHint }: Finding): boolean {
+  return severity !== "info" && isHint !== true && code !== "server-busy";
+}

@@ -42,7 +42,7 @@ test("the elections of an earlier cluster on the same host do not count", () => 
   const after = (id: string): string[] => {
     const built = withLog(new SampleCluster(3), 2, [
       `raft|INFO|local server ID is ${id}`,
-      ...[2, 3, 4, 5, 6].flatMap((term) => election.map((text) => text.replace("term 2", `term ${term}`))),
+      ...Array(5).fill(election).flat(),
     ]);
     const before = built.at(2).logText;
     withLog(built, 2, ["vlog|INFO|opened log file x", "raft|INFO|local server ID is 2222"]);

@@ -1,5 +1,6 @@
 /** The warnings in spite of which an operator may take a member down. None of them may cost the quorum. */
 import { ClusterError, type Finding, type FindingCode, FINDINGS, nearestWord } from "@ovnha/cluster/core";
+import { isObjection } from "@ovnha/cluster/internal";
 import type { Judged } from "./conditions.ts";
 
 /** The name of the gate's reason `CRASHING`. Restarts that follow each other quickly leave the same log as crashes. */
@@ -54,14 +55,9 @@ export function checkAccepted(names: readonly string[] = []): void {
   }
 }
 
-/**
- * Returns the findings that speak against taking a member down. A hint only repeats a measured finding. Load alone costs no vote,
- * and each step of a rolling restart causes some, because the clients reconnect.
- */
+/** Returns the findings that speak against taking a member down. */
 export function objectionsOf({ verdict }: Judged): Finding[] {
-  return verdict.findings.filter(
-    ({ code, severity, isHint }) => severity !== "info" && isHint !== true && code !== "server-busy",
-  );
+  return verdict.findings.filter(isObjection);
 }
 
 /** Returns whether a finding may be accepted if `member` goes down, or any member if none is given. */

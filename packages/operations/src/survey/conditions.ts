@@ -1,5 +1,6 @@
 /** Whether a condition holds in an observation. A condition that the observation does not show does not hold. */
 import { formatDuration, judgeTime, type Moment, momentOf, showsStopped } from "@ovnha/cluster/core";
+import { isObjection } from "@ovnha/cluster/internal";
 import type { Expected, Observation, Site } from "@ovnha/cluster/core";
 import type { DatabaseHistory, History } from "@ovnha/cluster/core";
 import { assess } from "@ovnha/cluster/core";
@@ -247,8 +248,8 @@ export function holds(condition: Condition, judged: Judged): Held {
     }
     case "healthy": {
       // A problem that was seen only once is not confirmed, but the cluster does not count as healthy either.
-      const wrong = verdict.findings.filter(({ severity }) => severity !== "info");
-      return wrong.length === 0 && verdict.health === "ok"
+      const wrong = verdict.findings.filter(isObjection);
+      return wrong.length === 0 && (verdict.health === "ok" || verdict.health === "warning")
         ? yes("healthy")
         : no(wrong.map(({ code }) => code).join(", ") || verdict.health);
     }

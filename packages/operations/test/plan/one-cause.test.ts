@@ -106,9 +106,7 @@ describe("messages to the former life of a member", () => {
 
 describe("elections", () => {
   const started = "2023-11-14T22:12:30.000Z|00012|raft|INFO|term 9: 1200 ms timeout expired, starting election\n";
-  const won = "2023-11-14T22:12:31.000Z|00013|raft|INFO|term 9: elected leader by 2+ of 3 servers\n";
-  const inTerms = (text: string, terms: number): string =>
-    Array.from({ length: terms }, (_, term) => text.replaceAll("term 9", `term ${term}`)).join("");
+  const won = "2023-11-14T22:10:01.000Z|00013|raft|INFO|term 9: elected leader by 2+ of 3 servers\n";
   const logged = (one: SampleCluster, logText: string): string[] => {
     Object.assign(one.at(1), { logText });
     return codesOf(one);
@@ -120,16 +118,16 @@ describe("elections", () => {
   };
 
   it("of one who has no majority are no sign of a timer that is too short, while that lasts and afterwards", () => {
-    expect(logged(candidate(), inTerms(started, 20)).join()).not.toContain("frequent-elections");
-    expect(logged(new SampleCluster(3), inTerms(started, 20) + won)).toEqual([]);
-    expect(logged(new SampleCluster(3), inTerms(started + won, 4))).toEqual([]);
-    expect(logged(new SampleCluster(3), inTerms(started + won, 5))).toEqual(["warning frequent-elections"]);
+    expect(logged(candidate(), started.repeat(20)).join()).not.toContain("frequent-elections");
+    expect(logged(new SampleCluster(3), started.repeat(20) + won)).toEqual([]);
+    expect(logged(new SampleCluster(3), (started + won).repeat(4))).toEqual([]);
+    expect(logged(new SampleCluster(3), (started + won).repeat(5))).toEqual(["warning frequent-elections"]);
   });
 
   it("without a winner, though enough members are live, may be caused by the timer", () => {
     const riddle = new SampleCluster(3);
     for (const member of riddle.members) member.change(() => ({ role: "candidate" as const, leader: "unknown" }));
-    expect(logged(riddle, inTerms(started, 20))).toContain("warning frequent-elections");
+    expect(logged(riddle, started.repeat(20))).toContain("warning frequent-elections");
   });
 
   it("are not counted from look to look while there is no majority", () => {

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
 import { type History, type Observation, type Site, track, type Verdict, weightOf } from "@ovnha/cluster/core";
-import { askReading, findLogErrors, reachOf, ServerNames } from "@ovnha/cluster/internal";
+import { isObjection, askReading, findLogErrors, reachOf, ServerNames } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { conclude, type Evidence } from "./conclude.ts";
@@ -257,9 +257,9 @@ function isWrong({ databases }: Verdict): boolean {
 function needsMore(depth: ExamineOptions["depth"], verdict: Verdict, more: number): boolean {
   if (depth !== "full") return depth === "glance" && more === 0 && isWrong(verdict);
   const findings = verdict.databases.flatMap((database) => database.findings);
-  if (more >= SAMPLES.moreMax || findings.some((finding) => weightOf(finding) !== "info")) return false;
+  if (more >= SAMPLES.moreMax || findings.some((finding) => finding.isConfirmed && isObjection(finding))) return false;
   // Such a finding needs more time to end or to be confirmed.
-  return findings.some(({ code, severity }) => severity !== "info" || code === "one-way-link");
+  return findings.some((finding) => weightOf(finding) !== finding.severity || finding.code === "one-way-link");
 }
 
 /** Returns whether a finding needs more samples before it counts. */
