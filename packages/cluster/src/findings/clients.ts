@@ -203,7 +203,7 @@ export const clientReconnects: FindingDefinition<"client-reconnects"> = {
     lasts: "while repeated",
     pattern: /: no response to inactivity probe/,
     least: SILENT_HOSTS_LEAST,
-    eventOf: (line) => droppedHost(line) ?? "",
+    eventKeys: (lines) => lines.map((line) => droppedHost(line) ?? ""),
     keep({ view }, _member, matching) {
       const ignored = new Set([undefined, ...view.configured.map(({ address }) => hostOf(address))]);
       return matching.filter((line) => !ignored.has(droppedHost(line)));

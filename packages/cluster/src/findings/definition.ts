@@ -71,10 +71,10 @@ export interface LogPattern {
   /** How many lines must match. Default: 1. */
   readonly least?: number;
   /**
-   * For events of the whole cluster, which the members log in turn: returns a key for the event that a line reports. The logs are
-   * then merged, `least` applies to the distinct events, and they count while they repeat.
+   * For events of the whole cluster, which the members log in turn: returns a key for each of one member's lines. The logs
+   * are then merged, `least` applies to the distinct keys, and the events count while they repeat.
    */
-  readonly eventOf?: (line: Line) => string;
+  readonly eventKeys?: (lines: readonly Line[]) => readonly string[];
   /** For a hint: whether it keeps its severity on this member, although no measured finding goes with it. */
   readonly standsAlone?: (context: Context, member: MemberView) => boolean;
   /**

@@ -1,12 +1,13 @@
 /** Elections that come too often or take too long, and the election timer. */
 import { ovnha } from "../advice/advice.ts";
-import { decidedElections, HOUR_MS, LEADER, termIn, undecidedElections } from "../observe/log-lines.ts";
+import { decidedElections, HOUR_MS, LEADER, type Line, termIn, undecidedElections } from "../observe/log-lines.ts";
+import { isKnownByLogOnly } from "../quorum/view.ts";
 import { advice, type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { inStatus } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { quote } from "./logs.ts";
 import { hasEnded, isRecurring } from "./expiry.ts";
-import { electionsWithoutWinner } from "./outage.ts";
+import { LOST_ELECTIONS_LEAST } from "./outage.ts";
 import { FREQUENT_PER_HOUR } from "./rates.ts";
 import { timerCommand } from "./timer-advice.ts";
 
@@ -32,11 +33,11 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
     lasts: "while repeated",
     pattern: /timeout expired, starting election/,
     least: FREQUENT_PER_HOUR,
-    // Several members can stand in the same election.
-    eventOf: (line) => String(termIn(line) ?? line.text),
+    eventKeys: electionKeys,
     keep(context, member, matching, all) {
       if (matching.length === 0) return [];
-      return [...decidedElections(all), ...(mayHaveMajority(context, member) ? undecidedElections(all) : [])];
+      const undecided = undecidedElections(all);
+      return [...decidedElections(all), ...(mayHaveMajority(context, member, undecided.length) ? undecided : [])];
     },
   },
   check(context) {
@@ -48,11 +49,20 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
 };
 
 /** Returns whether a candidate may have enough voters. Otherwise it tries again and again, and the timer is not the cause. */
-function mayHaveMajority(context: Context, member: string): boolean {
-  const { view, quorum } = context;
-  if (view.leader !== undefined || (quorum.state !== "at-risk" && quorum.state !== "unknown")) return false;
+function mayHaveMajority({ view, quorum }: Context, member: string, attempts: number): boolean {
   const own = view.members.find((one) => one.member === member);
-  return own?.isUnreachable === false && electionsWithoutWinner(context, own).length === 0;
+  if (own === undefined || own.isUnreachable || quorum.state === "no") return false;
+  if (isKnownByLogOnly(own)) return attempts < LOST_ELECTIONS_LEAST;
+  return view.leader === undefined && (quorum.state === "at-risk" || quorum.state === "unknown");
+}
+
+/** Several members can stand in the election of one term. With pre-votes, one member can also time out repeatedly in one term. */
+function electionKeys(lines: readonly Line[]): string[] {
+  const counts = new Map<number | undefined, number>();
+  return lines.map(termIn).map((term) => {
+    counts.set(term, (counts.get(term) ?? 0) + 1);
+    return `${term} ${counts.get(term)}`;
+  });
 }
 
 const FIND_TRANSFER_CAUSE =
@@ -64,7 +74,7 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
   severity: "warning",
   title: "leadership transfers for database compaction are frequent",
   explanation:
-    "The leader transfers leadership before it compacts its file, and leader-only clients then reconnect. A server compacts once a day, or at most every 10 minutes if its file has doubled. Five transfers per hour in all logs together are info. Requested transfers, including those of ovnha's restarts and drills, log the same message.",
+    "The leader transfers leadership before it compacts its file, and leader-only clients then reconnect. A server compacts once a day, or at most every 10 minutes if its file has doubled. The finding needs five transfers within an hour, over all members. If only the logs show them, the severity is info, because planned restarts and drills log the same message.",
   remedy: {
     kind: "repair",
     text: `Upgrade to Open vSwitch 3.1 or later if you have not yet, because versions before 2.17.3 and 3.0.1 can compact every 10 to 20 minutes without any load. ${FIND_TRANSFER_CAUSE}`,
@@ -77,7 +87,7 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
     lasts: "while repeated",
     pattern: /Transferring leadership to write a snapshot/,
     least: FREQUENT_PER_HOUR,
-    eventOf: ({ text }) => text,
+    eventKeys: (lines) => lines.map(({ text }) => text),
   },
   check(context) {
     const { transfers } = countElections(context);

@@ -58,13 +58,21 @@ export const noLeader: FindingDefinition<"no-leader"> = {
   },
 };
 
+const ASK_AGAIN =
+  "Either this server is cut off from the leader, or the cluster/status output is older than the log. Run cluster/status on every member again. Do not delete any files.";
+
 function loggedCandidates(context: Context): Subject[] {
   return context.view.members.flatMap((own) => {
     const lost = electionsWithoutWinner(context, own);
     if (lost.length === 0) return [];
     const title = "a server keeps starting elections, and its log shows no winner";
     return [
-      { members: [own.member], title, evidence: [quote(own.member, lost)], remedy: advice("inspect", ASK_OTHERS) },
+      {
+        members: [own.member],
+        title,
+        evidence: [quote(own.member, lost)],
+        remedy: advice("inspect", context.view.leader === undefined ? ASK_OTHERS : ASK_AGAIN),
+      },
     ];
   });
 }

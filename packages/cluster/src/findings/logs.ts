@@ -33,7 +33,7 @@ type Matches = { readonly member: string; readonly matching: readonly Line[] };
 /** Returns one occurrence for each member whose log has enough lines that match, or one for events of the whole cluster. */
 export function findInLogs({ log, remedy }: FindingDefinition, context: Context): Subject[] {
   if (log === undefined) return [];
-  const { pattern, least = 1, keep, eventOf, isConfirmed = leaderMissesSince } = log;
+  const { pattern, least = 1, keep, eventKeys, isConfirmed = leaderMissesSince } = log;
   const isHint = log.causedBy !== "itself";
   const logs = [...context.logs, ...(log.isOfOthers ? logsOfOthers(context) : [])];
   const matches = logs.map(({ member, lines, wholeLines = lines, ofLastProcess }): Matches => {
@@ -42,8 +42,8 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
     const all = (isHint ? wholeLines : own).filter(({ text }) => pattern.test(text));
     return { member, matching: keep === undefined ? all : keep(context, member, all, lines) };
   });
-  if (eventOf !== undefined)
-    return findClusterEvents(context, matches, eventOf, least).map((subject) => ({ ...subject, isHint }));
+  if (eventKeys !== undefined)
+    return findClusterEvents(context, matches, eventKeys, least).map((subject) => ({ ...subject, isHint }));
   const leader = context.view.leader?.member;
   return matches.flatMap(({ member, matching }) => {
     if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
@@ -67,12 +67,16 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
 function findClusterEvents(
   { wallMs }: Context,
   matches: readonly Matches[],
-  eventOf: (line: Line) => string,
+  eventKeys: (lines: readonly Line[]) => readonly string[],
   least: number,
 ): Subject[] {
   const involved = matches.filter(({ matching }) => matching.length > 0);
-  const lines = involved.flatMap(({ matching }) => matching).sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0));
-  const events = [...new Map(lines.map((line) => [eventOf(line), line])).values()];
+  const keyed = involved.flatMap(({ matching }) => {
+    const keys = eventKeys(matching);
+    return matching.map((line, index) => ({ key: keys[index], line }));
+  });
+  keyed.sort((one, other) => (one.line.atMs ?? 0) - (other.line.atMs ?? 0));
+  const events = [...new Map(keyed.map(({ key, line }) => [key, line])).values()];
   const timesMs = timesOf(events);
   if (events.length < least || (timesMs.length > 0 && !isRecurring(timesMs, wallMs))) return [];
   const rate: Evidence = { source: "log", text: describeRate(events) };

@@ -1,6 +1,6 @@
 /** Why members that run have no leader. */
 import { ovnha } from "../advice/advice.ts";
-import { type Line, termIn, undecidedElections } from "../observe/log-lines.ts";
+import { isElectedAfter, type Line, undecidedElections } from "../observe/log-lines.ts";
 import { splitByPreVote } from "../observe/releases.ts";
 import { followsLeader } from "../quorum/quorum.ts";
 import { isKnownByLogOnly, linkState, type MemberView } from "../quorum/view.ts";
@@ -12,16 +12,14 @@ export const ASK_OTHERS =
   "First run cluster/status on the other members, which may have a quorum of their own. If they are down, start them with their existing database files. Do not delete any files.";
 
 /** A tied vote is repeated once or twice. */
-const LOST_ELECTIONS_LEAST = 5;
+export const LOST_ELECTIONS_LEAST = 5;
 
-/** Returns the elections that a server without a status keeps losing, unless a leader has since reached their term. */
+/** Returns the elections that a server without a status keeps losing, unless a leader has been elected since. */
 export function electionsWithoutWinner(context: Context, own: MemberView): Line[] {
   if (!isKnownByLogOnly(own)) return [];
   const lost = undecidedElections(context.logs.find(({ member }) => member === own.member)?.lines ?? []);
   if (lost.length < LOST_ELECTIONS_LEAST || hasEnded(context, own.member, lost, "while repeated")) return [];
-  const leaderTerm = context.view.leader?.status?.term;
-  const isOver = leaderTerm !== undefined && lost.every((line) => (termIn(line) ?? 0) <= leaderTerm);
-  return isOver ? [] : lost;
+  return isElectedAfter(context.view.leader?.status?.term, lost) ? [] : lost;
 }
 
 /** Returns the members that run, if they would be a majority but broken links keep them apart. */

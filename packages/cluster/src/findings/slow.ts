@@ -91,7 +91,7 @@ export const slowPoll: FindingDefinition<"slow-poll"> = {
 /** The worst level comes first. */
 const LOAD_LEVELS = [
   { severity: "warning", leastShare: 0.8, leastMs: 120_000 },
-  { severity: "info", leastShare: 0.5, leastMs: 60_000 },
+  { severity: "info", leastShare: 0.3, leastMs: 60_000 },
 ] as const;
 
 export const serverBusy: FindingDefinition<"server-busy"> = {
@@ -100,7 +100,7 @@ export const serverBusy: FindingDefinition<"server-busy"> = {
   severity: "warning",
   title: "a server is under sustained load",
   explanation:
-    "The CPU usage and the stalls in the server's log add up to at least 80% of the last two minutes or more. The severity is info from 50% of one minute. One thread handles all clients and Raft messages, so replies are late, and more load can cause elections.",
+    "The CPU usage and the stalls in the server's log add up to at least 80% of the last two minutes or more. The severity is info from 30% of one minute. One thread handles all clients and Raft messages, so replies are late, and more load can cause elections.",
   remedy: {
     kind: "repair",
     text: "Check for a client that reconnects, writes or reads whole tables in a loop. If there is none, spread the clients over all members or add relays, and check the server's CPU limit and its host's load. A restart only moves the clients to the other members.",

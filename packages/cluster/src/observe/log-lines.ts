@@ -101,6 +101,14 @@ export function termIn({ text }: Line): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
+/** Returns whether the leader of `term` was elected after the last election in these lines began. A pre-vote starts no new term. */
+export function isElectedAfter(term: number | undefined, lines: readonly Line[]): boolean {
+  const last = lines.findLast((line) => termIn(line) !== undefined);
+  if (term === undefined || last === undefined) return false;
+  const lastTerm = termIn(last) ?? 0;
+  return LEADER.test(last.text) || last.text.endsWith("(pre-vote)") ? term > lastTerm : term >= lastTerm;
+}
+
 /** The only member of a cluster elects itself at every start. */
 const UNOPPOSED = /elected leader by 1\+ of 1 /;
 

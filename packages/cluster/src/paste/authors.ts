@@ -2,7 +2,7 @@
 import { comparable, hostOf, networkEndpoint } from "../address.ts";
 import { wakingConnection } from "../findings/busy-time.ts";
 import { ofLastProcess, ofPresentServer, SERVER_ID, termIn } from "../observe/log-lines.ts";
-import { DATABASE_OF } from "../site/targets.ts";
+import { databaseName } from "../site/targets.ts";
 import { knowsLeader } from "../status/leader.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 import { type Program, programOf } from "./clients.ts";
@@ -26,6 +26,8 @@ type ReadLog = Place & {
 
 export type AssignedLog = ReadLog & {
   readonly database: string | undefined;
+  /** Nothing in the log shows that it belongs to `database`. */
+  readonly isAssumed: boolean;
   /** The member that wrote it, as the findings name that member. */
   readonly member: string | undefined;
   /** Its name in the findings: that of its member, or one that no member and no other log has. */
@@ -55,10 +57,10 @@ export function assignLogs(
   const assigned = new Map<ReadLog, AssignedLog>();
   // Of several logs of one member, the newest goes with its status.
   for (const log of logs.toSorted((one, other) => (other.endMs ?? 0) - (one.endMs ?? 0))) {
-    const isOfServer = log.writer === "server";
+    const isOfServer = log.writer === "server" && !isOfRelay(log);
     const shown = isOfServer ? databaseOfServer(log, servers) : databaseOfClient(log);
     // People paste the log of the database that fails. Such a log gets no member, so no status can refute it.
-    const database = shown ?? (isOfServer ? faulty?.database : undefined);
+    const database = shown ?? (isOfServer && serverIdOf(log) === undefined ? faulty?.database : undefined);
     const candidates = isOfServer ? servers.filter((server) => server.database === shown) : [];
     const server = findAuthor(log, candidates);
     const isFree = (name: string): boolean => !authors.has(`${database} ${name}`);
@@ -68,7 +70,7 @@ export function assignLogs(
     const author = member ?? (isOwnName ? log.name : `${log.source}:${log.line}`);
     authors.add(`${database} ${author}`);
     const continuesIn = logs.find((other) => continues(other, log))?.source;
-    assigned.set(log, { ...log, database, member, author, continuesIn });
+    assigned.set(log, { ...log, database, isAssumed: database !== shown, member, author, continuesIn });
   }
   return logs.flatMap((log) => assigned.get(log) ?? []);
 }
@@ -113,26 +115,33 @@ function captured(lines: readonly { readonly text: string }[], pattern: RegExp):
   return [...new Set(lines.flatMap(({ text }) => pattern.exec(text)?.[1] ?? []))];
 }
 
+function isOfRelay({ name, lines }: ReadLog): boolean {
+  if (lines.some(({ text }) => text.includes("|raft|"))) return false;
+  return name.includes("relay") || lines.some(({ text }) => /\|(?:relay|ovsdb_cs)\|/.test(text));
+}
+
 function serverIdOf({ lines }: ReadLog): string | undefined {
   return captured(ofPresentServer(lines), SERVER_ID).at(-1);
 }
 
+const DATABASE_IN_NAME = /(?:\b|_)(?:ovn)?(ic[-_])?(nb|sb)(?:\b|_?db)/g;
+/** Other modules also log the names that clients ask for. */
+const OWN_DATABASE =
+  /(?:\|(?:ovsdb|ovsdb_server|raft)\||ovsdb-server: ).{0,200}?\b(OVN_(?:IC_)?(?:North|South)bound)\b/;
 const DIALED_ADDRESS = /\|reconnect\|\w{3,4}\|((?:tcp|ssl):\S{1,300}): connect(?:ing|ed|ion attempt)/;
 const PEER_ID =
   /\|raft\|INFO\|(?:\S{1,300}: learned server ID|received leadership transfer from|server(?= \w{4} is leader)) (\w{4})/;
 const LISTENER_PORT = /\|p(?:tcp|ssl):(\d{1,5})/;
 const RAFT_LISTENER_HOST = /\|raft\|WARN\|p(?:tcp|ssl):\d{1,5}:(\S{1,300}): listen failed/;
 
-/** Uses the server ID, or else the name of the file or pod, the IDs of the peers, or the ports. */
+/** Uses the server ID, or else the name of the file or pod, a schema name, the IDs of the peers, or the ports. */
 function databaseOfServer(log: ReadLog, servers: readonly Server[]): string | undefined {
   const withIds = (ids: readonly (string | undefined)[]): string[] =>
     servers.filter(({ short }) => short !== undefined && ids.includes(short)).map(({ database }) => database);
-  const named = Object.entries(DATABASE_OF).flatMap(([key, database]) =>
-    new RegExp(`(?:^|(?<!ic)[-_/])${key}\\b|\\b(?:ovn)?${key}_?db`).test(log.name) ? database : [],
-  );
   return (
     only(withIds([serverIdOf(log)])) ??
-    only(named) ??
+    only([...log.name.matchAll(DATABASE_IN_NAME)].map(([, ic, key]) => databaseName(`${ic ? "ic-" : ""}${key}`))) ??
+    only(captured(log.lines, OWN_DATABASE)) ??
     only(withIds(captured(log.lines, PEER_ID))) ??
     only(portsIn(log).flatMap((port) => databaseAt(port, servers) ?? []))
   );

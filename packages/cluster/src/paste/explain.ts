@@ -41,7 +41,7 @@ export function explainPaste(
   const statuses = assignStatuses(withAddressesOfIds(found.statuses)).filter(
     ({ database }) => wanted?.includes(database) !== false,
   );
-  const { observation, verdict, logs } = judge(statuses, found.logs);
+  const { observation, verdict, logs, assumptions } = judge(statuses, found.logs);
   const { errors, ignored } = found;
   const health = worstOf([
     verdict.health,
@@ -52,6 +52,7 @@ export function explainPaste(
     ...errors.map(() => "unknown" as const),
   ]);
   const gaps = gapsOf({ statuses, logs, verdict }, wanted ?? Object.values(DATABASE_OF));
+  gaps.unknowns.push(...assumptions);
   for (const { name, excerpt } of texts)
     if (excerpt !== undefined)
       gaps.unknowns.push(
@@ -63,7 +64,7 @@ export function explainPaste(
 function judge(
   statuses: readonly PastedStatus[],
   found: readonly FoundLog[],
-): Pick<PasteReport, "observation" | "verdict" | "logs"> {
+): Pick<PasteReport, "observation" | "verdict" | "logs"> & { readonly assumptions: readonly string[] } {
   const observation = observationOf(statuses);
   const ofStatuses = assess(observation).databases.map((verdict) => limitClaims(verdict, statuses));
   const logs = assignLogs(found, statuses, ofStatuses);
@@ -72,7 +73,7 @@ function judge(
   for (const capture of capturesOf(logs, statuses)) {
     const verdict = judgeCapture(capture);
     if (capture.statuses.length > 0) verdicts.set(capture.database, verdict);
-    for (const log of capture.logs) reports.set(log, reportLog(log, capture, verdict.findings));
+    for (const log of capture.logs) reports.set(log, reportLog(log, capture, verdict));
   }
   const databases = [...verdicts.values()];
   const noted = withNotes(reports, statuses);
@@ -80,6 +81,12 @@ function judge(
     observation,
     verdict: { atMs: 0, health: worstOf(databases.map(({ health }) => health)), databases },
     logs: logs.flatMap((log) => noted.get(log) ?? []),
+    assumptions: logs
+      .filter(({ isAssumed }) => isAssumed)
+      .map(
+        ({ source, line, database }) =>
+          `The database of the log at line ${line} of ${source}. It was assumed to be ${database}.`,
+      ),
   };
 }
 

@@ -1,5 +1,5 @@
 /** Assembles the report about one pasted log. */
-import type { Finding } from "../verdict/types.ts";
+import type { DatabaseVerdict } from "../verdict/types.ts";
 import type { AssignedLog } from "./authors.ts";
 import { findingsOfLog } from "./capture.ts";
 import { noticesAt, schemaNoticesIn } from "./clients.ts";
@@ -9,10 +9,10 @@ import { asInformation } from "./remedies.ts";
 import type { PastedLog } from "./types.ts";
 import { unexplainedIn } from "./unexplained.ts";
 
-/** Returns the report without its notes. `current` has the findings of the whole capture. */
-export function reportLog(log: AssignedLog, capture: Capture, current: readonly Finding[]): PastedLog {
+/** Returns the report without its notes. `verdict` is that of the whole capture. */
+export function reportLog(log: AssignedLog, capture: Capture, verdict: DatabaseVerdict): PastedLog {
   const { source, line, name, writer, program, lines, endMs, database, member, continuesIn } = log;
-  const findings = findingsOfLog(log, capture, current);
+  const findings = findingsOfLog(log, capture, verdict);
   const text = textOf(lines);
   const ofClient = writer === "client" ? noticesAt(program, { text, hostMs: endMs ?? 0 }, findings) : [];
   const notices = [...ofClient, ...schemaNoticesIn(program, text)];

@@ -34,7 +34,7 @@ export type PastedLog = Place & {
   readonly name: string;
   /** A client is a program such as ovn-northd or ovn-controller. `other` has the lines in other forms, such as those of Go or systemd. */
   readonly writer: "server" | "client" | "other";
-  /** The database whose statuses and other logs it was evaluated with. */
+  /** The database that it belongs to. If that is only assumed, the report's `unknowns` say so. */
   readonly database?: string | undefined;
   /** The member that wrote it, if the log and the statuses show that. */
   readonly member?: string | undefined;

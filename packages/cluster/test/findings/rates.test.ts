@@ -43,6 +43,10 @@ describe("events of the whole cluster", () => {
     expect(codesIn(...logs)).toEqual([]);
   });
 
+  test("repeated pre-votes in one term count separately", () => {
+    expect(codesIn(timedLog([7, 7, 7, 7, 7].flatMap(election), 5_000))).toEqual(["warning frequent-elections"]);
+  });
+
   test("the evidence gives the rate, and the finding ends with the events", () => {
     const logs = (endMs: number) =>
       [0, 1].map((turn) => timedLog(Array(3).fill(TRANSFER), 60_000, endMs - turn * 30_000));
@@ -67,7 +71,7 @@ describe("sustained load", () => {
     ["short stalls without a break", every(1_100, 200, stall(1_000)), "warning"],
     ["short stalls for two thirds of the time", every(1_500, 80, stall(1_000)), "info"],
     ["occasional stalls", every(20_000, 40, stall(1_000)), undefined],
-    ["stalls for 40% of the time that also log their CPU usage", both.join(""), undefined],
+    ["stalls for 40% of the time that also log their CPU usage", both.join(""), "info"],
     ["a spike every minute", every(60_000, 10, cpu(100)), undefined],
     ["one freeze and a burst of lines", timedLog([stall(200_000), ...Array(10).fill(cpu(99))], 1), undefined],
     ["load that has ended", every(6_000, 100, cpu(97), AT_MS - 120_000), undefined],

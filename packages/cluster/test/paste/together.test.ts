@@ -87,6 +87,7 @@ describe("the author of a log", () => {
     ["one peer", "ticket", [`reconnect|INFO|${addressOf(2)}: connected`], undefined],
     ["a similar address", "10.0.0.22/ovsdb-server-sb.log", [TLS], undefined],
     ["the other database", "10.0.0.2/ovsdb-server-nb.log", [TLS], undefined],
+    ["a relay on its host", "10.0.0.2/ovsdb-server-sb-relay.log", [TLS], undefined],
     ["an earlier server on its host", "10.0.0.2/ovsdb-server-sb.log", ["raft|INFO|local server ID is 0bad"], undefined],
   ])("by %s", (_what, name, lines, member) => {
     expect(withLog(healthy(), lines, name).logs.map((log) => log.member)).toEqual([member]);
@@ -110,7 +111,17 @@ describe("the author of a log", () => {
 });
 
 describe("a healthy status", () => {
-  const after = (line: string) => withLog(healthy(), [ownId(2), DAMAGE, line]);
+  const after = (line: string) => withLog(healthy(), [ownId(2), DAMAGE, ...Array(15).fill("raft|INFO|running"), line]);
+
+  test.each([
+    [[DAMAGE], "critical"],
+    [["timeval|WARN|Unreasonably long 30000ms poll interval"], "warning"],
+    [Array(3).fill("raft|WARN|ptcp:6644:10.0.0.2: listen failed (Address already in use)"), "warning"],
+    [Array(6).fill("raft|INFO|term 7: 1200 ms timeout expired, starting election (pre-vote)"), "critical"],
+    [Array(6).fill("raft|INFO|term 6: 1200 ms timeout expired, starting election (pre-vote)"), "ok"],
+  ])("refutes the end of a log only if it is from a later term: %#", (lines, health) => {
+    expect(withLog(healthy(), [ownId(2), ...lines, "memory|INFO|atoms:17"]).health).toBe(health);
+  });
 
   test("lowers an earlier error of its server to information, but does not hide it", () => {
     expect(after("raft|INFO|running")).toMatchObject({
@@ -126,6 +137,25 @@ describe("a healthy status", () => {
   ])("does not refute a log that continues with %s", (line) => {
     expect(after(line).health).toBe("critical");
   });
+});
+
+test.each([
+  ["ovsdb-server-ic-sb.log", TLS],
+  ["ticket", "ovsdb|INFO|OVN_Northbound: Database compaction took 1200ms"],
+  ["ticket", "raft|INFO|local server ID is 0bad"],
+])("%s with %s does not explain a fault of Southbound", (name, line) => {
+  expect(withLog(partitioned(), [line, DAMAGE], name).verdict).toEqual(
+    explainPaste([statusesOf(partitioned())]).verdict,
+  );
+});
+
+test("events that were frequent only in all logs together are reported after they have ended", () => {
+  const files = [0, 1, 2].map((at) => ({
+    name: `host${at}/sb.log`,
+    text:
+      timedLog([TRANSFER, TRANSFER], 30_000, AT_MS + at * 10_000) + timedLog(["raft|INFO|running"], 0, AT_MS + 900_000),
+  }));
+  expect(codesOf(explainPaste(files))).toEqual(["compaction-elections"]);
 });
 
 test("a log that was saved hours before the others keeps its problem", () => {

@@ -106,7 +106,7 @@ describe("messages to the former life of a member", () => {
 
 describe("elections", () => {
   const started = "2023-11-14T22:12:30.000Z|00012|raft|INFO|term 9: 1200 ms timeout expired, starting election\n";
-  const won = "2023-11-14T22:10:01.000Z|00013|raft|INFO|term 9: elected leader by 2+ of 3 servers\n";
+  const won = "2023-11-14T22:12:31.000Z|00013|raft|INFO|term 9: elected leader by 2+ of 3 servers\n";
   const logged = (one: SampleCluster, logText: string): string[] => {
     Object.assign(one.at(1), { logText });
     return codesOf(one);
