@@ -13,10 +13,17 @@ test.each<[unknown[], boolean]>([
   [[{ options: { dryRun: true } }], false],
   [[{}, { dryRun: true }], false],
   [[{}, { dryRun: false }], true],
-  [[{ dryRun: true, dryRunLabel: "preview" }], true],
 ])("transact with %j runs: %s", async (rest, runs) => {
   const target = vi.fn(async (..._given: unknown[]) => {});
   const result = checked(target, TRANSACT)(() => {}, ...rest);
   await (runs ? result : expect(result).rejects.toMatchObject({ code: "VALUE" }));
   expect(target).toHaveBeenCalledTimes(runs ? 1 : 0);
+});
+
+test("a similar option beside dryRun causes only a warning", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const target = vi.fn(async (..._given: unknown[]) => {});
+  await checked(target, TRANSACT)(() => {}, { dryRun: true, dryRunLabel: "preview" });
+  expect(target).toHaveBeenCalledOnce();
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('"dryRunLabel"'), { code: "OVNHA_UNKNOWN_OPTION" }]]);
 });

@@ -11,7 +11,8 @@ import type { Command } from "../../src/protect/types.ts";
 const NAMES = ["first", "second", "third"];
 
 function runAll(commands: readonly Command[] = []): void {
-  for (const [program = "", ...args] of commands) if (program !== "systemctl") execFileSync(program, args);
+  for (const [program = "", ...args] of commands)
+    if (program !== "systemctl") execFileSync(program, args, { stdio: "pipe" });
 }
 
 function stepsIn(directory: string) {

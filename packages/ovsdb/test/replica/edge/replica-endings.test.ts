@@ -96,10 +96,12 @@ describe("on an older server", () => {
     await replica.setConditions({ Host: [["count", "<", 3]] });
     expect(asked()).toEqual({ Host: [{ where: [] }] });
     await replica.setConditions({
-      Host: [
-        ["name", "==", "h1"],
-        ["tags", "includes", "x"],
-      ],
+      Host: {
+        anyOf: [
+          ["name", "==", "h1"],
+          ["tags", "includes", "x"],
+        ],
+      },
     });
     expect(asked()).toEqual({ Host: [{ where: [["name", "==", "h1"]] }] });
     await expect(db.replicate({ Hots: true } as never)).rejects.toThrow(/Hots.*Host/);
