@@ -66,9 +66,9 @@ function testFiles(): string[] {
     .filter((path) => path.endsWith(".test.ts"));
 }
 
-/** Returns the test files that replace or reload modules. */
-function filesThatMock(): string[] {
-  return testFiles().filter((path) => /\bvi\s*\.(mock|doMock|resetModules)\b/.test(readFileSync(inside(path), "utf8")));
+/** Whether a test file replaces or reloads modules. */
+function mocksModules(path: string): boolean {
+  return /\bvi\s*\.(mock|doMock|resetModules)\b/.test(readFileSync(inside(path), "utf8"));
 }
 
 // `vitest` leaves out the long tests, and `vitest --mode long` runs only them. In both, each file has its own process.
@@ -98,10 +98,10 @@ export default defineConfig(({ mode }) => {
       ],
     },
   });
-  const mocking = sharesProcesses ? filesThatMock() : undefined;
+  const mocking = sharesProcesses ? testFiles().filter(mocksModules) : undefined;
   const projects = mocking && [
     project({ name: "shared", isolate: false, exclude: mocking }),
-    project({ name: "isolated", include: mocking }),
+    project({ name: "isolated", exclude: testFiles().filter((path) => !mocking.includes(path)) }),
   ];
   const config = project({});
   const ofRun = {
