@@ -40,6 +40,9 @@ const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   long: [],
 };
 
+/** Most code in a test is hot only briefly, so inlining costs more than it saves. A larger young generation needs fewer collections. */
+const V8_FLAGS = ["--no-turbo-inlining", "--max-semi-space-size=64"];
+
 /** Starts the files that wait for servers first. At the end, nothing else would use the cores meanwhile. */
 class ServersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -89,6 +92,7 @@ export default defineConfig(({ mode }) => {
       deps: { interopDefault: false },
       // Tests of clusters mostly wait for timers, and a third file can compute meanwhile. With more, servers miss their heartbeats.
       maxWorkers: isLong ? 2 : 3,
+      execArgv: sharesProcesses ? V8_FLAGS : [],
       ...test,
       exclude: [
         ...configDefaults.exclude,
