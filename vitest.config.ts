@@ -93,6 +93,8 @@ export default defineConfig(({ mode }) => {
       // Tests of clusters mostly wait for timers, and a third file can compute meanwhile. With more, servers miss their heartbeats.
       maxWorkers: isLong ? 2 : 3,
       execArgv: sharesProcesses ? V8_FLAGS : [],
+      // Without this cache, both projects would transform the same sources, in every run.
+      experimental: { fsModuleCache: sharesProcesses },
       ...test,
       exclude: [
         ...configDefaults.exclude,

@@ -1,7 +1,7 @@
 // Installs what the project needs, once per state of the lock file, with nothing but Node and npm at hand.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -111,6 +111,8 @@ export function setup() {
     );
     process.exit(done.status || 1);
   }
+  // This cache holds resolved imports, and vitest does not notice when a package's `exports` change.
+  rmSync(join(root, "node_modules", ".experimental-vitest-cache"), { recursive: true, force: true });
   mkdirSync(dirname(stamp), { recursive: true });
   writeFileSync(stamp, wanted);
 }
