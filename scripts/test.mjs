@@ -3,16 +3,14 @@
 // npm run test:long: runs only the long tests (*.long.test.ts). Further arguments go to vitest.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { constants, setPriority } from "node:os";
 import { bin, root, run, setup } from "./setup.mjs";
 
-/** Uses the moments in which the tests wait. Resolves to the exit status. */
+/** Runs beside the tests, with one checker, because several would repeat much of the work. Resolves to the exit status. */
 async function checkTypes() {
-  const child = spawn(bin("tsc"), ["--noEmit", "-p", "tsconfig.json"], {
+  const child = spawn(bin("tsc"), ["--noEmit", "--checkers", "1", "-p", "tsconfig.json"], {
     cwd: root,
     stdio: ["ignore", "inherit", "inherit"],
   });
-  if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const [status] = await once(child, "exit");
   if (status !== 0) console.error("The types are wrong; the errors are above the results of the tests.");
   return status ?? 1;
