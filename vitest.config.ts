@@ -6,8 +6,20 @@ import { mayUseOvs } from "./packages/testkit/src/ci/uses-ovs.ts";
 
 const FOLDERS = "{packages/*/test,examples/test,test}";
 const LONG_TESTS = `${FOLDERS}/**/*.long.test.ts`;
-/** Tests that run real or simulated clusters, processes or a browser. `npm test` leaves them out, and CI runs all of them. */
+/** Files that take over a second, and directories with several. The client, status parser, simulator and backups do not belong here. */
+const SLOW_TESTS = [
+  "packages/cluster/test/{disk/files,observe/own-pause,site/mistakes}.test.ts",
+  "packages/dbfile/test/{create,replay}/**/*.test.ts",
+  "packages/dbfile/test/{form/forms,history/stream-rows,hostile,quick-check/quick-check,record/edge/record-writer}.test.ts",
+  "packages/operations/test/{keeper,recovery,rehearse}/**/*.test.ts",
+  "packages/operations/test/{northd/never-erases,protect/refusals}.test.ts",
+  "packages/ovn/test/reconcile/property.test.ts",
+  "packages/server/test/{lock,start-server}.test.ts",
+  "test/repository/{ci,public-names}.test.ts",
+];
+/** Tests that are slow, or run real or simulated clusters, processes or a browser. `npm test` leaves them out, and CI runs all of them. */
 const INTEGRATION_TESTS = [
+  ...SLOW_TESTS,
   "packages/*/test/**/real/**/*.test.ts",
   "packages/*/test/**/real.test.ts",
   `${FOLDERS}/**/*.s3.test.ts`,
@@ -16,7 +28,7 @@ const INTEGRATION_TESTS = [
   "packages/{cli,testkit}/test/**/*.test.ts",
   "packages/cluster/test/{paste/property,site/discover}.test.ts",
   "packages/operations/test/{execute,lock,profiles}/**/*.test.ts",
-  "packages/operations/test/{keeper/proof,plan/weak-evidence}.test.ts",
+  "packages/operations/test/plan/weak-evidence.test.ts",
   "packages/ovn/test/reconcile/reconciler.test.ts",
   "packages/runner/test/edge/**/*.test.ts",
   "packages/server/test/cluster/**/*.test.ts",
