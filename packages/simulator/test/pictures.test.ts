@@ -1,6 +1,6 @@
 /** The pictures say what the run says. */
 import { expect, test } from "vitest";
-import { findScenario, mermaid, simulate, storyOf, timeline } from "../src/index.ts";
+import { findScenario, mermaid, scenario as buildScenario, simulate, storyOf, timeline } from "../src/index.ts";
 import { lanesOf } from "../src/picture/lanes.ts";
 
 const scenario = findScenario("s1");
@@ -57,4 +57,14 @@ test("the story says when writes stop and resume, in the order of time", () => {
     expect(timesOf(/writes resume/)).toEqual(one.outages.flatMap(({ toUs, healed }) => (healed ? seconds(toUs) : [])));
     expect(timesOf(/./)).toEqual(timesOf(/./).sort((a, b) => a - b));
   }
+});
+
+test("the story names the member at which a writer waits after the election", () => {
+  const steps = buildScenario("timer")
+    .timer("10s")
+    .for("70s")
+    .at("15s")
+    .restart("leader", { down: "35s", how: "powerloss" });
+  const story = storyOf(simulate(steps.build(), { seed: 2 })).join("\n");
+  expect(story).toMatch(/writes stop.*writer1 sends its writes to m2.*m3 becomes leader.*writes resume after 33/s);
 });

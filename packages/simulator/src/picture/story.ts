@@ -63,9 +63,15 @@ export type StoryOptions = {
 
 /** Returns the trace with a mark where each outage begins and ends. A new leader alone does not show that clients can write. */
 function withOutages({ trace, outages }: Run): TraceEvent[] {
+  const connections = trace.flatMap((event) => (event.type === "writer" && event.up ? [event] : []));
   const marks = outages.flatMap(({ fromUs, toUs, healed }): TraceEvent[] => {
     const stop = { type: "mark", atUs: fromUs, text: "writes stop" } as const;
-    return healed ? [stop, { type: "mark", atUs: toUs, text: `writes resume after ${clock(toUs - fromUs)}` }] : [stop];
+    if (!healed) return [stop];
+    const resume = { type: "mark", atUs: toUs, text: `writes resume after ${clock(toUs - fromUs)}` } as const;
+    // Only the last connection is listed, because a client can try the members in turn throughout an outage.
+    const last = connections.findLast(({ atUs }) => atUs > fromUs && atUs <= toUs);
+    if (last === undefined) return [stop, resume];
+    return [stop, { type: "mark", atUs: last.atUs, text: `${last.client} sends its writes to ${last.member}` }, resume];
   });
   return [...trace, ...marks].sort((a, b) => a.atUs - b.atUs);
 }
