@@ -36,6 +36,8 @@ test("anyOf selects the rows that meet any clause, and none without a clause", a
 
 test("a bare list keeps meaning any of its clauses, and warns once", async () => {
   const codes = warnings();
+  await expect(db.replicate({ Logical_Switch: { where: named("a")[0] as never } })).rejects.toThrow("not a clause");
+  expect(codes()).toEqual([]);
   await using nb = await db.replicate({ Logical_Switch: { where: named("a", "b") } });
   expect(namesOf(nb.Logical_Switch)).toEqual(["a", "b"]);
   await nb.setConditions({ Logical_Switch: named("a", "c") });

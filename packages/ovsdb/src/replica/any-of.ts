@@ -14,7 +14,8 @@ export type OrAnyOfWithRows<Where> = OrRows<Where> | AnyOf<OrRows<Where>>;
 
 /** Replaces `{ anyOf }` with its list of clauses. A bare list of several clauses means the same, but may have been meant as AND. */
 export function resolveAnyOf(schema: DatabaseSchema, table: string, where: unknown): unknown {
-  if (Array.isArray(where) && where.length > 1)
+  // A clause without its enclosing list is refused later, and must not use up the warning.
+  if (Array.isArray(where) && where.length > 1 && typeof where[0] !== "string")
     warnOnce(
       "OVNHA_AMBIGUOUS_CONDITION",
       `the replica of ${table} gets the rows that meet any of its clauses, unlike select; write { anyOf: [...] } to confirm this, or use db.view to require all clauses`,
