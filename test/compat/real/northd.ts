@@ -2,7 +2,7 @@
 import { existsSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "../../../packages/testkit/src/index.ts";
-import { type Key, KEYS, MEMBERS, SERVERS, tool, transact } from "./lab.ts";
+import { DATABASES, type Key, KEYS, MEMBERS, namesServed, SERVERS, tool, transact } from "./lab.ts";
 
 /** The first instance gets the Southbound lock. It must not be that of m1, which reads the empty Northbound of a split brain. */
 const START_ORDER = ["m2", "m3", "m1"];
@@ -22,6 +22,14 @@ async function awaitAnswer(folder: string, member: string, command: string, answ
   await waitFor(async () => (await control(folder, member, command)) === answer, { what });
 }
 
+/** An instance also reports "connected" while it waits for a server that it will reject, so only rows show which cluster it has chosen. */
+async function awaitRows(folder: string, member: string, key: Key): Promise<void> {
+  const { name } = DATABASES[key];
+  const cells = new RegExp(`idl-cells-${name}:[1-9]`);
+  const what = `ovn-northd on ${member} to read ${name}`;
+  await waitFor(async () => cells.test(await control(folder, member, "memory/show")), { what });
+}
+
 /** Each instance reaches the servers through its own symbolic links, so that the lab can choose which it finds first. */
 function linkPath(folder: string, member: string, server: string): string {
   return join(folder, member, `${server.replace("/", "-")}.sock`);
@@ -39,6 +47,8 @@ function hiddenInSplit(member: string): string[] {
 /** Starts the instances, and waits until they are connected if the servers are running. */
 export async function startNorthd(folder: string, { isPaused, isSplit }: NorthdSetup): Promise<void> {
   const isServed = SERVERS.every((server) => existsSync(join(folder, `${server}.pid`)));
+  // An instance that finds no leader backs off for up to 8 s at each address.
+  for (const key of isServed ? KEYS : []) await namesServed(folder, "m2", key);
   for (const member of START_ORDER) {
     const hidden = isSplit ? hiddenInSplit(member) : [];
     const visible = SERVERS.filter((server) => !hidden.includes(server));
@@ -57,6 +67,7 @@ export async function startNorthd(folder: string, { isPaused, isSplit }: NorthdS
     for (const key of isServed ? KEYS : []) await awaitAnswer(folder, member, `${key}-connection-status`, "connected");
     const state = member === START_ORDER[0] ? "active" : "standby";
     await awaitAnswer(folder, member, "status", `Status: ${isPaused ? "paused" : state}`);
+    for (const key of KEYS) if (hidden.includes(`m1/${key}`)) await awaitRows(folder, member, key);
     link(folder, member, hidden);
   }
 }
