@@ -10,7 +10,7 @@ import {
   type ServiceReading,
 } from "../src/core.ts";
 import { NOTICES } from "../src/notices/notices.ts";
-import { logOf, NORTH } from "./two-databases.ts";
+import { cpuLine, EXPIRED, logOf, NORTH, repeatedLog } from "./two-databases.ts";
 
 const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;
 const REWRITTEN = { database: "d", table: "t", uuid: "u", column: "c", changes: 200, spanMs: 9_000, writers: [] };
@@ -108,6 +108,9 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
     },
   ],
   ["warning northd-loses-lock", watched(() => [{ ...ACTIVE, northdLog: logOf(0, LOST, LOST, LOST) }])],
+  ["warning northd-overloaded", watched(() => [{ ...ACTIVE, northdLog: repeatedLog(cpuLine(99), 60, 6_000) }])],
+  ["warning northd-cannot-take-over", watched(() => [ACTIVE, refused(EXPIRED, EXPIRED, EXPIRED)])],
+  ["info northd-memory-high", watched(() => [{ ...ACTIVE, residentBytes: 6e9 }])],
   ["critical northd-hung", watched(() => [silent(7), {}])],
   ["info northd-hung", watched((index) => [silent(index), {}])],
   ["critical northd-cut-off", watched(() => [refused("ovsdb_cs|INFO|is not cluster leader")])],
@@ -244,10 +247,11 @@ test("every notice that reads a log has a rule for a pasted one", () => {
     return isRead;
   });
   const without = readers.filter(({ inLog }) => inLog === undefined).map(({ code, explains }) => ({ code, explains }));
-  // A paste has the finding that northd-stale explains. No log shows an erasure.
+  // A paste has the finding that northd-stale explains, and northd-cut-off for a standby. No log shows an erasure.
   expect(without).toEqual([
     { code: "southbound-erased", explains: ["content-lost"] },
     { code: "northd-stale", explains: ["clients-see-stale-data"] },
+    { code: "northd-cannot-take-over" },
   ]);
 });
 

@@ -21,6 +21,20 @@ export function logOf(agoMs: number, ...messages: string[]): MemberClients["nort
   return { path: "log", text: lines.join("\n"), hostMs: AT_MS };
 }
 
+/** Returns a log that repeats a message until the observation. */
+export function repeatedLog(message: string, count: number, everyMs: number): NonNullable<MemberClients["northdLog"]> {
+  const lines = Array.from({ length: count }, (_, index) => {
+    const time = new Date(AT_MS - (count - 1 - index) * everyMs).toISOString();
+    return `${time}|${String(index + 2).padStart(5, "0")}|${message}`;
+  });
+  return { path: "log", text: lines.join("\n"), hostMs: AT_MS };
+}
+
+export const EXPIRED = "stream_ssl|WARN|SSL_read: error:0A000415:SSL routines::sslv3 alert certificate expired";
+
+export const cpuLine = (percent: number): string =>
+  `poll_loop|INFO|wakeup due to [POLLIN] on fd 11 (<->/run/nb.sock) at lib/stream-fd.c:157 (${percent}% CPU usage)`;
+
 /** Returns facts with three equal readings. `clients` describes node1, node2 and so on. */
 export function siteFacts(
   clients: readonly Partial<MemberClients>[],

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
+import { freePort, realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import type { Notice } from "../../src/report/notices.ts";
 import { OvnSite } from "./ovn-site.ts";
@@ -61,6 +61,18 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
     await site.follow(await only(site, "status", "northd-hung", "critical", "by a signal"));
     await site.works();
     expect((await site.ovnha("recover", "--yes")).code).toBe(0);
+  });
+
+  test("but a standby ovn-northd has no certificate, or is stopped", async () => {
+    const site = await OvnSite.start(3);
+    await site.startNorthd("m2", { sb: `ssl:127.0.0.1:${await freePort()}` });
+    const log = (): string => readFileSync(site.at("m2", "ovn-northd.log"), "utf8");
+    await waitFor(() => log().includes("suppressing further logging"), { what: "several attempts" });
+    await only(site, "doctor", "northd-cannot-take-over", "warning", "no usable key or certificate");
+    await site.stop("m2 northd");
+    await only(site, "doctor", "northd-cannot-take-over", "info", "stopped on m2");
+    await site.startNorthd("m2");
+    await site.works();
   });
 
   test("but ovn-northd cannot connect", async () => {

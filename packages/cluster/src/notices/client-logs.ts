@@ -19,11 +19,14 @@ export function quoteOf({ text }: Line): string {
 
 type Reason = "stale" | "schema" | "tls" | "other database" | "follower" | "probe" | "address";
 
+const TLS_ERROR = /\|stream_ssl\|(ERR|WARN)\|(?!.{0,200}(unexpected SSL connection close|system error|unexpected eof))/;
+const TLS_ERRORS_LEAST = 3;
+
 /** A client logs several of these while it tries one member after the other, so the most specific one is first. */
 const REFUSALS: readonly (readonly [Reason, RegExp])[] = [
   ["stale", /clustered database server has stale data/],
   ["schema", /database needs upgrade|unexpected error response in \w{1,40} state/],
-  ["tls", /\|stream_ssl\|(ERR|WARN)\|(?!.{0,200}(unexpected SSL connection close|system error|unexpected eof))/],
+  ["tls", TLS_ERROR],
   ["other database", /server does not have \w{1,40} database/],
   ["follower", /is not cluster leader/],
   ["probe", /no response to inactivity probe/],
@@ -41,6 +44,12 @@ export function refusalIn(log: ClientLog | undefined): Refusal | undefined {
     if (line !== undefined) return { reason, line };
   }
   return undefined;
+}
+
+/** Returns the last TLS error, if there have been several lately. */
+export function repeatedTlsError(log: ClientLog | undefined): Line | undefined {
+  const errors = linesOf(log, REPEATS_MS).filter(({ text }) => TLS_ERROR.test(text));
+  return errors.length < TLS_ERRORS_LEAST ? undefined : errors.at(-1);
 }
 
 /** Returns the addresses to which the current process has connected. */
@@ -61,7 +70,7 @@ export function hasTriedAll(log: ClientLog | undefined, withinMs: number): boole
 
 /** Returns how often ovn-northd lost its lock within `withinMs`. A loss beside a change of its connection is not counted. */
 export function lockTheftsIn(log: ClientLog | undefined, withinMs: number): number {
-  const lines = linesOf(log, withinMs);
+  const lines = linesOf(log, withinMs).filter(({ text }) => !/\|(poll_loop|timeval|coverage)[|(]/.test(text));
   const isLink = (line: Line | undefined): boolean => /\|(reconnect|ovsdb_cs)\|/.test(line?.text ?? "");
   return lines.filter(({ text }, at) => text.includes("lock lost") && !isLink(lines[at - 1]) && !isLink(lines[at + 1]))
     .length;

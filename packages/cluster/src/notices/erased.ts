@@ -82,6 +82,7 @@ const MOVE_LOCK: readonly NoticeDefinition["code"][] = [
   "northd-cut-off",
   "northd-standby",
   "northd-commit-fails",
+  "northd-cannot-take-over",
 ];
 
 /**

@@ -13,6 +13,9 @@ export const membersOf = ({ readings }: NoticeFacts): readonly MemberClients[] =
 /** Lists the members of these instances. */
 export const namesOf = (members: readonly MemberClients[]): string => members.map(({ member }) => member).join(", ");
 
+/** Returns the command that shows the end of an instance's log. */
+export const readLog = (one: MemberClients): string[] => ["tail", "-n", "50", one.northdLog?.path ?? "ovn-northd.log"];
+
 /** Returns the instances that run, if it is confirmed that none of them works. */
 export function idleInstances(facts: NoticeFacts): readonly MemberClients[] {
   const run = bothWork(facts) ? lasting(facts.readings ?? [], hasNoWorker) : undefined;

@@ -9,6 +9,7 @@ import {
   quoteOf,
   type Refusal,
   refusalIn,
+  repeatedTlsError,
   REPEATS_MS,
   transactionError,
 } from "./client-logs.ts";
@@ -124,6 +125,7 @@ export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
   // The other database accepts the connection and even grants the lock, which is lost again at once.
   const wasBrief = reason === "other database" && lastMs(/lock lost|connection attempt/) >= successMs;
   if (reason !== "schema" && !wasBrief && successMs > (line.atMs ?? 0)) return undefined;
-  const severity = reason === "schema" || reason === "other database" ? "warning" : "info";
+  const isLasting = reason === "schema" || reason === "other database" || repeatedTlsError(log) !== undefined;
+  const severity = isLasting ? "warning" : "info";
   return { text: `${who} logged ${quoteOf(line)}.`, severity, ...advised([remedyFor(reason, line), RESTART_NORTHD]) };
 }

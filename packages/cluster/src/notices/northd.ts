@@ -19,7 +19,8 @@ import {
 } from "./northd-log.ts";
 import { bothWork, canCommit, hasNewLeader, hasUnaskedMembers, leaderAgeMs } from "./databases.ts";
 import { southboundErased } from "./erased.ts";
-import { idleInstances, isStale, membersOf, namesOf, NO_CHANGE } from "./northd-instances.ts";
+import { idleInstances, isStale, membersOf, namesOf, NO_CHANGE, readLog } from "./northd-instances.ts";
+import { northdCannotTakeOver, northdMemoryHigh, northdOverloaded } from "./northd-risks.ts";
 import { northdStale } from "./northd-stale.ts";
 import {
   isBehind,
@@ -51,7 +52,6 @@ const DOCTOR = ["ovnha", "doctor"];
 
 const statesOf = (members: readonly MemberClients[]): string =>
   members.map(({ member, state }) => `${member}: ${state === "silent" ? "not responding" : state}`).join(", ");
-const readLog = (one: MemberClients): string[] => ["tail", "-n", "50", one.northdLog?.path ?? "ovn-northd.log"];
 
 /** Returns what a rule finds in the log of the first instance that runs and shows it. */
 function inRunning(facts: NoticeFacts, rule: typeof dropsIn): Occurrence | undefined {
@@ -179,8 +179,7 @@ const hung: NoticeDefinition = {
     if (first === undefined) return undefined;
     const busy = stories.find(({ isHung }) => !isHung)?.one;
     if (busy !== undefined) {
-      const remedy =
-        "Long computations are normal in a large network. Leave ovn-northd running, and check again in a minute.";
+      const remedy = `Changes wait until the computation ends. Leave ovn-northd running, and check again in a minute. If it has not responded after ${SILENT_MINUTES} minutes, it is probably stuck.`;
       return {
         text: `ovn-northd on ${busy.member} is busy computing and is not responding.`,
         severity: "info",
@@ -315,7 +314,7 @@ const behind: NoticeDefinition = {
     const text = `A change has waited at least ${facts.duration(waitedMs)} for ovn-northd: nb_cfg is ${nbCfg} in Northbound, but ${reachedCfg(last)} in Southbound.`;
     if (waitedMs >= BEHIND_MINUTES * 60_000) return { text };
     const remedy =
-      "A short delay is normal in a large network. Check again in a minute, or watch with the following command.";
+      "The change may have waited longer than ovnha has watched. Check again in a minute, or watch with the following command.";
     return { text, severity: "info", remedy, command: [...DOCTOR, "--samples", `${BEHIND_MINUTES * 60 + 5}`] };
   },
 };
@@ -359,4 +358,7 @@ export const NORTHD_NOTICES: readonly NoticeDefinition[] = [
   reconnects,
   losesLock,
   behind,
+  northdOverloaded,
+  northdCannotTakeOver,
+  northdMemoryHigh,
 ];

@@ -1,5 +1,6 @@
 /** The states of a real ovn-northd, with ovs-appctl and on a machine without it. */
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { observe, parseSite, unixctl } from "../../src/index.ts";
 import type { NorthdSample } from "../../src/metrics.ts";
@@ -7,12 +8,14 @@ import { localRunner, type Runner } from "@ovnha/runner";
 import { ovsdbTransact, realOvs, SCHEMAS, startProcess, startStandalone, waitFor } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { askReading, northdSample, reachOf } from "../../src/internal.ts";
+import { cpuLine, logOf } from "../two-databases.ts";
 
 test.skipIf(realOvs() === "skip").each(["socket", "ovs-appctl"])(
   "ovn-northd on an idle database, by %s",
   async (way) => {
     await using server = await startStandalone({ schemas: [SCHEMAS.northbound, SCHEMAS.southbound], listen: "unix" });
-    const members = [{ name: "a", nb: { remote: server.unix, control: join(server.dir, "none.ctl") }, sb: false }];
+    const nb = { remote: server.unix, control: join(server.dir, "none.ctl"), log: join(server.dir, "nb.log") };
+    const members = [{ name: "a", nb, sb: false }];
     const site = parseSite(JSON.stringify({ profile: "debian", members }), "site.yaml");
     const near = reachOf(site, new AbortController().signal);
     const withoutTool: Runner = {
@@ -56,6 +59,12 @@ test.skipIf(realOvs() === "skip").each(["socket", "ovs-appctl"])(
       isUp: true,
       progress: { nbCfg: 1, translationMs: expect.any(Number) },
     });
+
+    const load = [cpuLine(99), "timeval|WARN|Unreasonably long 1160ms poll interval (431ms user, 18ms system)"];
+    writeFileSync(join(server.dir, "ovn-northd.log"), logOf(0, ...load, "memory|INFO|last")?.text ?? "");
+    const [instance] = (await askReading(reach, observation)(observation)).members;
+    expect(instance?.residentBytes).toBeGreaterThan(1e6);
+    for (const message of load) expect(instance?.northdLog?.text).toContain(message);
 
     await unixctl(join(server.dir, `ovn-northd.${northd.pid}.ctl`)).call("pause");
     expect((await becomes("paused")).isUp).toBe(false);

@@ -2,11 +2,14 @@
 import { expect, test } from "vitest";
 import { explainPaste } from "../../src/core.ts";
 import { NOTICES } from "../../src/notices/notices.ts";
+import { cpuLine } from "../two-databases.ts";
 import { codesOf, outputsOf, SESSIONS } from "./samples.ts";
 
 const [leader = ""] = outputsOf(SESSIONS[0] ?? "");
 const logOf = (...texts: string[]): string =>
-  texts.map((text, at) => `2026-03-02T11:00:${10 + at}.000Z|000${10 + at}|${text}\n`).join("");
+  texts
+    .map((text, at) => `${new Date(Date.UTC(2026, 2, 2, 11, 0, 6 * at)).toISOString()}|000${10 + at}|${text}\n`)
+    .join("");
 const thrice = (...texts: string[]): string[] => [...texts, ...texts, ...texts];
 
 const ACTIVE = "ovn_northd|INFO|ovn-northd lock acquired. This ovn-northd instance is now active.";
@@ -23,6 +26,7 @@ const LOGS: readonly (readonly [string, string[]])[] = [
   ["northd-crashes", thrice(ACTIVE, CRASH)],
   ["northd-down", [ACTIVE, "util|EMER|northd.c:1: assertion od failed in join_datapaths()"]],
   ["northd-loses-lock", thrice(ACTIVE, LOST)],
+  ["northd-overloaded", [ACTIVE, ...Array<string>(60).fill(cpuLine(99))]],
   ["northd-reconnects", thrice(ACTIVE, PROBE)],
   ["northd-cut-off", [ACTIVE, "ovsdb_cs|INFO|tcp:192.0.2.1:6641: server does not have OVN_Southbound database"]],
   ["northd-commit-fails", thrice(refused("x", "constraint violation"), "ovn_northd|INFO|OVNSB commit failed")],

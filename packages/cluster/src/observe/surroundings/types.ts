@@ -15,6 +15,8 @@ export type MemberClients = {
   readonly folder?: string | undefined;
   /** `state` is the letter of proc(5), and `ticks` the processor time so far. */
   readonly process?: { readonly pid: number; readonly state: string; readonly ticks: number } | undefined;
+  /** The resident set size of ovn-northd. */
+  readonly residentBytes?: number | undefined;
   /** No ovn-northd has run there since this time (Unix time, ms). Absent if that is not known. */
   readonly absentSinceMs?: number | undefined;
   readonly northdLog?: ClientLog | undefined;

@@ -19,6 +19,7 @@ const ANSWER_S = 3;
 const QUESTIONS = ["status", "nb-connection-status", "sb-connection-status"];
 const NOTABLE =
   "[|](reconnect|ovsdb_cs|stream_ssl|fatal_signal|daemon_unix|EMER|ERR)[|(]|transaction error|commit failed|needs upgrade|opened log|Resetting|mismatch with northd|lock (lost|acquired)";
+const LOAD = "% CPU usage|Unreasonably long";
 
 /**
  * Arguments: the folder of the pid file, that of the logs or "", the time limit, and commands. The commands come last, because
@@ -32,13 +33,15 @@ set -f; folder=$1 logs=$2 limit=$3 pid= file=$1/ovn-northd.pid; shift 3
 if [ -n "$logs" ]; then
   date +'now %s'
   for name in northd controller; do
+    [ $name = northd ] && load='|${LOAD}' || load=
     [ -r "$logs/ovn-$name.log" ] && tail -c 262144 "$logs/ovn-$name.log" |
-      LC_ALL=C sed -nE -e "/${NOTABLE}/{s/^/$name /p;d;}" -e "\\$s/^/$name /p" && echo
+      LC_ALL=C sed -nE -e "/${NOTABLE}$load/{s/^/$name /p;d;}" -e "\\$s/^/$name /p" && echo
   done
   [ -e "$file" ] || date -r "$folder" +'changed %s'
 fi
 [ -n "$pid" ] || { echo "pid none"; exit 0; }
 read -r stat <"/proc/$pid/stat" && echo "process $stat"
+[ -n "$logs" ] && sed -n 's/^VmRSS:/resident /p' "/proc/$pid/status"
 socket=$folder/ovn-northd.$pid.ctl
 [ -S "$socket" ] || socket=$folder/ovn-northd.ctl
 echo "socket $socket"
@@ -90,7 +93,9 @@ export async function readClients(
   }));
   // An instance that ends removes its pid file, which changes the folder. The time is in whole seconds.
   const [absentSinceMs] = lines("changed").map((seconds) => 1_000 * (Number(seconds) + 1));
-  return { ...seen, process: processIn(lines), absentSinceMs, northdLog, controllerLog };
+  const running = processIn(lines);
+  const [residentBytes] = running ? lines("resident").map((kB) => 1_024 * Number.parseInt(kB, 10)) : [];
+  return { ...seen, process: running, residentBytes, absentSinceMs, northdLog, controllerLog };
 }
 
 async function run(call: NorthdCall, logs: string, commands: readonly string[]): Promise<Ran> {
