@@ -126,7 +126,8 @@ export function checkFolders(rules: readonly DirectoryRule[], facts: CheckFacts)
       severity: "note",
       path,
       message: `${path} is a stale PID file: process ${pid} is not running`,
-      remedy: "no action is needed. The server replaces the file when it starts",
+      remedy:
+        "if the server stopped unexpectedly, check its log. You can leave the PID file, because the server replaces it when it starts",
     });
   findings.push(...checkFiles(facts, fine));
   return { host: facts.host, fit: findings.every(({ severity }) => severity !== "refuse"), findings, fine };

@@ -258,7 +258,7 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
         text: "If the data should be readable from this machine, run {command} to see the error.",
         command: ovnha("metrics"),
       },
-      "Otherwise no action is needed.",
+      "Otherwise run the checks on the machine that has the data.",
     ]),
     command: ["ovnha", "metrics"],
     alerts: { OvnExporterSourceFails: [] },

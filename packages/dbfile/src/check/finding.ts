@@ -70,7 +70,11 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
     "this is a standalone database, not a member's file; leave it out of this check",
   ),
   DAMAGED_HEADER: kind("error", "error", NOT_TO_START),
-  TORN_TAIL: kind("warning", "error", "no action is needed: the server removes the incomplete record when it starts"),
+  TORN_TAIL: kind(
+    "warning",
+    "error",
+    "if this file is a copy, compare its size with the original, because a truncated copy can lack committed writes. Otherwise check for a crash or a full disk. The server removes the incomplete record when it starts",
+  ),
   DAMAGED_RECORD: kind(
     "error",
     "error",
@@ -90,7 +94,7 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
   TRUNCATED_LOG: kind(
     "notice",
     "notice",
-    "no action is needed: uncommitted entries were replaced after a leader change",
+    "a new leader replaced entries that this server had not committed. No action is needed if a check of all members' files together finds no error",
   ),
   LEADER_TRUNCATED: kind("error", "error", UNSAFE),
   TERM_REGRESSION: kind("error", "error", NOT_TO_START),
@@ -164,7 +168,11 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
     "silent",
     "this server cannot join. Recreate its database file with the addresses of current members",
   ),
-  NO_RECORDS: kind("notice", "error", "no action is needed: nothing was written since the files were created"),
+  NO_RECORDS: kind(
+    "notice",
+    "error",
+    "no action is needed for a new cluster. If these members have run before, their files were recreated: check that they contain your data before you start the servers",
+  ),
 };
 
 export type FileFinding = Kind & {

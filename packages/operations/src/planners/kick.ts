@@ -80,7 +80,7 @@ export function planKick(site: Site, seen: Observation, target: string, options:
   if (logged !== undefined)
     warnings.push({
       code: "ID_FROM_LOG",
-      text: `the full server ID was taken from the server log on ${logged.member}. No action is needed`,
+      text: `the full server ID was taken from the server log on ${logged.member}, where only one ID begins with ${voter.short}`,
     });
   const plan = makePlan(seen, {
     ...base,

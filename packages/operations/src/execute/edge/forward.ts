@@ -182,7 +182,7 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
       if (!isMet) throw error;
       return {
         facts: {},
-        notes: [`${(error as Error).message}. The step reached its expected result anyway, so no action is needed`],
+        notes: [`${(error as Error).message}. The step reached its expected result anyway, so the plan continues`],
       };
     });
   };

@@ -123,7 +123,7 @@ function planForMember(
     findings.warn(
       "POINT_OF_NO_RETURN",
       "once the old server ID is removed from the cluster, the old database file can never be used again",
-      "no action is needed. You can undo the operation until that step",
+      "you can undo the operation only until that step",
     );
   const remaining =
     options.isNew === true && findings.blockers.length === 0 ? tasksAfterJoin(site, facts, name, decisions) : [];

@@ -19,7 +19,7 @@ export function checkOtherClusters(restore: Restore, findings: Findings, source:
       "SECOND_CLUSTER",
       `wiped members have bootstrapped ${others}. ` +
         "The restore discards that cluster and everything that clients write to it",
-      "no action is needed. The discarded cluster's database files stay on the members",
+      "if clients have written to that cluster, resynchronize Neutron or the network controller after the restore. The discarded cluster's database files stay on the members",
     );
   if (kind === "unexpected")
     findings.refuse(
