@@ -40,7 +40,7 @@ export const unrelatedServers: FindingDefinition<"unrelated-servers"> = {
       "Find out which server has the correct data, and give only its address to ovnha and the clients.",
       {
         text: "If you intended a cluster, stop the servers and create one from the correct database file with {command}.",
-        command: ovnha("restore"),
+        command: ovnha("restore", "FILE"),
       },
     ],
   }),
