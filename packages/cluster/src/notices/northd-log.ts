@@ -1,4 +1,5 @@
 /** What the log of one ovn-northd shows alone. A live examination and a paste share these rules. `who` names the instance. */
+import { describeRate } from "../findings/rates.ts";
 import { advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { type CrashLoop, crashLoopOf, lastErrorOf } from "../observe/crashes.ts";
 import type { ClientLog } from "../observe/surroundings/types.ts";
@@ -97,7 +98,7 @@ export function theftsIn(who: string, log: ClientLog | undefined): Occurrence | 
 /** The caller knows that the commits keep failing. */
 export function commitErrorIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
   const error = transactionError(log, 2 * REPEATS_MS);
-  if (error === undefined) return undefined;
+  if (error === undefined) return commitFloodIn(who, log);
   const text = `Every transaction from ${who} is failing, so changes do not reach Southbound. Its log shows ${quoteOf(error)}.`;
   if (/"(syntax error|unknown column)"/.test(error.text)) return { text, ...advised([CURES.schema, RESTART_NORTHD]) };
   if (!/"(permission error|not allowed)"/.test(error.text)) return { text };
@@ -108,10 +109,28 @@ export function commitErrorIn(who: string, log: ClientLog | undefined): Occurren
   return { text, ...advised(remedy) };
 }
 
+function failedCommits(log: ClientLog | undefined): Line[] {
+  return linesOf(log, REPEATS_MS).filter(({ text }) => text.includes("commit failed"));
+}
+
+/** Conflicts and leader changes also make commits fail, but not this often. */
+const FLOOD_LEAST = 100;
+
+/** The error is logged only once a minute, so the lines about the retries can push it out of the part of the log that was read. */
+function commitFloodIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
+  const failures = failedCommits(log);
+  if (failures.length < FLOOD_LEAST) return undefined;
+  return {
+    text: `${who} failed to commit ${describeRate(failures)}.`,
+    severity: "warning",
+    remedy: 'Search its whole log for "transaction error", which gives the reason once a minute.',
+    ...(log?.path && { command: ["grep", "transaction error", log.path] }),
+  };
+}
+
 /** Without readings, only the lines about failed commits show that the error repeats. */
 export function repeatedCommitErrorIn(who: string, log: ClientLog): Occurrence | undefined {
-  const failures = linesOf(log, REPEATS_MS).filter(({ text }) => text.includes("commit failed"));
-  return failures.length < DROPS_LEAST ? undefined : commitErrorIn(who, log);
+  return failedCommits(log).length < DROPS_LEAST ? undefined : commitErrorIn(who, log);
 }
 
 /** A log does not show whether the instance is connected now, so only a reason that cannot pass by itself is a warning. */

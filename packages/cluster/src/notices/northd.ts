@@ -291,7 +291,7 @@ const commitFails: NoticeDefinition = {
     if (last === undefined || worker === undefined || !bothWork(facts) || !keepsFailing(last)) return undefined;
     const found = commitErrorIn(`ovn-northd on ${worker.member}`, worker.northdLog);
     const severity = stalled(readings) === undefined ? "warning" : "critical";
-    return found && { ...found, severity, command: readLog(worker) };
+    return found && { severity, command: readLog(worker), ...found };
   },
 };
 
