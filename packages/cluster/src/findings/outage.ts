@@ -3,6 +3,7 @@ import { ovnha } from "../advice/advice.ts";
 import { isElectedAfter, type Line, undecidedElections } from "../observe/log-lines.ts";
 import { splitByPreVote } from "../observe/releases.ts";
 import { followsLeader } from "../quorum/quorum.ts";
+import type { Quorum } from "../quorum/types.ts";
 import { isKnownByLogOnly, linkState, type MemberView } from "../quorum/view.ts";
 import { advice, type Context, type Subject } from "./definition.ts";
 import { slowDisks } from "./delays.ts";
@@ -14,9 +15,14 @@ export const ASK_OTHERS =
 /** A tied vote is repeated once or twice. */
 export const LOST_ELECTIONS_LEAST = 5;
 
+/** Returns whether the cluster works without one of its members, which explains the elections that such a member keeps losing. */
+export function hasCutOffMember({ state, voters }: Quorum): boolean {
+  return state === "yes" && voters.some(({ liveness, isGhost }) => liveness === "silent" && !isGhost);
+}
+
 /** Returns the elections that a server without a status keeps losing, unless a leader has been elected since. */
 export function electionsWithoutWinner(context: Context, own: MemberView): Line[] {
-  if (!isKnownByLogOnly(own)) return [];
+  if (!isKnownByLogOnly(own) || hasCutOffMember(context.quorum)) return [];
   const lost = undecidedElections(context.logs.find(({ member }) => member === own.member)?.lines ?? []);
   if (lost.length < LOST_ELECTIONS_LEAST || hasEnded(context, own.member, lost, "while repeated")) return [];
   return isElectedAfter(context.view.leader?.status?.term, lost) ? [] : lost;

@@ -139,7 +139,7 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
     kind: "inspect",
     text: [
       { text: "If the servers are down, run {command} to start them in a safe order.", command: ovnha("recover") },
-      "If the servers are running, check the network between this machine and their hosts.",
+      "If the servers are running, check the network between this machine and their hosts, and whether they need ssl: or tcp: addresses.",
     ],
   }),
   sources: ["observer"],

@@ -21,11 +21,15 @@ export function describeRate(events: readonly Line[]): string {
 
 /** Lines that follow each other within this time report the same event. */
 const SAME_EVENT_MS = 2_000;
+/** The last lines of a log may cover too little time to reach the number per hour. */
+const FREQUENT_PER_MINUTE = 3;
 
-/** Returns whether the lines report a frequent event in any hour. Without timestamps, their number decides. */
+/** Returns whether the lines report a frequent event at any time. Without timestamps, their number decides. */
 export function wasEverFrequent(lines: readonly Line[]): boolean {
   const eventsMs: number[] = [];
   for (const atMs of timesOf(lines)) if (atMs - (eventsMs.at(-1) ?? 0) >= SAME_EVENT_MS) eventsMs.push(atMs);
   if (eventsMs.length === 0) return lines.length >= FREQUENT_PER_HOUR;
-  return eventsMs.slice(FREQUENT_PER_HOUR - 1).some((atMs, first) => atMs - (eventsMs[first] ?? 0) < HOUR_MS);
+  const has = (count: number, withinMs: number): boolean =>
+    eventsMs.slice(count - 1).some((atMs, first) => atMs - (eventsMs[first] ?? 0) < withinMs);
+  return has(FREQUENT_PER_HOUR, HOUR_MS) || has(FREQUENT_PER_MINUTE, 60_000);
 }

@@ -108,6 +108,16 @@ export const MEANINGS: readonly Meaning[] = [
       otherwise: "check whether the server keeps restarting or losing its connection to the leader.",
     },
   },
+  {
+    pattern:
+      /\|(?:jsonrpc|reconnect|stream\w{0,4}|unixctl)\|WARN\|.{0,400}(?:Connection reset by peer|Broken pipe|unexpected eof|(?:receive|send) error: (?:Protocol|Input\/output) error|connection dropped)/,
+    codes: ["tls-error"],
+    meaning: "A connection ended without an orderly close.",
+    normal: {
+      only: "if the peer was stopped, or is a short-lived client such as ovn-nbctl or a health check",
+      otherwise: "identify the peer, and check its log if it is meant to stay connected.",
+    },
+  },
 ];
 
 /** A client's last words after it has tried every address. They get a note only if no other line shows the cause. */

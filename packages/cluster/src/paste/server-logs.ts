@@ -9,9 +9,6 @@ import { ERROR, unexplainedIn } from "./unexplained.ts";
 /** The errors in one server's log that no finding explains: their number, and the last line of up to ten kinds. */
 export type LogErrors = { readonly database: string; readonly member: string } & NonNullable<PastedLog["unexplained"]>;
 
-/** A healthy server logs these whenever a client or a peer goes away. */
-const DISCONNECTION =
-  /\|(?:jsonrpc|reconnect|stream\w{0,4}|unixctl)\|WARN\|.{0,400}(?:Connection reset by peer|Broken pipe|unexpected eof|(?:receive|send) error: (?:Protocol|Input\/output) error|connection dropped)/;
 /** These lines only accompany a failed listen or connect, or a rate limit. */
 const COMPANION =
   /\|(?:socket_util|stream_tcp|stream_ssl)\|ERR\|\S{1,300}: (?:bind: |connect: |bad IP address)|\|Dropped \d{1,15} log messages/;
@@ -28,7 +25,7 @@ export function findLogErrors({ databases, endedMs }: Observation, verdict: Verd
       const lines = ofLastProcess(linesOf(logText));
       const errors = (answered(seen) ? ofLastHour(lines, endedMs) : lines)
         .filter(({ text, isQuoted }) => isQuoted !== true && ERROR.test(text))
-        .filter(({ text }) => !DISCONNECTION.test(text) && !COMPANION.test(text) && !isKnownToFindings(text));
+        .filter(({ text }) => !COMPANION.test(text) && !isKnownToFindings(text));
       const { unexplained } = unexplainedIn({ findings: all.filter((one) => one.members.includes(member)) }, errors);
       return unexplained === undefined ? [] : [{ database, member, ...unexplained }];
     });

@@ -146,7 +146,6 @@ describe.each(CAUSES)("the advice %s", (advice, evidence) => {
 test.each([
   'E0302 11:00:10.000100 9 a.go:9] Get "https://10.96.0.1:443/api": dial tcp 10.96.0.1:443: connect: connection refused',
   '$ ovn-nbctl --db="tcp:db1:6641" --timeout 5 show',
-  logOf("reconnect|WARN|tcp:192.0.2.1:40000: connection dropped (Connection reset by peer)"),
 ])("no failed database connection follows from: %s", (text) => {
   expect(adviceIn(text)).toBe("");
 });
@@ -160,4 +159,12 @@ test.each([
 ])("%s is rated %s; a scanner can cause it: %s", (line, severity, isStray) => {
   const [finding] = explainPaste(logOf(line)).logs[0]?.findings ?? [];
   expect([finding?.severity, JSON.stringify(finding).includes("scanner")]).toEqual([severity, isStray]);
+});
+
+test("a peer that goes away is neither a failed connection nor an unrecognized error", () => {
+  const [log] = explainPaste(
+    logOf("reconnect|WARN|tcp:192.0.2.1:40000: connection dropped (Connection reset by peer)"),
+  ).logs;
+  expect([log?.findings, log?.unexplained]).toEqual([[], undefined]);
+  expect(log?.notes).toMatchObject([{ meaning: expect.stringContaining("normal only") }]);
 });

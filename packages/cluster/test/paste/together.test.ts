@@ -158,6 +158,24 @@ test("events that were frequent only in all logs together are reported after the
   expect(codesOf(explainPaste(files))).toEqual(["compaction-elections"]);
 });
 
+test("the lost elections of a member that is cut off are not a cluster without a leader", () => {
+  const elections = [8, 9, 10, 11, 12].map(
+    (term) => `raft|INFO|term ${term}: 1200 ms timeout expired, starting election`,
+  );
+  const report = withLog(healthy().kill(3), [ownId(3), ...elections]);
+  expect([report.health, codesOf(report).includes("no-leader")]).toEqual(["warning", false]);
+});
+
+test("a flood of failed commits is reported without the rate-limited line that gives the reason", () => {
+  const failures = (count: number) =>
+    timedLog(Array(count).fill("ovn_northd|INFO|OVNSB commit failed, force recompute next time."), 10);
+  expect(explainPaste(failures(200))).toMatchObject({
+    health: "warning",
+    logs: [{ notices: [{ code: "northd-commit-fails" }] }],
+  });
+  expect(explainPaste(failures(5)).health).toBe("unknown");
+});
+
 test("a log that was saved hours before the others keeps its problem", () => {
   const report = explainPaste([
     { name: "a/sb.log", text: timedLog([DAMAGE], 0, AT_MS - 36_000_000) },
@@ -169,6 +187,10 @@ test("a log that was saved hours before the others keeps its problem", () => {
 describe("a common line", () => {
   test("six transfers in 61 minutes are a finding", () => {
     expect(codesOf(explainPaste(timedLog(Array(6).fill(TRANSFER), 732_000)))).toEqual(["compaction-elections"]);
+  });
+
+  test("three in a minute are frequent", () => {
+    expect(explainPaste(timedLog(Array(3).fill(TRANSFER), 5_000)).logs[0]?.notes).toMatchObject([{ isFrequent: true }]);
   });
 
   test("below the threshold, it has its rate and the condition under which it is normal", () => {
