@@ -378,6 +378,7 @@ test("a healthy site needs one reading, and a fault three", () => {
   const needs = (one: Partial<MemberClients>, count: number): boolean =>
     needsAnotherReading(factsOf({}), watched(() => [one]).readings.slice(0, count));
   expect([needs(ACTIVE, 1), needs({}, 1), needs({}, 2), needs({}, 3)]).toEqual([false, true, true, false]);
+  expect(needs({ ...ACTIVE, northdLog: logOf(0, ...Array<string>(100).fill(FAILED)) }, 1)).toBe(true);
 });
 
 test("no advice starts or resumes ovn-northd without a survey of the files", () => {

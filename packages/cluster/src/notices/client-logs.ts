@@ -89,3 +89,16 @@ export function transactionError(log: ClientLog | undefined, withinMs: number): 
 export function lastFailedCommit(log: ClientLog | undefined): Line | undefined {
   return linesOf(log, Number.POSITIVE_INFINITY).findLast(({ text }) => text.includes("commit failed"));
 }
+
+/** Returns the recent lines about failed commits. */
+export function failedCommits(log: ClientLog | undefined): Line[] {
+  return linesOf(log, REPEATS_MS).filter(({ text }) => text.includes("commit failed"));
+}
+
+/** Conflicts and leader changes also make commits fail, but not this often. */
+const FLOOD_LEAST = 100;
+
+/** Returns whether commits fail so often that the error, which is logged once a minute, can be missing from the end of the log. */
+export function hasCommitFlood(log: ClientLog | undefined): boolean {
+  return failedCommits(log).length >= FLOOD_LEAST;
+}

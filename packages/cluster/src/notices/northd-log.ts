@@ -5,6 +5,8 @@ import { type CrashLoop, crashLoopOf, lastErrorOf } from "../observe/crashes.ts"
 import type { ClientLog } from "../observe/surroundings/types.ts";
 import {
   hasTriedAll,
+  failedCommits,
+  hasCommitFlood,
   linesOf,
   lockTheftsIn,
   quoteOf,
@@ -109,19 +111,10 @@ export function commitErrorIn(who: string, log: ClientLog | undefined): Occurren
   return { text, ...advised(remedy) };
 }
 
-function failedCommits(log: ClientLog | undefined): Line[] {
-  return linesOf(log, REPEATS_MS).filter(({ text }) => text.includes("commit failed"));
-}
-
-/** Conflicts and leader changes also make commits fail, but not this often. */
-const FLOOD_LEAST = 100;
-
-/** The error is logged only once a minute, so the lines about the retries can push it out of the part of the log that was read. */
 function commitFloodIn(who: string, log: ClientLog | undefined): Occurrence | undefined {
-  const failures = failedCommits(log);
-  if (failures.length < FLOOD_LEAST) return undefined;
+  if (!hasCommitFlood(log)) return undefined;
   return {
-    text: `${who} failed to commit ${describeRate(failures)}.`,
+    text: `${who} failed to commit ${describeRate(failedCommits(log))}.`,
     severity: "warning",
     remedy: 'Search its whole log for "transaction error", which gives the reason once a minute.',
     ...(log?.path && { command: ["grep", "transaction error", log.path] }),

@@ -1,5 +1,5 @@
 /** What several readings show together. One reading can catch a healthy ovn-northd between two connections or commits. */
-import { lastFailedCommit, refusalIn, transactionError } from "./client-logs.ts";
+import { hasCommitFlood, lastFailedCommit, refusalIn, transactionError } from "./client-logs.ts";
 import { bothWork, canCommit, type Judged, ofOvn } from "./databases.ts";
 import type { MemberClients, ServiceReading } from "../observe/surroundings/types.ts";
 
@@ -89,8 +89,9 @@ export function needsAnotherReading(facts: Judged, readings: readonly ServiceRea
   const isOpen = (run: Readings): boolean => run.length > 0 && !isLong(run);
   if (isOpen(runOf(readings, hasNoWorker))) return true;
   if (isOpen(waitingRun(readings)) && !hasAdvanced(readings.slice(-READINGS_LEAST))) return true;
-  const error = transactionError(last.members.find(isWorking)?.northdLog, Number.POSITIVE_INFINITY);
-  return error !== undefined && readings.length < READINGS_LEAST && keepsFailing(readings);
+  const log = last.members.find(isWorking)?.northdLog;
+  const hasFailed = transactionError(log, Number.POSITIVE_INFINITY) !== undefined || hasCommitFlood(log);
+  return hasFailed && readings.length < READINGS_LEAST && keepsFailing(readings);
 }
 
 /** Returns whether the diagnosis depends on the number of switches and routers in each database. */
