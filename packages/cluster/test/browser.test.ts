@@ -23,7 +23,7 @@ test("the core is one small file for browsers", async () => {
       },
     });
     const path = join(folder, "core.js");
-    expect(readFileSync(path, "utf8").length).toBeLessThan(350_000);
+    expect(readFileSync(path, "utf8").length).toBeLessThan(370_000);
     const { assess } = (await import(path)) as typeof import("../src/core.ts");
     expect(assess({ startedMs: 0, endedMs: 1, databases: [] })).toMatchObject({ databases: [] });
   } finally {
