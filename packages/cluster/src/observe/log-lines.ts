@@ -41,6 +41,10 @@ export function ofLastHour(lines: readonly Line[], nowMs: number): Line[] {
 /** The process that starts a daemon writes these lines, with numbers of its own. */
 export const OF_PARENT: RegExp = /^[^|]{0,40}\|\d{1,15}\|daemon_unix[|(]/;
 
+function isRestartByMonitor({ text }: Line): boolean {
+  return OF_PARENT.test(text) && text.endsWith(", restarting");
+}
+
 /**
  * Returns the lines of each process. Each counts its lines from 1, so a new one starts where the number falls, or where a
  * monitor restarts it. This also works if the first lines were rotated away.
@@ -57,9 +61,23 @@ export function runsOf(lines: readonly Line[]): Line[][] {
       last = 0;
     }
     runs.at(-1)?.push(line);
-    last = isOfParent && line.text.endsWith(", restarting") ? Number.POSITIVE_INFINITY : (number ?? last);
+    last = isOwn && isRestartByMonitor(line) ? Number.POSITIVE_INFINITY : (number ?? last);
   }
   return runs;
+}
+
+/** Returns whether the line numbers skip, or fall without a restart. Then lines were removed, or come from several logs. */
+export function hasGaps(lines: readonly Line[]): boolean {
+  let expected: number | undefined;
+  for (const line of lines) {
+    if (line.isQuoted === true) continue;
+    if (isRestartByMonitor(line)) expected = undefined;
+    const number = OF_PARENT.test(line.text) ? undefined : numberOf(line);
+    if (number === undefined) continue;
+    if (number !== 1 && number !== (expected ?? number)) return true;
+    expected = number + 1;
+  }
+  return false;
 }
 
 /** Returns the lines of the process that wrote last. */

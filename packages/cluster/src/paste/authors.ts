@@ -1,12 +1,12 @@
 /** Decides which database and which member each pasted log belongs to. */
 import { comparable, hostOf, networkEndpoint } from "../address.ts";
 import { wakingConnection } from "../findings/busy-time.ts";
-import { ofLastProcess, ofPresentServer, SERVER_ID, termIn } from "../observe/log-lines.ts";
+import { hasGaps, linesOf, ofLastProcess, ofPresentServer, SERVER_ID, termIn } from "../observe/log-lines.ts";
 import { databaseName } from "../site/targets.ts";
 import { knowsLeader } from "../status/leader.ts";
 import type { DatabaseVerdict } from "../verdict/types.ts";
 import { type Program, programOf } from "./clients.ts";
-import type { LogLine } from "./log-line.ts";
+import { type LogLine, textOf } from "./log-line.ts";
 import { hostName } from "./members.ts";
 import { DATABASE_OF_PORT } from "./ports.ts";
 import type { FoundLog } from "./read.ts";
@@ -62,7 +62,7 @@ export function assignLogs(
     // People paste the log of the database that fails. Such a log gets no member, so no status can refute it.
     const database = shown ?? (isOfServer && serverIdOf(log) === undefined ? faulty?.database : undefined);
     const candidates = isOfServer ? servers.filter((server) => server.database === shown) : [];
-    const server = findAuthor(log, candidates);
+    const server = findSoleAuthor(log, candidates);
     const isFree = (name: string): boolean => !authors.has(`${database} ${name}`);
     const wanted = server && memberName(server, log);
     const member = wanted !== undefined && isFree(wanted) ? wanted : undefined;
@@ -163,21 +163,32 @@ function databaseOfClient({ lines }: ReadLog): string | undefined {
   return only(ports.map((port) => DATABASE_OF_PORT[port]));
 }
 
+/** A log with gaps may be the tails of several servers, and its lines identify only one of them. So its name must agree. */
+function findSoleAuthor(log: ReadLog, servers: readonly Server[]): Server | undefined {
+  const server = findAuthor(log, servers);
+  if (server === undefined || isNamedAfter(log, server)) return server;
+  return hasGaps(linesOf(textOf(log.lines))) ? undefined : server;
+}
+
+function isNamedAfter({ name }: ReadLog, { address }: Server): boolean {
+  const words = name.toLowerCase().split(/[\s/_]|\.(?=[a-z])/);
+  return words.includes(hostName(address) ?? "/");
+}
+
 /** Uses the server ID, or else the server's own address, a host in the name of the log, or the fact that all others are its peers. */
 function findAuthor(log: ReadLog, servers: readonly Server[]): Server | undefined {
   if (servers.length === 0) return undefined;
   const id = serverIdOf(log);
   if (id !== undefined) return only(servers.filter(({ short }) => short === id));
 
-  const { lines, name } = log;
+  const { lines } = log;
   const peers = new Set([...captured(lines, PEER_ID), ...captured(lines, DIALED_ADDRESS).map(comparable)]);
   const candidates = servers.filter(({ short = "", address }) => !peers.has(short) && !peers.has(comparable(address)));
   const woken = new Set(lines.flatMap((line) => wakingConnection(line)?.localHost ?? []));
   const ownHosts = [...woken, ...captured(lines, RAFT_LISTENER_HOST)].map((host) => hostOf(`tcp:${host}:1`));
-  const words = name.toLowerCase().split(/[\s/_]|\.(?=[a-z])/);
   return (
     only(candidates.filter(({ address }) => ownHosts.includes(hostOf(address) ?? ""))) ??
-    only(candidates.filter(({ address }) => words.includes(hostName(address) ?? "/"))) ??
+    only(candidates.filter((server) => isNamedAfter(log, server))) ??
     (servers.length > 1 ? only(candidates) : undefined)
   );
 }

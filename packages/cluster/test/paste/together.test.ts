@@ -35,8 +35,18 @@ function statusesOf(built: SampleCluster) {
       .join(""),
   };
 }
+/** Returns a log in which each thread numbers its lines consecutively, as in a real one. */
+function numberedLog(lines: readonly string[], { first = 1, endMs = AT_MS, everyMs = 6_000 } = {}): string {
+  const next = { main: first, other: 1 };
+  const numbered = lines.map((line, index) => {
+    const time = new Date(endMs - (lines.length - 1 - index) * everyMs).toISOString();
+    const number = next[/^\w+\(/.test(line) ? "other" : "main"]++;
+    return `${time}|${String(number).padStart(5, "0")}|${line}\n`;
+  });
+  return numbered.join("");
+}
 const withLog = (built: SampleCluster, lines: string[], name = "ticket") =>
-  explainPaste([statusesOf(built), { name, text: timedLog(lines, 6_000) }]);
+  explainPaste([statusesOf(built), { name, text: numberedLog(lines) }]);
 
 test("a paste has the findings, severities and causes of the live cluster", () => {
   const lines = fc.constantFrom(
@@ -59,7 +69,10 @@ test("a paste has the findings, severities and causes of the live cluster", () =
   fc.assert(
     fc.property(fc.constantFrom(healthy, partitioned), logs, (make, texts) => {
       const built = make();
-      const files = texts.map((own, at) => ({ name: `log${at}`, text: timedLog([ownId(at + 1), ...own], 6_000 + at) }));
+      const files = texts.map((own, at) => ({
+        name: `log${at}`,
+        text: numberedLog([ownId(at + 1), ...own], { everyMs: 6_000 + at }),
+      }));
       for (const [at, { text }] of files.entries())
         Object.assign(built.at(at + 1), { logText: text, server: undefined });
       const pasted = explainPaste([statusesOf(built), ...files]).verdict;
@@ -91,6 +104,32 @@ describe("the author of a log", () => {
     ["an earlier server on its host", "10.0.0.2/ovsdb-server-sb.log", ["raft|INFO|local server ID is 0bad"], undefined],
   ])("by %s", (_what, name, lines, member) => {
     expect(withLog(healthy(), lines, name).logs.map((log) => log.member)).toEqual([member]);
+  });
+
+  describe("with gaps in its line numbers", () => {
+    const peers = [`raft|INFO|server ${shortOf(1)} is leader for term 1`, `reconnect|INFO|${addressOf(2)}: connected`];
+    const earlier = numberedLog([TLS, DAMAGE], { first: 40, endMs: AT_MS - 60_000 });
+    const membersIn = (name: string, text: string) =>
+      explainPaste([statusesOf(healthy()), { name, text }]).logs.map((log) => log.member);
+
+    test.each([7, 41, 43, 900])("is not taken from a tail that starts at line %i", (first) => {
+      expect(membersIn("ticket", earlier + numberedLog(peers, { first }))).toEqual([undefined]);
+      expect(membersIn("ticket", earlier + numberedLog([ownId(3)], { first }))).toEqual([undefined]);
+    });
+
+    test("is still taken from its path", () => {
+      expect(membersIn("10.0.0.3/ovsdb-server-sb.log", earlier + numberedLog(peers, { first: 900 }))).toEqual([
+        "10.0.0.3",
+      ]);
+    });
+
+    test.each([
+      ["another thread", ["timeval(log_fsync1)|WARN|faults: 1 minor"], 42],
+      ["a restart", ["vlog|INFO|opened log file /var/log/ovn/sb.log"], 1],
+      ["a restart by the monitor", ["daemon_unix(monitor)|ERR|1 crashes: pid 7 died, killed (Aborted), restarting"], 4],
+    ])("is taken from its lines if the cause is %s", (_what, lines, first) => {
+      expect(membersIn("ticket", earlier + numberedLog([...lines, ...peers], { first }))).toEqual(["10.0.0.3"]);
+    });
   });
 
   test("need not be known for a status to confirm its errors", () => {
