@@ -15,14 +15,15 @@ export const ASK_OTHERS =
 /** A tied vote is repeated once or twice. */
 export const LOST_ELECTIONS_LEAST = 5;
 
-/** Returns whether the cluster works without one of its members, which explains the elections that such a member keeps losing. */
-export function hasCutOffMember({ state, voters }: Quorum): boolean {
-  return state === "yes" && voters.some(({ liveness, isGhost }) => liveness === "silent" && !isGhost);
+/** Returns whether the cluster works without the member of this name, which explains the elections that the member keeps losing. */
+export function isCutOff(name: string, { state, voters }: Quorum): boolean {
+  const voter = voters.find(({ member, short, address }) => name === (member ?? `${short} (${address})`));
+  return state === "yes" && voter?.liveness === "silent" && !voter.isGhost;
 }
 
 /** Returns the elections that a server without a status keeps losing, unless a leader has been elected since. */
 export function electionsWithoutWinner(context: Context, own: MemberView): Line[] {
-  if (!isKnownByLogOnly(own) || hasCutOffMember(context.quorum)) return [];
+  if (!isKnownByLogOnly(own) || isCutOff(own.member, context.quorum)) return [];
   const lost = undecidedElections(context.logs.find(({ member }) => member === own.member)?.lines ?? []);
   if (lost.length < LOST_ELECTIONS_LEAST || hasEnded(context, own.member, lost, "while repeated")) return [];
   return isElectedAfter(context.view.leader?.status?.term, lost) ? [] : lost;

@@ -4,7 +4,7 @@ import { type FindingDefinition, withRemedyOf } from "../findings/definition.ts"
 import { QUIET_MS } from "../findings/expiry.ts";
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
-import { hasCutOffMember } from "../findings/outage.ts";
+import { isCutOff } from "../findings/outage.ts";
 import { timesOf } from "../findings/rates.ts";
 import { compareSeverity } from "../findings/types.ts";
 import { findingKey } from "../history/history.ts";
@@ -101,7 +101,7 @@ export function findingsOfLog(log: AssignedLog, capture: Capture, verdict: Datab
   const findings = verdict.findings.filter((finding) => quotes(finding, log));
   const alone = { ...capture, statuses: [], logs: [log] };
   for (const finding of capture.statuses.length === 0 ? [] : findingsAt(alone, log.endMs ?? 0)) {
-    if (finding.code === "no-leader" && hasCutOffMember(verdict.quorum)) continue;
+    if (finding.code === "no-leader" && isCutOff(log.author, verdict.quorum)) continue;
     const isCovered = ({ code, severity }: Finding): boolean =>
       code === finding.code && (severity !== "info" || finding.severity === "info");
     if (findings.some(isCovered)) continue;

@@ -197,12 +197,23 @@ test("events that were frequent only in all logs together are reported after the
   expect(codesOf(explainPaste(files))).toEqual(["compaction-elections"]);
 });
 
-test("the lost elections of a member that is cut off are not a cluster without a leader", () => {
+describe("lost elections beside a status in which one member is silent", () => {
   const elections = [8, 9, 10, 11, 12].map(
     (term) => `raft|INFO|term ${term}: 1200 ms timeout expired, starting election`,
   );
-  const report = withLog(healthy().kill(3), [ownId(3), ...elections]);
-  expect([report.health, codesOf(report).includes("no-leader")]).toEqual(["warning", false]);
+
+  test("are not a cluster without a leader if they are that member's", () => {
+    const report = withLog(healthy().kill(3), [ownId(3), ...elections]);
+    expect([report.health, codesOf(report).includes("no-leader")]).toEqual(["warning", false]);
+  });
+
+  test.each([
+    ["another member's", [ownId(2)]],
+    ["from an unknown member", []],
+  ])("are critical if they are %s", (_whose, start) => {
+    const report = withLog(healthy().kill(3), [...start, ...elections], "ovsdb-server-sb.log");
+    expect([report.health, codesOf(report).includes("no-leader")]).toEqual(["critical", true]);
+  });
 });
 
 test("a flood of failed commits is reported without the rate-limited line that gives the reason", () => {
