@@ -40,6 +40,33 @@ test("a quiet log ends the overload, unless a computation is still running", () 
   expect(found([{ ...COMPUTING, northdLog }])).toEqual(OVERLOADED);
 });
 
+test("a suspended standby is not overloaded, however busy it was before", () => {
+  const log = repeatedLog(cpuLine(99), 60, 6_000);
+  const northdLog = { ...log, hostMs: log.hostMs + 2_400_000 };
+  expect(found([ACTIVE, { state: "silent", process: { pid: 9, state: "T", ticks: 1 }, northdLog }])).toEqual([]);
+});
+
+test("one risk does not hide another", () => {
+  const active = { ...ACTIVE, northdLog: repeatedLog(cpuLine(99), 60, 6_000), residentBytes: 30e9 };
+  expect(found([active, { cutOff: ["Southbound"], northdLog: repeatedLog(EXPIRED, 3, 8_000) }])).toEqual([
+    ...OVERLOADED,
+    "warning northd-cannot-take-over",
+    "info northd-memory-high",
+  ]);
+});
+
+test.each([
+  [4, "critical"],
+  [5, "warning"],
+])("a flood of failed commits without their error, with nb_cfg %i of 5 in Southbound, is %s", (southCfg, severity) => {
+  const facts = siteFacts([ACTIVE], { southCfg });
+  const readings = facts.readings?.map((reading, index) => {
+    const northdLog = repeatedLog("ovn_northd|INFO|OVNSB commit failed, force recompute next time.", 200 + index, 10);
+    return { ...reading, members: reading.members.map((member) => ({ ...member, northdLog })) };
+  });
+  expect(noticesOf({ ...facts, readings })).toMatchObject([{ code: "northd-commit-fails", severity }]);
+});
+
 test("a delay of unknown length is not called normal", () => {
   for (const facts of [siteFacts([COMPUTING]), siteFacts([ACTIVE], { southCfg: 4 })])
     expect(noticesOf(facts)).toMatchObject([{ severity: "info", remedy: expect.not.stringContaining("normal") }]);

@@ -12,6 +12,9 @@ export type BusyPeriod = {
   readonly lines: readonly Line[];
 };
 
+/** A process is overloaded if it is busy for this share of at least this time. */
+export const OVERLOAD = { leastShare: 0.8, leastMs: 120_000 } as const;
+
 /** The main thread logs this when it wakes up while its CPU usage is above 50%. */
 export const CPU_USAGE: RegExp = /\|poll_loop\|INFO\|wakeup due to .{0,600}\((\d{1,4})% CPU usage\)/;
 /** After an initial burst, the rate limit allows one such line in this time. */

@@ -1,7 +1,7 @@
 /** Members that work, but slowly: their disk, their link, or their main loop. */
 import { networkEndpoint } from "../address.ts";
 import { formatDuration } from "../input/quantities.ts";
-import { busyPeriod, describeBusiestPeer } from "./busy-time.ts";
+import { busyPeriod, describeBusiestPeer, OVERLOAD } from "./busy-time.ts";
 import { defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { hasSlowDisk, lateAcknowledgements, pauses, slowDisks } from "./delays.ts";
 import { quote } from "./logs.ts";
@@ -90,7 +90,7 @@ export const slowPoll: FindingDefinition<"slow-poll"> = {
 
 /** The worst level comes first. */
 const LOAD_LEVELS = [
-  { severity: "warning", leastShare: 0.8, leastMs: 120_000 },
+  { severity: "warning", ...OVERLOAD },
   { severity: "info", leastShare: 0.3, leastMs: 60_000 },
 ] as const;
 

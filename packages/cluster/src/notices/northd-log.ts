@@ -115,7 +115,6 @@ function commitFloodIn(who: string, log: ClientLog | undefined): Occurrence | un
   if (!hasCommitFlood(log)) return undefined;
   return {
     text: `${who} failed to commit ${describeRate(failedCommits(log))}.`,
-    severity: "warning",
     remedy: 'Search its whole log for "transaction error", which gives the reason once a minute.',
     ...(log?.path && { command: ["grep", "transaction error", log.path] }),
   };

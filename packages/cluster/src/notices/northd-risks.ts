@@ -1,9 +1,9 @@
 /** Problems of ovn-northd that do not stop it yet: sustained load, high memory usage, and a standby that cannot take over. */
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { advised } from "../advice/advice.ts";
-import { busyPeriod } from "../findings/busy-time.ts";
+import { busyPeriod, OVERLOAD } from "../findings/busy-time.ts";
 import { formatDuration } from "../input/quantities.ts";
-import type { ClientLog } from "../observe/surroundings/types.ts";
+import type { ClientLog, MemberClients } from "../observe/surroundings/types.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf, quoteOf, repeatedTlsError } from "./client-logs.ts";
 import { bothWork, hasUnaskedMembers, unverifiedServers } from "./databases.ts";
@@ -12,26 +12,29 @@ import { remedyFor, RESTART_NORTHD } from "./northd-log.ts";
 import { isRunning, isWorking } from "./readings.ts";
 import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 
-const OVERLOAD = { percent: 80, minutes: 2 };
 /** Canonical's hotsos suspects a leak above this size. A very large network can need more, so it is only information. */
 const MEMORY_GIB = 5;
 
-function overloadIn(who: string, log: ClientLog, isComputing = false): Occurrence | undefined {
+function overloadIn(who: string, log: ClientLog, isInComputation = false): Occurrence | undefined {
   const lines = linesOf(log, Number.POSITIVE_INFINITY);
   // A computation is logged only when it ends.
-  const endMs = (isComputing ? lines.at(-1)?.atMs : undefined) ?? log.hostMs;
-  const period = busyPeriod(lines, endMs, OVERLOAD.percent / 100);
-  if (period === undefined || period.durationMs < OVERLOAD.minutes * 60_000) return undefined;
+  const endMs = (isInComputation ? lines.at(-1)?.atMs : undefined) ?? log.hostMs;
+  const period = busyPeriod(lines, endMs, OVERLOAD.leastShare);
+  if (period === undefined || period.durationMs < OVERLOAD.leastMs) return undefined;
   return {
     text: `${who} was busy for about ${Math.round(100 * period.share)}% of ${formatDuration(period.durationMs)}, which delays changes.`,
   };
 }
 
-export const northdOverloaded: NoticeDefinition = {
+function isComputing({ state, process: held }: MemberClients): boolean {
+  return state === "silent" && held?.state === "R";
+}
+
+const northdOverloaded: NoticeDefinition = {
   code: "northd-overloaded",
   severity: "warning",
   title: "ovn-northd is continuously busy",
-  explanation: `The CPU usage and long poll intervals in its log cover at least ${OVERLOAD.percent}% of ${OVERLOAD.minutes} minutes or more. Each change has to wait for the previous computation.`,
+  explanation: `The CPU usage and long poll intervals in its log cover at least ${100 * OVERLOAD.leastShare}% of ${OVERLOAD.leastMs / 60_000} minutes or more. Each change has to wait for the previous computation.`,
   remedy:
     "Check for a client that keeps changing Northbound or Southbound, and check ovn-northd's CPU limit and the load on its host. Do not restart ovn-northd to reduce the load, because the next active instance recomputes everything. On its host, the following command shows how long each stage takes.",
   command: ["ovn-appctl", "-t", "ovn-northd", "stopwatch/show"],
@@ -39,13 +42,12 @@ export const northdOverloaded: NoticeDefinition = {
   check(facts) {
     const running = bothWork(facts) ? membersOf(facts).filter(isRunning) : [];
     return running.flatMap(
-      ({ member, state, northdLog }) =>
-        (northdLog && overloadIn(`ovn-northd on ${member}`, northdLog, state === "silent")) ?? [],
+      (one) => (one.northdLog && overloadIn(`ovn-northd on ${one.member}`, one.northdLog, isComputing(one))) ?? [],
     )[0];
   },
 };
 
-export const northdCannotTakeOver: NoticeDefinition = {
+const northdCannotTakeOver: NoticeDefinition = {
   code: "northd-cannot-take-over",
   severity: "warning",
   title: "a standby ovn-northd cannot take over from the active instance",
@@ -90,7 +92,7 @@ function stoppedStandby(facts: NoticeFacts): Occurrence | undefined {
   };
 }
 
-export const northdMemoryHigh: NoticeDefinition = {
+const northdMemoryHigh: NoticeDefinition = {
   code: "northd-memory-high",
   severity: "info",
   title: `ovn-northd is using more than ${MEMORY_GIB} GiB of memory`,
@@ -107,3 +109,6 @@ export const northdMemoryHigh: NoticeDefinition = {
     return parts.length === 0 ? undefined : { text: parts.join(" ") };
   },
 };
+
+/** None of these causes another. */
+export const NORTHD_RISKS: readonly NoticeDefinition[] = [northdOverloaded, northdCannotTakeOver, northdMemoryHigh];

@@ -20,7 +20,7 @@ import {
 import { bothWork, canCommit, hasNewLeader, hasUnaskedMembers, leaderAgeMs } from "./databases.ts";
 import { southboundErased } from "./erased.ts";
 import { idleInstances, isStale, membersOf, namesOf, NO_CHANGE, readLog } from "./northd-instances.ts";
-import { northdCannotTakeOver, northdMemoryHigh, northdOverloaded } from "./northd-risks.ts";
+import { NORTHD_RISKS } from "./northd-risks.ts";
 import { northdStale } from "./northd-stale.ts";
 import {
   isBehind,
@@ -344,7 +344,7 @@ const losesLock: NoticeDefinition = {
   check: (facts) => inRunning(facts, theftsIn),
 };
 
-/** Causes are before their consequences. Only the first of the worst ones is reported. */
+/** Causes are before their consequences. */
 export const NORTHD_NOTICES: readonly NoticeDefinition[] = [
   southboundErased,
   crashes,
@@ -358,7 +358,5 @@ export const NORTHD_NOTICES: readonly NoticeDefinition[] = [
   reconnects,
   losesLock,
   behind,
-  northdOverloaded,
-  northdCannotTakeOver,
-  northdMemoryHigh,
+  ...NORTHD_RISKS,
 ];

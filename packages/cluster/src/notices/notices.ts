@@ -10,6 +10,7 @@ import { planUnfinished } from "./leftovers.ts";
 import { LIMIT_NOTICES } from "./limits.ts";
 import { MASTER_NOTICES } from "./masters.ts";
 import { NORTHD_NOTICES } from "./northd.ts";
+import { NORTHD_RISKS } from "./northd-risks.ts";
 import type { FoundNotice, NoticeDefinition, NoticeFacts } from "./types.ts";
 import { UPKEEP_NOTICES } from "./upkeep.ts";
 
@@ -52,11 +53,17 @@ function found(definitions: readonly NoticeDefinition[], facts: NoticeFacts): Fo
   );
 }
 
+/** Returns the first of the worst faults of ovn-northd, which causes the others. If that is only a risk, returns all risks. */
+function northdNoticesOf(facts: NoticeFacts): FoundNotice[] {
+  const all = worstFirst(found(NORTHD_NOTICES, facts));
+  const risks = all.filter(({ code }) => NORTHD_RISKS.some((risk) => risk.code === code));
+  return (risks[0] === all[0] ? risks : all.slice(0, 1)).map((notice) =>
+    notice.severity === "info" ? notice : { ...notice, ...advised(lockSafeRemedy(notice, facts)) },
+  );
+}
+
 /** Returns what is wrong around the databases, the worst first. Of the faults of ovn-northd, it returns only the cause. */
 export function noticesOf(facts: NoticeFacts): FoundNotice[] {
-  const northd = worstFirst(found(NORTHD_NOTICES, facts))
-    .slice(0, 1)
-    .map((notice) => (notice.severity === "info" ? notice : { ...notice, ...advised(lockSafeRemedy(notice, facts)) }));
   const all = found(CHASSIS_NOTICES, facts);
   // A chassis that is blocked does not confirm changes, and waiting does not help it.
   const chassis = all[0]?.code === "controller-blocked" ? all.filter(({ severity }) => severity !== "info") : all;
@@ -69,7 +76,7 @@ export function noticesOf(facts: NoticeFacts): FoundNotice[] {
   return worstFirst([
     ...obstacles,
     ...doubts,
-    ...northd,
+    ...northdNoticesOf(facts),
     ...(hasNoListener ? chassis.slice(0, 1) : chassis),
     ...others,
   ]);
