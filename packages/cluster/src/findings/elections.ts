@@ -74,7 +74,7 @@ export const compactionElections: FindingDefinition<"compaction-elections"> = {
   severity: "warning",
   title: "leadership transfers for database compaction are frequent",
   explanation:
-    "The leader transfers leadership before it compacts its file, and leader-only clients then reconnect. A server compacts once a day, or at most every 10 minutes if its file has doubled. The finding needs five transfers within an hour, over all members. If only the logs show them, the severity is info, because planned restarts and drills log the same message.",
+    "The leader transfers leadership before it compacts its file, and leader-only clients then reconnect. A server compacts once a day, or at most every 10 minutes if its file has doubled. Five transfers within an hour, over the logs of all members, are reported as info for as long as they recur, because planned restarts and drills log the same message. The severity is warning if ovnha has itself observed seven per member in an hour.",
   remedy: {
     kind: "repair",
     text: `Upgrade to Open vSwitch 3.1 or later if you have not yet, because versions before 2.17.3 and 3.0.1 can compact every 10 to 20 minutes without any load. ${FIND_TRANSFER_CAUSE}`,
