@@ -22,7 +22,6 @@ const INTEGRATION_TESTS = [
   "packages/*/test/**/real.test.ts",
   `${FOLDERS}/**/*.s3.test.ts`,
   "packages/backup/test/follow/{follow,faults,full-disk,history,identity,site}.test.ts",
-  "packages/backup/test/tool/**/*.test.ts",
   "packages/{cli,operations,testkit}/test/**/*.test.ts",
   "packages/cluster/test/{paste/property,site/discover}.test.ts",
   "packages/ovn/test/reconcile/reconciler.test.ts",
