@@ -53,11 +53,14 @@ describe.skipIf(realOvs() === "skip")("one examination", { timeout: 240_000 }, (
 
   test("of a lock that is stolen again and again", async () => {
     const site = await OvnSite.start(3);
+    // On its way to the leader, ovn-northd can get and lose the lock of each follower.
+    const { length } = logOf(site, "m1");
+    const countSinceStart = (part: string): number => countOf(logOf(site, "m1").slice(length), part);
     for (let thefts = 1; thefts <= 4; thefts++) {
       site.run("thief", ["ovsdb-client", "steal", site.sockets("sb"), "ovn_northd"]);
-      await waitFor(() => countOf(logOf(site, "m1"), "lock lost") >= thefts, { what: "a theft" });
+      await waitFor(() => countSinceStart("lock lost") >= thefts, { what: "a theft" });
       await site.stop("thief");
-      await waitFor(() => countOf(logOf(site, "m1"), "lock acquired") > thefts, { what: "the lock" });
+      await waitFor(() => countSinceStart("lock acquired") >= thefts, { what: "the lock" });
     }
     await allReport(site, "northd-loses-lock");
   });
