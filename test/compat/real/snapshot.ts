@@ -60,6 +60,11 @@ export async function layOut({ folder: recorded, entries }: Snapshot, folder: st
     entries.flatMap(({ path, text }) => (text !== undefined && path.endsWith(ending) ? [text] : []));
   for (const text of textsOf("").filter((each) => each.startsWith("OVSDB ")))
     changes.set(digest("sha256", text), digest("sha256", moved(text)));
+  // An operator's consent to restore a working cluster expires, so it is renewed for the test.
+  for (const [untilMs] of textsOf("plan.json")
+    .join()
+    .matchAll(/(?<="acceptedUntilMs": ?)\d+/g))
+    changes.set(untilMs, String(Date.now() + 3_600_000));
   for (const text of textsOf("plan.json")) changes.set(planDigest(text), planDigest(moved(text)));
   // A process of the same boot in another container would count as alive.
   for (const mark of textsOf("executor.lock")) changes.set(mark.split(" ")[2]!, "an-earlier-boot");
