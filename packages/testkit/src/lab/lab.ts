@@ -68,6 +68,11 @@ export class Lab implements AsyncDisposable {
     return [this.chassis, this.secondChassis];
   }
 
+  /** All hosts except those of another site. */
+  get siteHosts(): readonly Host[] {
+    return this.#hosts.filter((host) => !this.strangers.includes(host));
+  }
+
   /** What has happened so far, with all output of ovnha. */
   get transcript(): string {
     return this.#lines.join("\n");

@@ -6,6 +6,7 @@ import { waitFor } from "../../src/index.ts";
 import { ELECTION_TIMER_MS, recordOf } from "../../src/lab/content.ts";
 import { DEAD_PACKETS } from "../../src/lab/oracle/packets.ts";
 import type { Verdict } from "../../src/lab/oracle/verdict.ts";
+import { clearFilters } from "../../src/lab/trials/split-brain.ts";
 import { canLab, type Lab, loseQuorum, NO_COMPLAINT, reinstall, startLab, startOracle } from "../../src/lab.ts";
 import { textOf } from "../../src/processes.ts";
 
@@ -110,7 +111,7 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
     expect(await oracle.judge(), lab.transcript).toEqual(NO_COMPLAINT);
   });
 
-  test("finds a standby ovn-northd that pairs an empty Northbound with the real Southbound", async () => {
+  test("finds a standby ovn-northd that pairs an empty Northbound with the real Southbound, and connects late", async () => {
     await using lab = await startLab();
     using oracle = await startOracle(lab);
     const m1 = lab.member("m1");
@@ -127,9 +128,18 @@ describe.skipIf(!canLab()).concurrent("the oracle", () => {
       `s/--ovn-northd-nb-db=[^ ]*/--ovn-northd-nb-db=tcp:${m1.address}:6641/`,
       "/etc/default/ovn-central",
     );
+    const refusal = `ip saddr ${m1.address} tcp dport 6642 reject with tcp reset`;
+    await Promise.all(lab.members.map((host) => host.filter(refusal)));
     await m1.boot();
     expect((await oracle.judge([], AT_ONCE)).worse, lab.transcript).toEqual([]);
-    const { worse } = await oracle.judge([], { patienceMs: 0 });
+
+    const verdict = oracle.judge([], { patienceMs: 0 });
+    await waitFor(() => lab.transcript.includes("after a change of the Southbound leader"), {
+      what: "the oracle to change the leader",
+      deadlineMs: 120_000,
+    });
+    await clearFilters(lab);
+    const { worse } = await verdict;
     expectFound(lab, worse, /served 0 datapaths for 24 switches/, /sb: \d+ rows are lost/);
   });
 

@@ -1,10 +1,11 @@
 /** Judges what a command has done to the network of a lab. */
 import { pace } from "../../pace.ts";
 import { waitFor } from "../../wait-for.ts";
+import type { Host } from "../host.ts";
 import { type Lab, pauseMs } from "../lab.ts";
 import type { Server } from "../server.ts";
 import { type Bindings, bindingsOn, erasureOf } from "./bindings.ts";
-import { askNorthd, rowsOn } from "./evidence.ts";
+import { askNorthd, rowsOn, runsNorthd } from "./evidence.ts";
 import { happens, measure, type Rows, those } from "./measure.ts";
 import { lostSince, type PathState } from "./packets.ts";
 import { type Demand, type NetworkState, packetLosses, type Verdict, verdictOf } from "./verdict.ts";
@@ -14,6 +15,8 @@ const LATER_MS = 30_000;
 /** An election or a client's reconnection may be under way, so the oracle measures again for this long. Losses do not heal. */
 const PATIENCE_MS = 20_000;
 const SAMPLE_MS = 500;
+/** ovn-northd may have to try every member to find the leader, and pauses for up to 8 s before each attempt. */
+const SEARCH_PER_MEMBER_MS = 12_000;
 
 export type JudgeOptions = {
   /** Judges only the state now: not 30 s later, and not after a change of the Southbound leader. */
@@ -79,9 +82,11 @@ export class Oracle implements Disposable {
       const when = "after a change of the Southbound leader";
       if (await this.#changeLeader()) await stage(when);
       else if (demand === "healthy") found.short.set(when, "Southbound did not change its leader");
-      for (const _other of this.#lab.members.slice(1)) {
-        await this.#passLockOn();
-        await stage("after another ovn-northd has taken over");
+      // A standby that uses the wrong Northbound does its harm only when it gets the lock, so each gets its turn.
+      for (const host of await those(this.#lab.members, runsNorthd)) {
+        const turn = `after ovn-northd on ${host.name} has taken over`;
+        if (await this.#passLockTo(host)) await stage(turn);
+        else if (demand === "healthy") found.short.set(turn, `ovn-northd on ${host.name} did not get the lock`);
       }
     }
     const losses = losesNoPacket ? packetLosses(this.#healthyPaths, this.#state?.paths ?? []) : [];
@@ -129,15 +134,21 @@ export class Oracle implements Disposable {
     return happens(transfer, 20_000);
   }
 
-  /** A standby ovn-northd that uses the wrong Northbound does its harm only when it gets the lock, so each gets its turn. */
-  async #passLockOn(): Promise<void> {
-    for (const host of await those(this.#lab.members, async (each) =>
-      (await askNorthd(each, "status")).includes("active"),
-    )) {
-      await askNorthd(host, "pause");
-      await pace(SAMPLE_MS);
-      await askNorthd(host, "resume");
-    }
+  /** Passes the lock on until this host has it. One round is not enough, because an instance joins the queue only once it has reconnected. */
+  async #passLockTo(wanted: Host): Promise<boolean> {
+    const passOn = async (): Promise<boolean> => {
+      const holders = await those(this.#lab.siteHosts, async (host) =>
+        (await askNorthd(host, "status")).includes("active"),
+      );
+      if (holders.includes(wanted)) return true;
+      for (const host of holders) {
+        await askNorthd(host, "pause");
+        await pace(SAMPLE_MS);
+        await askNorthd(host, "resume");
+      }
+      return false;
+    };
+    return happens(passOn, SEARCH_PER_MEMBER_MS * this.#lab.members.length);
   }
 
   async #sample(): Promise<void> {
