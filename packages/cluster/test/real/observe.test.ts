@@ -35,7 +35,7 @@ describe.sequential("observing real clusters of both databases", () => {
   let both: OvnClusters;
 
   beforeAll(async () => {
-    both = await startOvnClusters();
+    both = await startOvnClusters({ asProcesses: true });
   });
   afterAll(async () => {
     await both?.[Symbol.asyncDispose]();

@@ -104,61 +104,52 @@ describe("TLS", () => {
   });
 
   test("each refusal is told with its reason, in the error of opening", async () => {
-    const refusals: [string, () => KeyPair, () => TlsSource | undefined, string[]][] = [
-      [
-        "the server's authority is not ours",
-        () => server,
-        () => filesTls({ ca: other.ca, ...ann }),
-        ["unknown-ca", "self-signed"],
-      ],
-      [
-        "only public authorities are trusted without options",
-        () => server,
-        () => undefined,
-        ["unknown-ca", "self-signed"],
-      ],
+    // openssl blocks this process, so all certificates are issued before the first `openMs` begins.
+    const refusals: [string, KeyPair, TlsSource | undefined, string[]][] = [
+      ["the server's authority is not ours", server, filesTls({ ca: other.ca, ...ann }), ["unknown-ca", "self-signed"]],
+      ["only public authorities are trusted without options", server, undefined, ["unknown-ca", "self-signed"]],
       [
         "the server has another name",
-        () => own.issue({ name: "elsewhere", names: "DNS:elsewhere.example" }),
-        () => filesTls({ ca: own.ca, ...ann }),
+        own.issue({ name: "elsewhere", names: "DNS:elsewhere.example" }),
+        filesTls({ ca: own.ca, ...ann }),
         ["wrong-host"],
       ],
       [
         "the server's certificate is old",
-        () => own.issue({ name: "old", names: "IP:127.0.0.1", until: "20210101000000Z" }),
-        () => filesTls({ ca: own.ca, ...ann }),
+        own.issue({ name: "old", names: "IP:127.0.0.1", until: "20210101000000Z" }),
+        filesTls({ ca: own.ca, ...ann }),
         ["expired"],
       ],
       [
         "the server's certificate is for later",
-        () => own.issue({ name: "young", names: "IP:127.0.0.1", from: "20980101000000Z" }),
-        () => filesTls({ ca: own.ca, ...ann }),
+        own.issue({ name: "young", names: "IP:127.0.0.1", from: "20980101000000Z" }),
+        filesTls({ ca: own.ca, ...ann }),
         ["not-yet-valid"],
       ],
       [
         "we have no certificate",
-        () => server,
-        () => filesTls({ ca: own.ca }),
+        server,
+        filesTls({ ca: own.ca }),
         ["no-client-certificate", "client-certificate-refused", "closed"],
       ],
       [
         "our certificate is of another authority",
-        () => server,
-        () => filesTls({ ca: own.ca, ...other.issue({ name: "stranger" }) }),
+        server,
+        filesTls({ ca: own.ca, ...other.issue({ name: "stranger" }) }),
         ["client-certificate-refused"],
       ],
       [
         "our certificate is old",
-        () => server,
-        () => filesTls({ ca: own.ca, ...own.issue({ name: "late", until: "20210101000000Z" }) }),
+        server,
+        filesTls({ ca: own.ca, ...own.issue({ name: "late", until: "20210101000000Z" }) }),
         ["client-certificate-refused"],
       ],
-      ["our files are not there", () => server, () => filesTls({ ca: join(folder, "nowhere.pem") }), ["unreadable"]],
+      ["our files are not there", server, filesTls({ ca: join(folder, "nowhere.pem") }), ["unreadable"]],
     ];
     // The client tries until `openMs` is over, so all of them wait at the same time.
     const attempts = refusals.map(async ([what, pair, tls, reasons]) => {
-      await using running = await serve(pair());
-      const error = await openDatabase("Lab", { remote: running.remote, tls: tls(), limits: { openMs: 3_000 } }).then(
+      await using running = await serve(pair);
+      const error = await openDatabase("Lab", { remote: running.remote, tls, limits: { openMs: 3_000 } }).then(
         () => undefined,
         (caught: unknown) => caught,
       );
