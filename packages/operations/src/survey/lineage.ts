@@ -6,7 +6,6 @@ export class Lineage {
   readonly #valid: readonly Succession[];
   /** Those of plans that were taken back, or that never put their files in place. */
   readonly #void: readonly Succession[];
-  readonly #undone: readonly Succession[];
   readonly #saved: readonly Pick<Succession, "from" | "to">[];
 
   /** `known`: saved state, whose list of ancestors survives the loss of the members' records. */
@@ -24,7 +23,6 @@ export class Lineage {
       );
     this.#valid = of(true);
     this.#void = of(false);
-    this.#undone = (records ?? []).flatMap(({ successions, stage }) => (stage === "undone" ? successions : []));
   }
 
   /** Returns the cluster that has taken the place of `id`. `present`: the clusters whose files the members use now. */
@@ -65,9 +63,9 @@ export class Lineage {
     return this.#valid.some(({ to }) => to === id);
   }
 
-  /** Whether an undo has put the cluster `id` back in the place of `other`. */
-  wasPutBack(id: string, other: string): boolean {
-    return this.#undone.some(({ from: [former], to }) => former === id && to === other);
+  /** Returns the succession in which `other` was to replace the cluster `id`, if that plan was undone or did not get so far. */
+  abandonedReplacement(id: string, other: string): Succession | undefined {
+    return this.#void.find(({ from: [former], to }) => former === id && to === other);
   }
 
   /** Returns how the cluster was made, also if its files were never used. */

@@ -166,9 +166,11 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
   if (!wasBootstrappedOver(id, real, candidates)) return false;
   if (isBeingGivenUp(id, real, candidates)) return true;
   if (isOlder(id, real, candidates)) return false;
-  // Every chassis registers with a new Southbound, and ovn-northd fills it, so its size says little. One that an undo has
-  // put back is not new.
-  if (key === "sb" && (hasLeader(real, servers) || isDerivedFromAccident) && !lineage.wasPutBack(id, real)) return true;
+  // A cluster that a plan has failed to replace is older than the plan's files. If they have its own rows, it is the original.
+  const abandoned = lineage.abandonedReplacement(id, real);
+  if (abandoned?.source?.clusterId === id) return false;
+  // Every chassis registers with a new Southbound, and ovn-northd fills it, so its size says little.
+  if (key === "sb" && (hasLeader(real, servers) || isDerivedFromAccident) && abandoned === undefined) return true;
   const size = (of: string): number | undefined =>
     key === "nb" ? evidence.rows?.nb?.[of] : familyRows(of, candidates);
   const [own, others] = [size(id), size(real) ?? familyRows(real, candidates)];
