@@ -115,7 +115,7 @@ export const twoLeaders: FindingDefinition<"two-leaders"> = {
   severity: "critical",
   title: "two members both claim to be the leader",
   explanation:
-    "Either a disconnected leader has not stepped down yet, or the members belong to different clusters (split brain). The two may serve different data.",
+    "Either a disconnected leader has not stepped down yet, or the members belong to different clusters (split brain). The two may serve different data. If both have the same cluster ID and term, the likely cause is a bug in the elections of Open vSwitch 3.3 and later, which is fixed in 3.3.8, 3.4.5, 3.5.3 and 3.6.2.",
   remedy: defineRemedy({
     kind: "inspect",
     text: [
