@@ -1,4 +1,5 @@
 /** A site of OVN on hosts: members with sshd and Debian's units, two hypervisors with guests, and two operators' machines. */
+import { randomInt } from "node:crypto";
 import { cpSync, existsSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +10,7 @@ import { ELECTION_TIMER_MS, insertChassis, markerOf, writeClusterFiles } from ".
 import { addGuestPorts, GUEST_PORTS, startHypervisor, startTraffic } from "./guests.ts";
 import { Host } from "./host.ts";
 import { type Hub, SCRIPTS, startHub } from "./hub.ts";
-import { whyNoLab } from "./machine.ts";
+import { releaseFolder, whyNoLab } from "./machine.ts";
 import { Operator } from "./operator.ts";
 import { DATABASES, KEYS, type Key, Server } from "./server.ts";
 import { addTlsListeners, installCertificates, TLS_FILES, tlsOptions } from "./tls.ts";
@@ -230,8 +231,8 @@ export class Lab implements AsyncDisposable {
   /** The marker comes last, so a Southbound log that has it also has every datapath. */
   async #startSite(hosts: readonly Host[], site: string): Promise<void> {
     await Promise.all(hosts.map((host) => host.powerOn()));
-    await Promise.all(hosts.map((host) => host.service("start", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
-    await this.connected(hosts);
+    if (releaseFolder() !== undefined) await this.#startDatabases(bareMajorityOf(hosts));
+    await this.#startDatabases(hosts);
     if (this.#hasTls) await addTlsListeners(this.member("m1"));
     // Before the first election, ovn-northd would pause for up to 8 s between its attempts.
     await Promise.all(hosts.map((host) => host.boot()));
@@ -247,11 +248,26 @@ export class Lab implements AsyncDisposable {
     await waitFor(mark, { what: "ovn-northd to fill Southbound", pauseMs });
   }
 
+  async #startDatabases(hosts: readonly Host[]): Promise<void> {
+    await Promise.all(hosts.map((host) => host.service("start", "ovn-nb-ovsdb", "ovn-sb-ovsdb")));
+    await this.connected(hosts);
+  }
+
   #host(name: string, number: number, hasSshd: boolean): Host {
     const host = new Host(this.#hub, name, `${NETWORK}.${number}`, hasSshd, this.#hasTls);
     this.#hosts.push(host);
     return host;
   }
+}
+
+/**
+ * Returns the smallest majority of the hosts, at random, so that any host can become the first leader.
+ * Some releases count a late pre-vote as a vote, and can elect two leaders (docs/verification.md). In a bare majority no pre-vote is late,
+ * because a candidate needs them all.
+ */
+function bareMajorityOf(hosts: readonly Host[]): Host[] {
+  const first = randomInt(hosts.length);
+  return [...hosts, ...hosts].slice(first, first + Math.floor(hosts.length / 2) + 1);
 }
 
 /** Many labs share few cores, so they ask seldom. */
@@ -289,7 +305,7 @@ export async function startLab(options: LabOptions = {}): Promise<Lab> {
     await lab.start();
     return lab;
   } catch (error) {
-    await lab[Symbol.asyncDispose]();
-    throw error;
+    await using failed = lab;
+    throw new Error(`the lab did not start; ${failed.saveLogs("start")}`, { cause: error });
   }
 }
