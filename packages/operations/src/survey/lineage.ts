@@ -65,7 +65,7 @@ export class Lineage {
 
   /** Returns the succession in which `other` was to replace the cluster `id`, if that plan was undone or did not get so far. */
   abandonedReplacement(id: string, other: string): Succession | undefined {
-    return this.#void.find(({ from: [former], to }) => former === id && to === other);
+    return this.#void.find(({ from, to }) => from.includes(id) && to === other);
   }
 
   /** Returns how the cluster was made, also if its files were never used. */

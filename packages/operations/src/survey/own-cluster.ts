@@ -29,8 +29,8 @@ export interface Candidates {
   readonly lineage: Lineage;
   readonly evidence: Evidence;
   readonly nowMs: number;
-  /** Northbound has an accidental cluster. Whatever ovn-northd has written to a new Southbound beside it is worth nothing. */
-  readonly isDerivedFromAccident: boolean;
+  /** Only for Southbound. Whatever ovn-northd has written to a new Southbound beside an accidental Northbound is worth nothing. */
+  readonly northbound: (Identity & { readonly servers: readonly Server[] }) | undefined;
   /** What a keeper has recorded on the members. */
   readonly siteRecord: SiteRecord | undefined;
 }
@@ -162,19 +162,28 @@ function hasLeader(id: string, servers: readonly Server[]): boolean {
 
 /** Whether the cluster `id` was born on wiped disks of the cluster `real`, and has a small part of its rows. */
 function isAccident(id: string, real: string, candidates: Candidates): boolean {
-  const { key, servers, lineage, evidence, isDerivedFromAccident } = candidates;
+  const { key, lineage, evidence } = candidates;
   if (!wasBootstrappedOver(id, real, candidates)) return false;
   if (isBeingGivenUp(id, real, candidates)) return true;
   if (isOlder(id, real, candidates)) return false;
   // A cluster that a plan has failed to replace is older than the plan's files. If they have its own rows, it is the original.
-  const abandoned = lineage.abandonedReplacement(id, real);
-  if (abandoned?.source?.clusterId === id) return false;
-  // Every chassis registers with a new Southbound, and ovn-northd fills it, so its size says little.
-  if (key === "sb" && (hasLeader(real, servers) || isDerivedFromAccident) && abandoned === undefined) return true;
+  if (lineage.abandonedReplacement(id, real)?.source?.clusterId === id) return false;
+  if (key === "sb" && wasRefilled(id, real, candidates)) return true;
   const size = (of: string): number | undefined =>
     key === "nb" ? evidence.rows?.nb?.[of] : familyRows(of, candidates);
   const [own, others] = [size(id), size(real) ?? familyRows(real, candidates)];
   return own !== undefined && others !== undefined && others > 0 && own <= others * SMALL_PART;
+}
+
+/** Whether the Southbound `id` has its rows from the chassis and ovn-northd, which fill a new one. Its size then says little. */
+function wasRefilled(id: string, real: string, { servers, lineage, northbound }: Candidates): boolean {
+  const accidents = northbound?.accidental ?? [];
+  if (lineage.abandonedReplacement(id, real) === undefined) return hasLeader(real, servers) || accidents.length > 0;
+  // An abandoned plan may have found both an accident and a survivor. The Northbound on the same members shows which one this is.
+  const members = servers.filter(({ clusterId }) => clusterId === id).map(({ name }) => name);
+  const beside =
+    northbound?.servers.flatMap(({ name, clusterId = [] }) => (members.includes(name) ? clusterId : [])) ?? [];
+  return beside.length > 0 && beside.every((clusterId) => accidents.includes(clusterId));
 }
 
 /** A young site can be smaller than an accident that clients have filled. Only a rebuild makes the real cluster the newer one. */

@@ -49,8 +49,8 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
   const accepted = [...(evidence.accepted ?? []), ...acceptedClusters(observation)];
   const options = expectedBy(site, { ...evidence, accepted });
   const marked = markRelays(observation, findRelays(site, observation, evidence));
-  const north = situationOf(site, marked, "nb", options, false);
-  const south = situationOf(site, marked, "sb", options, north !== undefined && north.accidental.length > 0);
+  const north = situationOf(site, marked, "nb", options, undefined);
+  const south = situationOf(site, marked, "sb", options, north);
   return [north, south].filter((situation) => situation !== undefined);
 }
 
@@ -59,7 +59,7 @@ function situationOf(
   observation: Observation,
   key: DatabaseKey,
   options: Evidence,
-  isDerivedFromAccident: boolean,
+  northbound: Situation | undefined,
 ): Situation | undefined {
   const { expected, history, hosts } = options;
   const database = DATABASE_NAMES[key];
@@ -82,7 +82,7 @@ function situationOf(
     lineage,
     evidence: options,
     nowMs,
-    isDerivedFromAccident,
+    northbound,
     siteRecord,
   });
   const { clusterId } = identity;

@@ -30,7 +30,7 @@ test("after two members are wiped, the rebuilt Southbound outranks the file that
       clusters: { sb },
     },
     nowMs: NOW_MS,
-    isDerivedFromAccident: true,
+    northbound: { accidental: ["accident"], servers: [] },
   };
   expect(identify(candidates as unknown as Candidates)).toMatchObject({
     clusterId: "rebuilt",

@@ -1,65 +1,94 @@
 /** The files of a restore that was undone or abandoned stay on the members. They must not outrank the cluster that has stayed in use. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
 import type { PlanRecord } from "../../src/plan/record.ts";
 import { Lineage } from "../../src/survey/lineage.ts";
-import { type Candidates, identify } from "../../src/survey/own-cluster.ts";
+import { situationsOf } from "../../src/survey/situation.ts";
+import type { ClusterFacts } from "../../src/survey/survey.ts";
+import { CLUSTER, idOf, OTHER, type State } from "../rehearse/states.ts";
+import { aside, both, NEXT, record, remembers, site, surveyOf } from "./surveys.ts";
 
-const NOW_MS = 1_800_000_000_000;
-const ADDRESSES = [1, 2, 3].map((number) => `tcp:10.0.0.${number}:6644`);
+const EARLIER = idOf(500);
+const SECOND_ACCIDENT = idOf(501);
 
-function identified({ key = "sb", stage, backup, ownRows }) {
-  const succession = { database: key, from: ["own"], to: "restored", source: { name: "backup", clusterId: backup } };
-  const records = [{ stage, successions: [succession], supersedes: [] }] as unknown as PlanRecord[];
-  const server = (clusterId: string, address: string, listed: string[]) => ({
-    clusterId,
-    address,
-    listed: listed.map((each) => ({ address: each })),
-    member: { tools: { kind: "local" } },
-    view: {},
-    log: { index: 50 },
-  });
-  const young = (totalRows: number) => ({ bornMs: NOW_MS - 600_000, began: "empty", totalRows });
-  const candidates = {
-    key,
-    servers: ADDRESSES.map((address, index) =>
-      index < 2 ? server("accident", address, ADDRESSES.slice(0, 2)) : server("own", address, ADDRESSES),
-    ),
-    lineage: new Lineage(records, key),
-    evidence: {
-      setAside: [{ database: key, cid: "restored", addresses: ADDRESSES, takenMs: NOW_MS - 300_000 }],
-      clusters: { [key]: { own: young(ownRows), accident: young(240), restored: { totalRows: 420 } } },
-      rows: { nb: { own: ownRows, accident: 240, restored: 420 } },
-      history: { databases: { [DATABASE_NAMES[key]]: { clusterId: "own" } } },
-    },
-    nowMs: NOW_MS,
-    isDerivedFromAccident: true,
-  };
-  return identify(candidates as unknown as Candidates);
+interface Restore {
+  stage: PlanRecord["stage"];
+  from: string[];
+  backup: string | undefined;
+  ownRows?: number;
+  known?: string;
 }
 
-describe.each(["undone", "prepared", "stopped"])(
-  "after a restore that ended as %s, and then the founding story",
-  (stage) => {
-    test.each(["own", "earlier"])(
-      "a young Southbound is the site's own, if the backup was of the %s cluster",
-      (backup) => {
-        expect(identified({ stage, backup, ownRows: 450 })).toMatchObject({
-          clusterId: "own",
-          accidental: ["accident"],
-        });
-      },
-    );
+const young = (totalRows: number): ClusterFacts => ({
+  totalRows,
+  bornMs: -600_000,
+  began: "empty",
+  lastWriteMs: 0,
+  written: [],
+});
 
-    test("a cluster with a small part of another cluster's rows was an accident itself", () => {
-      expect(identified({ stage, backup: "earlier", ownRows: 100 }).clusterId).toBe("restored");
-    });
+/** Identifies the clusters after a restore has prepared NEXT, with 420 rows, to replace the clusters `from`. */
+function identified(state: (state: State) => State, { stage, from, backup, ownRows = 450, known }: Restore) {
+  const source = { name: "backup", clusterId: backup };
+  const successions = (["nb", "sb"] as const).map((database) => ({ database, from, to: NEXT, source }));
+  const restored: ClusterFacts = { totalRows: 420, bornMs: 0, began: "with rows", lastWriteMs: 0, written: [] };
+  const clusters = (accidentRows: number) => ({
+    [CLUSTER]: young(ownRows),
+    [OTHER]: young(accidentRows),
+    [SECOND_ACCIDENT]: young(accidentRows),
+    [NEXT]: restored,
+  });
+  const restore = record(stage, { kind: "restore", successions });
+  // A restore that has stopped the servers stays unfinished until a recovery starts them again.
+  const restart = record("done", { plan: "0000bbbb", successions: [], supersedes: [restore.plan] });
+  const survey = surveyOf(state, {
+    hosts: { records: stage === "stopped" ? [restart, restore] : [restore] },
+    setAside: aside("ready", { cid: NEXT, takenMs: 0 }),
+    history: known === undefined ? undefined : remembers(known),
+    clusters: { nb: clusters(2), sb: clusters(240) },
+    rows: both({ [CLUSTER]: ownRows, [OTHER]: 2, [SECOND_ACCIDENT]: 2, [NEXT]: 420 }),
+  });
+  const [nb, sb] = situationsOf(site, survey.observation, survey);
+  return { nb, sb };
+}
 
-    test.each(["nb", "sb"])("[%s] a cluster with a small part of its own backup's rows is the site's own", (key) => {
-      expect(identified({ key, stage, backup: "own", ownRows: 100 }).clusterId).toBe("own");
-    });
-  },
-);
+describe.each(["undone", "prepared", "stopped"] as const)("after a restore that ended as %s", (stage) => {
+  const foundingStory = (state: State) => state.cluster(CLUSTER, [1, 2, 3], 500).cluster(OTHER, [1, 2], 30);
+  const afterFoundingStory = (restore: Omit<Restore, "stage">) =>
+    identified(foundingStory, { stage, known: CLUSTER, ...restore });
+
+  test.each([
+    { backup: CLUSTER, from: [CLUSTER], when: "of its own backup came before the wipe" },
+    { backup: EARLIER, from: [CLUSTER, EARLIER], when: "of another cluster's backup came before the wipe" },
+    { backup: undefined, from: [OTHER, CLUSTER], when: "of a standalone backup came after the wipe" },
+  ])("a young surviving Southbound is the site's own, if the restore $when", ({ backup, from }) => {
+    const { sb } = afterFoundingStory({ backup, from });
+    expect([sb?.clusterId, sb?.accidental]).toEqual([CLUSTER, [OTHER]]);
+  });
+
+  test("a cluster with a small part of another cluster's rows was an accident itself", () => {
+    expect(afterFoundingStory({ backup: EARLIER, from: [CLUSTER, EARLIER], ownRows: 100 }).sb?.clusterId).toBe(NEXT);
+  });
+
+  test.each(["nb", "sb"] as const)(
+    "[%s] a cluster with a small part of its own backup's rows is the site's own",
+    (key) => {
+      expect(afterFoundingStory({ backup: CLUSTER, from: [CLUSTER], ownRows: 100 })[key]?.clusterId).toBe(CLUSTER);
+    },
+  );
+
+  test("after a wipe of all members, a refilled Southbound is an accident like its Northbound", () => {
+    const wiped = (state: State) => state.cluster(OTHER, [1, 2, 3], 30);
+    const { nb, sb } = identified(wiped, { stage, from: [OTHER], backup: undefined });
+    expect([nb?.clusterId, nb?.accidental]).toEqual([NEXT, [OTHER]]);
+    expect([sb?.clusterId, sb?.accidental]).toEqual([NEXT, [OTHER]]);
+  });
+
+  test("this holds for each Southbound, if the wiped members have bootstrapped several", () => {
+    const wiped = (state: State) => state.cluster(OTHER, [1, 2], 30).cluster(SECOND_ACCIDENT, [3], 30);
+    const { sb } = identified(wiped, { stage, from: [OTHER, SECOND_ACCIDENT], backup: undefined });
+    expect([sb?.clusterId, sb?.accidental]).toEqual([NEXT, [OTHER, SECOND_ACCIDENT]]);
+  });
+});
 
 test("a cluster that was rebuilt from an interrupted plan's file descends from that plan's source", () => {
   const record = (stage: string, from: string, to: string) => ({
