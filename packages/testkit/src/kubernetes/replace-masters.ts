@@ -156,7 +156,7 @@ async function replaceUpgradingFirst(lab: KubernetesLab, old: string, successor:
 
 async function upgradeWhenAdvised(lab: KubernetesLab, steps: Replacement): Promise<void> {
   await untilVoters(lab, 2);
-  assert.match((await steps.run("doctor")).output, /upgrade\s+is\s+safe/, "doctor does not name the next step");
+  assert.match((await steps.run("doctor")).output, /Upgrade\s+Kube-OVN\s+now/, "doctor does not name the next step");
   await steps.must("upgrade");
 }
 
