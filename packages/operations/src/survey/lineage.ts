@@ -6,6 +6,7 @@ export class Lineage {
   readonly #valid: readonly Succession[];
   /** Those of plans that were taken back, or that never put their files in place. */
   readonly #void: readonly Succession[];
+  readonly #undone: readonly Succession[];
   readonly #saved: readonly Pick<Succession, "from" | "to">[];
 
   /** `known`: saved state, whose list of ancestors survives the loss of the members' records. */
@@ -23,6 +24,7 @@ export class Lineage {
       );
     this.#valid = of(true);
     this.#void = of(false);
+    this.#undone = (records ?? []).flatMap(({ successions, stage }) => (stage === "undone" ? successions : []));
   }
 
   /** Returns the cluster that has taken the place of `id`. `present`: the clusters whose files the members use now. */
@@ -61,6 +63,14 @@ export class Lineage {
   /** Whether a plan has created this cluster, or has kept it in favour of another one. */
   wasChosen(id: string): boolean {
     return this.#valid.some(({ to }) => to === id);
+  }
+
+  /**
+   * Whether an undo has put the cluster `id` back in the place of `other`.
+   * @deprecated Use `abandonedReplacement`, which also covers interrupted plans.
+   */
+  wasPutBack(id: string, other: string): boolean {
+    return this.#undone.some(({ from: [former], to }) => former === id && to === other);
   }
 
   /** Returns the succession in which `other` was to replace the cluster `id`, if that plan was undone or did not get so far. */
