@@ -35,6 +35,9 @@ describe.skipIf(!canLab()).concurrent("the lab", { timeout: 180_000 }, () => {
       what: "systemd to start ovn-northd again",
     });
     expect(await host.run("ip", "route")).toMatch(/^10\.77\.0\.0\/24 [^\n]*\n$/);
+    // A switch can drop a packet when such an address becomes valid.
+    for (const hypervisor of lab.hypervisors)
+      expect(await hypervisor.run("ip", "-6", "address", "show", "scope", "link")).toBe("");
     expect(JSON.stringify(networkInterfaces())).not.toContain(`"${host.address}"`);
 
     await reinstall(lab, "m1");

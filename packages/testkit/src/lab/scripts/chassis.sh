@@ -2,6 +2,15 @@
 # chassis.sh switch|guest|ping|write ARGUMENT...: runs on a hypervisor. Its switch forwards packets in userspace, so it needs no kernel module.
 set -euo pipefail
 
+# without_ipv6 LINK...: a link's IPv6 address becomes valid a second or two after the link comes up. The switch then reloads
+# its routes, and can drop a packet of a tunnel meanwhile.
+without_ipv6() {
+  for link in "$@"; do
+    ip link set "$link" addrgenmode none
+    ip -6 address flush dev "$link"
+  done
+}
+
 # switch NAME SOUTHBOUND ADDRESS: starts Open vSwitch and ovn-controller. The tunnels have the address, and use the cable at eth1.
 switch() {
   cd /run/openvswitch
@@ -16,6 +25,7 @@ switch() {
   ovs-vswitchd --disable-system --unixctl="$PWD/vswitchd.ctl" "${daemon[@]}" --log-file=/var/log/ovs-vswitchd.log
   # The switch drops a packet whenever it has forgotten the other end of a tunnel, by default after 15 minutes.
   ovs-appctl -t "$PWD/vswitchd.ctl" tnl/neigh/aging 3600
+  without_ipv6 eth0 eth1 br-phy
   # The kernel sees the packets of eth1 too, and must not answer them.
   printf '%s\n' 'link set eth1 arp off up' "address add $3/24 dev br-phy" 'link set br-phy up' | ip -batch -
   systemctl start ovn-controller
@@ -25,6 +35,7 @@ switch() {
 guest() {
   ip netns add "$1"
   ip link add "$1" up type veth peer name eth0 address "$2" netns "$1"
+  without_ipv6 "$1"
   {
     printf '%s\n' 'link set eth0 addrgenmode none' 'link set eth0 up' "address add $3/24 dev eth0" "route add default via $4"
     for neighbour in "${@:5}"; do echo "neighbour add ${neighbour%=*} lladdr ${neighbour#*=} dev eth0"; done
