@@ -13,6 +13,8 @@ import type { Evidence } from "./survey.ts";
 /** An accidental cluster has at most this part of the rows of the real one. */
 const SMALL_PART = 1 / 3;
 const DAY_MS = 86_400_000;
+/** After a wipe of both databases, the chassis may write to Southbound this long before a client writes to Northbound. */
+const SOUTHBOUND_LEAD_MS = 60_000;
 
 export interface Identity {
   /** Undefined if the members have no cluster, or several of which none is likelier. */
@@ -176,14 +178,18 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
 }
 
 /** Whether the Southbound `id` has its rows from the chassis and ovn-northd, which fill a new one. Its size then says little. */
-function wasRefilled(id: string, real: string, { servers, lineage, northbound }: Candidates): boolean {
+function wasRefilled(id: string, real: string, { servers, lineage, evidence, northbound }: Candidates): boolean {
   const accidents = northbound?.accidental ?? [];
   if (lineage.abandonedReplacement(id, real) === undefined) return hasLeader(real, servers) || accidents.length > 0;
   // An abandoned plan may have found both an accident and a survivor. The Northbound on the same members shows which one this is.
   const members = servers.filter(({ clusterId }) => clusterId === id).map(({ name }) => name);
   const beside =
     northbound?.servers.flatMap(({ name, clusterId = [] }) => (members.includes(name) ? clusterId : [])) ?? [];
-  return beside.length > 0 && beside.every((clusterId) => accidents.includes(clusterId));
+  const bornMs = (key: DatabaseKey, of: string): number => evidence.clusters?.[key]?.[of]?.bornMs ?? Number.NaN;
+  // If only Northbound was lost on these members, the Southbound is older than the accident.
+  const isOfSameWipe = (north: string): boolean =>
+    accidents.includes(north) && bornMs("nb", north) - bornMs("sb", id) <= SOUTHBOUND_LEAD_MS;
+  return beside.length > 0 && beside.every(isOfSameWipe);
 }
 
 /** A young site can be smaller than an accident that clients have filled. Only a rebuild makes the real cluster the newer one. */

@@ -1,11 +1,12 @@
 /** The files of a restore that was undone or abandoned stay on the members. They must not outrank the cluster that has stayed in use. */
 import { describe, expect, test } from "vitest";
 import type { PlanRecord } from "../../src/plan/record.ts";
+import type { SourceFacts } from "../../src/survey/facts.ts";
 import { Lineage } from "../../src/survey/lineage.ts";
 import { situationsOf } from "../../src/survey/situation.ts";
 import type { ClusterFacts } from "../../src/survey/survey.ts";
-import { CLUSTER, idOf, OTHER, type State } from "../rehearse/states.ts";
-import { aside, both, NEXT, record, remembers, site, surveyOf } from "./surveys.ts";
+import { CLUSTER, idOf, NB, OTHER, observed, SB, State } from "../rehearse/states.ts";
+import { aside, both, NEXT, record, remembers, site, spares, surveyOf } from "./surveys.ts";
 
 const EARLIER = idOf(500);
 const SECOND_ACCIDENT = idOf(501);
@@ -16,35 +17,44 @@ interface Restore {
   backup: string | undefined;
   ownRows?: number;
   known?: string;
+  /** The state of Southbound, if it differs from that of Northbound. */
+  southbound?: (state: State) => State;
+  backups?: SourceFacts[];
 }
 
-const young = (totalRows: number): ClusterFacts => ({
+const young = (totalRows: number, bornMs: number): ClusterFacts => ({
   totalRows,
-  bornMs: -600_000,
+  bornMs,
   began: "empty",
   lastWriteMs: 0,
   written: [],
 });
 
 /** Identifies the clusters after a restore has prepared NEXT, with 420 rows, to replace the clusters `from`. */
-function identified(state: (state: State) => State, { stage, from, backup, ownRows = 450, known }: Restore) {
+function identified(
+  state: (state: State) => State,
+  { stage, from, backup, ownRows = 450, known, southbound = state, backups = [] }: Restore,
+) {
   const source = { name: "backup", clusterId: backup };
   const successions = (["nb", "sb"] as const).map((database) => ({ database, from, to: NEXT, source }));
   const restored: ClusterFacts = { totalRows: 420, bornMs: 0, began: "with rows", lastWriteMs: 0, written: [] };
-  const clusters = (accidentRows: number) => ({
-    [CLUSTER]: young(ownRows),
-    [OTHER]: young(accidentRows),
-    [SECOND_ACCIDENT]: young(accidentRows),
+  const clusters = (accidentRows: number, accidentMs: number) => ({
+    [CLUSTER]: young(ownRows, -600_000),
+    [OTHER]: young(accidentRows, accidentMs),
+    [SECOND_ACCIDENT]: young(accidentRows, accidentMs),
     [NEXT]: restored,
   });
   const restore = record(stage, { kind: "restore", successions });
   // A restore that has stopped the servers stays unfinished until a recovery starts them again.
   const restart = record("done", { plan: "0000bbbb", successions: [], supersedes: [restore.plan] });
   const survey = surveyOf(state, {
+    observation: observed(state(new State(3, NB)), southbound(new State(3, SB))),
     hosts: { records: stage === "stopped" ? [restart, restore] : [restore] },
     setAside: aside("ready", { cid: NEXT, takenMs: 0 }),
+    backups,
     history: known === undefined ? undefined : remembers(known),
-    clusters: { nb: clusters(2), sb: clusters(240) },
+    // The chassis can write to a new Southbound before any client writes to the new Northbound.
+    clusters: { nb: clusters(2, -100_000), sb: clusters(240, -120_000) },
     rows: both({ [CLUSTER]: ownRows, [OTHER]: 2, [SECOND_ACCIDENT]: 2, [NEXT]: 420 }),
   });
   const [nb, sb] = situationsOf(site, survey.observation, survey);
@@ -87,6 +97,18 @@ describe.each(["undone", "prepared", "stopped"] as const)("after a restore that 
     const wiped = (state: State) => state.cluster(OTHER, [1, 2], 30).cluster(SECOND_ACCIDENT, [3], 30);
     const { sb } = identified(wiped, { stage, from: [OTHER, SECOND_ACCIDENT], backup: undefined });
     expect([sb?.clusterId, sb?.accidental]).toEqual([NEXT, [OTHER, SECOND_ACCIDENT]]);
+  });
+
+  test.each([
+    { on: "all members", southbound: (state: State) => state.cluster(CLUSTER, [1, 2, 3], 500) },
+    { on: "one member", southbound: foundingStory },
+  ])("a Southbound that survives on $on is the site's own, if only Northbound was lost there", ({ southbound }) => {
+    const wiped = (state: State) => state.cluster(OTHER, [1, 2, 3], 30);
+    const backups = spares({ takenMs: -200_000 });
+    const restore = { stage, from: [CLUSTER], backup: undefined };
+    const { nb, sb } = identified(wiped, { ...restore, known: CLUSTER, southbound, backups });
+    expect(nb?.accidental).toEqual([OTHER]);
+    expect(sb?.clusterId).toBe(CLUSTER);
   });
 });
 
