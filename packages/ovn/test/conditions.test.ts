@@ -57,3 +57,13 @@ test("a view with several clauses requires all of them, without a warning", asyn
 test.each([{ anyOf: "a" }, { anyOf: named("a"), name: "b" }])("the condition %j is refused", async (where) => {
   await expect(db.replicate({ Logical_Switch: { where: where as never } })).rejects.toMatchObject({ code: "VALUE" });
 });
+
+test("anyOf beside the columns is refused, because ignoring it would replicate every row", async () => {
+  const selection = { columns: ["name"], anyOf: named("a") } as const;
+  await expect(db.replicate({ Logical_Switch: selection })).rejects.toThrow("write where: { anyOf: [...] }");
+});
+
+test("anyOf in a query is refused, with the rule", async () => {
+  const where = { anyOf: named("a") } as never;
+  await expect(db.select("Logical_Switch", { where })).rejects.toThrow("only replicas accept anyOf");
+});

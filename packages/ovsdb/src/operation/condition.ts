@@ -48,6 +48,8 @@ export function encodeCondition(table: TableSchema, where: unknown): Json[] {
       "give { column: value }, a list of [column, function, value], or true for every row",
     );
   }
+  if ("anyOf" in where && findColumn(table, "anyOf") === undefined)
+    throw new ValueError(table.name, undefined, "only replicas accept anyOf; use one operation for each alternative");
   const entries = Object.entries(where);
   if (entries.length === 0) throw emptyCondition(table, "{}");
   return entries.map(([column, value]) => encodeClause(table, [column, "==", value]));

@@ -285,6 +285,9 @@ export class Replicas {
 function wishOf(table: string, wish: unknown): TableWish {
   if (wish === true) return { columns: undefined, where: undefined, indexes: [] };
   if (Array.isArray(wish)) return { columns: wish as string[], where: undefined, indexes: [] };
+  // Other unknown options only cause a warning. Without this one, the replica would hold rows that the caller has excluded.
+  if (typeof wish === "object" && wish !== null && "anyOf" in wish)
+    throw new ValueError(table, undefined, "anyOf is a condition; write where: { anyOf: [...] }");
   if (wish !== undefined && wish !== null) return tableSelection(wish);
   throw new ValueError(
     table,
