@@ -180,15 +180,20 @@ function isAccident(id: string, real: string, candidates: Candidates): boolean {
 /** Whether the Southbound `id` has its rows from the chassis and ovn-northd, which fill a new one. Its size then says little. */
 function wasRefilled(id: string, real: string, { servers, lineage, evidence, northbound }: Candidates): boolean {
   const accidents = northbound?.accidental ?? [];
-  if (lineage.abandonedReplacement(id, real) === undefined) return hasLeader(real, servers) || accidents.length > 0;
+  const isUnusedFile = lineage.abandonedReplacement(id, real)?.source !== undefined;
+  if (!isUnusedFile) return hasLeader(real, servers) || accidents.length > 0;
   // An abandoned plan may have found both an accident and a survivor. The Northbound on the same members shows which one this is.
   const members = servers.filter(({ clusterId }) => clusterId === id).map(({ name }) => name);
   const beside =
     northbound?.servers.flatMap(({ name, clusterId = [] }) => (members.includes(name) ? clusterId : [])) ?? [];
   const bornMs = (key: DatabaseKey, of: string): number => evidence.clusters?.[key]?.[of]?.bornMs ?? Number.NaN;
-  // If only Northbound was lost on these members, the Southbound is older than the accident.
+  const plan = evidence.hosts?.records?.find(({ successions }) => successions.some(({ to }) => to === real));
+  const replaced = plan?.successions.find(({ database }) => database === "nb")?.from ?? [];
+  // If only Northbound was lost on these members, that happened after the plan, or the Southbound is older than the accident.
   const isOfSameWipe = (north: string): boolean =>
-    accidents.includes(north) && bornMs("nb", north) - bornMs("sb", id) <= SOUTHBOUND_LEAD_MS;
+    accidents.includes(north) &&
+    replaced.includes(north) &&
+    bornMs("nb", north) - bornMs("sb", id) <= SOUTHBOUND_LEAD_MS;
   return beside.length > 0 && beside.every(isOfSameWipe);
 }
 

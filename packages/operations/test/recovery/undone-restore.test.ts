@@ -20,6 +20,10 @@ interface Restore {
   /** The state of Southbound, if it differs from that of Northbound. */
   southbound?: (state: State) => State;
   backups?: SourceFacts[];
+  /** When the accidental Northbound appears to have been created. */
+  northboundMs?: number;
+  /** What the restore was to replace in Northbound, if that differs from `from`. */
+  northboundFrom?: string[];
 }
 
 const young = (totalRows: number, bornMs: number): ClusterFacts => ({
@@ -31,12 +35,14 @@ const young = (totalRows: number, bornMs: number): ClusterFacts => ({
 });
 
 /** Identifies the clusters after a restore has prepared NEXT, with 420 rows, to replace the clusters `from`. */
-function identified(
-  state: (state: State) => State,
-  { stage, from, backup, ownRows = 450, known, southbound = state, backups = [] }: Restore,
-) {
+function identified(state: (state: State) => State, options: Restore) {
+  const { stage, from, backup, ownRows = 450, known, southbound = state, backups = [] } = options;
+  const { northboundMs = -100_000, northboundFrom = from } = options;
   const source = { name: "backup", clusterId: backup };
-  const successions = (["nb", "sb"] as const).map((database) => ({ database, from, to: NEXT, source }));
+  const successions = [
+    { database: "nb", from: northboundFrom, to: NEXT, source },
+    { database: "sb", from, to: NEXT, source },
+  ] as const;
   const restored: ClusterFacts = { totalRows: 420, bornMs: 0, began: "with rows", lastWriteMs: 0, written: [] };
   const clusters = (accidentRows: number, accidentMs: number) => ({
     [CLUSTER]: young(ownRows, -600_000),
@@ -54,7 +60,7 @@ function identified(
     backups,
     history: known === undefined ? undefined : remembers(known),
     // The chassis can write to a new Southbound before any client writes to the new Northbound.
-    clusters: { nb: clusters(2, -100_000), sb: clusters(240, -120_000) },
+    clusters: { nb: clusters(2, northboundMs), sb: clusters(240, -120_000) },
     rows: both({ [CLUSTER]: ownRows, [OTHER]: 2, [SECOND_ACCIDENT]: 2, [NEXT]: 420 }),
   });
   const [nb, sb] = situationsOf(site, survey.observation, survey);
@@ -99,17 +105,40 @@ describe.each(["undone", "prepared", "stopped"] as const)("after a restore that 
     expect([sb?.clusterId, sb?.accidental]).toEqual([NEXT, [OTHER, SECOND_ACCIDENT]]);
   });
 
-  test.each([
+  describe.each([
     { on: "all members", southbound: (state: State) => state.cluster(CLUSTER, [1, 2, 3], 500) },
     { on: "one member", southbound: foundingStory },
-  ])("a Southbound that survives on $on is the site's own, if only Northbound was lost there", ({ southbound }) => {
-    const wiped = (state: State) => state.cluster(OTHER, [1, 2, 3], 30);
-    const backups = spares({ takenMs: -200_000 });
-    const restore = { stage, from: [CLUSTER], backup: undefined };
-    const { nb, sb } = identified(wiped, { ...restore, known: CLUSTER, southbound, backups });
-    expect(nb?.accidental).toEqual([OTHER]);
-    expect(sb?.clusterId).toBe(CLUSTER);
+  ])("a Southbound that survives on $on is the site's own", ({ southbound }) => {
+    test.each([
+      { when: "after the restore", loss: {} },
+      { when: "before the restore", loss: { northboundFrom: [CLUSTER, OTHER] } },
+      // The age of a compacted file is that of its lock file, which the removal of the database file leaves behind.
+      { when: "and kept its lock file", loss: { northboundMs: -599_000, backups: spares({ takenMs: -599_500 }) } },
+    ])("if only Northbound was lost there $when", ({ loss }) => {
+      const wiped = (state: State) => state.cluster(OTHER, [1, 2, 3], 30);
+      const backups = spares({ takenMs: -200_000 });
+      const restore = { stage, from: [CLUSTER], backup: undefined };
+      const { nb, sb } = identified(wiped, { ...restore, known: CLUSTER, southbound, backups, ...loss });
+      expect(nb?.accidental).toEqual([OTHER]);
+      expect(sb?.clusterId).toBe(CLUSTER);
+    });
   });
+});
+
+test("after an undone repair, a refilled Southbound is still an accident beside the original that has a leader", () => {
+  const split = (state: State) => state.cluster(CLUSTER, [1, 2, 3], 500).cluster(OTHER, [1], 30);
+  const successions = (["nb", "sb"] as const).map((database) => ({ database, from: [OTHER], to: CLUSTER }));
+  const clusters = (rows: number, bornMs: number) => ({
+    [CLUSTER]: young(450, -600_000),
+    [OTHER]: young(rows, bornMs),
+  });
+  const survey = surveyOf(split, {
+    hosts: { records: [record("undone", { successions })] },
+    clusters: { nb: clusters(2, -30_000), sb: clusters(240, -120_000) },
+    rows: both({ [CLUSTER]: 450, [OTHER]: 2 }),
+  });
+  const [nb, sb] = situationsOf(site, survey.observation, survey);
+  expect([nb?.accidental, sb?.accidental]).toEqual([[OTHER], [OTHER]]);
 });
 
 test("a cluster that was rebuilt from an interrupted plan's file descends from that plan's source", () => {
