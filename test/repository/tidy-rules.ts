@@ -49,7 +49,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
   backup: [
     ...["store", "catalogue", "offsite", "identify", "remote", "host", "directories"],
-    ...["take", "verify", "archive", "follow", "tool", "rehearse", "checked"],
+    ...["take", "verify", "archive", "follow", "tool", "rebuild", "rehearse", "checked"],
   ],
   cluster: [
     ...["input", "status", "control", "site", "reach", "observe", "quorum", "history", "advice"],

@@ -10,7 +10,7 @@ export {
 export { STREAM_DIRECTORY, type StreamGap, type StreamState } from "./store/stream-state.ts";
 export { downloadBackups } from "./remote/edge/download.ts";
 export { coverageHints, covers, uncoveredPeriods } from "./catalogue/coverage.ts";
-export { type LogStart, readLogStart, REBUILT_MARKER } from "./catalogue/edge/log-start.ts";
+export { type LogStart, readLogStart } from "./catalogue/edge/log-start.ts";
 export { checkMoment, withSiblings } from "./catalogue/edge/moment.ts";
 export { backupDirectoryOf, directoryStore, entriesIn, readableEntries, readSiteCopy } from "./catalogue/edge/read.ts";
 export { type ContinuousEntry, hasManifest, isContinuous, type ManifestEntry } from "./catalogue/entry.ts";
@@ -48,3 +48,5 @@ export { hasStoredStreams } from "./offsite/edge/stored-streams.ts";
 export { type RemoteCatalogue, readRemoteCatalogue } from "./remote/edge/catalogue.ts";
 export { type BackupReach, backupReachOf } from "./catalogue/reach.ts";
 export { hasLaterChanges } from "./catalogue/order.ts";
+export { createRebuiltFiles, rebuiltComment } from "./rebuild/edge/rebuilt-files.ts";
+export { firstIndex } from "./rebuild/first-index.ts";

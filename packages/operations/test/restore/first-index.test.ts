@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { firstIndex } from "../../src/steps/new-files.ts";
+import { firstIndex } from "@ovnha/backup/internal";
 
 const NOW_MS = Date.UTC(2026, 11, 27);
 

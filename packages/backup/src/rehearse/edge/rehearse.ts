@@ -1,23 +1,26 @@
 /** Tests a restore: a real ovsdb-server in a temporary folder serves the backup, and every row is compared. */
-import { randomUUID } from "node:crypto";
 import { mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { clusterToStandalone, type DatabaseContent, type DbFile } from "@ovnha/dbfile";
-import { createClusterFiles } from "@ovnha/dbfile/stream";
+import { join } from "node:path";
+import type { DatabaseContent, DbFile } from "@ovnha/dbfile";
+import { flatten } from "@ovnha/dbfile/stream";
 import { parseSchema } from "@ovnha/ovsdb/core";
 import type { Json } from "@ovnha/ovsdb";
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { BackupError } from "../../error.ts";
 import { persistentColumns } from "../../take/rows.ts";
 import { Comparison, type Difference, isSame } from "../../verify/comparison.ts";
-import type { Problems } from "../../verify/problem.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { fromDbFile } from "../../store/edge/file-error.ts";
-import { ovsdbTool } from "../../tool/edge/tool.ts";
-import { examineBackup, type VerifyOptions, type VerifyReport } from "../../verify/edge/verify-backup.ts";
+import {
+  examineBackup,
+  type Examined,
+  type VerifyOptions,
+  type VerifyReport,
+} from "../../verify/edge/verify-backup.ts";
 import { runPaced } from "../../verify/edge/pace.ts";
 import { serverBytes } from "../server-memory.ts";
+import { createFirstMember } from "./first-member.ts";
 import { MemoryGuard } from "./memory-guard.ts";
 import { ScratchServer, type ScratchOptions, scratchVersion } from "./scratch-server.ts";
 
@@ -76,10 +79,11 @@ export async function rehearse(path: string, options: RehearseOptions = {}): Pro
   const steps: RehearsalStep[] = [];
   let difference: Difference | undefined;
   let as: Rehearsal["as"] = options.as ?? "cluster";
-  const { report } = await examineBackup(path, options, async ({ content, problems, file, manifest }) => {
+  const { report } = await examineBackup(path, options, async (examined) => {
+    const { manifest } = examined;
     if (options.as === undefined && manifest !== undefined && manifest.cluster === undefined) as = "standalone";
     if (server === undefined) return "verified";
-    difference = await serveAndCompare(content, file, as, problems, steps, options);
+    difference = await serveAndCompare(examined, as, steps, options);
     return "rehearsed";
   });
   const restore = steps.filter(({ name }) => name !== "compare");
@@ -88,13 +92,12 @@ export async function rehearse(path: string, options: RehearseOptions = {}): Pro
 }
 
 async function serveAndCompare(
-  content: DatabaseContent,
-  source: DbFile,
+  examined: Examined,
   as: "cluster" | "standalone",
-  problems: Problems,
   steps: RehearsalStep[],
   options: RehearseOptions,
 ): Promise<Difference | undefined> {
+  const { content, problems, file: source } = examined;
   const { signal } = options;
   const folder = await mkdtemp(join(options.scratch ?? tmpdir(), "ovnha-rehearse-")).catch((cause: unknown) => {
     throw ioError(cause, options.scratch ?? tmpdir(), "create the directory first, or use another one");
@@ -115,7 +118,7 @@ async function serveAndCompare(
     const standalone = join(folder, "standalone.db");
     const member = join(folder, "member.db");
     await timed("copy", () => copyAsStandalone(source, standalone, signal));
-    if (as === "cluster") await timed("convert", () => createMember(standalone, member, options));
+    if (as === "cluster") await timed("convert", () => createFirstMember(examined, standalone, member, options));
     const scratch: ScratchOptions = {
       folder,
       file: as === "cluster" ? member : standalone,
@@ -154,14 +157,7 @@ async function serveAndCompare(
 async function copyAsStandalone(source: DbFile, target: string, signal: AbortSignal | undefined): Promise<void> {
   if ((await source.survey({ signal })).format === "standalone")
     await writeFile(target, source.pieces({ signal }), { flag: "wx", mode: 0o600 });
-  else await clusterToStandalone(source, target, { includeUncommitted: true, signal });
-}
-
-async function createMember(source: string, path: string, { engine, signal }: RehearseOptions): Promise<void> {
-  const localAddress = `unix:${join(dirname(path), "raft.sock")}`;
-  if (engine === "ovsdb-tool")
-    await ovsdbTool({ engine }).createCluster({ target: path, contents: source, localAddress }, { signal });
-  else await createClusterFiles({ source, members: [{ path, localAddress, serverId: randomUUID() }], signal });
+  else await flatten(source, target, { includeUncommitted: true, signal });
 }
 
 /** After the signal was aborted, every error is a result of that. */

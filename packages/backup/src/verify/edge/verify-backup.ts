@@ -16,6 +16,7 @@ import { formatBytes } from "@ovnha/ovsdb/internal";
 import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readContinuousEntry, readStreamState } from "../../catalogue/edge/streams.ts";
+import type { ContinuousEntry } from "../../catalogue/entry.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import { MANIFEST_SUFFIX, manifestName, streamStateName, uncompressedName, verifiedName } from "../../store/names.ts";
 import { type DamagedMark, formatMark, type VerifiedMark } from "../../store/mark.ts";
@@ -113,6 +114,8 @@ export type Examined = {
   /** The unpacked database, which can be the file of a member. */
   readonly file: DbFile;
   readonly manifest: Manifest | undefined;
+  /** Set for a file of the continuous backup. */
+  readonly stream: ContinuousEntry | undefined;
 };
 
 /** Does the work of {@link verifyBackup}. `further` can add problems, and returns the level of the mark. */
@@ -171,7 +174,7 @@ export async function examineBackup(
     if (content !== undefined) {
       if (options.live !== undefined)
         ({ live, liveSkipped } = await compareIfServed(content, options.live, signal).catch(fail));
-      if (problems.ok && further !== undefined) level = await further({ content, problems, file, manifest });
+      if (problems.ok && further !== undefined) level = await further({ content, problems, file, manifest, stream });
     }
   }
   digest ??= { bytes: 0, sha256: "" };

@@ -3,21 +3,14 @@ import { createHash } from "node:crypto";
 import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
-import {
-  type ClusterFiles,
-  compareRows,
-  countRows,
-  createClusterFiles,
-  type Flattened,
-  flatten,
-} from "@ovnha/dbfile/stream";
+import { type ClusterFiles, compareRows, countRows, type Flattened, flatten } from "@ovnha/dbfile/stream";
 import { forwarded } from "../../arguments.ts";
 import type { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
-import { REBUILT_MARKER, storedPieces } from "@ovnha/backup/internal";
+import { createRebuiltFiles, rebuiltComment, storedPieces } from "@ovnha/backup/internal";
 import { digestFile, ioError } from "@ovnha/backup";
 import { plural } from "../../plan/plural.ts";
 import { unreadable } from "../../survey/edge/source.ts";
@@ -200,8 +193,6 @@ async function writeUnpacked(file: DbFile, to: string, signal: AbortSignal | und
   }
 }
 
-const USUAL_TIMER_MS = 1_000;
-
 /** Writes a new file and syncs it. A file that was not finished is removed. */
 async function writeNew(
   path: string,
@@ -281,22 +272,18 @@ export async function makeMemberFiles(
         remedy: "start a new operation instead of resuming this one",
       },
     );
-  const common = { source: from, clusterId: cid, comment: `${REBUILT_MARKER}${basename(from)}`, signal };
+  const common = { source: from, clusterId: cid, signal };
   const { rows, sha256 } =
     finished === undefined
       ? await makeFirstMember(first, common)
-      : await createClusterFiles(
-          forwarded({
-            ...common,
-            members: actions.map(({ to, address, sid }) => ({ path: to, localAddress: address, serverId: sid })),
-            // A file without a timer is read as having the usual one, but the server of Kube-OVN then uses 5 s. So it stays without.
-            electionTimerMs: electionTimerMs === USUAL_TIMER_MS ? undefined : electionTimerMs,
-            index: finished.index,
-            entryId: finished.entryId,
-            dateMs: finished.dateMs,
-            sha256: true,
-          }),
-        );
+      : await createRebuiltFiles({
+          ...common,
+          members: actions.map(({ to, address, sid }) => ({ path: to, localAddress: address, serverId: sid })),
+          electionTimerMs,
+          index: finished.index,
+          entryId: finished.entryId,
+          dateMs: finished.dateMs,
+        });
   const facts = actions.map(
     async ({ to }) => [hashOf(to).fact, sha256?.get(to) ?? (await digestFile(to, signal)).sha256] as const,
   );
@@ -313,8 +300,9 @@ async function makeFirstMember(
   { from, to, address, sid, electionTimerMs }: Of<"create-cluster">,
   common: { readonly source: string; readonly clusterId: string; readonly signal: AbortSignal | undefined },
 ): Promise<Pick<ClusterFiles, "rows" | "sha256">> {
+  const comment = rebuiltComment(from);
   const made = await createCluster(
-    forwarded({ ...common, path: to, localAddress: address, serverId: sid, electionTimerMs }),
+    forwarded({ ...common, comment, path: to, localAddress: address, serverId: sid, electionTimerMs }),
   );
   const { differences } = await differencesOf(from, to, common.signal);
   if (differences.length === 0) return made;
