@@ -1,6 +1,6 @@
 /** Compares a continuous backup with the log indexes that the members report. */
 import { majorityOf } from "@ovnha/cluster/core";
-import { type MemberAnswer, voterCount } from "../take/choose-member.ts";
+import { distinctServers, type MemberAnswer, voterCount } from "../take/voters.ts";
 
 /** A member's latest answer. `askedMs` is when the question was sent, in ms since 1970. */
 export type MemberReport = MemberAnswer & { readonly askedMs: number };
@@ -25,8 +25,8 @@ export function checkpointOf(reports: readonly MemberReport[], clusterId: string
 
 /** Returns the latest time at which a majority of the members served a cluster, with or without a leader. */
 export function majorityAnsweredMs(reports: readonly MemberReport[], clusterId: string): number | undefined {
-  const times = reports.filter(({ row }) => row?.cid === clusterId).map(({ askedMs }) => askedMs);
-  return times.sort((a, b) => b - a)[majorityOf(Math.max(1, voterCount(reports))) - 1];
+  const latestFirst = reports.filter(({ row }) => row?.cid === clusterId).sort((a, b) => b.askedMs - a.askedMs);
+  return distinctServers(latestFirst)[majorityOf(Math.max(1, voterCount(reports))) - 1]?.askedMs;
 }
 
 export function isLeader({ row }: MemberAnswer): boolean {

@@ -1,6 +1,6 @@
 /** Decides whether a server may be kept busy with one large request. */
 import { majorityOf } from "@ovnha/cluster/core";
-import { type MemberAnswer, voterCount } from "./choose-member.ts";
+import { type MemberAnswer, voterCount } from "./voters.ts";
 
 /**
  * Returns whether the cluster keeps its leader if this server stops responding for longer than the election timer.

@@ -2,31 +2,9 @@
  * Chooses the member of a cluster that a backup is read from. A member that is cut off, or behind, serves old rows without
  * reporting it, so the answers of all members are compared first.
  */
-import { majorityOf, type ServerRole, type ServerRow } from "@ovnha/cluster/core";
+import { majorityOf, type ServerRow } from "@ovnha/cluster/core";
 import { staleWarning } from "../store/manifest.ts";
-
-/** What one member reports about a database, or why it does not. */
-export type MemberAnswer = {
-  /** Where its clients connect. */
-  readonly remote: string;
-  readonly row?: ServerRow | undefined;
-  /** The Raft term, if its control socket was asked. */
-  readonly term?: number | undefined;
-  /** The election timer, if its control socket was asked. */
-  readonly electionTimerMs?: number | undefined;
-  /** The number of servers in its Raft configuration, if its control socket was asked. */
-  readonly clusterSize?: number | undefined;
-  /** Of a standalone server or a relay. */
-  readonly role?: ServerRole | undefined;
-  /** The same for all remotes of one standalone server. */
-  readonly processId?: string | undefined;
-  /** Why there is no row. */
-  readonly problem?: string | undefined;
-  /** True if the server answers and does not serve this database. */
-  readonly isAbsent?: boolean | undefined;
-  /** Why rows cannot be read from it, although it answers. */
-  readonly unreadable?: string | undefined;
-};
+import { distinctServers, isRelay, type MemberAnswer, voterCount } from "./voters.ts";
 
 export type ChooseOptions = {
   /** The id that the cluster must have. */
@@ -69,12 +47,11 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
     if (reason !== undefined) refused.push({ remote: member.remote, reason });
     else if (member.row !== undefined) answers.push({ member, row: member.row });
   }
-  // A relay has no vote, and no cluster id.
   const size = voterCount(members);
+  // A relay has no cluster id.
   const servers = answers.filter(({ row }) => row.model !== "relay");
   const connected = servers.filter(({ row }) => row.connected);
-  // Two remotes can reach one server, such as its own address and a virtual one. It has one vote.
-  const answered = new Set(connected.map(({ member, row }) => row.sid ?? member.remote)).size;
+  const answered = distinctServers(connected.map(({ member }) => member)).length;
   const none = (reason: string): Choice => ({
     candidates: [],
     refused: [...refused, ...answers.map(({ member }) => ({ remote: member.remote, reason }))],
@@ -139,11 +116,6 @@ export function chooseMembers(members: readonly MemberAnswer[], options: ChooseO
   };
 }
 
-/** Counts the servers that may have a vote, whether or not they answer. */
-export function voterCount(members: readonly MemberAnswer[]): number {
-  return members.filter(({ row, role }) => row?.model !== "relay" && role !== "relay").length;
-}
-
 /** Returns why none of several standalone servers can be chosen. */
 function whichIsActive(servers: readonly Answered[]): string | undefined {
   const possible = servers.map(({ member }) => member).filter(({ role }) => role !== "standby");
@@ -153,7 +125,8 @@ function whichIsActive(servers: readonly Answered[]): string | undefined {
 }
 
 function standaloneWarnings(members: readonly MemberAnswer[], servers: readonly Answered[]): string[] {
-  const silent = servers.length === 0 ? [] : members.filter(({ row, isAbsent }) => row === undefined && !isAbsent);
+  const isSilent = (member: MemberAnswer): boolean => member.row === undefined && !member.isAbsent && !isRelay(member);
+  const silent = servers.length === 0 ? [] : members.filter(isSilent);
   const hasActive = servers.some(({ member }) => member.role === "active");
   return [
     ...silent.map(({ remote }) => `${remote} did not respond. If it is an active server, it may have newer data`),
@@ -173,7 +146,7 @@ function standaloneWarnings(members: readonly MemberAnswer[], servers: readonly 
  * healthy members look stale.
  */
 export function memberFarAhead(members: readonly MemberAnswer[], cid: string | undefined): Answered | undefined {
-  const answers = members.flatMap((member): Answered[] =>
+  const answers = distinctServers(members).flatMap((member): Answered[] =>
     member.row?.model === "clustered" && member.row.connected && (cid ?? member.row.cid) === member.row.cid
       ? [{ member, row: member.row }]
       : [],
@@ -200,7 +173,7 @@ function reasonAgainst(
   if (row.model === "relay")
     return "the server is a relay, and may lag behind the cluster. Use a cluster member's address";
   if (role === "standby")
-    return "the server is read-only (probably a standby), so its rows may be old. Use the active server's address, or pass --accept disconnected";
+    return "the server is read-only (probably a standby), so its rows may be old. Use the active server's address";
   if (!row.connected) return "the server is disconnected from its cluster, so its rows may be old";
   return undefined;
 }

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { ServerRow } from "@ovnha/cluster";
-import { chooseMembers, type MemberAnswer } from "../../src/take/choose-member.ts";
+import { chooseMembers } from "../../src/take/choose-member.ts";
+import type { MemberAnswer } from "../../src/take/voters.ts";
 
 const CID = "aaaaaaaa-0000-4000-8000-000000000000";
 const OTHER = "bbbbbbbb-0000-4000-8000-000000000000";

@@ -2,7 +2,8 @@
 import { BackupError } from "../../error.ts";
 import type { IdentityLabel } from "../../store/label.ts";
 import { canPause } from "../../take/can-pause.ts";
-import { type Candidate, chooseMembers, type MemberAnswer, withRemote } from "../../take/choose-member.ts";
+import { type Candidate, chooseMembers, withRemote } from "../../take/choose-member.ts";
+import type { MemberAnswer } from "../../take/voters.ts";
 import type { ClusterIdentity } from "../../catalogue/identity.ts";
 import { isLeader } from "../progress.ts";
 import { silenceLimitMs } from "../snapshot-pace.ts";

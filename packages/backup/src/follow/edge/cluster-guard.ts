@@ -12,7 +12,7 @@ import {
 import type { IdentityLabel } from "../../store/label.ts";
 import { isBackupName } from "../../store/names.ts";
 import type { StreamState } from "../../store/stream-state.ts";
-import type { MemberAnswer } from "../../take/choose-member.ts";
+import type { MemberAnswer } from "../../take/voters.ts";
 import type { FollowJob } from "./job.ts";
 
 type Cluster = Omit<RunningCluster, "database">;

@@ -2,6 +2,7 @@
 import { OutcomeUnknownError } from "@ovnha/ovsdb";
 import type { Members } from "../../take/edge/ask.ts";
 import { RowSession } from "../../take/edge/row-session.ts";
+import { isRelay } from "../../take/voters.ts";
 import type { MemberReport } from "../progress.ts";
 import { pause } from "./problems.ts";
 
@@ -34,7 +35,7 @@ export class MemberWatch {
       const report = this.#latest.get(remote);
       const isValid =
         report !== undefined && (report.row === undefined || Math.abs(nowMs - report.askedMs) <= FRESH_MS);
-      return isValid ? report : { remote, askedMs: nowMs, problem: NO_ANSWER };
+      return isValid ? report : this.#failure(remote, nowMs, NO_ANSWER);
     });
   }
 
@@ -52,6 +53,12 @@ export class MemberWatch {
     await Promise.all(watches.values());
   }
 
+  /** Returns the report of a server that does not answer. One that last answered as a relay must not become a voter by stopping. */
+  #failure(remote: string, askedMs: number, problem: string): MemberReport {
+    const last = this.#latest.get(remote);
+    return { remote, askedMs, problem, role: last !== undefined && isRelay(last) ? "relay" : undefined };
+  }
+
   async #watch(remote: string, signal: AbortSignal): Promise<void> {
     const isWanted = (): boolean => !signal.aborted && this.#members().remotes.includes(remote);
     while (isWanted()) {
@@ -66,7 +73,7 @@ export class MemberWatch {
       } catch (error) {
         // The question only reads, so the warning that it may have been committed does not apply.
         const problem = error instanceof OutcomeUnknownError ? NO_ANSWER : (error as Error).message;
-        this.#latest.set(remote, { remote, askedMs, problem });
+        this.#latest.set(remote, this.#failure(remote, askedMs, problem));
       }
       const pauseMs = Math.min(RECONNECT.maxMs, Math.max(RECONNECT.minMs, RECONNECT.factor * (Date.now() - askedMs)));
       await pause(pauseMs, signal);

@@ -23,7 +23,7 @@ export async function findSources(
   const siteCopy = await copyOf(options.site);
   const sources = new Map<string, FollowSource>();
   for (const { database, servers } of sourcesOf(options)) {
-    const members = servers && membersOf(await expandNames(servers, options.site, names), database, { connectMs });
+    const members = servers && membersOf(await expandNames(servers, names), database, { connectMs });
     if (members === undefined || members.remotes.length === 0)
       throw new BackupError("ARGUMENT", `no member has a client address for ${database}`, {
         remedy: 'add "address" to each member in the site file, or pass a remote',

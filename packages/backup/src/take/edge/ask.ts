@@ -16,13 +16,20 @@ import { openSession, type TlsSource } from "@ovnha/ovsdb";
 import type { Dialer } from "@ovnha/ovsdb/transport";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
-import type { MemberAnswer } from "../choose-member.ts";
+import { listedServers } from "../listed-servers.ts";
+import type { MemberAnswer } from "../voters.ts";
 
 /** The servers of a database: a site, or the remotes of all members, such as `tcp:10.0.0.1:6641,tcp:10.0.0.2:6641`. */
-export type Servers =
-  | Site
-  /** `transport` opens the connections, in place of sockets and `tls`. */
-  | { readonly remote: string; readonly tls?: TlsSource | undefined; readonly transport?: Dialer | undefined };
+export type Servers = Site | RemoteList;
+
+type RemoteList = {
+  readonly remote: string;
+  /** Tells which of the remotes are relays, and which belong to one server. */
+  readonly site?: Site | undefined;
+  readonly tls?: TlsSource | undefined;
+  /** Opens the connections, in place of sockets and `tls`. */
+  readonly transport?: Dialer | undefined;
+};
 
 /** More time for a connection that may have to go through kubectl or ssh, in ms. */
 const WAY_MS = 10_000;
@@ -50,8 +57,7 @@ export type Members = {
 
 /** @throws BackupError `ARGUMENT` for invalid remotes, `NOT_FOUND` if no member of the site has the database */
 export function membersOf(servers: Servers, database: string, options: AskOptions): Members {
-  const { accesses, unreadable, cid } =
-    "profile" in servers ? ofSite(servers, database) : ofRemotes(servers.remote, database);
+  const { accesses, unreadable, cid } = "profile" in servers ? ofSite(servers, database) : ofRemotes(servers, database);
   const { tls, transport } = "profile" in servers ? { tls: tlsOf(servers), transport: dialerOf(servers) } : servers;
   const connectMs = options.connectMs + (transport === undefined ? 0 : WAY_MS);
   const way = { tls, transport, connectMs };
@@ -90,9 +96,9 @@ export function membersOf(servers: Servers, database: string, options: AskOption
  * such a `site` are kept.
  * @throws BackupError `ARGUMENT` for invalid remotes
  */
-export async function expandNames(servers: Servers, site: Site | undefined, names: ServerNames): Promise<Servers> {
+export async function expandNames(servers: Servers, names: ServerNames): Promise<Servers> {
   if ("profile" in servers) return names.expandSite(servers);
-  if (site !== undefined && site.hasUnresolvedNames !== true) return servers;
+  if (servers.site !== undefined && servers.site.hasUnresolvedNames !== true) return servers;
   const { remotes, cid } = parseList(servers.remote);
   const expanded = await names.expand(remotes, servers.tls);
   return { ...servers, remote: [...expanded, ...(cid === undefined ? [] : [`cid:${cid}`])].join(",") };
@@ -136,11 +142,14 @@ function ofSite(site: Site, database: string): Found {
   };
 }
 
-function ofRemotes(text: string, database: string): Found {
+function ofRemotes({ remote: text, site }: RemoteList, database: string): Found {
   const { remotes, cid } = parseList(text);
-  const accesses = remotes.map((remote) => ({
+  const servers = listedServers(remotes, site, database);
+  // With only relays there is no majority to find. They stay in use, so that a continuous backup of the other database can start.
+  const hasVoters = servers.some(({ isRelay }) => !isRelay);
+  const accesses = servers.map(({ remote, isRelay }) => ({
     name: remote,
-    databases: { [database]: { remote, control: controlBeside(remote) } },
+    databases: { [database]: { remote, control: controlBeside(remote), isRelay: isRelay && hasVoters } },
   }));
   return { cid, accesses, unreadable: [] };
 }
@@ -184,16 +193,13 @@ async function answerOf(
       role: roleOf(member),
       processId: member.standalone?.processId,
     };
+  const role = member.asked.isRelay ? "relay" : undefined;
   if (member.server?.ok !== true)
-    return {
-      remote,
-      role: member.asked.isRelay ? "relay" : undefined,
-      problem: member.server?.error.message ?? "the member has no client address",
-    };
+    return { remote, role, problem: member.server?.error.message ?? "the member has no client address" };
   // The remotes of the northbound and the southbound database are easily exchanged.
   const others = await otherDatabases(remote, options);
   const instead = others.length === 0 ? "" : ` (it serves ${others.slice(0, 5).join(", ").slice(0, 200)})`;
-  return { remote, problem: `${remote} does not serve ${database}${instead}`, isAbsent: true };
+  return { remote, role, problem: `${remote} does not serve ${database}${instead}`, isAbsent: true };
 }
 
 async function otherDatabases(remote: string, options: Parameters<typeof openSession>[1]): Promise<string[]> {

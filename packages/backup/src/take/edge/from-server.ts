@@ -8,16 +8,10 @@ import { parseSchema, stringifyJson } from "@ovnha/ovsdb/core";
 import { globalTableOf } from "../../catalogue/identity.ts";
 import { BackupError } from "../../error.ts";
 import type { BackupCluster, BackupSource } from "../../store/manifest.ts";
-import {
-  type Candidate,
-  chooseMembers,
-  type ChooseOptions,
-  type MemberAnswer,
-  memberFarAhead,
-  withRemote,
-} from "../choose-member.ts";
+import { type Candidate, chooseMembers, type ChooseOptions, memberFarAhead, withRemote } from "../choose-member.ts";
 import { canPause } from "../can-pause.ts";
 import { persistentColumns } from "../rows.ts";
+import { isSameServer, type MemberAnswer } from "../voters.ts";
 import { type Members, membersOf, type Servers } from "./ask.ts";
 import { BatchedSnapshot } from "./batched-snapshot.ts";
 import { CONNECT_MS, type OnRowText, RowSession } from "./row-session.ts";
@@ -49,6 +43,7 @@ export type Taken = Written & {
 /** If the schema is converted during a backup, the rows are read again, this often at most. */
 const ATTEMPTS = 3;
 const POLL_MS = 20;
+const ACCEPT_STALE = "To back up data that may be stale, run ovnha backup take with --accept disconnected";
 
 /** @throws BackupError `NO_SOURCE` with a reason for each member, if none can be read until the end */
 export async function takeFromServer(
@@ -86,6 +81,8 @@ export async function takeFromServer(
       reasons.push(withRemote(member.remote, (error as Error).message));
     }
   }
+  const lenient = chooseMembers(answers, { accept: "any", cid: members.cid });
+  if (choice.candidates.length === 0 && lenient.candidates.length > 0) reasons.push(ACCEPT_STALE);
   throw new BackupError("NO_SOURCE", `cannot back up ${database} from any server:\n  ${reasons.join("\n  ")}`);
 }
 
@@ -102,8 +99,9 @@ async function withoutFalseIndex(
     const { remote } = ahead.member;
     const index = ahead.row.index ?? 0;
     const endMs = performance.now() + catchUpMs;
+    const isAhead = (answer: MemberAnswer): boolean => answer.remote === remote || isSameServer(answer, ahead.member);
     const isReached = async (): Promise<boolean> =>
-      (await members.ask()).some((now) => now.remote !== remote && (now.row?.index ?? 0) >= index);
+      (await members.ask()).some((now) => !isAhead(now) && (now.row?.index ?? 0) >= index);
     for (;;) {
       if (await isReached()) return { answers, warnings };
       if (performance.now() > endMs) break;
@@ -111,7 +109,8 @@ async function withoutFalseIndex(
     }
     const problem = `the server reports log index ${index}, which no other member reached within ${formatDuration(catchUpMs)}`;
     warnings.push(`${remote} was skipped: ${problem}`);
-    answers = answers.map((each) => (each === ahead.member ? { remote, problem } : each));
+    // The skipped server remains one voter, however many addresses it has.
+    answers = answers.flatMap((each) => (each === ahead.member ? { remote, problem } : isAhead(each) ? [] : each));
   }
 }
 

@@ -29,7 +29,10 @@ import { type Taken, takeFromServer } from "./from-server.ts";
 export type DatabaseSource = {
   /** The name of its schema, such as `OVN_Northbound`. */
   readonly database: string;
-  /** The addresses of all members, such as `tcp:10.0.0.1:6641,tcp:10.0.0.2:6641`. `cid:UUID` among them fixes the cluster. */
+  /**
+   * The addresses of all members, such as `tcp:10.0.0.1:6641,tcp:10.0.0.2:6641`. `cid:UUID` among them fixes the cluster. An
+   * address that does not answer counts as a member, unless `site` marks it as a relay.
+   */
   readonly remote?: string | undefined;
   /**
    * Database files of members, read if no server can be. The servers may be running. Name the files of all members: the backup
@@ -239,7 +242,7 @@ async function takeOne(
     try {
       const { prefer, accept, connectMs, silenceMs, catchUpMs = CATCH_UP_MS } = options;
       const limits = { connectMs, silenceMs, catchUpMs };
-      const expanded = await expandNames(servers, options.site, new ServerNames(signal));
+      const expanded = await expandNames(servers, new ServerNames(signal));
       return await takeFromServer(expanded, database, draft, { ...shared, ...limits, prefer, accept });
     } catch (error) {
       const isUnreadable = error instanceof BackupError && ["NO_SOURCE", "NOT_FOUND"].includes(error.code);
@@ -319,7 +322,7 @@ export function sourcesOf({ site, databases, tls, filesOnly }: TakeOptions): Sou
   const transport = site && dialerOf(site, { tls });
   return given.map(({ database, remote, file }) => {
     const files = [file ?? []].flat();
-    const named = remote === undefined ? site : { remote, tls, transport };
+    const named = remote === undefined ? site : { remote, site, tls, transport };
     const servers = filesOnly === true ? undefined : named;
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(database))
       throw invalid(`${JSON.stringify(database)} is not the name of a database`, "use a name such as OVN_Northbound");

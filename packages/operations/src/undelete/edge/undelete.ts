@@ -283,7 +283,7 @@ async function readLive(
     const row = codecs.get(table)?.decodeFull(uuid as Uuid, json);
     if (row !== undefined) tables.get(table)?.set(uuid, row);
   };
-  const servers = { remote: remotesOf(site, clusterId).join(","), tls: tlsOf(site), transport: dialerOf(site) };
+  const servers = { remote: remotesOf(site, clusterId).join(","), site, tls: tlsOf(site), transport: dialerOf(site) };
   await readLiveRows(servers, DATABASE, { columns: () => needed, onRow, signal }).catch((cause: unknown) => {
     if (!(cause instanceof BackupError)) throw cause;
     throw new PlanError(signal?.aborted ? "ABORTED" : "NO_SOURCE", cause.message, { cause });
