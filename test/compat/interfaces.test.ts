@@ -29,7 +29,9 @@ beforeAll(async () => {
 }, 300_000);
 
 test("the releases are recorded", () => {
-  expect(releases()).toEqual(expect.arrayContaining(["07ecdb8", "cc7bc27", "dda4f55", "974982f", "0abdb71"]));
+  expect(releases()).toEqual(
+    expect.arrayContaining(["07ecdb8", "cc7bc27", "dda4f55", "974982f", "0abdb71", "3bcfa19"]),
+  );
 });
 
 describe.each(releases())("release %s", (release) => {
