@@ -1,4 +1,4 @@
-/** Today's code restores from the bucket that 0abdb71 filled, and continues its uploads. Each stored file is one object. */
+/** Today's code restores from the buckets that earlier versions filled, and continues their uploads. Each stored file is one object. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
@@ -14,8 +14,8 @@ class StoredBucket extends MemoryBucket {
   override readonly address: string = "s3://ovn/site";
 }
 
-function storedBucket(): { bucket: StoredBucket; backups: string } {
-  const directory = copyOfStored("0abdb71");
+function storedBucket(release = "0abdb71"): { bucket: StoredBucket; backups: string } {
+  const directory = copyOfStored(release);
   const top = join(directory, "bucket/ovn/site");
   const keys = readdirSync(top, { recursive: true, encoding: "utf8" }).filter((key) =>
     statSync(join(top, key)).isFile(),
@@ -50,14 +50,25 @@ test("a download has the original bytes, site files and gaps", async () => {
   expect(await show("05:15:24")).toMatchObject({ code: 3 });
 });
 
+test("the bucket of 3bcfa19 is downloaded, and only the backups that may be empty fail verification", async () => {
+  const into = emptyFolder();
+  const { entries, problems } = await downloadBucket(storedBucket("3bcfa19").bucket, { into, wanted: "all" });
+  expect({ count: entries.length, problems }).toEqual({ count: 19, problems: [] });
+  const reports: { ok: boolean; path: string }[] = JSON.parse(
+    (await run("backup", "verify", into, "--json")).out,
+  ).backups;
+  const doubtful = expect.stringContaining("20270104T122944.965Z");
+  expect(reports.filter(({ ok }) => !ok)).toMatchObject([{ path: doubtful }, { path: doubtful }]);
+});
+
 test("the receipts and status files show that everything was uploaded", async () => {
   const { bucket, backups } = storedBucket();
   const current = Array.from({ length: 4 }, () => ({ hasUploaded: true, lagMs: 0 }));
   expect(await readUploadLags(backups, bucket.address, Date.parse("2027-01-03"))).toMatchObject(current);
 });
 
-test("no periodic backup is uploaded again", async () => {
-  const { bucket, backups } = storedBucket();
+test.each(["0abdb71", "3bcfa19"])("no periodic backup of %s is uploaded again", async (release) => {
+  const { bucket, backups } = storedBucket(release);
   expect(await uploadBackups(bucket, { from: backups })).toMatchObject({ uploaded: [] });
 });
 

@@ -26,11 +26,11 @@ const CHARTS = [
     commands: ["init", "gate", "keep", "metrics", "take", "take", "rotate", "take", "rotate"],
     settings: {},
   },
-  {
-    release: "0abdb71",
+  ...["0abdb71", "3bcfa19"].map((release) => ({
+    release,
     commands: ["init", "take", "gate", "keep", "metrics", "take", "take", "rotate", "take", "rotate"],
     settings: { offsite: "s3://ovn/site", retention: { days: 30, sizeGiB: 2 } },
-  },
+  })),
 ];
 
 function deploymentIn(objects: ReturnType<typeof objectsOf>) {

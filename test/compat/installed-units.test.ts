@@ -1,7 +1,7 @@
 /** The systemd units that `protect` of earlier releases installed work with today's program, and `protect` still manages them. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { shipped } from "../../packages/cli/src/protect/shipped.ts";
 import { run, runWith } from "../../packages/cli/test/support/terminal.ts";
@@ -22,12 +22,12 @@ import { copyOfStored } from "./folders.ts";
 
 const unitDirectory = (release: string, profile: string): string => join(FIXTURES, release, "stored/units", profile);
 
-/** Returns the program's arguments in every `ExecStart=` line of the units whose names begin with `prefix`. */
+/** Returns the program's arguments in every `ExecStartPre=` and `ExecStart=` line of the units whose names begin with `prefix`. */
 function commandLines(directory: string, prefix: string): string[][] {
   return readdirSync(directory)
     .filter((name) => name.startsWith(prefix))
     .map((name) => readFileSync(join(directory, name), "utf8").replaceAll("\\\n", ""))
-    .flatMap((text) => text.match(/^ExecStart=.*/gm) ?? [])
+    .flatMap((text) => text.match(/^ExecStart(Pre)?=.*/gm) ?? [])
     .map((line) => {
       const [wrapper = "", args = ""] = line.replaceAll("%i", "nb").split(`${PROGRAM} `);
       // A shell script around the disk guard appends arguments of its own.
@@ -43,7 +43,8 @@ function factsOf(directory: string, profile: string): InstallFacts {
   const members = [{ name: "node1", address: "10.0.0.1", ssh: "node1", nb: false }];
   const site = parseSite(JSON.stringify({ profile, members, backups: "/var/backups/ovn" }), "site.yaml");
   const enabled = readdirSync(directory).map((name) => name.replace("@", "@sb"));
-  const active = [...enabled, "ovn-ovsdb-server-sb.service", "ovn-db@sb.service", "ovn-northd.service"];
+  const servers = ["ovn-ovsdb-server-sb", "ovn-db@sb", "ovn-northd", "kolla-ovn_sb_db-container"];
+  const active = [...enabled, ...servers.map((name) => `${name}.service`)];
   const state = { ...readHostState(output), node: "v20.19.0", program: "earlier", enabled, active };
   const observation = new SampleCluster().observation();
   return {
@@ -60,13 +61,20 @@ test.each([
   ["dda4f55", ["take", "rotate", "check-dirs", "keep", "metrics", "rehearse"]],
   ["974982f", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
   ["0abdb71", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
+  ["3bcfa19", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
 ])("every command line of %s is accepted", async (release, commands) => {
   expect(await commandsOf(commandLines(unitDirectory(release, "debian"), "ovnha-"))).toEqual(commands);
+});
+
+test("both command lines of the Kolla guard of 3bcfa19 are accepted", async () => {
+  const lines = commandLines(unitDirectory("3bcfa19", "kolla"), "ovnha-");
+  expect(await commandsOf(lines)).toEqual(["check-dirs", "check-dirs"]);
 });
 
 test.each([
   ["974982f", "20261231T072032.533Z"],
   ["0abdb71", "20270102T051709.603Z"],
+  ["3bcfa19", "20270104T123152.976Z"],
 ])("the backup unit of %s finds the site file through its environment", async (release, backupTime) => {
   const [units, directory] = [unitDirectory(release, "debian"), copyOfStored(release)];
   const path = join(directory, "site.yaml");
@@ -82,28 +90,33 @@ test.each([
   expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining(backupTime) });
 });
 
-describe.each(
-  ["debian", "rpm", "rpm-northd"].flatMap((profile) => [
+describe.each([
+  ...["debian", "rpm", "rpm-northd"].flatMap((profile) => [
     { release: "dda4f55", profile, refusalCode: 1 },
     { release: "974982f", profile, refusalCode: 78 },
     { release: "0abdb71", profile, refusalCode: 78 },
+    { release: "3bcfa19", profile, refusalCode: 78 },
   ]),
-)("the units of $release for $profile", ({ release, profile, refusalCode }) => {
+  { release: "3bcfa19", profile: "kolla", refusalCode: 78 },
+])("the units of $release for $profile", ({ release, profile, refusalCode }) => {
   const units = unitDirectory(release, profile);
   const files = readdirSync(units);
 
   test("the disk guard exits with 0 for intact files, and refuses after a wipe", async () => {
     const directory = copyOfStored(release);
     const data = join(directory, "data");
-    mkdirSync(data);
+    const usual = profile === "kolla" ? "/var/lib/docker/volumes" : "/var/lib/ovn";
+    const pathOf = (key: string): string =>
+      join(data, profile === "kolla" ? `ovn_${key}_db/_data/ovn${key}.db` : `ovn${key}_db.db`);
     for (const key of ["nb", "sb"]) {
       const file = execFileSync("tar", ["xzOf", "members.tar.gz", `lab/m1/${key}.db`], { cwd: directory });
-      writeFileSync(join(data, `ovn${key}_db.db`), file);
+      mkdirSync(dirname(pathOf(key)), { recursive: true });
+      writeFileSync(pathOf(key), file);
     }
-    const [line = []] = commandLines(units, "ovnha-check-dirs");
-    const args = [...line.map((word) => word.replace("/var/lib/ovnha", directory)), `--moved=/var/lib/ovn=${data}`];
+    const line = commandLines(units, "ovnha-check-dirs").at(-1) ?? [];
+    const args = [...line.map((word) => word.replace("/var/lib/ovnha", directory)), `--moved=${usual}=${data}`];
     expect(await run(...args)).toMatchObject({ code: 0 });
-    for (const name of readdirSync(data)) rmSync(join(data, name));
+    for (const key of ["nb", "sb"]) rmSync(pathOf(key));
     expect(await run(...args)).toMatchObject({ code: refusalCode, out: expect.stringContaining("REFUSED WIPED") });
   });
 

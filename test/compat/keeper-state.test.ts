@@ -4,11 +4,13 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { memoryOf } from "../../packages/cli/src/site/memory.ts";
-import { diskOf } from "../../packages/cluster/src/core.ts";
+import { diskOf, emptyHistory, serverRowOf } from "../../packages/cluster/src/core.ts";
 import { observe, parseSite, type Site } from "../../packages/cluster/src/index.ts";
 import { readLedger } from "../../packages/operations/src/keeper/edge/ledger.ts";
 import { SavedState } from "../../packages/operations/src/keeper/edge/saved-state.ts";
+import { findClusterDoubts } from "../../packages/operations/src/memory/edge/identity.ts";
 import { Keeper } from "../../packages/operations/src/watch.ts";
+import { SampleCluster } from "../../packages/testkit/src/sample-cluster.ts";
 import { copyOfStored } from "./folders.ts";
 
 type StoredSite = { readonly site: Site; readonly directory: string; readonly stateFolder: string };
@@ -30,7 +32,7 @@ function storedSite(release: string, archive = "members.tar.gz"): StoredSite {
   return { site, directory, stateFolder: join(directory, "state/ovnha/f92a132c8774") };
 }
 
-test.each(["dda4f55", "974982f", "0abdb71"])(
+test.each(["dda4f55", "974982f", "0abdb71", "3bcfa19"])(
   "the cluster IDs, last commits and last decision of %s are found",
   async (release) => {
     const { site, directory, stateFolder } = storedSite(release);
@@ -45,6 +47,7 @@ test.each(["dda4f55", "974982f", "0abdb71"])(
 test.each([
   ["974982f", "45cc1054"],
   ["0abdb71", "d4ed6da3"],
+  ["3bcfa19", "09aba192"],
 ])("the observed clusters, set-aside writes and last rebuild of %s are kept", async (release, id) => {
   const { site, stateFolder } = storedSite(release);
   expect(await new SavedState(stateFolder).read()).toMatchObject(
@@ -58,11 +61,32 @@ test.each([
   ["accepted", "974982f", "members-accepted.tar.gz"],
   ["site", "0abdb71", "members.tar.gz"],
   ["accepted", "0abdb71", "members-accepted.tar.gz"],
+  ["accepted", "3bcfa19", "members-accepted.tar.gz"],
 ] as const)("the %s record that %s left on the members is read", async (kind, release, archive) => {
   const { site, directory } = storedSite(release, archive);
   const { databases } = await observe(site, { databases: ["nb"], extras: ["disk"] });
   const [disk] = databases.flatMap(({ members }) => members).map(diskOf);
   expect(disk?.identity?.[kind]).toMatchObject(readJson(join(directory, `lab/m1/.ovnha-${kind}.nb.db.json`)));
+});
+
+test("a keeper of 3bcfa19 that has not confirmed any cluster is still new", async () => {
+  const { stateFolder } = storedSite("3bcfa19", "new-keeper.tar.gz");
+  expect(await new SavedState(stateFolder).read()).toMatchObject({ isNew: true });
+});
+
+test("a cluster that 3bcfa19 has confirmed is not compared with the backups again", async () => {
+  const { site, stateFolder } = storedSite("3bcfa19");
+  const { clusterId, stores } = readJson(join(stateFolder, "confirmed-sb.json"));
+  const [backups, offsite] = JSON.parse(stores);
+  const sample = new SampleCluster().observation();
+  const sampleId = serverRowOf(sample.databases[0]!.members[0]!)!.cid!;
+  const observation = JSON.parse(JSON.stringify(sample).replaceAll(sampleId, clusterId));
+  const options = { history: emptyHistory(), stateFolder, env: {} };
+  const compare = () => findClusterDoubts({ ...site, backups, offsite }, observation, options);
+  expect(await compare()).toEqual([]);
+  // No server runs, so a comparison fails.
+  rmSync(join(stateFolder, "confirmed-sb.json"));
+  await expect(compare()).rejects.toThrow("SB_Global");
 });
 
 test("the ledger on the members lists the earlier repair", async () => {

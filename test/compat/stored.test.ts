@@ -1,4 +1,5 @@
 /** Files that the commands of earlier releases wrote still open, and nothing in them is dropped on the way. */
+import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -65,7 +66,7 @@ describe.each([
   });
 });
 
-describe.each(["0abdb71", "cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (release) => {
+describe.each(["3bcfa19", "0abdb71", "cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (release) => {
   test("the identity of a member shows that its files are gone", async () => {
     const folder = copyOfStored(release);
     const [site, identity, lib] = ["host.yaml", "identity.json", "lib"].map((name) => join(folder, name));
@@ -78,6 +79,59 @@ describe.each(["0abdb71", "cc7bc27", "07ecdb8", "abe56ec"])("files of %s", (rele
     });
     const { findings } = await answerOf(1, "backup", "check-dirs", "m1", "--site", site!, "--identity", identity!);
     for (const { sid } of readJson(identity!).files) expect(JSON.stringify(findings)).toContain(sid.slice(0, 4));
+  });
+});
+
+describe("files of 3bcfa19", () => {
+  /** Returns a copy of the stored files, in which an archive of another moment is unpacked. */
+  function unpacked(archive: string): string {
+    const folder = copyOfStored("3bcfa19");
+    execFileSync("tar", ["xzmf", archive, "--no-same-owner"], { cwd: folder });
+    return folder;
+  }
+
+  test("backups keep their identities and doubts, and only those that may be empty fail verification", async () => {
+    const folder = join(copyOfStored("3bcfa19"), "backups");
+    const { backups } = await answerOf(0, "backup", "list", folder);
+    const streams = await listStreams(folder);
+    expect([backups.length, streams.length]).toEqual([4, 4]);
+    for (const { path, manifest } of backups) expect(manifest).toMatchObject(readJson(`${path}.manifest.json`));
+    for (const { path, state } of streams) expect(state).toMatchObject(readJson(`${path}.stream.json`));
+    const reports: { ok: boolean; path: string }[] = (await answerOf(1, "backup", "verify", folder)).backups;
+    const doubtful = expect.stringContaining("20270104T122944.965Z");
+    expect(reports).toHaveLength(8);
+    expect(reports.filter(({ ok }) => !ok)).toMatchObject([{ path: doubtful }, { path: doubtful }]);
+  });
+
+  test("the history of doctor", async () => {
+    const path = join(copyOfStored("3bcfa19"), "history.json");
+    expect(await readHistory(path)).toMatchObject(readJson(path));
+  });
+
+  test("the cluster list still names the accepted clusters", async () => {
+    const backups = join(unpacked("members-accepted.tar.gz"), "backups");
+    expect(await readClusterNotes(backups)).toMatchObject(readJson(backups, ".clusters.json").clusters);
+  });
+
+  test.each([
+    ["fence", "interrupted-fenced.tar.gz", "state/ovnha/f92a132c8774/recovery-1", 3],
+    ["leftPaused", "members-paused.tar.gz", "state/ovnha/f92a132c8774/recovery-3", 0],
+    ["pause", "interrupted-paused.tar.gz", "work", 3],
+    ["impossible", "interrupted-no-undo.tar.gz", "work", 3],
+  ])("a plan with %s keeps all of its fields", async (word, archive, directory, code) => {
+    const work = join(unpacked(archive), directory);
+    const { plan } = await answerOf(code, "restore", "--status", work);
+    expect(plan).toMatchObject(readJson(work, "plan.json").plan);
+    expect(JSON.stringify(plan)).toContain(word);
+  });
+
+  test.each([
+    ["paused", "interrupted-paused.tar.gz", "e9739307"],
+    ["isUndoUnsafe", "interrupted-no-undo.tar.gz", "c50e8c0a"],
+  ])("a member's record keeps %s", (key, archive, plan) => {
+    const stored = readJson(unpacked(archive), `lab/m1/.ovnha-plan.${plan}`);
+    expect(stored).toHaveProperty(key);
+    expect(recordSchema.parse(stored)).toMatchObject(stored);
   });
 });
 
@@ -170,6 +224,7 @@ test("the backup archive of dda4f55 is listed and verified", async () => {
 });
 
 test.each([
+  ["3bcfa19", "site.yaml"],
   ["0abdb71", "site.yaml"],
   ["974982f", "site.yaml"],
   ["dda4f55", "site.yaml"],
