@@ -47,6 +47,7 @@ function hiddenInSplit(member: string): string[] {
 /** Starts the instances, and waits until they are connected if the servers are running. */
 export async function startNorthd(folder: string, { isPaused, isSplit }: NorthdSetup): Promise<void> {
   const isServed = SERVERS.every((server) => existsSync(join(folder, `${server}.pid`)));
+  const hasSouthbound = MEMBERS.some((member) => existsSync(join(folder, member, "sb.pid")));
   // An instance that finds no leader backs off for up to 8 s at each address.
   for (const key of isServed ? KEYS : []) await namesServed(folder, "m2", key);
   for (const member of START_ORDER) {
@@ -65,7 +66,7 @@ export async function startNorthd(folder: string, { isPaused, isSplit }: NorthdS
       ...(isPaused ? ["--dry-run"] : []),
     );
     for (const key of isServed ? KEYS : []) await awaitAnswer(folder, member, `${key}-connection-status`, "connected");
-    const state = member === START_ORDER[0] ? "active" : "standby";
+    const state = hasSouthbound && member === START_ORDER[0] ? "active" : "standby";
     await awaitAnswer(folder, member, "status", `Status: ${isPaused ? "paused" : state}`);
     for (const key of KEYS) if (hidden.includes(`m1/${key}`)) await awaitRows(folder, member, key);
     link(folder, member, hidden);

@@ -19,6 +19,7 @@ if (release === undefined || program === undefined) {
 }
 
 type Command = "restore" | "recover";
+type CommandLine = readonly [Command, ...string[]];
 
 /** The step after which ovnha is killed. */
 const MOMENTS = { moved: "move", started: "start" };
@@ -78,8 +79,11 @@ async function withoutNorthd(folder: string, command: Command, step: string): Pr
   await ovnha(folder, [command, ...sources, "--yes"], step);
 }
 
-/** Interrupts the restore of a healthy cluster, or the recovery of a split brain, while ovn-northd is paused. */
-async function withNorthd(folder: string, command: Command, step: string): Promise<void> {
+/**
+ * Interrupts the restore of a healthy cluster, or the recovery of a split brain, beside three instances of ovn-northd. They are paused
+ * only with `--northbound-first`.
+ */
+async function withNorthd(folder: string, [command, ...flags]: CommandLine, step: string): Promise<void> {
   const backups = join(folder, "backups");
   await makeCluster(folder, { hasNorthd: true });
   await startNorthd(folder, { isPaused: false, isSplit: false });
@@ -95,15 +99,15 @@ async function withNorthd(folder: string, command: Command, step: string): Promi
     await startNorthd(folder, { isPaused: false, isSplit: true });
   }
   const options = command === "restore" ? [backups, "--work", join(folder, "work"), "--accept", "still-alive"] : [];
-  await ovnha(folder, [command, ...options, "--yes"], step);
+  await ovnha(folder, [command, ...flags, ...options, "--yes"], step);
   // A record has only files, so the tests assume this state.
-  deepStrictEqual(await pausedMembers(folder), MEMBERS);
+  deepStrictEqual(await pausedMembers(folder), flags.includes("--northbound-first") ? MEMBERS : []);
 }
 
-for (const command of ["restore", "recover"] as const) {
-  for (const [moment, step] of Object.entries(MOMENTS))
+for (const [moment, step] of Object.entries(MOMENTS)) {
+  for (const command of ["restore", "recover"] as const)
     await record(`${command}-${moment}`, (folder) => withoutNorthd(folder, command, step));
-  await record(`northd-${command}-paused`, (folder) => withNorthd(folder, command, "pause"));
+  await record(`northd-restore-${moment}`, (folder) => withNorthd(folder, ["restore"], step));
 }
-for (const [moment, step] of Object.entries(MOMENTS))
-  await record(`northd-restore-${moment}`, (folder) => withNorthd(folder, "restore", step));
+await record("northd-recover-stopped", (folder) => withNorthd(folder, ["recover"], "stop-accidental"));
+await record("northd-staged-moved", (folder) => withNorthd(folder, ["restore", "--northbound-first"], "move"));
