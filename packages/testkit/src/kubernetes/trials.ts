@@ -22,6 +22,7 @@ import { KEEPER_REBOOTS_FIRST, KEEPER_RESTORES } from "./keeper-restores.ts";
 import { OFFSITE } from "./offsite.ts";
 import { NEW_FIRST_MASTER, REPLACE_MASTERS } from "./replace-masters.ts";
 import { RESCUE } from "./rescue.ts";
+import { RESTORE_COPY } from "./restore-copy.ts";
 import { RIGHTS } from "./rights.ts";
 import { RUNBOOK } from "./runbook.ts";
 import { inOrder, siteText, writeSite } from "./site-file.ts";
@@ -169,6 +170,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     about: "the API server is away for 60 s at each step of a restore in turn, and the same command finishes",
     act: restoreWithoutApi,
   },
+  "restore-copy": RESTORE_COPY,
   rights: RIGHTS,
   "stop-hook": STOP_HOOK,
   "openstack-helm": OPENSTACK_HELM,

@@ -24,6 +24,7 @@ import { NEWER_PORT_TRIALS } from "./newer-port.ts";
 import { REPLACE_MASTERS } from "./replace-masters.ts";
 import { OFFSITE } from "./offsite.ts";
 import { OUTDATED_NORTHD } from "./outdated-northd.ts";
+import { RESTORE_TRIALS } from "./restore.ts";
 import { STANDALONE_TO_CLUSTER } from "./standalone.ts";
 import { PROTECT_TRIALS } from "./protect.ts";
 import { PROTECT_FAILURE_TRIALS } from "./protect-failures.ts";
@@ -78,6 +79,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...NEWER_PORT_TRIALS,
   "outdated-northd": OUTDATED_NORTHD,
   "standalone-to-cluster": STANDALONE_TO_CLUSTER,
+  ...RESTORE_TRIALS,
   ...PROTECT_TRIALS,
   ...PROTECT_FAILURE_TRIALS,
   ...DISK_GUARD_TRIALS,
