@@ -12,4 +12,7 @@ export type { RowDifference, TableDifference } from "./history/difference.ts";
 export { type Damage, formatRecordHeader, type Magic, parseRecordHeader, type RecordPlace } from "./record/record.ts";
 export { DatabaseContent } from "./rows/database-content.ts";
 export { TableRows } from "./rows/table-rows.ts";
+
+// For the other packages of this project.
+export { transactionAnnotations, transactionEnd } from "./record/annotations.ts";
 export * from "./deprecated-core.ts";

@@ -322,6 +322,7 @@ export const replay: CallSignature = {
       index: { kinds: ["number", "undefined"] },
       rowsInFile: { kinds: ["boolean", "undefined"] },
       signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+      strict: { kinds: ["boolean", "undefined"] },
       untilBad: { kinds: ["boolean", "undefined"] },
     } },
   ],

@@ -1,4 +1,5 @@
 /** Converts a monitor's update into a transaction of a standalone database file. */
+import { transactionAnnotations } from "@ovnha/dbfile/core";
 import type { Json, JsonObject } from "@ovnha/ovsdb/core";
 import { BackupError } from "../error.ts";
 import { isObject } from "../take/rows.ts";
@@ -8,7 +9,7 @@ import { isObject } from "../take/rows.ts";
  * modified column as a difference from its old value, so no row has to be kept in memory.
  */
 export function fileTransaction(tables: JsonObject, dateMs: number): JsonObject {
-  const transaction: Record<string, Json> = { _date: dateMs, _is_diff: true };
+  const transaction: Record<string, Json> = { ...transactionAnnotations({ dateMs, isDiff: true }) };
   for (const [table, updates] of Object.entries(tables)) {
     if (!isObject(updates)) throw invalidUpdate(table);
     const rows = Object.entries(updates).map(([uuid, update]) => [uuid, fileRow(table, update)]);

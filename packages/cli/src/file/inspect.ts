@@ -70,7 +70,8 @@ function inspectionText(file: Inspection): string {
   if (file.format === "joining") lines.push(["joining via", file.remoteAddresses.join(", ")]);
   if (file.format === "clustered") lines.push(...clusterLines(file));
   if (file.damage !== undefined) lines.push(["DAMAGED", file.damage.message]);
-  if (file.refusal !== undefined) lines.push(["REFUSED", `ovsdb-server will not open this file: ${file.refusal}`]);
+  if (file.refusalCode === "unloadable") lines.push(["UNLOADABLE", file.refusal ?? ""]);
+  else if (file.refusal !== undefined) lines.push(["REFUSED", `ovsdb-server will not open this file: ${file.refusal}`]);
   return lines.map(([name, text]) => `${name.padEnd(15)}${text}\n`).join("");
 }
 

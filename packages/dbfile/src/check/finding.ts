@@ -86,7 +86,7 @@ const KINDS: Readonly<Record<FileFindingCode, Kind>> = {
   BAD_DATA: kind(
     "error",
     "silent",
-    `ovsdb-server starts with this file, but its transactions never finish. To repair the member, ${REJOIN}`,
+    `ovsdb-server starts with this file, but its transactions never finish. If every member's file has this error, restore the database from a backup. Otherwise, to repair the member, ${REJOIN}`,
   ),
   INDEX_GAP: kind("error", "error", NOT_TO_START),
   TRUNCATES_COMMITTED: kind("error", "error", UNSAFE),

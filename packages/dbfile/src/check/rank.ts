@@ -9,7 +9,7 @@ import { type CheckedFile, describeFile } from "./report.ts";
  * `good`: complete, and a server starts with it. `torn`: only the last record is incomplete, as after a crash. `damaged`:
  * readable up to a damaged record. `refused`: readable up to a record that ovsdb-server refuses. `removed`: the cluster
  * removed this server. `left`: the server left the cluster. `joining`: the file has no data. `foreign`: it belongs to another
- * cluster or database. `unreadable`: its header cannot be read.
+ * cluster or database. `unreadable`: its header or its snapshot cannot be read.
  */
 export type Fitness =
   | "good"
@@ -82,7 +82,7 @@ export function* rankLogs(
   countRows: CountRows,
 ): Generator<undefined, Ranking> {
   const clusterId = mainCluster(logs);
-  const inCluster = logs.filter((log) => log.member !== undefined && keyOf(log) === clusterId);
+  const inCluster = logs.filter((log) => log.member !== undefined && keyOf(log) === clusterId && !snapshotFault(log));
   const { servers: newest } = currentServers(inCluster);
   const fitness = new Map(logs.map((log) => [log, fitnessOf(log, findings, clusterId, newest)]));
   const fit = (log: MemberLog): Fitness => fitness.get(log) ?? "unreadable";
@@ -119,6 +119,11 @@ export function* rankLogs(
   return { files, best, servers: newest, missing, majority: sids.length - missing.length >= majority(sids.length) };
 }
 
+/** Returns why ovsdb-server cannot load the snapshot, without which the log is of no use. */
+function snapshotFault({ findings }: MemberLog): string | undefined {
+  return findings.find(({ code, record }) => code === "BAD_DATA" && record === 0)?.message;
+}
+
 function keyOf(log: MemberLog): string {
   return `${log.member?.cluster_id} ${log.member?.name}`;
 }
@@ -140,7 +145,7 @@ function fitnessOf(
   clusterId: string | undefined,
   newest: CheckedFile["servers"],
 ): Fitness {
-  if (log.header === undefined) return "unreadable";
+  if (log.header === undefined || snapshotFault(log) !== undefined) return "unreadable";
   if (log.header.remote_addresses !== undefined) return "joining";
   if (keyOf(log) !== clusterId) return "foreign";
   if (log.left) return "left";
@@ -162,6 +167,8 @@ function standing(
     return [
       "this standalone file has no Raft log, so it cannot be ranked. To use it, verify it and restore it unchanged",
     ];
+  const fault = snapshotFault(log);
+  if (fault !== undefined) return [`the snapshot cannot be loaded (${fault}). Use a backup or another file`];
   if (at < 0) return [EXCLUDED[fitness] ?? "the other files are better candidates"];
   const last = `the log ends at entry ${log.lastIndex} (term ${log.lastTerm}), and is known to be committed up to entry ${log.commitIndex}`;
   const [best] = ranked;

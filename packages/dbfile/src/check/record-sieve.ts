@@ -1,5 +1,6 @@
 /** Keeps the small members of a record, and drops its rows. Only the syntax of the rows is checked. */
 import type { Json } from "@ovnha/ovsdb/core";
+import { ANNOTATION_BYTES_MAX, annotationFault } from "../record/annotations.ts";
 import { type JsonVisitor, JsonScanner } from "../scan/json-scanner.ts";
 import { NAME_BYTES_MAX, nameText } from "../scan/text.ts";
 
@@ -20,7 +21,7 @@ export class RecordSieve implements JsonVisitor {
   #position = 0;
   /** Where the part of this piece begins that is kept; undefined while rows go by. */
   #from: number | undefined = 0;
-  /** Containers that were opened: 1 in the record, 2 in its data. */
+  /** Containers that were opened: 1 in the record, 2 in its data, 3 in the transaction. */
   #depth = 0;
   /** The name of the member that the scanner is in, with its quotes. */
   #name = "";
@@ -28,6 +29,12 @@ export class RecordSieve implements JsonVisitor {
   #parts: string[] = [];
   #element = "";
   #fault: string | undefined;
+  /** The name of the transaction's member that the scanner is in, without quotes. */
+  #member = "";
+  /** What is wrong with the transaction's annotations, by name. Of members with one name, the last one counts. */
+  readonly #annotationFaults = new Map<string, string>();
+  /** The last bytes before this piece, for a short text that begins there. */
+  #seam = "";
 
   /** Why the data of the last record cannot be applied, although ovsdb-tool takes it. */
   get dataFault(): string | undefined {
@@ -42,6 +49,7 @@ export class RecordSieve implements JsonVisitor {
     this.#depth = 0;
     this.#name = "";
     this.#parts = [];
+    this.#seam = "";
     // The decoder may hold the beginning of a character from the record before.
     this.#decoder.decode();
     this.#fault = undefined;
@@ -56,6 +64,7 @@ export class RecordSieve implements JsonVisitor {
       this.#from = end;
     }
     this.#position = end;
+    this.#seam = (this.#seam + String.fromCharCode(...piece.subarray(-NAME_BYTES_MAX))).slice(-NAME_BYTES_MAX);
   }
 
   finish(): { readonly value: Json } | "json" | "object" {
@@ -69,11 +78,13 @@ export class RecordSieve implements JsonVisitor {
   }
 
   open(isObject: boolean, start: number): boolean {
+    if (this.#depth === 3) return false;
     const isData = this.#isData;
     if (this.#depth === 1 && isData) {
       // Of members with one name, the last one counts.
       this.#parts = [];
       this.#fault = undefined;
+      this.#annotationFaults.clear();
     }
     if (this.#depth === 0 || (this.#depth === 1 && isData && !isObject)) {
       this.#depth++;
@@ -84,16 +95,25 @@ export class RecordSieve implements JsonVisitor {
     this.#from = undefined;
     this.#element = isObject ? "{" : "[";
     if (this.#depth === 1) this.#fault = "the data is an object, not an array of a schema and a transaction";
-    return false;
+    const isTransaction = this.#depth === 2 && isObject && this.#parts.length === 1;
+    if (isTransaction) this.#depth++;
+    return isTransaction;
   }
 
   key(start: number, end: number, isPlain: boolean): void {
+    if (this.#depth === 3) this.#member = nameText(this.#text(start, end, NAME_BYTES_MAX)).slice(1, -1);
     if (this.#depth !== 1) return;
     this.#name = isPlain ? this.#text(start, end, TEXT_BYTES_MAX) : nameText(this.#text(start, end, NAME_BYTES_MAX));
   }
 
   value(start: number, end: number): void {
     if (!this.#isData) return;
+    if (this.#depth === 3) {
+      const fault = annotationFault(this.#member, this.#text(start, end, ANNOTATION_BYTES_MAX));
+      if (fault === undefined) this.#annotationFaults.delete(this.#member);
+      else this.#annotationFaults.set(this.#member, fault);
+      return;
+    }
     const isContainer = this.#from === undefined;
     if (this.#depth === 2) this.#parts.push(isContainer ? this.#element : this.#text(start, end, TEXT_BYTES_MAX));
     if (!isContainer) return;
@@ -101,8 +121,12 @@ export class RecordSieve implements JsonVisitor {
     this.#from = end;
   }
 
-  close(): void {
-    if (this.#depth-- !== 2) return;
+  close(end: number): void {
+    const depth = this.#depth--;
+    // The whole transaction is one element of the data.
+    if (depth === 3) this.value(end, end);
+    if (depth !== 2) return;
+    [this.#fault] = this.#annotationFaults.values();
     const [schema, transaction] = this.#parts;
     const mayLackSchema = this.#name === DATA;
     const fits =
@@ -121,7 +145,7 @@ export class RecordSieve implements JsonVisitor {
   #text(start: number, end: number, bytesMax: number): string {
     if (end - start > bytesMax) return "";
     const before = this.#position - start;
-    let text = before > 0 ? this.#kept.slice(-before) : "";
+    let text = before > 0 ? this.#seam.slice(-before) : "";
     for (let at = Math.max(0, -before); at < end - this.#position; at++)
       text += String.fromCharCode(this.#piece[at] as number);
     return text;

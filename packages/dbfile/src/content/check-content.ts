@@ -13,8 +13,8 @@ import { RepeatFilter } from "./repeat-filter.ts";
 
 export type ContentFault = {
   /**
-   * `VALUE`: a value is not of its column's type, or out of its range. `REFERENCE`: a strong reference to a missing row;
-   * ovsdb-server refuses the transaction. `WEAK_REFERENCE`: a weak one, which it clears. `INDEX`: two rows with the same index.
+   * `VALUE`: a value is not of its column's type, or out of its range. `REFERENCE`: a strong or required reference to a
+   * missing row; ovsdb-server refuses the transaction. `WEAK_REFERENCE`: a weak one, which it clears. `INDEX`: two rows with the same index.
    * `ROWS`: more rows than the schema allows. `UNREFERENCED`: a row that ovsdb-server deletes, because nothing refers to it.
    */
   readonly code: "VALUE" | "REFERENCE" | "WEAK_REFERENCE" | "INDEX" | "ROWS" | "UNREFERENCED";
@@ -94,7 +94,11 @@ class TableCheck {
     const row = this.#table.decode(uuid, short);
     // A missing column has its default, which may be out of the column's own range: servers accept it.
     for (const name in short) yield* this.#checkRange(uuid, name, row[name]);
-    for (const reference of this.#references) yield* this.#checkReference(uuid, reference, row[reference.column]);
+    for (const reference of this.#references) {
+      const value = row[reference.column];
+      const isFatal = reference.isStrong || (!isLong(json[reference.column]) && this.#wouldBeEmptied(reference, value));
+      yield* this.#checkReference(uuid, reference, value, isFatal);
+    }
     for (const [codec, value] of long) yield* this.#checkLong(uuid, codec, value);
     for (const index of this.#indexes) {
       const tooLong = long.find(([{ column }]) => index.columns.includes(column.name))?.[0].column.name;
@@ -149,7 +153,18 @@ class TableCheck {
     }
   }
 
-  *#checkReference(uuid: string, reference: ColumnReference, value: Value): Generator<Step, void> {
+  /** Returns true if a column that must not be empty refers only to missing rows. */
+  #wouldBeEmptied({ column, place, target }: ColumnReference, value: Value): boolean {
+    if (this.#table.schema.columns.get(column)?.type.min === 0) return false;
+    return ![...referredUuids(value, place)].some((to) => this.#content.tables.get(target)?.has(to));
+  }
+
+  *#checkReference(
+    uuid: string,
+    reference: ColumnReference,
+    value: Value,
+    isFatal: boolean = reference.isStrong,
+  ): Generator<Step, void> {
     const { column, place, target, isStrong } = reference;
     for (const to of referredUuids(value, place)) {
       if (this.#content.tables.get(target)?.has(to) === true) {
@@ -159,7 +174,7 @@ class TableCheck {
         continue;
       }
       const message = `${this.#table.name} ${uuid}: ${column} refers to ${target} ${to}, which does not exist`;
-      yield this.#fault(isStrong ? "REFERENCE" : "WEAK_REFERENCE", uuid, message, column);
+      yield this.#fault(isFatal ? "REFERENCE" : "WEAK_REFERENCE", uuid, message, column);
     }
   }
 

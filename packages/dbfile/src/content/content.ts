@@ -9,6 +9,7 @@ import {
   type Json,
   type JsonObject,
   OvsdbError,
+  parseJsonExact,
   parseSchema,
   stringifyJson,
   type TableSchema,
@@ -17,6 +18,7 @@ import { addAll, isLong, mayRepeat, repeated, slicesOf, valuePieces } from "../r
 import { type Atom, ShardedMap } from "../rows/sharded-map.ts";
 import { ContentRules, type LeftOut } from "./content-rules.ts";
 import { DbFileError } from "../error.ts";
+import { transactionEnd } from "../record/annotations.ts";
 
 /** One row. A missing column gets its default. */
 export type FileRow = {
@@ -36,7 +38,7 @@ export type Content = {
   readonly rows?: RowSource | undefined;
   /** The comment of the transaction. */
   readonly comment?: string | undefined;
-  /** The date of the transaction in milliseconds since 1970. Default: now. */
+  /** The date of the transaction in milliseconds since 1970, which is rounded down. Default: now. */
   readonly dateMs?: number | undefined;
   readonly check?: ContentCheck | undefined;
 };
@@ -52,7 +54,7 @@ export type FromFile = {
   readonly includeUncommitted?: boolean | undefined;
   /** The comment of the transaction. Default: `created from NAME`. */
   readonly comment?: string | undefined;
-  /** The date of the transaction in milliseconds since 1970. Default: now. */
+  /** The date of the transaction in milliseconds since 1970, which is rounded down. Default: now. */
   readonly dateMs?: number | undefined;
 };
 
@@ -66,13 +68,24 @@ export type ContentCheck = "server" | "strict" | "none";
 
 /** @throws DbFileError `BAD_SCHEMA` */
 export function readSchema(schema: DatabaseSchema | Json): DatabaseSchema {
-  if (isParsed(schema)) return schema;
   try {
-    return parseSchema(schema);
+    return withValidEnums(isParsed(schema) ? schema : parseSchema(schema));
   } catch (cause) {
     if (!(cause instanceof OvsdbError)) throw cause;
     throw new DbFileError("BAD_SCHEMA", `the schema is not valid: ${cause.message}`, { cause });
   }
+}
+
+/** ovsdb-server refuses a schema that allows a string which no column can have. @throws DbFileError `BAD_SCHEMA` */
+function withValidEnums(schema: DatabaseSchema): DatabaseSchema {
+  for (const table of schema.tables.values())
+    for (const { name, type } of table.columns.values()) {
+      const allowed = [...(type.key.enum ?? []), ...(type.value?.enum ?? [])];
+      if (!allowed.some((atom) => typeof atom === "string" && /\p{Surrogate}/u.test(atom))) continue;
+      const what = `column ${name} of table ${table.name} allows a string with half a surrogate pair`;
+      throw new DbFileError("BAD_SCHEMA", `the schema is not valid: ${what}`);
+    }
+  return schema;
 }
 
 function isParsed(schema: DatabaseSchema | Json): schema is DatabaseSchema {
@@ -91,8 +104,15 @@ export function withoutEphemeral(schema: DatabaseSchema): DatabaseSchema {
   return { ...schema, tables: new Map(tables) };
 }
 
+/** Returns the JSON of a new file's schema. @throws DbFileError `BAD_SCHEMA` if ovsdb-server cannot parse it */
 export function schemaText(schema: DatabaseSchema): string {
-  return stringifyJson(formatSchema(schema));
+  const text = stringifyJson(formatSchema(schema));
+  try {
+    parseJsonExact(text);
+  } catch (cause) {
+    throw new DbFileError("BAD_SCHEMA", `the schema is not valid: ${(cause as Error).message}`, { cause });
+  }
+  return text;
 }
 
 /** The number of rows in each table. */
@@ -116,6 +136,7 @@ export async function* transactionText(
   counts: RowCounts,
   check: ContentCheck = "server",
 ): AsyncGenerator<string> {
+  const end = transactionEnd({ comment, dateMs });
   const rules = check === "none" ? undefined : new ContentRules(schema);
   let table: TableWriter | undefined;
   let open = "{";
@@ -154,8 +175,7 @@ export async function* transactionText(
   const [example] = counts.leftOut?.examples ?? [];
   if (check === "strict" && example !== undefined)
     throw new DbFileError("BAD_TRANSACTION", `${example}; ovsdb-server would remove it`);
-  const end = { ...(comment === undefined || comment === "" ? {} : { _comment: comment }), _date: dateMs };
-  yield `${open}${JSON.stringify(end).slice(1)}`;
+  yield `${open}${end}`;
 }
 
 class TableWriter {
@@ -232,7 +252,10 @@ class TableWriter {
     try {
       const decoded = codec.decode(value);
       if (this.#rules !== undefined) this.#values.set(codec.column.name, decoded);
-      return codec.equal(decoded, codec.defaultValue);
+      if (codec.equal(decoded, codec.defaultValue)) return true;
+      // Decoding checks only the type. Encoding checks ranges, lengths and characters.
+      codec.encode(decoded);
+      return false;
     } catch (cause) {
       if (!(cause instanceof OvsdbError)) throw cause;
       throw this.#error(row, codec.column.name, cause.message, cause);

@@ -5,7 +5,9 @@ import { DbFileError } from "../error.ts";
 
 /** @throws DbFileError `ARGUMENT` */
 export function checkAddress(address: string, what: string): string {
-  const fault = addressFault(address);
+  const fault = /[\0\p{Surrogate}]/u.test(address)
+    ? "has a NUL character or half a surrogate pair, which ovsdb-server cannot read"
+    : addressFault(address);
   if (fault !== undefined) throw new DbFileError("ARGUMENT", `${what} ${JSON.stringify(address)} ${fault}`);
   return address;
 }

@@ -24,8 +24,11 @@ type Common = {
   readonly damage: Damage | undefined;
   /** Why ovsdb-server would refuse the file; undefined if no reason was found. */
   readonly refusal: string | undefined;
-  /** The reason for `refusal` as a stable code. With `left` and `not-a-member`, the file is that of a former member. */
-  readonly refusalCode?: "bad-record" | "overwrites-committed" | "left" | "not-a-member";
+  /**
+   * The reason for `refusal` as a stable code. With `left` and `not-a-member`, the file is that of a former member. With
+   * `unloadable`, the server starts, but without the rows of the file's snapshot.
+   */
+  readonly refusalCode?: "bad-record" | "overwrites-committed" | "left" | "not-a-member" | "unloadable";
 };
 
 export type SchemaFacts = {
@@ -162,6 +165,7 @@ function refusalOf(survey: Survey): Pick<Inspection, "refusal" | "refusalCode"> 
     const refusalCode = survey.refusal instanceof CommittedOverwriteError ? "overwrites-committed" : "bad-record";
     return { refusal: survey.refusal.message, refusalCode };
   }
+  if (survey.unloadable !== undefined) return { refusal: survey.unloadable.message, refusalCode: "unloadable" };
   if (survey.format !== "clustered") return { refusal: undefined };
   if (survey.left)
     return {

@@ -21,7 +21,7 @@ const WINDOW_BYTES = 1 << 19;
 const COMMA = 0x2c;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
-const END = bytesOf("}\n");
+const LINE_FEED = 0x0a;
 
 /** A member of a transaction: an annotation, or a table. */
 type Member = { readonly label: Uint8Array; readonly rule?: AtomRule; readonly table?: TableSchema };
@@ -34,7 +34,7 @@ const ANNOTATIONS: readonly Member[] = [
 
 /**
  * Returns the number of rows in each table of the schema, or undefined if it gives up. `body` is the body of a standalone
- * record. `spans` receives the place of each table in it. Yields now and then.
+ * record, or the transaction of a snapshot. `spans` receives the place of each table in it. Yields now and then.
  *
  * @throws DbFileError `LIMIT`, `IO`
  */
@@ -58,7 +58,7 @@ export function* countSoundRows(
   for (let separator = OPEN_OBJECT; ; separator = COMMA) {
     yield undefined;
     cursor.moveTo(cursor.offset);
-    if (separator === COMMA && cursor.skipAll(END)) break;
+    if (separator === COMMA && cursor.skip(CLOSE_OBJECT)) break;
     const member = cursor.skip(separator) ? [...left].find(({ label }) => cursor.skipAll(label)) : undefined;
     if (member === undefined) return undefined;
     left.delete(member);
@@ -68,6 +68,7 @@ export function* countSoundRows(
     if (!(yield* readRows(cursor, new RowReader(member.table, shared, budget)))) return undefined;
     spans?.set(member.table.name, { start, end: cursor.offset });
   }
+  if (cursor.offset < body.end) cursor.skip(LINE_FEED);
   if (cursor.offset !== body.end || ![...tables.values()].every(({ isSound }) => isSound)) return undefined;
   return new Map([...tables].map(([name, { rows }]) => [name, rows]));
 }

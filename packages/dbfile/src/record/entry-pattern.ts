@@ -20,8 +20,8 @@ const nested = (depth: number): string => (depth === 0 ? ATOM : `${ATOM}|${list(
 
 /** The deepest value is `["map",[[key,["uuid","…"]]]]`. */
 const ROW = objectOf(nested(4));
-/** A table, or an annotation. */
-const NOT_DATE = `"(?!_date")${PLAIN}":(?:${objectOf(`${ROW}|null`)}|${ATOM})`;
+/** A table, or an annotation. An `_is_diff` that is not a boolean does not match, so the strict code reports it. */
+const NOT_DATE = `"(?:_is_diff":(?:true|false)|(?!_date"|_is_diff")${PLAIN}":(?:${objectOf(`${ROW}|null`)}|${ATOM}))`;
 const TRANSACTION = String.raw`\{(?:${NOT_DATE},)*"_date":(${COUNT})(?:,${NOT_DATE})*\}`;
 const NOT_DATA = `(?:"term":${COUNT}|"index":${COUNT}|"eid":"${UUID}")`;
 

@@ -7,7 +7,7 @@ import type { DataOutline, MemberSpan, Outline, TransactionOutline } from "../sc
 import { quickNumber, quickRecord } from "./quick.ts";
 import { decodeText, parseBytes, parseText, plainString } from "../scan/text.ts";
 import type { Span, Window } from "../scan/window.ts";
-import { ANNOTATIONS, dateMs } from "./annotations.ts";
+import { ANNOTATION_BYTES_MAX, annotationFault, ANNOTATIONS, dateMs } from "./annotations.ts";
 
 /** A record whose hash is right and whose body is one JSON object. */
 export type OutlinedRecord = { readonly type: "record"; readonly place: RecordPlace; readonly outline: Outline };
@@ -25,6 +25,8 @@ export type TransactionPlace = Annotations & {
   readonly span: Span;
   /** Names and places of the tables, in the order of the file. */
   readonly tables: readonly { readonly name: string; readonly span: Span }[];
+  /** Why ovsdb-server refuses an annotation, and with it the whole transaction. */
+  readonly fault?: string;
 };
 
 /** `[schema or null, transaction or null]`, in the file. */
@@ -165,54 +167,56 @@ function placeData(data: DataOutline, place: RecordPlace, window: Window, isBrie
     return fail("found a value that is not an array");
   if (data.elements !== 2) return fail(`found an array of length ${data.elements}`);
   const transaction = data.transaction === undefined ? undefined : placeTransaction(data.transaction, window, isBrief);
-  if (transaction === undefined && !isNull(window, data.second)) fail("the transaction is neither an object nor null");
-  const schema = isNull(window, data.schema) ? undefined : data.schema;
+  if (transaction === undefined && !isWord(window, data.second, "null"))
+    fail("the transaction is neither an object nor null");
+  const schema = isWord(window, data.schema, "null") ? undefined : data.schema;
   if (schema !== undefined) limitSchema(schema);
   return { span: data.span, schema, transaction };
 }
 
-const LETTER_N = 0x6e;
-const LETTER_T = 0x74;
-
-function isNull(window: Window, span: Span): boolean {
-  // Of all values of four bytes, only this word begins so.
-  return span.end - span.start === 4 && window.view(span)[0] === LETTER_N;
+/** Of all JSON values, only the word itself begins with its letter. */
+function isWord(window: Window, span: Span, word: "null" | "true" | "false"): boolean {
+  return span.end - span.start === word.length && window.view(span)[0] === word.charCodeAt(0);
 }
 
 function placeTransaction({ span, members }: TransactionOutline, window: Window, isBrief: boolean): TransactionPlace {
   if (isBrief) return briefTransaction({ span, members }, window);
   // Of members with one name, the last one counts, as for ovsdb-server.
   const tables = new Map<string, Span>();
-  let date: Json | undefined;
+  let date: Span | undefined;
+  let diffMark: Span | undefined;
   let comment: Json | undefined;
-  let isDiff = false;
   for (const { key, value } of members) {
     const name = stringAt(key, window);
     if (!ANNOTATIONS.includes(name)) tables.set(name, value);
-    else if (name === "_date") date = dateAt(value, window);
+    else if (name === "_date") date = value;
     else if (name === "_comment") comment = commentAt(value, window);
-    else isDiff = value.end - value.start === 4 && window.view(value)[0] === LETTER_T;
+    else diffMark = value;
   }
   return {
     span,
     tables: Array.from(tables, ([name, at]) => ({ name, span: at })),
-    dateMs: dateMs(date),
+    ...dateAndFault(date, diffMark, window),
     comment: typeof comment === "string" ? comment : undefined,
-    isDiff,
+    isDiff: diffMark !== undefined && isWord(window, diffMark, "true"),
   };
 }
 
 const DATE_KEY_BYTES = '"_date"'.length;
+const IS_DIFF_KEY_BYTES = '"_is_diff"'.length;
 const NOTHING = { tables: [], comment: undefined, isDiff: false } as const;
 
 function briefTransaction({ span, members }: TransactionOutline, window: Window): TransactionPlace {
-  let date: Json | undefined;
+  let date: Span | undefined;
+  let diffMark: Span | undefined;
   for (const { key, value } of members) {
-    if (key.end - key.start !== DATE_KEY_BYTES && !hasEscape(key, window)) continue;
-    if (stringAt(key, window) !== "_date") continue;
-    date = dateAt(value, window);
+    const bytes = key.end - key.start;
+    if (bytes !== DATE_KEY_BYTES && bytes !== IS_DIFF_KEY_BYTES && !hasEscape(key, window)) continue;
+    const name = stringAt(key, window);
+    if (name === "_date") date = value;
+    else if (name === "_is_diff") diffMark = value;
   }
-  return { span, dateMs: dateMs(date), ...NOTHING };
+  return { span, ...dateAndFault(date, diffMark, window), ...NOTHING };
 }
 
 /** A name with escapes has more bytes than characters. */
@@ -227,13 +231,26 @@ function stringAt(span: Span, window: Window): string {
   return plainString(window.view(span)) ?? (parseBytes(window.view(span)) as string);
 }
 
-/** What is longer than any date is none. */
-const DATE_BYTES_MAX = 32;
+/** Reads the date, and checks it and `_is_diff`. The values that servers write are recognized without building a text. */
+function dateAndFault(
+  date: Span | undefined,
+  diffMark: Span | undefined,
+  window: Window,
+): Pick<TransactionPlace, "dateMs" | "fault"> {
+  const isUsualMark = diffMark === undefined || isWord(window, diffMark, "true") || isWord(window, diffMark, "false");
+  const markFault = isUsualMark ? undefined : annotationFault("_is_diff", shortText(diffMark, window));
+  if (markFault !== undefined) return { dateMs: undefined, fault: markFault };
+  if (date === undefined) return { dateMs: undefined };
+  const bytes = date.end - date.start;
+  const usual = bytes > ANNOTATION_BYTES_MAX ? 0 : quickNumber(window.view(date), 0, bytes);
+  if (usual !== 0) return { dateMs: dateMs(usual) };
+  const text = shortText(date, window);
+  const fault = annotationFault("_date", text);
+  return fault === undefined ? { dateMs: dateMs(parseText(text)) } : { dateMs: undefined, fault };
+}
 
-function dateAt(span: Span, window: Window): Json | undefined {
-  if (span.end - span.start > DATE_BYTES_MAX) return undefined;
-  const bytes = window.view(span);
-  return quickNumber(bytes, 0, bytes.length) || parseBytes(bytes);
+function shortText(span: Span, window: Window): string {
+  return span.end - span.start > ANNOTATION_BYTES_MAX ? "" : decodeText(window.view(span));
 }
 
 function commentAt(span: Span, window: Window): Json {

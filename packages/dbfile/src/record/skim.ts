@@ -78,6 +78,8 @@ export class Skimmer {
     if (!this.#isInRows)
       return this.#scanner.finish(endOffset) && this.#scanner.rootIsObject ? this.#visitor.outline() : undefined;
     const date = this.#dateMember(window);
+    // The full scan finds the end of an unusual date, so that the date can be checked.
+    if (date === undefined && this.#dateOffset !== -1) return undefined;
     const members = date === undefined ? [] : [date];
     if (!this.#isClustered) return { members, data: undefined };
     return this.#withTail(window, endOffset, members);

@@ -2,7 +2,7 @@
  * Applies the entries of a log by the rules of a commit (RFC 7047 §3.2). ovsdb-server checks each entry again when it applies
  * it. If one cannot be read, or breaks a reference, an index or a limit of rows, the server keeps nothing of it, and goes on.
  */
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import { type AnyRow, type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
 import type { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
 import type { TransactionPlace } from "../record/file-record.ts";
@@ -22,6 +22,7 @@ export class Committer {
   /** The number of changes that the rules have made, or taken back. */
   corrections = 0;
   readonly #budget: Budget;
+  readonly #strictFormat: "standalone" | "clustered" | undefined;
   readonly #tables: ReadonlyMap<string, TableCounts>;
   /** The columns that refer to each table. */
   readonly #incoming = new Map<string, Link[]>();
@@ -32,7 +33,12 @@ export class Committer {
   readonly #moved = new Map<Link, Tally>();
   #keys: (readonly [Changed, string])[] = [];
 
-  constructor(content: DatabaseContent, budget: Budget) {
+  /**
+   * `strictFormat` makes it an error, and not a reason to skip, if a server of that format would not have written the
+   * transaction. A cluster can write an entry that breaks a rule, but none that it cannot read.
+   */
+  constructor(content: DatabaseContent, budget: Budget, strictFormat?: "standalone" | "clustered") {
+    this.#strictFormat = strictFormat;
     this.content = content;
     this.#budget = budget;
     this.#tables = new Map([...content.tables].map(([name, rows]) => [name, new TableCounts(rows, budget)]));
@@ -52,14 +58,21 @@ export class Committer {
       yield* unreadable === undefined ? this.#put(table, uuid, row) : table.rows.replace(uuid, row);
     }
     this.#forget();
+    if (reason !== undefined && this.#isSwept && this.#strictFormat === "standalone")
+      throw new DbFileError("BAD_TRANSACTION", reason);
     if (reason === undefined || this.#isSwept) return reason;
     // A snapshot may have rows that nothing refers to. The server dropped them when it started, so they break no rule.
+    yield* this.sweep();
+    return yield* this.commit(transaction, window);
+  }
+
+  /** Drops unreferenced rows and weak references to missing rows, as the server does when it loads a snapshot. */
+  *sweep(): Generator<undefined, void> {
     this.#isSwept = true;
     for (const table of this.#tables.values())
       if (!table.rows.schema.isRoot) yield* this.#collect([...table.rows.uuids()].map((uuid) => [table, uuid]));
     yield* this.#clearWeak();
     this.#forget();
-    return yield* this.commit(transaction, window);
   }
 
   /** Returns the memory to the budget. */
@@ -79,11 +92,14 @@ export class Committer {
         // Applying a difference has checked its values.
         if (before !== undefined && transaction.isDiff) continue;
         const row = yield* parsed(table, uuid, table.rows.bytesOf(uuid));
-        if (row !== undefined) yield* table.rows.decodeInSlices(uuid, row);
+        if (row === undefined) continue;
+        const values = yield* table.rows.decodeInSlices(uuid, row);
+        if (this.#strictFormat !== undefined) checkRanges(table, uuid, values, Object.keys(row));
       }
       return undefined;
     } catch (error) {
-      if (error instanceof DbFileError && error.code === "BAD_TRANSACTION") return error.message;
+      const isUnreadable = error instanceof DbFileError && error.code === "BAD_TRANSACTION";
+      if (isUnreadable && this.#strictFormat === undefined) return error.message;
       throw error;
     }
   }
@@ -243,4 +259,14 @@ function* parsed(
   bytes: Uint8Array | undefined,
 ): Generator<undefined, JsonObject | undefined> {
   return bytes === undefined ? undefined : yield* rows.parseInSlices(uuid, bytes);
+}
+
+/** Checks the ranges and lengths of decoded values, which only the encoder does. @throws DbFileError `BAD_TRANSACTION` */
+function checkRanges({ rows }: TableCounts, uuid: string, values: AnyRow, columns: readonly string[]): void {
+  try {
+    for (const column of columns) rows.codec.codec(column)?.encode(values[column]);
+  } catch (cause) {
+    if (!(cause instanceof OvsdbError)) throw cause;
+    throw new DbFileError("BAD_TRANSACTION", `row ${uuid} of table ${rows.name}: ${cause.message}`, { cause });
+  }
 }

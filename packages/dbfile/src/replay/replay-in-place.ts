@@ -45,7 +45,8 @@ export function* replayInPlace(
   options: RowsOptions,
   budget: Budget,
 ): Generator<undefined, ReplayedRows | undefined> {
-  const base = survey.refusal === undefined ? yield* baseOf(survey, reread) : undefined;
+  const base =
+    survey.refusal === undefined && survey.unloadable === undefined ? yield* baseOf(survey, reread) : undefined;
   if (base?.transaction === undefined || survey.endOffset > 2 * base.place.endOffset) return undefined;
   const { window } = reread(survey);
   const tables = new Map(base.transaction.tables.map(({ name, span }) => [name, span]));

@@ -10,6 +10,7 @@ import { parseBytes } from "../scan/text.ts";
 import type { Span } from "../scan/window.ts";
 import type { ClusterSurvey, StandaloneSurvey, Survey } from "../survey/survey.ts";
 import { Committer } from "./commit.ts";
+import { checkLoadable } from "./load-rules.ts";
 
 export type ReplayOptions = {
   /**
@@ -31,6 +32,16 @@ export type ReplayOptions = {
    * it open as long as you read rows. Default: false.
    */
   readonly rowsInFile?: boolean | undefined;
+};
+
+/** Only `replay` itself has this option. */
+export type Strictness = {
+  /**
+   * Checks every state of the database on the way, as ovsdb-server does when it loads the file. A transaction that the server
+   * cannot read is then an error, and so is one in a standalone file that breaks a rule of the schema. If the file has only one
+   * transaction, its rows are left to `checkContent`. Default: false.
+   */
+  readonly strict?: boolean | undefined;
 };
 
 export type Replayed = {
@@ -144,18 +155,23 @@ function stepOf(
 export function* replay(
   survey: Survey,
   reread: Reread,
-  options: ReplayOptions = {},
+  options: ReplayOptions & Strictness = {},
   budget: Budget = new Budget(),
 ): Generator<undefined, Replayed> {
   refuseJoining(survey);
   const limit = limitOf(survey, options);
   if (survey.refusal !== undefined && options.untilBad !== true) throw survey.refusal;
+  // A standalone file has an empty state before its first transaction, which `untilBad` returns.
+  if (survey.unloadable !== undefined && (options.untilBad !== true || survey.format === "clustered"))
+    throw survey.unloadable;
   try {
     return yield* run(survey, reread, options, limit, undefined, budget);
   } catch (error) {
     if (!(error instanceof Stopped)) throw error;
     // A lack of memory says nothing about the file, and the rows up to there would pass for all that it has.
     if (options.untilBad !== true || error.reason.code === "LIMIT") throw error.reason;
+    // No state comes before the first record.
+    if (error.ordinal === 0) throw error.reason;
     // The transaction may have been applied in part: go again, up to before it.
     return yield* run(survey, reread, options, limit, error, new Budget(budget.bytesMax));
   }
@@ -190,12 +206,12 @@ export function limitOf(survey: ClusterSurvey | StandaloneSurvey, options: Repla
 function* run(
   survey: ClusterSurvey | StandaloneSurvey,
   reread: Reread,
-  options: ReplayOptions,
+  options: ReplayOptions & Strictness,
   limit: number,
   stopped: Stopped | undefined,
   budget: Budget,
 ): Generator<undefined, Replayed> {
-  const { dateMs: dateEnd = Number.POSITIVE_INFINITY } = options;
+  const { dateMs: dateEnd = Number.POSITIVE_INFINITY, strict = false } = options;
   let content: DatabaseContent | undefined;
   let [index, transactions, uncommitted] = [0, 0, 0];
   let eid: string | undefined;
@@ -216,12 +232,19 @@ function* run(
     if (!step.isCommitted && step.index > limit) uncommitted++;
     if (isPast || step.index > limit) continue;
     let reason: string | undefined;
+    let needsSweep = false;
     if (committer !== undefined && step.schema === undefined && step.transaction !== undefined)
       reason = yield* stopping(step, committer.commit(step.transaction, reader.window));
-    else content = yield* applyStep(content, step, reader, budget, options.rowsInFile);
-    if (content !== undefined && content !== committer?.content && survey.format === "clustered") {
+    else {
+      content = yield* applyStep(content, step, reader, budget, options.rowsInFile);
+      if (strict)
+        needsSweep = yield* stopping(step, checkLoadable(survey, step, content, reader.window, step.index < limit));
+    }
+    const hasRules = survey.format === "clustered" || (strict && step.transaction !== undefined);
+    if (content !== undefined && content !== committer?.content && hasRules) {
       committer?.drop();
-      committer = new Committer(content, budget);
+      committer = new Committer(content, budget, strict ? survey.format : undefined);
+      if (needsSweep) yield* committer.sweep();
     }
     index = step.index;
     eid = step.eid ?? eid;

@@ -51,6 +51,8 @@ export class DatabaseContent {
     window: Window,
     onRow?: (table: TableRows, uuid: string, before: Uint8Array | undefined) => void,
   ): Generator<undefined, void> {
+    if (transaction.fault !== undefined)
+      throw new DbFileError("BAD_TRANSACTION", transaction.fault, { offset: transaction.span.start });
     for (const { name, span } of transaction.tables) {
       const table = this.tables.get(name);
       if (table === undefined)

@@ -89,6 +89,7 @@ export class JsonScanner {
   reset(): void {
     this.#state = VALUE;
     this.#depth = 0;
+    this.#rootIsObject = false;
     this.#opened = 0;
     this.#fault = undefined;
     this.#string.reset();
@@ -225,7 +226,6 @@ export class JsonScanner {
   }
 
   #beginScalar(byte: number): boolean {
-    if (this.#depth === 0) this.#rootIsObject = false;
     if (byte === 0x2d || (byte >= 0x30 && byte <= 0x39)) {
       this.#state = IN_NUMBER;
       this.#number = byte === 0x2d ? AFTER_MINUS : byte === 0x30 ? ZERO_MAY_END : DIGITS_MAY_END;

@@ -16,6 +16,7 @@ import type { Damage, RecordPlace } from "../record/record.ts";
 import type { RecordReader } from "../record/record-reader.ts";
 import type { Span } from "../scan/window.ts";
 import { Truncations } from "./truncations.ts";
+import { unloadableError } from "./unloadable.ts";
 
 type Common = {
   readonly records: number;
@@ -24,6 +25,8 @@ type Common = {
   readonly damage: Damage | undefined;
   /** What ovsdb-server refuses first, at a record that is whole; the walk ends there. */
   readonly refusal: DbFileError | undefined;
+  /** Why ovsdb-server loads no row of the first transaction. It still reads the later records. */
+  readonly unloadable?: DbFileError | undefined;
   /** Of the first record. */
   readonly place: RecordPlace;
 };
@@ -130,6 +133,7 @@ class Progress {
   endOffset: number;
   damage: Damage | undefined;
   refusal: DbFileError | undefined;
+  unloadable: DbFileError | undefined;
   firstDateMs: number | undefined;
   lastDateMs: number | undefined;
   readonly place: RecordPlace;
@@ -160,6 +164,7 @@ function* surveyStandalone(reader: RecordReader, place: RecordPlace): Generator<
     const record = decodeOutlined("JSON", walked, reader.window, true);
     if (record.type === "invalid") progress.refusal = record.error;
     if (record.type !== "transaction") break;
+    if (progress.records === 1) progress.unloadable = unloadableError(record.transaction);
     progress.date(record.transaction.dateMs);
     progress.took(walked.place);
   }
@@ -190,6 +195,7 @@ function* surveyLog(
   snapshot: DataPlace | undefined,
 ): Generator<undefined, ClusterSurvey> {
   const progress = new Progress(place);
+  progress.unloadable = unloadableError(snapshot?.transaction);
   progress.date(snapshot?.transaction?.dateMs);
   for (;;) {
     const walked = reader.nearEntry() ?? reader.near() ?? (yield* reader.next());

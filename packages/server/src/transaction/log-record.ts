@@ -1,4 +1,5 @@
 /** Transactions as they are stored in database files and sent between members of a cluster (ovsdb(5)). */
+import { transactionAnnotations, transactionEnd } from "@ovnha/dbfile/core";
 import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
 import { syntaxError } from "../error.ts";
 import { isObject } from "../operation/members.ts";
@@ -24,9 +25,7 @@ export function recordText(transaction: Transaction, dateMs: number): string | u
   if (tables.size === 0) return undefined;
   let text = "{";
   for (const [{ schema }, rows] of tables) text += `"${schema.name}":{${rows}},`;
-  const comment = transaction.comments.join("\n");
-  if (comment !== "") text += `"_comment":${JSON.stringify(comment)},`;
-  return `${text}"_is_diff":${isDifference},"_date":${dateMs}}`;
+  return text + transactionEnd({ comment: transaction.comments.join("\n"), isDiff: isDifference, dateMs });
 }
 
 /**
@@ -70,7 +69,7 @@ export function contentOf(database: Database, dateMs: number, comment?: string):
       );
     tables[name] = rows;
   }
-  return { ...tables, ...(comment === undefined ? {} : { _comment: comment }), _is_diff: true, _date: dateMs };
+  return { ...tables, ...transactionAnnotations({ comment, isDiff: true, dateMs }) };
 }
 
 /**

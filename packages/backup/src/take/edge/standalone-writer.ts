@@ -1,4 +1,5 @@
 /** Writes a standalone database file row by row, in memory that does not grow with it. */
+import { transactionEnd } from "@ovnha/dbfile/core";
 import { createHash, type Hash } from "node:crypto";
 import { closeSync, fchmodSync, fsync, openSync, writeSync } from "node:fs";
 import { promisify } from "node:util";
@@ -88,7 +89,7 @@ export class StandaloneWriter {
 
   /** Ends the transaction, fills the room at the start, and syncs the file. */
   async finish(dateMs: number, comment: string): Promise<Written> {
-    const annotations = `"_date":${dateMs},"_comment":${JSON.stringify(comment)}}\n`;
+    const annotations = `${transactionEnd({ dateMs, comment })}\n`;
     this.#put(this.#table === undefined ? annotations : `},${annotations}`);
     this.#flush();
     const sha1 = this.#hash.digest("hex");

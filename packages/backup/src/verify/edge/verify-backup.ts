@@ -1,13 +1,5 @@
 /** Checks backups from end to end. It never changes a backup. */
-import {
-  type DatabaseContent,
-  type DbFile,
-  DbFileError,
-  inspect,
-  quickCheck,
-  replay,
-  type Replayed,
-} from "@ovnha/dbfile";
+import { type DatabaseContent, type DbFile, quickCheck } from "@ovnha/dbfile";
 import { checkContent, type ContentFault } from "@ovnha/dbfile/core";
 import type { DatabaseSchema } from "@ovnha/ovsdb/core";
 import { stat } from "node:fs/promises";
@@ -31,6 +23,7 @@ import { replaceFile } from "../../store/edge/publish.ts";
 import type { Servers } from "../../take/edge/ask.ts";
 import { compareLive, type LiveComparison } from "./compare-live.ts";
 import { digestContent, openBackup } from "./open-backup.ts";
+import { failureOf, readContent } from "./read-content.ts";
 import { syncedPart } from "./synced-part.ts";
 
 export type VerifyOptions = {
@@ -313,50 +306,6 @@ function checkContentAgainst(manifest: Manifest, { schema, rows }: Summary, prob
     const [found, expected] = [rows.get(table) ?? 0, manifest.rows[table] ?? 0];
     if (found !== expected)
       problems.add("ROWS", `${table} has ${rowCount(found)}, but the manifest says ${expected}`, { table });
-  }
-}
-
-/** Undefined: the file has no readable content. */
-async function readContent(
-  file: DbFile,
-  problems: Problems,
-  signal: AbortSignal | undefined,
-): Promise<DatabaseContent | undefined> {
-  try {
-    // The replay needs a survey of every record; with it, the inspection does not read the file again.
-    await file.survey({ signal });
-    const about = await inspect(file, { signal });
-    if (about.format === "joining") {
-      problems.add("NOT_DATABASE", "the file has no data, because its server has not joined a cluster yet");
-      return undefined;
-    }
-    if (about.damage !== undefined) problems.add("STRUCTURE", about.damage.message);
-    const { content, stoppedBy } = await replayFile(file, signal);
-    if (stoppedBy !== undefined) problems.add("SCHEMA", stoppedBy.message);
-    return content;
-  } catch (error) {
-    const failure = failureOf(error, file.path);
-    if (failure !== undefined || !(error instanceof DbFileError)) throw failure ?? error;
-    problems.add(error.code.startsWith("BAD_") ? "SCHEMA" : "STRUCTURE", error.message);
-    return undefined;
-  }
-}
-
-/** Returns the error to throw if the check could not be done. Undefined for damage in the file. */
-function failureOf(cause: unknown, path: string): BackupError | undefined {
-  if (!(cause instanceof DbFileError)) return undefined;
-  if (cause.code === "ABORTED") return new BackupError("ABORTED", "the verification was canceled", { cause });
-  const isIo = cause.code === "IO" || cause.code === "NOT_FOUND";
-  return isIo ? new BackupError("IO", cause.message, { cause, path }) : undefined;
-}
-
-/** Replays what a restore would, up to the first transaction that cannot be applied. @throws DbFileError for an invalid schema */
-async function replayFile(file: DbFile, signal: AbortSignal | undefined): Promise<Replayed> {
-  try {
-    return await replay(file, { includeUncommitted: true, rowsInFile: true, signal });
-  } catch (error) {
-    if (!(error instanceof DbFileError) || error.code !== "BAD_TRANSACTION") throw error;
-    return await replay(file, { includeUncommitted: true, untilBad: true, rowsInFile: true, signal });
   }
 }
 

@@ -15,8 +15,10 @@ import {
 import { commitOutline, QuickHeader, quickRecord } from "../../record/quick.ts";
 import { QuickEntry } from "../../record/quick-entry.ts";
 import { JsonScanner } from "../../scan/json-scanner.ts";
-import { OutlineVisitor } from "../../scan/outline.ts";
-import { decodeText } from "../../scan/text.ts";
+import { type MemberSpan, OutlineVisitor } from "../../scan/outline.ts";
+import { decodeText, NAME_BYTES_MAX, nameText } from "../../scan/text.ts";
+import type { Span } from "../../scan/window.ts";
+import { ANNOTATION_BYTES_MAX, annotationFault } from "../../record/annotations.ts";
 import { isTornTail } from "../../record/torn-tail.ts";
 import { openUnpacked } from "../../form/edge/unpack.ts";
 import { openOuterFile } from "../../form/edge/walk.ts";
@@ -147,7 +149,17 @@ class Examination {
     this.#scanner.reset();
     this.#scanner.push(bytes, from, to, from);
     if (!this.#scanner.finish(to) || !this.#scanner.rootIsObject) return undefined;
-    return quickRecord(this.#visitor.outline(), bytes, 0, DATA_STAND_IN);
+    const outline = this.#visitor.outline();
+    // The sieve reports a faulty annotation.
+    if (outline.data?.transaction?.members.some((member) => this.#isFaulty(member)) === true) return undefined;
+    return quickRecord(outline, bytes, 0, DATA_STAND_IN);
+  }
+
+  #isFaulty({ key, value }: MemberSpan): boolean {
+    const text = ({ start, end }: Span, bytesMax: number): string =>
+      end - start > bytesMax ? "" : latin1Text(this.#plain, start, end);
+    const name = nameText(text(key, NAME_BYTES_MAX)).slice(1, -1);
+    return annotationFault(name, text(value, ANNOTATION_BYTES_MAX)) !== undefined;
   }
 
   /** @returns the end of the record, or why there is none; a promise for a long record alone. */

@@ -1,9 +1,10 @@
 /** Writes rows as the first two records of a standalone file. */
 import type { FileHandle } from "node:fs/promises";
-import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { stringifyJson } from "@ovnha/ovsdb/core";
 import type { DatabaseContent } from "../../rows/database-content.ts";
 import { paced } from "../../file/edge/pace.ts";
 import { textPieces } from "../../scan/slices.ts";
+import { transactionEnd } from "../../record/annotations.ts";
 import { RecordWriter } from "../../record/edge/record-writer.ts";
 
 /** Annotations of the transaction. `dateMs`: milliseconds since 1970. For new rows, `isDiff` changes nothing. */
@@ -21,7 +22,7 @@ export async function writeContent(handle: FileHandle, content: DatabaseContent,
   return writer.sizeBytes;
 }
 
-function* contentText(content: DatabaseContent, { comment, dateMs, isDiff }: ContentNote): Generator<string> {
+function* contentText(content: DatabaseContent, note: ContentNote): Generator<string> {
   yield "{";
   for (const [name, table] of content.tables) {
     if (table.size === 0) continue;
@@ -33,10 +34,5 @@ function* contentText(content: DatabaseContent, { comment, dateMs, isDiff }: Con
     }
     yield "},";
   }
-  const annotations: JsonObject = {
-    _comment: comment,
-    ...(isDiff === true ? { _is_diff: true } : {}),
-    ...(dateMs === undefined ? {} : { _date: dateMs }),
-  };
-  yield stringifyJson(annotations).slice(1);
+  yield transactionEnd(note);
 }

@@ -72,6 +72,7 @@ async function translate(
   plan: TranslationPlan,
   options: ToStandaloneOptions,
 ): Promise<ToStandaloneResult> {
+  if (survey.unloadable !== undefined && plan.base.place.ordinal === 0) throw survey.unloadable;
   const schema = plan.base.schema as Span;
   readSchema(file.json(schema));
   const converted = plan.isBare ? await convertedContent(file, survey, plan, options) : undefined;

@@ -11,6 +11,7 @@ import { readableOf, sha1Hex, WINDOW_BYTES } from "../../file/edge/file.ts";
 import { Pace, runPaced } from "../../file/edge/pace.ts";
 import { placeNew, refuseTaken } from "../../file/edge/place.ts";
 import { type Proved, proveSound } from "../../quick-check/edge/quick-check.ts";
+import { transactionEnd } from "../../record/annotations.ts";
 import { writeAll } from "../../record/edge/record-writer.ts";
 import type { TransactionPlace } from "../../record/file-record.ts";
 import { formatRecord, formatRecordHeader } from "../../record/record.ts";
@@ -96,7 +97,7 @@ async function writeMembers(
   const shared: Part[] = [
     Buffer.from(`[${schemaText(withoutEphemeral(schema))},{`),
     ...[...spans].flatMap(([name, span]) => [Buffer.from(`${JSON.stringify(name)}:`), span, Buffer.from(",")]),
-    Buffer.from(`${JSON.stringify({ ...(comment !== "" && { _comment: comment }), _date: dateMs }).slice(1)}]`),
+    Buffer.from(`${transactionEnd({ comment, dateMs })}]`),
   ];
   const sharedBytes = shared.reduce((sum, part) => sum + ("start" in part ? part.end - part.start : part.length), 0);
   const paths = members.map(({ path }) => path);
@@ -221,7 +222,7 @@ class MemberDraft {
 
 async function checkRecords({ file, records }: Written, signal: AbortSignal | undefined): Promise<void> {
   const found = await file.skim({ signal });
-  const fault = found.damage ?? found.refusal;
+  const fault = found.damage ?? found.refusal ?? found.unloadable;
   if (fault !== undefined || found.records !== records)
     throw notAsWritten(file, fault?.message ?? "records are missing");
 }

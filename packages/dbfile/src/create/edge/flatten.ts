@@ -8,6 +8,7 @@ import { readableOf } from "../../file/edge/file.ts";
 import { Pace } from "../../file/edge/pace.ts";
 import { placeNew, refuseTaken } from "../../file/edge/place.ts";
 import { quickCheck } from "../../quick-check/edge/quick-check.ts";
+import { transactionEnd } from "../../record/annotations.ts";
 import { RecordWriter } from "../../record/edge/record-writer.ts";
 import { type CountedRows, withRows } from "../../replay/edge/read-rows.ts";
 import type { FileRows } from "../../replay/file-rows.ts";
@@ -66,7 +67,7 @@ async function copyRows(
   const write = async (handle: FileHandle): Promise<void> => {
     const writer = new RecordWriter(handle, "JSON");
     await writer.write(stringifyJson(rows.schemaJson));
-    await writer.write(transactionBytes(rows, { ...(comment && { _comment: comment }), _date: Date.now() }, signal));
+    await writer.write(transactionBytes(rows, transactionEnd({ comment, dateMs: Date.now() }), signal));
     // The handle stays with its owner, so this file is not closed.
     const written = new DbFile(readableOf(handle.fd, { path, sizeBytes: writer.sizeBytes, modifiedMs: 0 }));
     counts = (await whileSyncing([{ path, handle }], () => quickCheck(written, { signal })))?.rows;
@@ -80,7 +81,7 @@ async function copyRows(
 
 async function* transactionBytes(
   rows: FileRows,
-  annotations: JsonObject,
+  end: string,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array | string> {
   const pace = new Pace(signal);
@@ -111,7 +112,7 @@ async function* transactionBytes(
     }
     if (open === ",") add("},");
   }
-  yield* [...full, piece.subarray(0, filled), stringifyJson(annotations).slice(1)];
+  yield* [...full, piece.subarray(0, filled), end];
 }
 
 async function* parsedRows(rows: FileRows, signal: AbortSignal | undefined): AsyncGenerator<FileRow> {

@@ -50,6 +50,8 @@ export async function proveSound(target: DbFileOrPath, options: OpenFileOptions)
       // The syntax of a long schema was skipped too, and `JSON.parse` accepts more than ovsdb-server does.
       if ((await runPaced(file.reader().next(), options.signal)).type !== "record") return undefined;
       const schema = readSchema(file.json({ start: place.bodyOffset, end: place.endOffset }));
+      // ovsdb-server reserves these names, which the full check reports.
+      if (schema.name.startsWith("_")) return undefined;
       const start = place.endOffset;
       const header = parseRecordHeader(file.bytes({ start, end: Math.min(start + HEADER_LINE_BYTES_MAX, endOffset) }));
       if (header === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** Reads the rows of a file. */
 import { DbFileError } from "../../error.ts";
-import { replay as replayCore, type Replayed, type ReplayOptions } from "../replay.ts";
+import { replay as replayCore, type Replayed, type ReplayOptions, type Strictness } from "../replay.ts";
 import { type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
 import { newBudget } from "../../file/edge/memory.ts";
 import { runPaced } from "../../file/edge/pace.ts";
@@ -13,7 +13,10 @@ import { runPaced } from "../../file/edge/pace.ts";
  * @throws DbFileError `JOINING`, `NOT_FOUND` for a moment that is not in the file, `LIMIT`, `BAD_RECORD` or `BAD_TRANSACTION`
  * where ovsdb-server would stop reading (see `untilBad`). A damaged end is ignored, as ovsdb-server does.
  */
-export async function replay(target: DbFileOrPath, options: ReplayOptions & OpenFileOptions = {}): Promise<Replayed> {
+export async function replay(
+  target: DbFileOrPath,
+  options: ReplayOptions & Strictness & OpenFileOptions = {},
+): Promise<Replayed> {
   if (options.rowsInFile === true && typeof target === "string")
     throw new DbFileError("ARGUMENT", `rowsInFile needs a file that stays open; open ${target} with openDbFile first`);
   return await withDbFile(
