@@ -1,10 +1,10 @@
 /** The site file that `init` writes for each platform profile, found through mocks of ssh and kubectl. */
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { removeFolder, temporaryFolder } from "../../../packages/testkit/src/index.ts";
 import { expect, onTestFinished, vi } from "vitest";
-import { type Platform, PLATFORMS, writePlatform } from "../../../../operations/test/profiles/platforms.ts";
-import { run } from "../../support/terminal.ts";
+import { type Platform, PLATFORMS, writePlatform } from "../../../packages/operations/test/profiles/platforms.ts";
+import { run } from "../../../packages/cli/test/support/terminal.ts";
 
 type Installation = Platform & {
   /** A systemd unit file that identifies the packages. */

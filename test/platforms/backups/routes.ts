@@ -1,6 +1,6 @@
 /** Leads the client addresses of a site file to test servers, so that the file can be used exactly as `init` wrote it. */
-import { formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
-import { type Dialer, socketDialer } from "@ovnha/ovsdb/transport";
+import { formatEndpoint, parseEndpoint } from "../../../packages/ovsdb/src/core.ts";
+import { type Dialer, socketDialer } from "../../../packages/ovsdb/src/connection/edge/transport.ts";
 
 /** The Unix socket of the test server behind each address. */
 export const routes: Map<string, string> = new Map();

@@ -1,9 +1,9 @@
 /** Backups of a site file that was written by hand: each member has two addresses, and the relays are not marked. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type OvsdbServer, realOvs } from "@ovnha/testkit";
+import { type OvsdbServer, realOvs } from "../../../packages/testkit/src/index.ts";
 import { expect, test } from "vitest";
-import { run } from "../../support/terminal.ts";
+import { run } from "../../../packages/cli/test/support/terminal.ts";
 import { applyOutage, expectNightlyBackup, HOSTS, startContinuousBackup, startHosts } from "./three-hosts.ts";
 
 const addressesOf = ({ remote, unix }: OvsdbServer): string => `${remote},${unix}`;

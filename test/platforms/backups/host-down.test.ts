@@ -1,10 +1,10 @@
 /** With the site file that `init` writes for Kolla, relays never count as voters. The long test has every platform and host. */
 import { dirname } from "node:path";
-import { takeBackup } from "@ovnha/backup";
-import { readSite } from "@ovnha/cluster";
-import { realOvs } from "@ovnha/testkit";
+import { takeBackup } from "../../../packages/backup/src/index.ts";
+import { readSite } from "../../../packages/cluster/src/index.ts";
+import { realOvs } from "../../../packages/testkit/src/index.ts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { run } from "../../support/terminal.ts";
+import { run } from "../../../packages/cli/test/support/terminal.ts";
 import { INSTALLATIONS, initSite } from "./platform-sites.ts";
 import {
   applyOutage,
@@ -17,7 +17,7 @@ import {
   type ThreeHosts,
 } from "./three-hosts.ts";
 
-vi.mock("../../../../cluster/src/reach/edge/dialer.ts", () => import("./routes.ts"));
+vi.mock("../../../packages/cluster/src/reach/edge/dialer.ts", () => import("./routes.ts"));
 
 describe.skipIf(realOvs() === "skip")("kolla", () => {
   let hosts: ThreeHosts;

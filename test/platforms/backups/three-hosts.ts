@@ -3,10 +3,10 @@ import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { listStreams } from "@ovnha/backup/internal";
-import { readSite } from "@ovnha/cluster";
-import { clientRemote, DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
-import { formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
+import { listStreams } from "../../../packages/backup/src/internal.ts";
+import { readSite } from "../../../packages/cluster/src/index.ts";
+import { clientRemote, DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "../../../packages/cluster/src/core.ts";
+import { formatEndpoint, parseEndpoint } from "../../../packages/ovsdb/src/core.ts";
 import {
   type OvsdbCluster,
   type OvsdbServer,
@@ -15,10 +15,10 @@ import {
   startCluster,
   startStandalone,
   waitFor,
-} from "@ovnha/testkit";
+} from "../../../packages/testkit/src/index.ts";
 import { expect, onTestFinished } from "vitest";
-import { runOvnha } from "../../../src/program.ts";
-import { fakeTerminal, run } from "../../support/terminal.ts";
+import { runOvnha } from "../../../packages/cli/src/program.ts";
+import { fakeTerminal, run } from "../../../packages/cli/test/support/terminal.ts";
 import { routes } from "./routes.ts";
 
 export const HOSTS: readonly number[] = [0, 1, 2];

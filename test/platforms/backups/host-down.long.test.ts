@@ -1,12 +1,12 @@
 /** On every platform, the backups go on while any one host is down. The site file is the one that `init` writes. */
-import { readSite } from "@ovnha/cluster";
-import { PROFILES } from "@ovnha/cluster/core";
-import { realOvs } from "@ovnha/testkit";
+import { readSite } from "../../../packages/cluster/src/index.ts";
+import { PROFILES } from "../../../packages/cluster/src/core.ts";
+import { realOvs } from "../../../packages/testkit/src/index.ts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { INSTALLATIONS, initSite } from "./platform-sites.ts";
 import { expectBackupsDuring, HOSTS, type Outage, routeSite, startHosts, type ThreeHosts } from "./three-hosts.ts";
 
-vi.mock("../../../../cluster/src/reach/edge/dialer.ts", () => import("./routes.ts"));
+vi.mock("../../../packages/cluster/src/reach/edge/dialer.ts", () => import("./routes.ts"));
 
 const HOST_OUTAGES = HOSTS.map((index): Outage => ({ members: [index], relays: [index] }));
 /** Only Kolla deploys relays. */
