@@ -20,6 +20,7 @@ export type Job = {
 
 /** CI.md says which of these tests covers each operation that replaces or deletes data. The slowest come first. */
 const ESSENTIAL_FILES = [
+  "packages/cli/test/change/real/sources/restore-sources.long.test.ts",
   "packages/cli/test/change/real/restore-continuous.long.test.ts",
   "packages/cli/test/keep/real/continuous.long.test.ts",
   "packages/cli/test/change/execute.long.test.ts",

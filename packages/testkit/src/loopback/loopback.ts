@@ -140,13 +140,19 @@ async function createFiles([first, ...others]: readonly LoopbackServer[]): Promi
   for (const { file, database, address } of others) await createJoiningFile(file, database, address, [first.address]);
 }
 
-/** Starts healthy clusters. Any number of labs can run side by side. */
-export async function startLoopback(options: LoopbackOptions = {}): Promise<Loopback> {
+/** Returns members with a site file, but without database files or running servers. */
+export async function emptyLoopback(options: LoopbackOptions = {}): Promise<Loopback> {
   const place = await reservePlace();
   const pki = options.tls === true ? await makePki(join(place.folder, "pki")) : undefined;
   const lab = new Loopback(place, options, pki);
+  writeFileSync(join(lab.folder, "path"), await serverPath());
+  return lab;
+}
+
+/** Starts healthy clusters. Any number of labs can run side by side. */
+export async function startLoopback(options: LoopbackOptions = {}): Promise<Loopback> {
+  const lab = await emptyLoopback(options);
   try {
-    writeFileSync(join(lab.folder, "path"), await serverPath());
     for (const key of lab.keys) {
       await createFiles(lab.servers(key));
       // A single member cannot lose its leadership in the middle of this transaction.
