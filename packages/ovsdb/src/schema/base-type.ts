@@ -40,7 +40,10 @@ export function formatBaseType(base: BaseType): Json {
 
 function parseAtomType(json: Json | undefined, path: string): AtomType {
   if (typeof json !== "string" || !ATOM_TYPES.includes(json)) {
-    throw new SchemaError(path, `must be one of ${ATOM_TYPES.join(", ")}, not ${JSON.stringify(json) ?? "absent"}`);
+    throw new SchemaError(
+      path,
+      `must be one of ${ATOM_TYPES.join(", ")}, not ${JSON.stringify(json, bigintText) ?? "absent"}`,
+    );
   }
   return json as AtomType;
 }

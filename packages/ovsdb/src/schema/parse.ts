@@ -1,7 +1,7 @@
 /** Schema from JSON and back, with every check that ovsdb-server makes (RFC 7047 §3.2; `ovsdb-tool create` refuses the same). */
 import { formatColumnType, parseColumnType } from "./column-type.ts";
 import { SchemaError } from "../error/index.ts";
-import { isJsonInteger, isJsonObject, type Json, type JsonObject } from "../wire/json.ts";
+import { isJsonInteger, isJsonObject, type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import { type BaseType, type ColumnSchema, type DatabaseSchema, isId, type TableSchema } from "./schema.ts";
 
 const UINT32_MAX = 2 ** 32 - 1;
@@ -20,7 +20,7 @@ export function parseSchema(json: Json): DatabaseSchema {
   if (!isId(name)) throw new SchemaError("name", "must be an identifier: a letter or _, then letters, digits and _");
   const version = optionalString(object["version"], "version");
   if (version !== undefined && !isVersion(version)) {
-    throw new SchemaError("version", `must be "x.y.z", three decimal numbers, not ${JSON.stringify(version)}`);
+    throw new SchemaError("version", `must be "x.y.z", three decimal numbers, not ${stringifyJson(version)}`);
   }
   const cksum = optionalString(object["cksum"], "cksum");
   if (!isJsonObject(object["tables"]))
@@ -102,7 +102,7 @@ function parseIndexes(json: Json | undefined, columns: ReadonlyMap<string, Colum
       // The two columns every table has may be indexed too; _version only in name, because it is not persistent.
       if (column === "_uuid") return column;
       const schema = typeof column === "string" ? columns.get(column) : undefined;
-      if (schema === undefined) throw new SchemaError(place, `${JSON.stringify(column)} is not a column of this table`);
+      if (schema === undefined) throw new SchemaError(place, `${stringifyJson(column)} is not a column of this table`);
       if (schema.ephemeral)
         throw new SchemaError(place, `ephemeral column ${schema.name} may not be indexed; make it persistent`);
       return schema.name;
