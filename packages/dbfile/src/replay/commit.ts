@@ -22,7 +22,7 @@ export class Committer {
   /** The number of changes that the rules have made, or taken back. */
   corrections = 0;
   readonly #budget: Budget;
-  readonly #strictFormat: "standalone" | "clustered" | undefined;
+  readonly #isStrict: boolean;
   readonly #tables: ReadonlyMap<string, TableCounts>;
   /** The columns that refer to each table. */
   readonly #incoming = new Map<string, Link[]>();
@@ -33,12 +33,9 @@ export class Committer {
   readonly #moved = new Map<Link, Tally>();
   #keys: (readonly [Changed, string])[] = [];
 
-  /**
-   * `strictFormat` makes it an error, and not a reason to skip, if a server of that format would not have written the
-   * transaction. A cluster can write an entry that breaks a rule, but none that it cannot read.
-   */
-  constructor(content: DatabaseContent, budget: Budget, strictFormat?: "standalone" | "clustered") {
-    this.#strictFormat = strictFormat;
+  /** With `isStrict`, ranges are checked too, and an entry that the server would skip is a `BAD_TRANSACTION` error. */
+  constructor(content: DatabaseContent, budget: Budget, isStrict: boolean = false) {
+    this.#isStrict = isStrict;
     this.content = content;
     this.#budget = budget;
     this.#tables = new Map([...content.tables].map(([name, rows]) => [name, new TableCounts(rows, budget)]));
@@ -50,6 +47,7 @@ export class Committer {
   /** Applies an entry, or nothing of it. Returns why ovsdb-server skips it, or undefined. */
   *commit(transaction: TransactionPlace, window: Window): Generator<undefined, string | undefined> {
     const unreadable = yield* this.#apply(transaction, window);
+    if (unreadable !== undefined && this.#isStrict) throw new DbFileError("BAD_TRANSACTION", unreadable);
     if (unreadable === undefined) for (const change of this.#changes) yield* this.#follow(change);
     const reason = unreadable ?? (yield* this.#check());
     for (const { table, uuid, before } of reason === undefined ? [] : this.#changes.toReversed()) {
@@ -58,8 +56,7 @@ export class Committer {
       yield* unreadable === undefined ? this.#put(table, uuid, row) : table.rows.replace(uuid, row);
     }
     this.#forget();
-    if (reason !== undefined && this.#isSwept && this.#strictFormat === "standalone")
-      throw new DbFileError("BAD_TRANSACTION", reason);
+    if (reason !== undefined && this.#isSwept && this.#isStrict) throw new DbFileError("BAD_TRANSACTION", reason);
     if (reason === undefined || this.#isSwept) return reason;
     // A snapshot may have rows that nothing refers to. The server dropped them when it started, so they break no rule.
     yield* this.sweep();
@@ -94,12 +91,11 @@ export class Committer {
         const row = yield* parsed(table, uuid, table.rows.bytesOf(uuid));
         if (row === undefined) continue;
         const values = yield* table.rows.decodeInSlices(uuid, row);
-        if (this.#strictFormat !== undefined) checkRanges(table, uuid, values, Object.keys(row));
+        if (this.#isStrict) checkRanges(table, uuid, values, Object.keys(row));
       }
       return undefined;
     } catch (error) {
-      const isUnreadable = error instanceof DbFileError && error.code === "BAD_TRANSACTION";
-      if (isUnreadable && this.#strictFormat === undefined) return error.message;
+      if (error instanceof DbFileError && error.code === "BAD_TRANSACTION") return error.message;
       throw error;
     }
   }

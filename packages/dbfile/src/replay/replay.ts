@@ -38,8 +38,7 @@ export type ReplayOptions = {
 export type Strictness = {
   /**
    * Checks every state of the database on the way, as ovsdb-server does when it loads the file. A transaction that the server
-   * cannot read is then an error, and so is one in a standalone file that breaks a rule of the schema. If the file has only one
-   * transaction, its rows are left to `checkContent`. Default: false.
+   * would skip is then an error. If the file has only one transaction, its rows are left to `checkContent`. Default: false.
    */
   readonly strict?: boolean | undefined;
 };
@@ -243,7 +242,7 @@ function* run(
     const hasRules = survey.format === "clustered" || (strict && step.transaction !== undefined);
     if (content !== undefined && content !== committer?.content && hasRules) {
       committer?.drop();
-      committer = new Committer(content, budget, strict ? survey.format : undefined);
+      committer = new Committer(content, budget, strict);
       if (needsSweep) yield* committer.sweep();
     }
     index = step.index;

@@ -27,10 +27,8 @@ export async function readContent(
       const severity = about.refusalCode === "left" ? "warning" : "error";
       problems.add("SCHEMA", `ovsdb-server does not start with this file: ${about.refusal}`, {}, severity);
     }
-    const { content, stoppedBy, skipped } = await replayFile(file, signal);
+    const { content, stoppedBy } = await replayFile(file, signal);
     if (stoppedBy !== undefined) problems.add("SCHEMA", stoppedBy.message);
-    for (const { index, reason } of skipped)
-      problems.add("SCHEMA", `ovsdb-server skips Raft log entry ${index}: ${reason}`, {}, "warning");
     return content;
   } catch (error) {
     const failure = failureOf(error, file.path);

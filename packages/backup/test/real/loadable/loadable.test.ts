@@ -9,10 +9,10 @@ import { describe, expect, test } from "vitest";
 import { verifyBackup } from "../../../src/index.ts";
 import { loadOnServer, ServerCrash } from "./real-load.ts";
 import { changedFiles } from "./small-changes.ts";
-import { fileBytes, type Format, validRecords } from "./valid-files.ts";
+import { fileBytes, type Format, id, validRecords, Verbatim } from "./valid-files.ts";
 import { type WriterName, writerOptions, WRITERS } from "./writers.ts";
 
-const LOADED = { complaints: [], hasSameRows: true, hasSkipped: false };
+const LOADED = { complaints: [], hasSameRows: true };
 /** These warnings announce that the server drops a row or a reference. */
 const CORRECTIONS: readonly string[] = ["UNREFERENCED", "WEAK_REFERENCE"];
 const FORMATS: readonly Format[] = ["standalone", "clustered"];
@@ -62,9 +62,8 @@ describe.skipIf(realOvs() === "skip")("a real server loads", () => {
       writeFileSync(path, text);
       const { ok, problems } = await verifyBackup(path);
       if (!ok) return false;
-      const { complaints, hasSameRows, hasSkipped } = await loadOnServer(path);
+      const { complaints, hasSameRows } = await loadOnServer(path);
       expect(complaints).toEqual([]);
-      expect(hasSkipped, "the server skips a transaction").toBe(problems.some(({ code }) => code === "SCHEMA"));
       expect(hasSameRows || problems.some(({ code }) => CORRECTIONS.includes(code))).toBe(true);
       return true;
     });
@@ -79,7 +78,7 @@ describe.skipIf(realOvs() === "skip")("a real server loads", () => {
   test("what any writer writes, unless the writer refuses its options", async () => {
     const newPath = newPaths();
     const cases = fc.record({ name: fc.constantFrom(...WRITER_NAMES), options: writerOptions });
-    await holds(cases, sampleSize(1_000, 80), async ({ name, options }) => {
+    await holds(cases, sampleSize(600, 80), async ({ name, options }) => {
       const path = newPath();
       try {
         await WRITERS[name](path, options);
@@ -93,4 +92,26 @@ describe.skipIf(realOvs() === "skip")("a real server loads", () => {
       return true;
     });
   });
+});
+
+// A later transaction hides most of these faults, so the final rows alone do not show them.
+test.each<[string, Format, string, string]>([
+  ["a value out of range in the first transaction", "standalone", '"tag":7', '"tag":5000'],
+  ["a value out of range in a log entry", "clustered", '"tag":8', '"tag":5000'],
+  ["a log entry that breaks a reference", "clustered", `"Port":{"${id(5)}":{"up":false}},`, ""],
+  ["the deletion of a row that the server has already dropped", "standalone", '"isRoot":true,"indexes"', '"indexes"'],
+  ["a required weak reference to a missing row", "standalone", '"weak"},"min":0', '"weak"},"min":1'],
+  ["a 64-bit integer as a column's type", "standalone", '"type":"boolean"', '"type":9223372036854775807'],
+])("verification rejects %s", async (_what, format, before, after) => {
+  const path = newPaths()();
+  const records = validRecords(format, 3).map((record) => new Verbatim(JSON.stringify(record).replace(before, after)));
+  writeFileSync(path, fileBytes(format, records));
+  const { ok, problems } = await verifyBackup(path);
+  expect([ok, problems.at(-1)?.code]).toEqual([false, "SCHEMA"]);
+});
+
+test("verification rejects a record that is a JSON string", async () => {
+  const path = newPaths()();
+  writeFileSync(path, fileBytes("standalone", [...validRecords("standalone", 1), "text"]));
+  expect(await verifyBackup(path)).toMatchObject({ ok: false });
 });

@@ -12,8 +12,6 @@ export type Load = {
   readonly complaints: readonly string[];
   /** False if the server has other rows than `replay` returns. Rows are compared only if there is no complaint. */
   readonly hasSameRows: boolean;
-  /** The server left out a transaction that breaks a rule of the schema, which it logs only as information. */
-  readonly hasSkipped: boolean;
 };
 
 /** The server crashed. The error has no details, because such an input belongs in a private report to Open vSwitch. */
@@ -21,6 +19,7 @@ export class ServerCrash extends Error {}
 
 /** Other modules report on sockets and on the machine's load. */
 const ABOUT_CONTENT = /\|(ovsdb\w*|raft|storage|transaction|log)\|(WARN|ERR|EMER)\|(?!.*listen failed)/;
+/** Version 3.1 logs a transaction that it skips only as information. */
 const VIOLATION = /\|ovsdb_server\|INFO\|.*violation/;
 /** A server that refuses a file prints why before it exits. */
 const REFUSAL = /did not start: ovsdb-server: (?!.*assertion)/;
@@ -36,7 +35,7 @@ export async function loadOnServer(path: string): Promise<Load> {
     server
       .log()
       .split("\n")
-      .filter((line) => ABOUT_CONTENT.test(line));
+      .filter((line) => ABOUT_CONTENT.test(line) || VIOLATION.test(line));
   let isStarted = false;
   try {
     await server.start();
@@ -44,12 +43,12 @@ export async function loadOnServer(path: string): Promise<Load> {
     const { format, name } = await inspect(path);
     if (format === "clustered") await appliedWholeLog(server, name);
     const hasSameRows = format === "joining" || complaints().length > 0 || (await servesSameRows(server, path));
-    return { complaints: complaints(), hasSameRows, hasSkipped: VIOLATION.test(server.log()) };
+    return { complaints: complaints(), hasSameRows };
   } catch (error) {
     const { message } = error as Error;
     if (isStarted ? !server.isRunning : !REFUSAL.test(message)) throw new ServerCrash();
     if (isStarted) throw error;
-    return { complaints: [message], hasSameRows: false, hasSkipped: false };
+    return { complaints: [message], hasSameRows: false };
   }
 }
 
