@@ -5,6 +5,7 @@ import { serving } from "../steps/context.ts";
 import { type Decision, discardOf } from "../steps/decision.ts";
 import { hostFacts, type NorthdState, type RestoreFacts } from "../survey/facts.ts";
 import { otherClusterServers } from "../survey/northbounds.ts";
+import { storesDatabase } from "../survey/relays.ts";
 import type { Survey } from "../survey/survey.ts";
 
 /** The ovn-northd of a reachable member. */
@@ -148,5 +149,6 @@ function withProbes(nb: Membership, { northboundProbes = {} }: RestoreFacts): Me
 
 /** Returns whether the site's own Southbound has a quorum, or enough files for one. */
 export function canSouthboundServe({ site, sb }: NorthdSituation): boolean {
-  return sb.works || sb.own.length >= majorityOf(serving(site, "sb").length);
+  const voters = site.members.filter((member) => storesDatabase(member, "sb"));
+  return sb.works || sb.own.length >= majorityOf(voters.length);
 }
