@@ -1,7 +1,7 @@
 /** What a restore and a replacement share. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { takeBackup, verifyBackup } from "@ovnha/backup";
+import { takeBackup } from "@ovnha/backup";
 import { type Site, tlsOf } from "@ovnha/cluster";
 import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
 import type { FreshBackup, PlanCode } from "@ovnha/operations";
@@ -49,8 +49,6 @@ export function freshBackup(workFolder: string, site: Site): FreshBackup {
       isSiteCluster: async () => true,
       signal,
     });
-    // The operator has chosen these rows, however few they are.
-    for (const { path } of backups) await verifyBackup(path, { record: true, acceptLoss: true, signal });
     return Object.fromEntries(keys.map((key, index) => [key, backups[index]?.path]));
   };
 }

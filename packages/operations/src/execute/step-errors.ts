@@ -1,6 +1,6 @@
 /** Failures of a step that the result of a plan reports with more than a message. */
 import { PlanError } from "../plan/error.ts";
-import type { Step } from "../plan/step.ts";
+import type { ServerRef, Step } from "../plan/step.ts";
 
 /** Resuming would fail in the same way, so the remedy says what to do instead. */
 export class UnusablePlanError extends PlanError {}
@@ -9,6 +9,21 @@ export class UnusablePlanError extends PlanError {}
 export class OutdatedPlanError extends UnusablePlanError {
   constructor(code: PlanError["code"], message: string, options: { readonly path?: string } = {}) {
     super(code, message, { ...options, remedy: "start a new operation instead of resuming this one" });
+  }
+}
+
+/** A new cluster has started without the rows of its source. */
+export class MissingRowsError extends UnusablePlanError {
+  /** The servers that have no rows at all. */
+  readonly empty: readonly ServerRef[];
+
+  constructor(message: string, empty: readonly ServerRef[]) {
+    super("INCONSISTENT", message, {
+      remedy:
+        "check the server's log, and whether its start command changes the database file. " +
+        "Then restore again, with another source if the server rejects this one",
+    });
+    this.empty = empty;
   }
 }
 

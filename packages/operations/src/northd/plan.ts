@@ -164,7 +164,7 @@ function isChange({ phase, effects = [] }: Step): boolean {
 
 /** Instances resume after these steps, without waiting for members to rejoin. */
 function restoresService({ id }: Step): boolean {
-  return ["stop-accidental", "elect.nb", "elect.sb", "start", "thaw"].includes(id);
+  return ["stop-accidental", "elect.nb", "elect.sb", "start", "count.nb", "count.sb", "thaw"].includes(id);
 }
 
 /** No server runs while the old files are moved back, so no instance can see the higher log index again. */

@@ -146,6 +146,11 @@ export function hasFinished({ steps }: PlanState, id: SiteStepId): boolean {
   return steps.get(id) === "done";
 }
 
+/** Whether the files of a new cluster have ever been in place, even if an undo has moved them away since. */
+export function hasPlacedFiles({ steps }: PlanState): boolean {
+  return (steps.get("place") ?? "waiting") !== "waiting";
+}
+
 /** Whether a step was begun that changes anything outside of the work folder. */
 export function hasActed(plan: Plan, state: PlanState): boolean {
   return plan.steps.some(({ id, acts }) => acts && !["waiting", "undone"].includes(state.steps.get(id) ?? "waiting"));

@@ -18,9 +18,11 @@ const server = z.strictObject({
   toolPrefix: z.array(text),
 });
 
+const counted = z.strictObject({ fact: text });
 const proof = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("write"), servers: z.array(server) }),
-  z.strictObject({ type: z.literal("rows"), server, counted: z.strictObject({ fact: text }) }),
+  z.strictObject({ type: z.literal("loaded"), servers: z.array(server), counted }),
+  z.strictObject({ type: z.literal("rows"), server, others: z.array(server).optional(), counted }),
   z.strictObject({ type: z.literal("northd"), nb: server, sb: server }),
   z.strictObject({ type: z.literal("pods"), selector: text, absent: z.array(text) }),
   z.strictObject({ type: z.literal("ping"), command }),

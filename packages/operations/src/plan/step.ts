@@ -22,7 +22,7 @@ export type Action = { readonly lane?: string } & (
   | { readonly kind: "by hand"; readonly text: string }
   /** Shows a text to the operator, and goes on. */
   | { readonly kind: "tell"; readonly text: string }
-  /** Tries until the proof succeeds, for at most `waitMs`, and leaves one note. If it fails, the operator gets the remedy. */
+  /** Tries until the proof succeeds, for at most `waitMs`, and leaves at most one note. If it fails, the operator gets the remedy. */
   | { readonly kind: "prove"; readonly proof: Proof; readonly waitMs: number; readonly remedy: string }
   /** Runs the commands that reset a client, at each of the places. A failure is a note. */
   | {
@@ -119,7 +119,7 @@ export type Action = { readonly lane?: string } & (
       readonly cid: string;
       readonly sid: string;
     }
-  /** Takes a backup of the restored cluster, and reports how it differs from the source. */
+  /** Takes a backup of the restored cluster, and reports how it differs from the source. Fails if it lacks most of the network. */
   | {
       readonly kind: "backup";
       readonly databases: readonly DatabaseKey[];
@@ -191,8 +191,15 @@ export interface ServerRef {
 export type Proof =
   /** The servers are together in one cluster, and it commits a write. */
   | { readonly type: "write"; readonly servers: readonly ServerRef[] }
-  /** The server has the switches and routers, or their datapaths, that the step `convert` has counted in the source. */
-  | { readonly type: "rows"; readonly server: ServerRef; readonly counted: FactRef }
+  /** Each server that answers has loaded the rows that the step `convert` has counted in the source. */
+  | { readonly type: "loaded"; readonly servers: readonly ServerRef[]; readonly counted: FactRef }
+  /** The server and the `others` still have most of the switches and routers, or their datapaths, of the source. */
+  | {
+      readonly type: "rows";
+      readonly server: ServerRef;
+      readonly others?: readonly ServerRef[] | undefined;
+      readonly counted: FactRef;
+    }
   /** ovn-northd carries a new `nb_cfg` to the southbound database, and reports it back. */
   | { readonly type: "northd"; readonly nb: ServerRef; readonly sb: ServerRef }
   /** The pods with these labels are ready, except those that `absent` nodes cannot run. */

@@ -114,8 +114,11 @@ function proofText(proof: Proof): string {
         `check that ${checkText({ kind: "together", servers: proof.servers, cid: undefined })}, ` +
         "then write the test key ovnha-probe"
       );
-    case "rows":
-      return `count the rows on ${proof.server.member}, and compare them with the source   # built in`;
+    case "loaded":
+    case "rows": {
+      const servers = proof.type === "loaded" ? proof.servers : [proof.server, ...(proof.others ?? [])];
+      return `count the rows on ${servers.map(({ member }) => member).join(", ")}, and compare them with the source   # built in`;
+    }
     case "northd":
       return `[${proof.nb.member}] $ ovn-nbctl --no-leader-only --wait=sb sync   # built in`;
     case "pods":

@@ -3,7 +3,7 @@ import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cl
 import type { StepEffect } from "../plan/effect.ts";
 import { rowsIn } from "../plan/places.ts";
 import { serverRef } from "../plan/server.ts";
-import { type Action, type Check, NOTHING, type Step, step } from "../plan/step.ts";
+import { type Action, type Check, NOTHING, type ServerRef, type Step, step } from "../plan/step.ts";
 import { commandText } from "../plan/text.ts";
 import type { RestoreFacts } from "../survey/facts.ts";
 import {
@@ -22,7 +22,7 @@ import { diskNeeds } from "./disk-needs.ts";
 import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
 import { guardSteps } from "./guard.ts";
 import { memberFile, type NewCluster, prepareSteps, standaloneFile } from "./new-files.ts";
-import { rowsSteps } from "./proof.ts";
+import { loadedStep } from "./proof.ts";
 import { hasRoom, preflightStep, stopStep } from "./servers.ts";
 
 export interface Exchange {
@@ -47,7 +47,7 @@ export interface Exchange {
 /**
  * Whatever can fail without touching the cluster is done while the servers run: the new files are made, compared and sent to
  * their hosts. While they are stopped, files are only renamed. All old files are away before a new one is in place, so that at no
- * moment two clusters can be started. The steps end when each new cluster commits writes.
+ * moment two clusters can be started. The steps end when each new cluster has a quorum and the restored rows.
  */
 export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, exchange: Exchange): Step[] {
   const { site } = context;
@@ -77,18 +77,13 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
     ...guardSteps(context, site.members, databases),
     placeStep<Target>(context, "place", files, (target) => fileEffect(context, target, clusters), left),
     { ...startAllStep(context, withFile, exchange.resetsOnUndo === true), before: files.map(placed) },
-    ...(isFinished ? [] : withFile.flatMap((target) => countSteps(context, target))),
+    ...created.map((key) => loadedStep(key, serversOf(withFile, key), rowsIn(standaloneFile(context, key)))),
     ...(freezes ? [thawStep(context)] : []),
   ];
 }
 
-/** A start script that ignores the standalone file makes an empty database. No controller may see that one. */
-function countSteps(context: PlanContext, { member, key }: Target): Step[] {
-  return rowsSteps(key, serverRef(member, key), rowsIn(standaloneFile(context, key))).map((one) => ({
-    ...one,
-    id: `count.${key}`,
-    phase: "verify",
-  }));
+function serversOf(targets: readonly Target[], key: DatabaseKey): ServerRef[] {
+  return targets.filter((target) => target.key === key).map(({ member }) => serverRef(member, key));
 }
 
 /** Whether the start script of this member creates the cluster, where a standalone file is restored. */
@@ -193,22 +188,20 @@ function startAllStep(context: PlanContext, targets: readonly Target[], resetsOn
   const { profile } = context.site;
   const isFinished = profile.form === "cluster";
   const keys = [...new Set(targets.map(({ key }) => key))];
-  const refs = (key: DatabaseKey) =>
-    targets.filter((target) => target.key === key).map(({ member }) => serverRef(member, key));
   const { actions, effects } = controlAll(context, targets, "start", isFinished && profile.control === "each");
   const stop = controlAll(context, targets, "stop");
   const isHastened = isFinished && targets.some(({ member, key }) => /^(tcp|ssl):/.test(member.addresses[key] ?? ""));
   return step({
     id: "start",
     phase: "start",
-    title: `Start ${targetText(targets)}, and wait until writes succeed`,
+    title: `Start ${targetText(targets)}, and wait ${isFinished ? "for a quorum" : "until each server is connected"}`,
     do: actions,
     ...(isHastened && { note: FIRST_ELECTION }),
     effects,
     after: keys.flatMap((key): Check[] =>
       isFinished
-        ? [{ kind: "majority", servers: refs(key), cid: context.ids.cid(key) }]
-        : refs(key).map((server) => ({ kind: "connected", server, cid: undefined })),
+        ? [{ kind: "majority", servers: serversOf(targets, key), cid: context.ids.cid(key) }]
+        : serversOf(targets, key).map((server) => ({ kind: "connected", server, cid: undefined })),
     ),
     during: isFinished ? [] : targets.map(hasRoom),
     waitMs: context.connectMs,

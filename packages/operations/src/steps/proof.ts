@@ -35,6 +35,8 @@ const DATABASES_MS = 60_000;
 const PODS_MS = 360_000;
 const PING_MS = 120_000;
 
+const FIND_CAUSE = "run `ovnha doctor` to find the cause";
+
 /** Returns steps that each leave one note. None of them stops a server or changes a row of the operator. */
 export function proofSteps(site: Site, options: ProofOptions): Step[] {
   const membersOf = (key: DatabaseKey): SiteMember[] =>
@@ -53,10 +55,10 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
         `${DATABASE_NAMES[key]} has one leader and commits a write`,
         { type: "write", servers: servers(key) },
         waitMs,
-        "run `ovnha doctor` to find the cause",
+        FIND_CAUSE,
       ),
     ),
-    ...keys.flatMap((key) => rowsSteps(key, servers(key)[0], options.counted?.[key])),
+    ...keys.flatMap((key) => rowsSteps(key, servers(key), options.counted?.[key])),
   ];
   const created = keys.filter((key) => options.counted?.[key] !== undefined);
   const room = roomSteps(created.flatMap((key) => membersOf(key).map((member) => ({ member, key }))));
@@ -81,20 +83,25 @@ function roomSteps(targets: readonly Target[]): Step[] {
   return targets.length === 0 ? [] : [{ ...last("prove.room", title, [], false), before: targets.map(hasRoom) }];
 }
 
-export function rowsSteps(key: DatabaseKey, server: ServerRef | undefined, counted: FactRef | undefined): Step[] {
+/** The remedy if a restored database works, but has lost most of its network. */
+export const ROWS_DELETED: string =
+  "find the client that deleted the rows, and stop it. " +
+  "The old database files were kept, so you can then run `ovnha restore FILE` with one of them";
+
+function rowsSteps(key: DatabaseKey, [server, ...others]: readonly ServerRef[], counted: FactRef | undefined): Step[] {
   if (server === undefined || counted === undefined) return [];
-  const remedy =
-    "find the client that deleted the rows, and stop it. " +
-    "The old database files were kept, so you can then run `ovnha restore FILE` with one of them";
-  return [
-    proving(
-      `rows.${key}`,
-      `${DATABASE_NAMES[key]} contains the restored rows`,
-      { type: "rows", server, counted },
-      DATABASES_MS,
-      remedy,
-    ),
-  ];
+  const claim = `${DATABASE_NAMES[key]} has not lost its ${key === "nb" ? "switches and routers" : "datapaths"}`;
+  return [proving(`rows.${key}`, claim, { type: "rows", server, others, counted }, DATABASES_MS, ROWS_DELETED)];
+}
+
+/**
+ * Returns the step that directly follows the start of a new cluster. A server that cannot load its file still joins the quorum, and
+ * a start script that ignores the file creates an empty database. No controller, ovn-northd or backup may get to see either.
+ */
+export function loadedStep(key: DatabaseKey, servers: readonly ServerRef[], counted: FactRef): Step {
+  const proof: Proof = { type: "loaded", servers, counted };
+  const claim = `the ${DATABASE_NAMES[key]} servers have loaded the restored data`;
+  return { ...proving(key, claim, proof, DATABASES_MS, FIND_CAUSE), id: `count.${key}`, phase: "verify" };
 }
 
 function proving(id: string, claim: string, proof: Proof, waitMs: number, remedy: string): Step {

@@ -27,7 +27,7 @@ describe("the plan for a lost cluster", () => {
     const plan = planRestore(makeSite(), makeFacts());
     expect(codes(plan)).toEqual([]);
     expect(ids(plan)).toEqual(
-      "preflight convert.nb create.nb send stop move place start verify.nb backup prove.nb prove.rows.nb prove.room".split(
+      "preflight convert.nb create.nb send stop move place start count.nb verify.nb backup prove.nb prove.rows.nb prove.room".split(
         " ",
       ),
     );

@@ -13,8 +13,9 @@ import { prove, provedFacts } from "../proof/edge/prove.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { digestFile } from "@ovnha/backup";
 import { ioError } from "@ovnha/backup";
-import { compareBackup, convertSource, makeJoining, makeMemberFiles } from "./content.ts";
+import { convertSource, makeJoining, makeMemberFiles } from "./content.ts";
 import type { Context } from "./context.ts";
+import { takeFreshBackup } from "./fresh-backup.ts";
 import { isThere } from "./local.ts";
 import { switchNorthd } from "./northd.ts";
 import { runCommand } from "./command.ts";
@@ -114,9 +115,9 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     case "join-cluster":
       return makeJoining(action, context.signal);
     case "backup":
-      return backupAndCompare(action, context);
+      return { facts: {}, notes: await takeFreshBackup(action, context) };
     case "prove":
-      return { notes: [await prove(action, context)], facts: await provedFacts(action.proof, context) };
+      return { notes: await prove(action, context), facts: await provedFacts(action.proof, context) };
     case "reset":
       return { facts: {}, notes: await resetClient(action, context) };
     case "northd":
@@ -130,33 +131,6 @@ async function perform(action: Action, context: Context): Promise<Outcome> {
     default:
       return action satisfies never;
   }
-}
-
-/** A failure here must not stop the restore: the cluster is up, and clients use it. */
-async function backupAndCompare(action: Of<"backup">, context: Context): Promise<Outcome> {
-  const { signal, freshBackup } = context;
-  if (freshBackup === undefined) return note("no new backup was taken. To take one now, run `ovnha backup take`");
-  const notes: string[] = [];
-  try {
-    const taken = await freshBackup(action.remotes, signal);
-    for (const key of action.databases) {
-      const [backup, source] = [taken[key], action.sources[key]];
-      if (backup === undefined) continue;
-      notes.push(`new backup: ${backup}`);
-      if (source === undefined) continue;
-      notes.push(
-        await compareBackup(key, source, backup, signal).catch((error: unknown) => {
-          signal?.throwIfAborted();
-          return `cannot compare the new backup ${backup} with the restored data: ${(error as Error).message}`;
-        }),
-      );
-    }
-  } catch (error) {
-    signal?.throwIfAborted();
-    context.suspectLinks?.();
-    notes.push(`the new backup failed: ${(error as Error).message}. To take one now, run \`ovnha backup take\``);
-  }
-  return { facts: {}, notes };
 }
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;

@@ -3,10 +3,10 @@ import { createHash } from "node:crypto";
 import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
-import { type ClusterFiles, compareRows, countRows, type Flattened, flatten } from "@ovnha/dbfile/stream";
+import { type ClusterFiles, countRows, type Flattened, flatten } from "@ovnha/dbfile/stream";
 import { forwarded } from "../../arguments.ts";
 import type { PlanError } from "../../plan/error.ts";
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
@@ -18,6 +18,7 @@ import { describeSettings } from "../../plan/server-settings.ts";
 import { keepSettings } from "./keep-settings.ts";
 import { isThere, removeDrafts } from "./local.ts";
 import { findPendingDeletion } from "./pending-deletion.ts";
+import { compareFiles } from "./row-differences.ts";
 import { OutdatedPlanError, UnusablePlanError } from "../step-errors.ts";
 
 type Of<K extends Action["kind"]> = Extract<Action, { readonly kind: K }>;
@@ -304,7 +305,7 @@ async function makeFirstMember(
   const made = await createCluster(
     forwarded({ ...common, comment, path: to, localAddress: address, serverId: sid, electionTimerMs }),
   );
-  const { differences } = await differencesOf(from, to, common.signal);
+  const { differences } = await compareFiles(from, to, common.signal);
   if (differences.length === 0) return made;
   throw new UnusablePlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {
     path: to,
@@ -348,33 +349,4 @@ async function checkIds(
       path,
       remedy: "start a new operation with a different work directory",
     });
-}
-
-/** Reports how a backup of the restored database differs from what was restored. Clients may have written since. */
-export async function compareBackup(
-  key: DatabaseKey,
-  source: string,
-  backup: string,
-  signal: AbortSignal | undefined,
-): Promise<string> {
-  const { rows, differences } = await differencesOf(source, backup, signal);
-  const name = DATABASE_NAMES[key];
-  if (differences.length === 0)
-    return `${name}: the new backup matches the restored data (${plural(rows, "row")}, all values compared)`;
-  return `${name}: the new backup differs from the restored data in ${differences.join(", ")}. Clients may have written since the restore`;
-}
-
-/** Returns the number of rows in the first file, and a text for each table in which the second one differs. */
-async function differencesOf(
-  before: string,
-  after: string,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly rows: number; readonly differences: readonly string[] }> {
-  const tables = await compareRows(before, after, { signal });
-  const differences = tables.flatMap(({ table, rows, missing, changed, added }) =>
-    missing + changed + added === 0
-      ? []
-      : `${table} (${plural(rows, "row")}: ${missing} missing, ${changed} changed, ${added} added)`,
-  );
-  return { rows: sumOf(tables.map(({ rows }) => rows)), differences };
 }

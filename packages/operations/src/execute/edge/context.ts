@@ -5,7 +5,7 @@ import type { Places } from "../../survey/edge/places.ts";
 
 /**
  * Takes a backup at the end of a restore, from the given remotes of each database. Returns the paths of the files, not
- * compressed, so that they can be compared with the source.
+ * compressed, so that they can be compared with the source. `execute` then verifies them, and marks those that pass.
  */
 export type FreshBackup = (
   databases: Readonly<Partial<Record<DatabaseKey, readonly string[]>>>,

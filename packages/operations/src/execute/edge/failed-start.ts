@@ -6,15 +6,13 @@ import type { Action, Check, ServerRef, Step } from "../../plan/step.ts";
 import type { Target } from "../../steps/context.ts";
 import { verify } from "./checks.ts";
 import type { Context } from "./context.ts";
-import { quoteError, readServerLog } from "./server-log.ts";
+import { LOG_OPENED, quoteError, readServerLog } from "./server-log.ts";
 
 /** How long a supervisor may take to restart a server that has exited, in ms. */
 export const RETURN_MS = 20_000;
 /** The time between two checks of the started servers, in ms. */
 const CHECK_MS = 3_000;
 
-/** The first line that a server logs, with its time. */
-const LOG_OPENED = /^([\d:.T-]{19,30}Z)\|00001\|vlog\|INFO\|opened log file /gm;
 /** ovsdb-server writes most startup errors only to standard error. */
 const NOTHING_LOGGED = "the server exited without logging an error. Check the output of its service or container";
 

@@ -6,9 +6,11 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Plan } from "../../plan/plan.ts";
 import { hasQuorum } from "../../plan/server.ts";
-import type { Check, Step } from "../../plan/step.ts";
+import type { Check, ServerRef, Step } from "../../plan/step.ts";
 import { askServer, askStatus } from "../../survey/edge/servers.ts";
 import { type ElectionMessage, type ElectionState, nextElectionMessages, type Voter } from "../election-messages.ts";
+import { proveLoaded, sourceRows } from "../proof/edge/rows.ts";
+import { MissingRowsError } from "../step-errors.ts";
 import type { Context } from "./context.ts";
 import { canSendTo, type RaftNotification, type RaftPort, sendToRaftPort } from "./raft-port.ts";
 
@@ -17,6 +19,7 @@ const ELECTION_MS = 1_000;
 /** Enough for three split votes. After that, the election timers run undisturbed. */
 const MESSAGES_PER_MEMBER_MAX = 6;
 
+type RowsCheck = (running: readonly ServerRef[]) => Promise<void>;
 type NewMember = RaftPort & { readonly sid: string; readonly cid: string };
 
 /** Returns a function to call while the step waits for the leaders of new clusters. For other steps it does nothing. */
@@ -26,9 +29,26 @@ export function firstElections(
   context: Context,
 ): () => Promise<unknown> {
   const calls = step.after
-    .flatMap((check) => (check.kind === "majority" ? [newMembers(plan, check)] : []))
-    .map((members) => electionAmong(members, context));
+    .filter((check) => check.kind === "majority")
+    .map((check) => electionAmong(newMembers(plan, check), rowsCheck(plan, check.servers, context), context));
   return () => Promise.all(calls.map((call) => call()));
+}
+
+/**
+ * Returns a function that throws MissingRowsError if a server has not loaded its rows. ovn-northd and the chassis connect only to a
+ * cluster with a leader, so finding that out before the election keeps them from ever reading the empty database.
+ */
+function rowsCheck({ steps }: Pick<Plan, "steps">, servers: readonly ServerRef[], context: Context): RowsCheck {
+  const proof = steps
+    .flatMap((step) => step.do)
+    .flatMap((action) => (action.kind === "prove" && action.proof.type === "rows" ? [action.proof] : []))
+    .find(({ server }) => server.databaseName === servers[0]?.databaseName);
+  return async (running) => {
+    if (proof === undefined) return;
+    await proveLoaded(running, sourceRows(proof.counted, context), context).catch((error: unknown) => {
+      if (error instanceof MissingRowsError) throw error;
+    });
+  };
 }
 
 /**
@@ -60,14 +80,14 @@ function newMembers(
   return members.length === files.length ? members : [];
 }
 
-function electionAmong(members: readonly NewMember[], context: Context): () => Promise<void> {
+function electionAmong(members: readonly NewMember[], checkRows: RowsCheck, context: Context): () => Promise<void> {
   const reachable = new Set(members.filter(({ address }) => canSendTo(address, context)));
   const sent: ElectionMessage[] = [];
   let nextMs = 0;
   return async () => {
     if (reachable.size === 0 || sent.length >= MESSAGES_PER_MEMBER_MAX * members.length) return;
     if (performance.now() < nextMs) return;
-    const messages = nextElectionMessages(await leaderlessVoters(members, reachable, context), sent);
+    const messages = nextElectionMessages(await leaderlessVoters(members, reachable, checkRows, context), sent);
     sent.push(...messages);
     const sending = members.map(async (member) => {
       const message = messages.find(({ to }) => to === member.sid);
@@ -83,6 +103,7 @@ function electionAmong(members: readonly NewMember[], context: Context): () => P
 async function leaderlessVoters(
   members: readonly NewMember[],
   reachable: ReadonlySet<NewMember>,
+  checkRows: RowsCheck,
   context: Context,
 ): Promise<Voter[]> {
   const facts = await Promise.all(
@@ -91,13 +112,15 @@ async function leaderlessVoters(
   const running = members.filter(({ sid, cid }, at) => facts[at]?.cid === cid && facts[at].sid === sid);
   const hasLeader = members.some(({ cid }, at) => facts[at]?.cid === cid && facts[at].connected);
   if (hasLeader || !hasQuorum(running, members.length)) return [];
-  return await Promise.all(
+  const voters = Promise.all(
     members.map(async (member) => ({
       sid: member.sid,
       isReachable: running.includes(member) && reachable.has(member),
       state: running.includes(member) ? await electionState(member, members.length, context) : undefined,
     })),
   );
+  await checkRows(running.map(({ server }) => server));
+  return await voters;
 }
 
 async function electionState(

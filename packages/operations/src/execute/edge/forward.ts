@@ -82,7 +82,7 @@ async function activateAgain(run: Run): Promise<Facts> {
 }
 
 /** Does a step that the journal cannot record, because the plan does not have it at this point. */
-async function beside(step: Step, run: Run, record: Run["record"] = async () => {}): Promise<void> {
+export async function beside(step: Step, run: Run, record: Run["record"] = async () => {}): Promise<void> {
   run.options.onProgress?.({ type: "note", text: step.title });
   if (step.before.some(isObserved)) await ready([step], run);
   await checkBefore(step, { ...run, confirmed: [] });

@@ -48,7 +48,10 @@ export interface ExecuteOptions {
    * since, and needs `lose writes`.
    */
   readonly undo?: boolean | "lose writes" | undefined;
-  /** Undoes the plan at once if it fails right after the pause of ovn-northd, or after the stop and before a file is moved. */
+  /**
+   * Undoes the plan at once if that loses nothing: if it fails right after the pause of ovn-northd, after the stop and before a file
+   * is moved, or because a new cluster lacks the restored rows and no client has written yet.
+   */
   readonly takesBack?: boolean | undefined;
   /** Whether success requires that the client addresses which worked before still work. Default: true. */
   readonly checksClients?: boolean | undefined;

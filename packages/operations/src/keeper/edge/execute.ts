@@ -6,6 +6,7 @@ import { execute } from "../../execute/edge/execute.ts";
 import type { Result } from "../../execute/edge/result.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import type { Plan } from "../../plan/plan.ts";
+import { hasPlacedFiles } from "../../plan/progress.ts";
 import { KUBE_OVN_NOTE } from "../../planners/neutron.ts";
 import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
@@ -94,8 +95,11 @@ async function runPlan({ site, decision, survey, state, signal, onProgress }: Ex
 }
 
 function outcomeOf({ action, plan }: ActingDecision, result: Result): KeeperResult["outcome"] {
-  if (result.outcome === "stopped")
-    return !result.isTakenBack && hasChangedCluster(plan, result.state) ? "failed" : "refused";
+  if (result.outcome === "stopped") {
+    // A rebuild whose files were tried and rejected would fail again, and leave another copy on every member.
+    const mayRetry = result.isTakenBack === true && !hasPlacedFiles(result.state);
+    return !mayRetry && hasChangedCluster(plan, result.state) ? "failed" : "refused";
+  }
   return ACTIONS[action].needsNorthd === true && result.shortfalls?.some(({ code }) => code === "NORTHD_DOWN")
     ? "refused"
     : "done";

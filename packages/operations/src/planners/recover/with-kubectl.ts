@@ -156,12 +156,8 @@ export class WithKubectl {
 
   #prove(proof: Proof): string[] | undefined {
     if (proof.type === "write") return proof.servers.map((server) => this.#wait(server));
-    if (proof.type === "rows") {
-      const { member, databaseName, remotes, toolPrefix } = proof.server;
-      const rows = databaseName === DATABASE_NAMES.nb ? ["Logical_Switch", "name"] : ["Datapath_Binding", "tunnel_key"];
-      const dump = [...toolPrefix, "ovsdb-client", "dump", remotes[0] ?? "", databaseName, ...rows];
-      return [`${this.#on(member, dump, "tools")}   # all of your switches must be listed`];
-    }
+    if (proof.type === "loaded") return proof.servers.map((server) => this.#dump(server));
+    if (proof.type === "rows") return [this.#dump(proof.server)];
     if (proof.type === "pods") {
       // Without its last two words, the command still has the context and the namespace.
       const kubectl = [...this.#execs.values()][0]?.files.slice(0, -2) ?? ["kubectl"];
@@ -171,6 +167,12 @@ export class WithKubectl {
     const { member, remotes, toolPrefix } = proof.nb;
     const options = [`--db=${remotes[0]}`, "--no-leader-only", `--timeout=${WAIT_S}`, "--wait=sb"];
     return [this.#on(member, [...toolPrefix, "ovn-nbctl", ...options, "sync"], "tools")];
+  }
+
+  #dump({ member, databaseName, remotes, toolPrefix }: ServerRef): string {
+    const rows = databaseName === DATABASE_NAMES.nb ? ["Logical_Switch", "name"] : ["Datapath_Binding", "tunnel_key"];
+    const dump = [...toolPrefix, "ovsdb-client", "dump", remotes[0] ?? "", databaseName, ...rows];
+    return `${this.#on(member, dump, "tools")}   # all of your switches must be listed`;
   }
 
   #waits(check: Check): string[] {

@@ -70,12 +70,11 @@ async function askAt(
     timeoutMs: limitMs + 5_000,
     readsOnly: method !== "transact",
   });
-  if (exitCode !== 0)
-    throw new PlanError(
-      "TOOL_FAILED",
-      `${serverText(server)} is not responding at ${remote}: ${stderr.trim() || `exit code ${exitCode}`}`,
-    );
-  return JSON.parse(stdout) as Json;
+  if (exitCode === 0) return JSON.parse(stdout) as Json;
+  // ovsdb-client ends itself with SIGALRM at its time limit.
+  const hasTimedOut = stderr.includes("(Alarm clock)");
+  const reason = hasTimedOut ? `no reply within ${limitMs / 1_000} s` : stderr.trim() || `exit code ${exitCode}`;
+  throw new PlanError("TOOL_FAILED", `${serverText(server)} is not responding at ${remote}: ${reason}`);
 }
 
 /**
@@ -93,17 +92,23 @@ export function serverFacts({ model, connected, leader, cid, sid, index }: Serve
   return { model, connected, leader, cid, sid, index };
 }
 
+/** Returns the answer to a control command that only reads, and takes the name of the database. */
+async function askControl(tools: Host, server: ServerRef, name: string): Promise<string> {
+  const command = [...server.toolPrefix, "ovs-appctl", "--timeout=10", "-t", server.control, name, server.databaseName];
+  const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: ASK_MS + 5_000, readsOnly: true });
+  if (exitCode !== 0) throw new PlanError("TOOL_FAILED", `${serverText(server)}: ${name} failed: ${stderr.trim()}`);
+  return stdout;
+}
+
 /** Returns a member's cluster/status, or undefined if the server prints something else. */
 export async function askStatus(tools: Host, server: ServerRef): Promise<ClusterStatus | undefined> {
-  const command = [
-    ...server.toolPrefix,
-    ...["ovs-appctl", "--timeout=10", "-t", server.control, "cluster/status", server.databaseName],
-  ];
-  const { exitCode, stdout, stderr } = await tools.exec(command, { timeoutMs: ASK_MS + 5_000, readsOnly: true });
-  if (exitCode !== 0)
-    throw new PlanError("TOOL_FAILED", `${serverText(server)}: cluster/status failed: ${stderr.trim()}`);
-  const answer = readStatusAnswer(stdout);
+  const answer = readStatusAnswer(await askControl(tools, server, "cluster/status"));
   return answer.type === "status" ? answer.status : undefined;
+}
+
+/** Returns whether a server reports that it could not read a transaction in its database file. */
+export async function hasInconsistentData(tools: Host, server: ServerRef): Promise<boolean> {
+  return (await askControl(tools, server, "ovsdb-server/get-db-storage-status")).includes("inconsistent data");
 }
 
 /** Returns the servers that a member has configured, from its cluster/status. */

@@ -1,9 +1,7 @@
 /** Proofs that ask the databases. Each returns its note, or throws the reason why it does not hold yet. */
 import { randomUUID } from "node:crypto";
 import type { Json } from "@ovnha/ovsdb";
-import { z } from "zod";
 import { plural } from "../../../plan/plural.ts";
-import { NETWORK_TABLES } from "../../../survey/client-rows.ts";
 import { globalRowIn } from "../../../survey/edge/northd.ts";
 import { lookTogether } from "../../edge/checks.ts";
 import type { Context } from "../../edge/context.ts";
@@ -43,7 +41,9 @@ export async function proveWrite(servers: readonly ServerRef[], context: Context
     return `${members}, test write committed`;
   } catch (error) {
     if (error instanceof NotAllowedError) return `${members}, test write skipped because ${error.message}`;
-    throw error;
+    throw new Error(`${serverText(server)} did not commit the test write: ${(error as Error).message}`, {
+      cause: error,
+    });
   }
 }
 
@@ -56,28 +56,6 @@ async function writeAndDelete(server: ServerRef, context: Context): Promise<void
   await remove();
   await transact(server, context, { op: "insert", table, row: { name } });
   await remove();
-}
-
-const selected = z.array(z.object({ rows: z.array(z.unknown()) }));
-
-/**
- * Shows that the server has the switches and routers, or their datapaths, of its source. `counted`: the rows of each table in
- * the source, as JSON. Clients may have changed some since, but they do not delete most within seconds.
- */
-export async function proveRows(server: ServerRef, counted: string, context: Context): Promise<string> {
-  const source = JSON.parse(counted) as Readonly<Record<string, number>>;
-  const total = Object.values(source).reduce((sum, count) => sum + count, 0);
-  const tables = NETWORK_TABLES.filter((table) => (source[table] ?? 0) > 0);
-  const note = `${server.databaseName}: created from the complete source file (${plural(total, "row")})`;
-  if (tables.length === 0) return note;
-  const selects = tables.map((table) => ({ op: "select", table, where: [], columns: ["_uuid"] }));
-  const reply = await transact(server, context, ...selects);
-  const has = selected.parse(reply).reduce((sum, { rows }) => sum + rows.length, 0);
-  const had = tables.reduce((sum, table) => sum + (source[table] ?? 0), 0);
-  const what = tables.includes("Datapath_Binding") ? "datapaths" : "switches and routers";
-  if (has * 2 < had)
-    throw new Error(`${serverText(server)} has too few ${what}: ${has}, but the source file had ${had}`);
-  return `${note}; ${what}: ${has}${has === had ? "" : ` (previously ${had})`}`;
 }
 
 /**

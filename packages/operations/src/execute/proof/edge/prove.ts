@@ -4,31 +4,39 @@ import { PlanError } from "../../../plan/error.ts";
 import { formatDuration, HERE } from "@ovnha/cluster/core";
 import type { Context } from "../../edge/context.ts";
 import { pauseAfter } from "../../edge/wait.ts";
+import { MissingRowsError } from "../../step-errors.ts";
 import type { Facts } from "../../../plan/journal.ts";
 import { provedCluster } from "../../../plan/places.ts";
 import { askServer } from "../../../survey/edge/servers.ts";
 import type { Action, Proof } from "../../../plan/step.ts";
 import { commandText } from "../../../plan/text.ts";
 import { outputOf } from "./clients.ts";
-import { northdProof, proveRows, proveWrite } from "./databases.ts";
+import { northdProof, proveWrite } from "./databases.ts";
 import { provePods } from "./pods.ts";
+import { proveLoaded, proveRows, sourceRows } from "./rows.ts";
 
 const PING_MS = 30_000;
 const FIX_START = "fix the error that keeps the server from starting";
 
-/** Returns the note of the proof. @throws PlanError `TOOL_FAILED` with the last reason and the remedy. */
+/**
+ * Returns the note of the proof, if it has one.
+ *
+ * @throws PlanError `TOOL_FAILED` with the last reason and the remedy; MissingRowsError without waiting
+ */
 export async function prove(
   { proof, waitMs, remedy }: Extract<Action, { readonly kind: "prove" }>,
   context: Context,
-): Promise<string> {
+): Promise<string[]> {
   const { signal } = context;
   const attempt = attemptOf(proof, context);
   const startMs = performance.now();
   for (;;) {
     try {
-      return await attempt();
+      const note = await attempt();
+      return note === undefined ? [] : [note];
     } catch (cause) {
       signal?.throwIfAborted();
+      if (cause instanceof MissingRowsError) throw cause;
       const failedStart = proof.type === "write" ? await context.findFailedStart?.(proof.servers) : undefined;
       if (failedStart !== undefined) throw new PlanError("TOOL_FAILED", failedStart, { remedy: FIX_START, cause });
       const waitedMs = performance.now() - startMs;
@@ -48,13 +56,17 @@ export async function provedFacts(proof: Proof, { tools, tls }: Pick<Context, "t
   return {};
 }
 
-function attemptOf(proof: Proof, context: Context): () => Promise<string> {
+function attemptOf(proof: Proof, context: Context): () => Promise<string | undefined> {
   switch (proof.type) {
     case "write":
       return () => proveWrite(proof.servers, context);
+    case "loaded": {
+      const source = sourceRows(proof.counted, context);
+      return () => proveLoaded(proof.servers, source, context).then(() => undefined);
+    }
     case "rows": {
-      const counted = context.fact(proof.counted);
-      return () => proveRows(proof.server, counted, context);
+      const source = sourceRows(proof.counted, context);
+      return () => proveRows([proof.server, ...(proof.others ?? [])], source, context);
     }
     case "northd":
       return northdProof(proof.nb, proof.sb, context);
