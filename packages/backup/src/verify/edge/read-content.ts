@@ -48,11 +48,12 @@ export function failureOf(cause: unknown, path: string): BackupError | undefined
 
 /** Replays what a restore would, up to the first transaction that cannot be applied. @throws DbFileError for an invalid schema */
 async function replayFile(file: DbFile, signal: AbortSignal | undefined): Promise<Replayed> {
-  const options = { includeUncommitted: true, rowsInFile: true, strict: true, signal };
+  const read = (untilBad: boolean): Promise<Replayed> =>
+    replay(file, { includeUncommitted: true, rowsInFile: true, strict: true, untilBad, signal });
   try {
-    return await replay(file, options);
+    return await read(false);
   } catch (error) {
     if (!(error instanceof DbFileError) || error.code !== "BAD_TRANSACTION") throw error;
-    return await replay(file, { ...options, untilBad: true });
+    return await read(true);
   }
 }

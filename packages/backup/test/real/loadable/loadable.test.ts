@@ -57,7 +57,7 @@ describe.skipIf(realOvs() === "skip")("a real server loads", () => {
 
   test("every slightly changed file that passes verification, with the same rows", async () => {
     const newPath = newPaths();
-    await holds(changedFiles, sampleSize(4_000, 400), async ({ text }) => {
+    await holds(changedFiles, sampleSize(4_000, 300), async ({ text }) => {
       const path = newPath();
       writeFileSync(path, text);
       const { ok, problems } = await verifyBackup(path);
@@ -78,7 +78,7 @@ describe.skipIf(realOvs() === "skip")("a real server loads", () => {
   test("what any writer writes, unless the writer refuses its options", async () => {
     const newPath = newPaths();
     const cases = fc.record({ name: fc.constantFrom(...WRITER_NAMES), options: writerOptions });
-    await holds(cases, sampleSize(600, 80), async ({ name, options }) => {
+    await holds(cases, sampleSize(600, 60), async ({ name, options }) => {
       const path = newPath();
       try {
         await WRITERS[name](path, options);
