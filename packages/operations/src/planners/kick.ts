@@ -223,12 +223,7 @@ function kickSteps(site: Site, { view }: Judged, voter: Voter, options: RemoveOp
   });
   return [
     ...view.voices.map(({ member }) =>
-      statusLook(
-        site,
-        member,
-        database,
-        `Check on ${member} that server ${voter.short} at ${voter.address} is not responding`,
-      ),
+      statusLook(site, member, database, `Show what ${member} reports about server ${voter.short} at ${voter.address}`),
     ),
     ...(voter.serverId === undefined ? [find] : []),
     {

@@ -79,7 +79,8 @@ export function proofSteps(site: Site, options: ProofOptions): Step[] {
 
 /** A server on a full disk is connected and looks caught up, although it stores nothing. */
 function roomSteps(targets: readonly Target[]): Step[] {
-  const title = "Verify that every member has free disk space";
+  const members = [...new Set(targets.map(({ member }) => member.name))];
+  const title = `Verify that there is free disk space on ${members.join(", ")}`;
   return targets.length === 0 ? [] : [{ ...last("prove.room", title, [], false), before: targets.map(hasRoom) }];
 }
 

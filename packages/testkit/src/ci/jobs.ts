@@ -31,6 +31,8 @@ const ESSENTIAL_FILES = [
   "packages/cli/test/undelete/refusals.long.test.ts",
   "packages/cli/test/change/real/recover-undo.long.test.ts",
   "packages/cli/test/change/real/restore-undo.long.test.ts",
+  "packages/operations/test/real/restore/failed-load.long.test.ts",
+  "packages/operations/test/real/every-check.long.test.ts",
   "packages/cli/test/cluster/real/gate.long.test.ts",
   "packages/operations/test/execute/outage.long.test.ts",
   "packages/ovsdb/test/real/outage.long.test.ts",

@@ -40,10 +40,14 @@ export async function proveWrite(servers: readonly ServerRef[], context: Context
     else await transact(server, context, ...probeOperations(target, randomUUID()));
     return `${members}, test write committed`;
   } catch (error) {
-    if (error instanceof NotAllowedError) return `${members}, test write skipped because ${error.message}`;
-    throw new Error(`${serverText(server)} did not commit the test write: ${(error as Error).message}`, {
-      cause: error,
-    });
+    if (!(error instanceof NotAllowedError))
+      throw new Error(`${serverText(server)} did not commit the test write: ${(error as Error).message}`, {
+        cause: error,
+      });
+    // A follower can stay connected without a quorum, so without the write only a leader shows that the cluster works.
+    const leaderless = await lookTogether(servers, undefined, context, true);
+    if (leaderless !== undefined) throw new Error(`${leaderless}, and ${error.message}`);
+    return `${members}, test write skipped because ${error.message}`;
   }
 }
 
