@@ -12,6 +12,7 @@ import { asBackup, continuousLoss, damagedContinuousFiles } from "./continuous.t
 import { isDenied, isToolMissing } from "./contradictions.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { type Diagnosis, refuse } from "./diagnosis.ts";
+import { askAboutEmptyBackup } from "./empty-backup.ts";
 import { ask, isBlockedBy, type MemberRepair, questionsOf } from "./repair.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { backupLocation } from "./replaced-cluster.ts";
@@ -39,8 +40,8 @@ export function rebuildCluster(diagnosis: Diagnosis): Outcome {
   if (doubts.length > 0 || hasWrongHost) return refuseFor(doubts);
   if (source === undefined || included.length === 0) return refuseFor([noContent(diagnosis)]);
   const backup = asBackup(source);
-  const later = backup === undefined ? [] : laterBackup(diagnosis, backup);
-  if (later.length > 0) return refuseFor(later);
+  const objections = backup ? [...laterBackup(diagnosis, backup), ...askAboutEmptyBackup(diagnosis, backup)] : [];
+  if (objections.length > 0) return refuseFor(objections);
   if (leaderChecker !== undefined && included.length < leaderChecker.serversMin)
     return refuse(diagnosis, [tooFewServers(leaderChecker, "the rebuild", included.length)]);
 

@@ -191,7 +191,9 @@ async function bareFile(path: string, { nowMs, signal }: TimedOptions): Promise<
   const { found, sha256, rows, contentBytes, problems } = await readBare(path, signal);
   const { modifiedMs, sizeBytes, name } = found;
   const isLeft = found.format === "clustered" && found.left;
-  if (found.refusal !== undefined && !isLeft) problems.push(found.refusal);
+  // Counting the rows has already reported an unloadable snapshot.
+  const isReported = found.refusalCode === "unloadable" && problems.length > 0;
+  if (found.refusal !== undefined && !isLeft && !isReported) problems.push(found.refusal);
   const common = {
     database: keyOf(name, path),
     at: HERE,
