@@ -21,7 +21,7 @@ export class MissingRowsError extends UnusablePlanError {
     super("INCONSISTENT", message, {
       remedy:
         "check the server's log, and whether its start command changes the database file. " +
-        "Then restore again, with another source if the server rejects this one",
+        "Once this operation is undone, repeat it. If the server rejects the data itself, restore another source",
     });
     this.empty = empty;
   }

@@ -23,7 +23,7 @@ export type JournalEvent =
       readonly facts: Facts;
       readonly notes?: readonly string[] | undefined;
     }
-  | { readonly type: "failed"; readonly step: string; readonly reason: string }
+  | { readonly type: "failed"; readonly step: string; readonly reason: string; readonly facts?: Facts | undefined }
   | { readonly type: "undo-begun"; readonly step: string; readonly attempt: number }
   | { readonly type: "undone"; readonly step: string; readonly notes?: readonly string[] | undefined }
   | { readonly type: "closed"; readonly outcome: "done" | "undone" };
@@ -54,7 +54,7 @@ const line: z.ZodType<JournalLine> = z.discriminatedUnion("type", [
     notes: z.array(z.string()).optional(),
     atMs,
   }),
-  z.object({ type: z.literal("failed"), step: z.string(), reason: z.string(), atMs }),
+  z.object({ type: z.literal("failed"), step: z.string(), reason: z.string(), facts: facts.optional(), atMs }),
   z.object({ type: z.literal("undo-begun"), step: z.string(), attempt: z.number().int().min(1), atMs }),
   z.object({ type: z.literal("undone"), step: z.string(), notes: z.array(z.string()).optional(), atMs }),
   z.object({ type: z.literal("closed"), outcome, atMs }),

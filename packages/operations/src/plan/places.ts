@@ -54,3 +54,6 @@ export function asideFolder(name: string, databaseFile: string): string {
 export function notActivated(member: string): FactRef {
   return { fact: `northd not activated on ${member}` };
 }
+
+/** The IDs of the new servers that have started without their rows, separated by spaces. */
+export const REJECTED_BY: FactRef = { fact: "rejected by" };

@@ -1,5 +1,6 @@
 /** How far an execution has come, according to its journal, and what comes next. A pure function of the plan and the events. */
 import { PlanError } from "./error.ts";
+import { REJECTED_BY } from "./places.ts";
 import type { Plan } from "./plan.ts";
 import type { Step } from "./step.ts";
 import type { SiteStepId } from "./step-id.ts";
@@ -80,7 +81,7 @@ export function applyEvent(plan: Plan, planSha256: string, state: PlanState, eve
       event.type === "begun" || event.type === "undo-begun"
         ? new Map(state.attempts).set(event.step, event.attempt)
         : state.attempts,
-    facts: event.type === "done" ? withFacts(state.facts, event.facts) : state.facts,
+    facts: "facts" in event ? withFacts(state.facts, event.facts ?? {}) : state.facts,
     undoing: state.undoing || event.type === "undo-begun" || event.type === "undone",
     closed: event.type === "undo-begun" ? undefined : state.closed,
     lastFailure: event.type === "failed" ? { step: event.step, reason: event.reason } : undefined,
@@ -180,6 +181,12 @@ function nextForward(plan: Plan, state: PlanState): Move {
       kind: "refused",
       reason: "this operation cannot be resumed, because it is being undone",
       remedy: "finish the undo, then run the original command again",
+    };
+  if (state.facts.has(REJECTED_BY.fact))
+    return {
+      kind: "refused",
+      reason: "this operation cannot be resumed, because a new server has started without the restored rows",
+      remedy: "undo the operation, or run `ovnha recover`",
     };
   if (plan.blockers.length > 0)
     return {

@@ -6,7 +6,7 @@
  */
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, HERE, type Site } from "@ovnha/cluster/core";
 import { z } from "zod";
-import { notActivated, provedCluster } from "./places.ts";
+import { notActivated, provedCluster, REJECTED_BY } from "./places.ts";
 import type { Plan } from "./plan.ts";
 import { hasBegun, hasFinished, type PlanState } from "./progress.ts";
 import type { Action } from "./step.ts";
@@ -66,6 +66,8 @@ export interface PlanRecord {
   readonly undoes?: string | undefined;
   /** See `Plan.accidental`. An operator who has put their files back has withdrawn that verdict. */
   readonly accidental?: readonly string[] | undefined;
+  /** The IDs of the new servers that have started without their rows. */
+  readonly rejectedBy?: readonly string[] | undefined;
 }
 
 const id = z.string().regex(/^[0-9a-f]{8}$/);
@@ -110,6 +112,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
   awaitsResync: z.boolean().optional(),
   undoes: id.optional(),
   accidental: z.array(clusterId).optional(),
+  rejectedBy: z.array(z.string()).optional(),
 });
 
 /** Returns what the members are to remember now. Undefined if the plan leaves nothing that a survey could not see. */
@@ -144,6 +147,7 @@ export function recordOf(plan: Plan, site: Site, state: PlanState): PlanRecord |
     ...(state.steps.has("await") && { awaitsResync: true }),
     undoes,
     accidental: state.undoing && hasMoved ? undefined : plan.accidental,
+    rejectedBy: state.facts.get(REJECTED_BY.fact)?.split(" "),
   };
 }
 

@@ -119,7 +119,7 @@ export type Action = { readonly lane?: string } & (
       readonly cid: string;
       readonly sid: string;
     }
-  /** Takes a backup of the restored cluster, and reports how it differs from the source. Fails if it lacks most of the network. */
+  /** Takes a backup of the restored cluster, and reports how it differs from the source. Fails if it is empty. */
   | {
       readonly kind: "backup";
       readonly databases: readonly DatabaseKey[];

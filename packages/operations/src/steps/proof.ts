@@ -85,7 +85,7 @@ function roomSteps(targets: readonly Target[]): Step[] {
 }
 
 /** The remedy if a restored database works, but has lost most of its network. */
-export const ROWS_DELETED: string =
+const ROWS_DELETED =
   "find the client that deleted the rows, and stop it. " +
   "The old database files were kept, so you can then run `ovnha restore FILE` with one of them";
 

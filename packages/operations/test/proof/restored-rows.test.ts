@@ -1,7 +1,7 @@
 /** The rules that judge a new cluster: whether it has its rows, why not, and whether clients have written to it. */
 import type { FileFacts, Observation } from "@ovnha/cluster/core";
 import { describe, expect, it } from "vitest";
-import { loadErrorIn } from "../../src/execute/edge/server-log.ts";
+import { hasFailedAtStart, loadErrorIn } from "../../src/execute/edge/server-log.ts";
 import { findNewWrites } from "../../src/execute/new-writes.ts";
 import { findRowLoss } from "../../src/execute/proof/restored-rows.ts";
 import { step } from "../../src/plan/step.ts";
@@ -34,6 +34,14 @@ describe("the error of a server that rejects its file", () => {
       expect(loadErrorIn(read)).toMatch(/No table named X\.$/);
       expect(loadErrorIn(read)?.length).toBeLessThan(300);
     }
+  });
+
+  it("shows a failed start only if that server has logged it before it was ready", () => {
+    const id = "2027-01-01T00:00:00.000Z|00002|raft|INFO|local server ID is abcd\n";
+    expect(hasFailedAtStart(opened + id + error("{}") + later, "abcd1234")).toBe(true);
+    expect(hasFailedAtStart(opened + id + error("{}") + later, "ffff1234")).toBe(false);
+    expect(hasFailedAtStart(opened + id + later + error("{}"), "abcd1234")).toBe(false);
+    expect(hasFailedAtStart(error("{}"), "abcd1234")).toBe(false);
   });
 
   it("is not taken from an earlier run, or from a line that is merely cut", () => {

@@ -53,14 +53,26 @@ function rowsCheck({ steps }: Pick<Plan, "steps">, servers: readonly ServerRef[]
 
 /**
  * Calls `elect` once a second until the start commands end. Northbound is loaded long before Southbound, and `ovn-ctl` does not
- * return until its server has a leader.
+ * return until its server has a leader. If `elect` finds servers without rows, `stopEmpty` is called before the election timer can
+ * give them one, and that error is thrown once the commands have ended.
  */
-export async function electWhile<T>(starting: Promise<T>, elect: () => Promise<unknown>): Promise<T> {
+export async function electWhile<T>(
+  starting: Promise<T>,
+  elect: () => Promise<unknown>,
+  stopEmpty?: (servers: readonly ServerRef[]) => Promise<unknown>,
+): Promise<T> {
   const ended = new AbortController();
   const repeat = async (): Promise<void> => {
     while (await pause(ELECTION_MS, true, { signal: ended.signal }).catch(() => false)) await elect();
   };
-  await Promise.allSettled([starting.finally(() => ended.abort()), repeat()]);
+  let missingRows: MissingRowsError | undefined;
+  const watching = repeat().catch(async (error: unknown) => {
+    if (!(error instanceof MissingRowsError)) return;
+    missingRows = error;
+    await stopEmpty?.(error.empty);
+  });
+  await Promise.allSettled([starting.finally(() => ended.abort()), watching]);
+  if (missingRows !== undefined) throw missingRows;
   return await starting;
 }
 

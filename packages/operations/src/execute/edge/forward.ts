@@ -8,6 +8,7 @@ import { moveLines, type Outcome, performAll, sideBySide } from "./actions.ts";
 import { activateNorthd, activatesNorthd } from "./activate-northd.ts";
 import { firstFailure, requireAll } from "./checks.ts";
 import type { Context } from "./context.ts";
+import { stopEmptyServers } from "./empty-servers.ts";
 import { JoinWatch } from "./failed-join.ts";
 import { electWhile, firstElections } from "./first-election.ts";
 import type { Run } from "./run.ts";
@@ -192,7 +193,7 @@ async function act(step: Step, attempt: number, run: Run, watch?: () => Promise<
   const elect = firstElections(run.plan, step, context);
   const outcome = activatesNorthd(step, "forward")
     ? await activateNorthd(step, actions, run, perform)
-    : await electWhile(sideBySide(actions, perform), elect);
+    : await electWhile(sideBySide(actions, perform), elect, (empty) => stopEmptyServers(empty, run));
   const { facts, warnings = [] } = outcome;
   const notes = [...moveLines(outcome), ...outcome.notes];
   // Without a proof or a condition after it, nothing else shows that a command which may fail was lost on its way.

@@ -4,12 +4,14 @@ import { BackupError } from "@ovnha/backup/core";
 import { PlanError } from "../../plan/error.ts";
 import { ClusterError } from "@ovnha/cluster/core";
 import { hasOnlyPaused, hasOnlyStopped, resumeCommand } from "../../plan/unfinished.ts";
+import { REJECTED_BY } from "../../plan/places.ts";
 import type { Plan } from "../../plan/plan.ts";
 import type { Step } from "../../plan/step.ts";
 import { type Direction, hasPlacedFiles, hasServed, type Move, nextMove, type PlanState } from "../../plan/progress.ts";
 import { awaitWrites, undoneStop } from "./after-undo.ts";
 import { tidyCopies } from "./unused-copies.ts";
 import type { ClientWatch } from "./client-watch.ts";
+import { rejectionFacts } from "./empty-servers.ts";
 import { WithdrawnError } from "./failed-join.ts";
 import { containFailedLoad } from "./failed-load.ts";
 import { AliveError, back, forward } from "./forward.ts";
@@ -73,7 +75,7 @@ export async function moveOn(
     const { end, error } = await tryMove(move, run, workFolder);
     if (error instanceof MissingRowsError && end?.outcome === "stopped") {
       const isUndone = await containFailedLoad(error, run, options.takesBack === true && end.canUndo !== false);
-      if (isAborted()) continue;
+      if (!isUndone && isAborted()) continue;
       if (!isUndone) return { ...end, state: state(), notes: [...notes, ...leftBehind(plan, site, state())] };
       [failure, direction] = [end, "undo"];
       continue;
@@ -141,6 +143,7 @@ export function refuse(move: Move): void {
 function interrupted(signal: AbortSignal, { plan, state }: Run, workFolder: string | undefined): PlanError {
   const begun = plan.steps.filter(({ id }) => state().steps.get(id) !== "waiting");
   const stops = begun.some(({ effects = [] }) => effects.some(({ type }) => type === "stop"));
+  const mustUndo = state().undoing || state().facts.has(REJECTED_BY.fact);
   return new PlanError(
     "ABORTED",
     `the operation was interrupted${stops ? ", and some database servers may still be stopped" : ""}`,
@@ -149,7 +152,7 @@ function interrupted(signal: AbortSignal, { plan, state }: Run, workFolder: stri
       remedy:
         workFolder === undefined
           ? "check the cluster with `ovnha doctor`, then run the command again"
-          : `to continue, run \`${resumeCommand(plan.kind, workFolder, state().undoing ? "--undo" : "--resume")}\``,
+          : `to continue, run \`${resumeCommand(plan.kind, workFolder, mustUndo ? "--undo" : "--resume")}\``,
     },
   );
 }
@@ -179,8 +182,9 @@ async function tryMove(move: StepMove, run: Run, workFolder: string | undefined)
     if (error instanceof BackupError && ["JOURNAL", "LIMIT"].includes(error.code)) throw error;
     if (error instanceof ClusterError && error.code === "INVALID_CONFIG") throw error;
     const reason = error instanceof BackupError ? error.reason : (error as Error).message;
+    const facts = error instanceof MissingRowsError && { facts: rejectionFacts(run.plan, error.empty) };
     // If the disk of the journal is full, there is no room for this line either.
-    await run.record({ type: "failed", step: step.id, reason }).catch(() => {});
+    await run.record({ type: "failed", step: step.id, reason, ...facts }).catch(() => {});
     const own = error instanceof BackupError ? error.remedy : undefined;
     const failure = { reason, detail: withoutTitle(step, reason), isOutdated: error instanceof OutdatedPlanError };
     const ways = waysOn(move, run, workFolder, error, own);
@@ -205,7 +209,7 @@ function waysOn(
     return { remedy: repair ?? "fix the cause", repair, canResume: false, canUndo, withdrawn: error.withdrawn };
   if (move.kind === "undo")
     return { remedy: withNextStep(repair, "continue the undo"), repair, canResume: false, canUndo };
-  const canResume = workFolder !== undefined;
+  const canResume = workFolder !== undefined && !state().facts.has(REJECTED_BY.fact);
   if (error instanceof UnusablePlanError && own !== undefined) return { remedy: own, repair, canResume, canUndo };
   const next = canResume ? `resume ${canUndo !== false ? "or undo " : ""}the operation` : "run the command again";
   return { remedy: withNextStep(repair, next), repair, canResume, canUndo };

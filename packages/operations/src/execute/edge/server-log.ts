@@ -39,3 +39,11 @@ export function loadErrorIn(log: string): string | undefined {
     ? line
     : `${line.slice(0, QUOTED_CHARACTERS)} … ${line.slice(-QUOTED_CHARACTERS)}`;
 }
+
+/** Returns whether the server with this ID has logged a load error while it started. Errors of other servers or times do not count. */
+export function hasFailedAtStart(log: string, serverId: string): boolean {
+  const lines = log.split("\n");
+  const opened = lines.findLastIndex((line) => line.endsWith(`|raft|INFO|local server ID is ${serverId.slice(0, 4)}`));
+  const ready = lines.findIndex((line, at) => at > opened && line.includes("|INFO|ovsdb-server (Open vSwitch) "));
+  return opened >= 0 && lines.slice(opened, Math.max(opened, ready)).some((line) => LOAD_ERROR.test(line));
+}

@@ -18,10 +18,12 @@ import {
   strangersOf,
   voterOf,
 } from "../../survey/situation.ts";
+import { repairOfRejected } from "./rejected-file.ts";
 import { connectionCause, joinSentences } from "@ovnha/cluster/internal";
 
 export function chooseRepair(situation: Situation, server: Server): MemberRepair {
-  const needed = findContradiction(situation, server) ?? repairByIdentity(situation, server);
+  const needed =
+    findContradiction(situation, server) ?? repairOfRejected(situation, server) ?? repairByIdentity(situation, server);
   // A reinstalled host lacks its data directory too, which the installer must create.
   const needsStart = needed.kind === "start" || needed.kind === "rejoin" || isBlockedBy(needed, "FOLDER");
   const repair = needsStart ? requireStart(situation, needed) : needed;

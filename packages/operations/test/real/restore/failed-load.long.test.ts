@@ -2,9 +2,11 @@
 import { join } from "node:path";
 import type { DatabaseKey } from "@ovnha/cluster/core";
 import { realOvs, runCommand, startProcess, waitFor } from "@ovnha/testkit";
-import { type Loopback, startLoopback, writesOn } from "@ovnha/testkit/loopback";
+import { type Loopback, type LoopbackServer, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, test } from "vitest";
-import { execute, type Plan, planRecovery, type Result, surveySite } from "../../../src/index.ts";
+import { execute, type Plan, type Progress, planRecovery, type Result, surveySite } from "../../../src/index.ts";
+import type { Action, Step } from "../../../src/plan/step.ts";
+import { hasty } from "../../support/proof.ts";
 import { backupsOf, freshBackup, planRollback, runBefore, spoil } from "./spoiled-lab.ts";
 
 const reasonOf = (result: Result): string => (result.outcome === "stopped" ? result.reason : "");
@@ -105,12 +107,49 @@ describe.skipIf(realOvs() === "skip").concurrent("a restore whose servers lack t
       const script = `if [ -e "$0" ] && [ ! -e "$0.wrote" ]; then ${write}; touch "$0.wrote"; fi; touch "$0"`;
       runBefore(lab, "stop", server, ["sh", "-c", script, `${mark}.${server.host.name}`]);
     }
-    const result = await run(lab, await planRollback(lab, ["nb", "sb"]));
+    const plan = await planRollback(lab, ["nb", "sb"]);
+    const result = await run(lab, plan);
     expect(result).toMatchObject({ outcome: "stopped", canUndo: "lose writes" });
     expect(result).not.toHaveProperty("isTakenBack");
     expect(running(lab, "sb")).toEqual([]);
+    await expect(run(lab, plan)).rejects.toMatchObject({ code: "REFUSED" });
+    const recovery = planRecovery(lab.site, await surveySite(lab.site, { workFolder: join(lab.folder, "next") }));
+    const starts = recovery.steps.flatMap(({ effects = [] }) => effects).filter(({ type }) => type === "start");
+    expect(starts.map(({ database }) => database)).not.toContain("OVN_Southbound");
+    expect([...recovery.blockers, ...recovery.questions].map(({ code }) => code)).toContain("NO_FILE");
     const list = () => runCommand("ovn-nbctl", ["--timeout=5", `--db=${remotesOf(lab, "nb")}`, "ls-list"]);
     expect(String(await waitFor(() => list().catch(() => undefined), { what: "Northbound" }))).toContain("(late)");
+  });
+
+  test("starts the database that has its rows again if it is interrupted during the stop", async ({ expect }) => {
+    await using lab = await startLoopback();
+    spoil(lab, lab.servers("sb"), "unknown table");
+    const plan = await planRollback(lab, ["nb", "sb"]);
+    const interruption = new AbortController();
+    const onProgress = ({ type, step }: Progress & { step?: Step }): void => {
+      const isSecondStop = type === "acted" && step?.id === "stop" && !plan.steps.includes(step);
+      if (isSecondStop) interruption.abort();
+    };
+    const options = { site: lab.site, takesBack: true, onProgress, signal: interruption.signal };
+    await expect(execute(plan, options)).rejects.toMatchObject({ remedy: expect.stringContaining("--undo") });
+    expect([running(lab, "nb"), running(lab, "sb")]).toEqual([lab.members, []]);
+  });
+
+  test("stops the empty servers while their start commands wait for a leader", async ({ expect }) => {
+    await using lab = await startLoopback({ databases: ["nb"] });
+    spoil(lab, lab.servers("nb"), "unknown table");
+    const plan = withLongTimer(await planRollback(lab, ["nb"]));
+    const untilStopped = (server: LoopbackServer): Action => ({
+      kind: "run",
+      at: server.host.name,
+      lane: `nb ${server.host.name}`,
+      command: ["sh", "-c", 'while [ -e "$0" ]; do sleep 0.1; done', `${server.run}.pid`],
+      timeoutMs: 200_000,
+    });
+    const steps = plan.steps.map((step) =>
+      step.id === "start" ? { ...step, do: [...step.do, ...lab.servers("nb").map(untilStopped)] } : step,
+    );
+    expect(await run(lab, { ...plan, steps })).toMatchObject({ step: "start", isTakenBack: true });
   });
 
   test("puts the survivor's file back after a rebuild", async ({ expect }) => {
@@ -141,14 +180,15 @@ describe.skipIf(realOvs() === "skip").concurrent("the backup after a restore", {
   });
 
   test.for([
-    [["Logical_Switch"], "too few switches and routers"],
-    [["Logical_Switch", "Address_Set", "NB_Global"], "has no rows"],
-  ] as const)("stops the restore, and is not marked, if %s is gone", async ([tables, reason], { expect }) => {
+    [["Logical_Switch"], "prove.rows.nb", "too few switches and routers"],
+    [["Logical_Switch", "Address_Set", "NB_Global"], "backup", "has no rows"],
+  ] as const)("stops the restore, and is not marked, if %s is gone", async ([tables, step, reason], { expect }) => {
     await using lab = await startLoopback({ databases: ["nb"] });
     const plan = await planRollback(lab, ["nb"]);
     const options = { site: lab.site, takesBack: true, freshBackup: freshBackup(lab, deleteAll(lab, tables)) };
-    const result = await execute(plan, options);
-    expect(result).toMatchObject({ outcome: "stopped", step: "backup" });
+    const steps = plan.steps.flatMap((one) => (one.id === "prove.rows.nb" ? hasty([one], one.id) : one));
+    const result = await execute({ ...plan, steps }, options);
+    expect(result).toMatchObject({ outcome: "stopped", step });
     expect(result).not.toHaveProperty("isTakenBack");
     expect(reasonOf(result)).toContain(reason);
     expect(backupsOf(lab)).not.toEqual([]);

@@ -1,13 +1,16 @@
 /** Proofs that the servers of a new cluster have the rows of their source. */
+import { setTimeout as pause } from "node:timers/promises";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { z } from "zod";
 import { plural } from "../../../plan/plural.ts";
+import { hasQuorum } from "../../../plan/server.ts";
 import { memberOf } from "../../../plan/site.ts";
 import type { FactRef, ServerRef } from "../../../plan/step.ts";
 import { serverText } from "../../../plan/text.ts";
+import type { Target } from "../../../steps/context.ts";
 import { askServer, callServer, hasInconsistentData } from "../../../survey/edge/servers.ts";
 import type { Context } from "../../edge/context.ts";
-import { loadErrorIn, quoteError, readServerLog } from "../../edge/server-log.ts";
+import { hasFailedAtStart, loadErrorIn, quoteError, readServerLog } from "../../edge/server-log.ts";
 import { MissingRowsError } from "../../step-errors.ts";
 import {
   countIn,
@@ -18,6 +21,9 @@ import {
   type RowLoss,
   usedTablesOf,
 } from "../restored-rows.ts";
+
+/** How long the other servers may take once a majority has answered, in ms. The last steps of the plan ask them again. */
+const STRAGGLER_MS = 2_000;
 
 type Reading = { readonly server: ServerRef; readonly rows: RowCounts; readonly loss: RowLoss | undefined };
 
@@ -33,10 +39,7 @@ export function sourceRows(counted: FactRef, context: Context): RowCounts {
  * @throws MissingRowsError, or the error of a server if none answers
  */
 export async function proveLoaded(servers: readonly ServerRef[], source: RowCounts, context: Context): Promise<void> {
-  const answers = await Promise.allSettled(servers.map((server) => readRows(server, source, context)));
-  const readings = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
-  const [first] = answers;
-  if (readings.length === 0 && first?.status === "rejected") throw first.reason;
+  const readings = await readMost(servers, source, context);
   const isFinal = ({ server, loss }: Reading): boolean =>
     server.databaseName === DATABASE_NAMES.nb || loss?.extent === "all";
   await refuseLosses(readings.filter(isFinal), context);
@@ -68,6 +71,23 @@ export async function proveRows(
   return `${note}; ${networkNoun(databaseName)}: ${has}${has === had ? "" : ` (previously ${had})`}`;
 }
 
+/** Returns the readings of the servers that answer. One that hangs must not keep the controllers and ovn-northd waiting. */
+async function readMost(servers: readonly ServerRef[], source: RowCounts, context: Context): Promise<Reading[]> {
+  const readings: Reading[] = [];
+  const errors: unknown[] = [];
+  const ended = new AbortController();
+  await new Promise<unknown>((resolve) => {
+    const read = async (server: ServerRef): Promise<void> => {
+      readings.push(await readRows(server, source, context));
+      if (hasQuorum(readings, servers.length)) pause(STRAGGLER_MS, 0, { signal: ended.signal }).then(resolve, () => {});
+    };
+    Promise.all(servers.map((server) => read(server).catch((error: unknown) => errors.push(error)))).then(resolve);
+  });
+  ended.abort();
+  if (readings.length === 0) throw errors[0];
+  return servers.flatMap((server) => readings.filter((reading) => reading.server === server));
+}
+
 async function refuseLosses(readings: readonly Reading[], context: Context): Promise<void> {
   const failed = readings.filter(({ loss }) => loss !== undefined);
   const [first] = failed;
@@ -81,12 +101,16 @@ async function refuseLosses(readings: readonly Reading[], context: Context): Pro
   );
 }
 
-async function quoteLoadError({ member: name, databaseName }: ServerRef, context: Context): Promise<string[]> {
-  const member = memberOf(context.site, name);
+function targetOf({ member: name, databaseName }: ServerRef, { site }: Context): Target | undefined {
+  const member = memberOf(site, name);
   const key = member?.serves.find((served) => DATABASE_NAMES[served] === databaseName);
-  if (member === undefined || key === undefined) return [];
-  const text = loadErrorIn(await readServerLog({ member, key }, context));
-  return text === undefined ? [] : [quoteError({ member, key }, { text })];
+  return member === undefined || key === undefined ? undefined : { member, key };
+}
+
+async function quoteLoadError(server: ServerRef, context: Context): Promise<string[]> {
+  const target = targetOf(server, context);
+  const text = target && loadErrorIn(await readServerLog(target, context));
+  return target === undefined || text === undefined ? [] : [quoteError(target, { text })];
 }
 
 /**
@@ -101,8 +125,10 @@ async function readRows(server: ServerRef, source: RowCounts, context: Context):
   if (await hasInconsistentData(tools, server).catch(() => false)) return rejected;
   const rows = await counting;
   if (!(rows instanceof Error)) return { server, rows, loss: findRowLoss(server.databaseName, source, rows) };
-  await askServer(tools, server, context.tls);
-  if ((await quoteLoadError(server, context)).length > 0) return rejected;
+  const { sid } = (await askServer(tools, server, context.tls)) ?? {};
+  const target = targetOf(server, context);
+  if (sid !== undefined && target !== undefined && hasFailedAtStart(await readServerLog(target, context), sid))
+    return rejected;
   throw rows;
 }
 
