@@ -21,7 +21,7 @@ export class MissingRowsError extends UnusablePlanError {
     super("INCONSISTENT", message, {
       remedy:
         "check the server's log, and whether its start command changes the database file. " +
-        "Once this operation is undone, repeat it. If the server rejects the data itself, restore another source",
+        "If the server rejects the data itself, you need another source",
     });
     this.empty = empty;
   }

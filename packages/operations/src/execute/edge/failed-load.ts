@@ -10,6 +10,10 @@ import { stopCommandsOf, stopEmptyServers } from "./empty-servers.ts";
 import { beside } from "./forward.ts";
 import type { Run } from "./run.ts";
 
+const STAY_STOPPED =
+  "The servers without rows stay stopped. Do not start them, because they would serve an empty database. " +
+  "To continue without losing the new writes, run `ovnha recover`.";
+
 /**
  * Stops the servers that have no rows, and returns whether the plan should be undone now.
  *
@@ -31,10 +35,7 @@ export async function containFailedLoad({ empty }: MissingRowsError, run: Run, m
         stop.after,
         start.do.filter(({ lane = "" }) => !stopped.includes(lane)),
       ));
-    if (!isSafe && stopped.length > 0)
-      notes.push(
-        "The servers without rows stay stopped. Do not start them, because they would serve an empty database",
-      );
+    if (!isSafe && stopped.length > 0) notes.push(STAY_STOPPED);
     return isSafe;
   } catch (error) {
     if (run.context.signal?.aborted !== true) notes.push(`the operation was not undone: ${(error as Error).message}`);

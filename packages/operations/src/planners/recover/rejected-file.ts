@@ -22,8 +22,14 @@ export function repairOfRejected(situation: Situation, server: Server): MemberRe
   if (leader !== undefined && !hasRejectedFile(situation, leader)) return { server, kind: "rejoin", problem };
   return ask(server, problem, "NO_FILE", [
     "do not start this server.",
-    { text: "To go back to the old files, run {command}.", command: ovnha("recover", "--undo") },
-    "You can then repeat the restore or the recovery",
+    {
+      text: `Fix the cause, and restore only ${situation.database} again with {command}.`,
+      command: ovnha("restore", "FILE", "--accept", "source-behind"),
+    },
+    {
+      text: "To go back to the old files instead, and lose all writes to the new clusters, run {command}",
+      command: ovnha("recover", "--undo", "--accept", "lose-writes"),
+    },
   ]);
 }
 
