@@ -1,4 +1,5 @@
 /** The answers about one database's backups. Callers get them from here, and do not sort or filter backups themselves. */
+import type { Manifest } from "../store/manifest.ts";
 import { type BackedUpCluster, clustersIn, type Subject, summarize } from "./clusters.ts";
 import { entriesCovering, searchOrder } from "./coverage.ts";
 import { type CatalogueEntry, type ContinuousEntry, hasManifest, isVerified, type ManifestEntry } from "./entry.ts";
@@ -179,6 +180,17 @@ export class SiteCatalogue {
       continuous: continuous.filter((file) => file.clusterId === clusterId),
       full: full.find(isVerified) ?? full[0],
     };
+  }
+
+  /** Returns every cluster with backups, trusted or not, unless it is another site's. `rows` are those of its last full backup. */
+  clustersHere(): (BackedUpCluster & { readonly rows: Manifest["rows"] | undefined })[] {
+    const { elsewhere = [] } = this.#records;
+    return this.#clusters
+      .filter(({ clusterId }) => !elsewhere.includes(clusterId))
+      .map((cluster) => {
+        const full = this.#entries.find(({ clusterId, manifest }) => clusterId === cluster.clusterId && manifest);
+        return { ...cluster, rows: full?.manifest?.rows };
+      });
   }
 
   /** Returns the last backup of the site's data, if a lost cluster that nobody has confirmed has more recent verified backups. */

@@ -67,13 +67,16 @@ export class Lineage {
 
   /**
    * Whether an undo has put the cluster `id` back in the place of `other`.
-   * @deprecated Use `abandonedReplacement`, which also covers interrupted plans.
+   * @deprecated ovnha ignores the files of undone plans.
    */
   wasPutBack(id: string, other: string): boolean {
     return this.#undone.some(({ from: [former], to }) => former === id && to === other);
   }
 
-  /** Returns the succession in which `other` was to replace the cluster `id`, if that plan was undone or did not get so far. */
+  /**
+   * Returns the succession in which `other` was to replace the cluster `id`, if that plan was undone or did not get so far.
+   * @deprecated ovnha ignores the files of such plans.
+   */
   abandonedReplacement(id: string, other: string): Succession | undefined {
     return this.#void.find(({ from, to }) => from.includes(id) && to === other);
   }

@@ -2,8 +2,9 @@
 import { YOUNG_MS } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
 import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
-import { unfinishedRecords } from "../plan/record.ts";
+import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { clustersOf, isOneWorkload, likeliestCluster } from "./clusters.ts";
+import { isAbandonedRestore } from "./commit-point.ts";
 import type { SourceFacts } from "./facts.ts";
 import type { Lineage } from "./lineage.ts";
 import { isSameAddress, type Server } from "./server.ts";
@@ -13,8 +14,6 @@ import type { Evidence } from "./survey.ts";
 /** An accidental cluster has at most this part of the rows of the real one. */
 const SMALL_PART = 1 / 3;
 const DAY_MS = 86_400_000;
-/** After a wipe of both databases, the chassis may write to Southbound this long before a client writes to Northbound. */
-const SOUTHBOUND_LEAD_MS = 60_000;
 
 export interface Identity {
   /** Undefined if the members have no cluster, or several of which none is likelier. */
@@ -32,7 +31,8 @@ export interface Candidates {
   readonly evidence: Evidence;
   readonly nowMs: number;
   /** Only for Southbound. Whatever ovn-northd has written to a new Southbound beside an accidental Northbound is worth nothing. */
-  readonly northbound: (Identity & { readonly servers: readonly Server[] }) | undefined;
+  readonly northbound: Identity | undefined;
+  readonly abandoned: readonly PlanRecord[];
   /** What a keeper has recorded on the members. */
   readonly siteRecord: SiteRecord | undefined;
 }
@@ -44,7 +44,7 @@ export function identify(candidates: Candidates): Identity {
   const pinned = evidence.expected?.clusterIds?.[database];
   const known = pinned ?? evidence.history?.databases[database]?.clusterId;
   const first =
-    known ?? (present.size > 0 ? likeliestCluster(servers, evidence.rows?.[key] ?? {}) : movedCluster(key, evidence));
+    known ?? (present.size > 0 ? likeliestCluster(servers, evidence.rows?.[key] ?? {}) : movedCluster(candidates));
   const assumed = first === undefined ? undefined : lineage.follow(first, present);
   // A machine that sees the site for the first time learns the id of whichever cluster runs, so what it remembers can be wrong.
   const suspects = assumed === undefined ? [...present] : [assumed];
@@ -129,10 +129,10 @@ function displacedBackups(key: DatabaseKey, evidence: Evidence): SourceFacts[] {
 }
 
 /** The cluster whose files an unfinished plan has moved away. Without a record, the one that lists most members. */
-function movedCluster(key: DatabaseKey, { hosts, setAside = [] }: Evidence): string | undefined {
-  const [recorded] = unfinishedRecords(hosts?.records ?? []).flatMap(({ successions }) =>
-    successions.filter(({ database }) => database === key),
-  );
+function movedCluster({ key, evidence: { hosts, setAside = [] }, abandoned }: Candidates): string | undefined {
+  const [recorded] = unfinishedRecords(hosts?.records ?? [])
+    .filter((record) => !isAbandonedRestore(record, abandoned))
+    .flatMap(({ successions }) => successions.filter(({ database }) => database === key));
   if (recorded !== undefined) return recorded.source?.clusterId ?? recorded.to;
   const size = ({ addresses = [] }: SourceFacts): number => addresses.length;
   const files = setAside.filter(({ database }) => database === key);
@@ -164,37 +164,20 @@ function hasLeader(id: string, servers: readonly Server[]): boolean {
 
 /** Whether the cluster `id` was born on wiped disks of the cluster `real`, and has a small part of its rows. */
 function isAccident(id: string, real: string, candidates: Candidates): boolean {
-  const { key, lineage, evidence } = candidates;
+  const { key, evidence } = candidates;
   if (!wasBootstrappedOver(id, real, candidates)) return false;
   if (isBeingGivenUp(id, real, candidates)) return true;
   if (isOlder(id, real, candidates)) return false;
-  // A cluster that a plan has failed to replace is older than the plan's files. If they have its own rows, it is the original.
-  if (lineage.abandonedReplacement(id, real)?.source?.clusterId === id) return false;
-  if (key === "sb" && wasRefilled(id, real, candidates)) return true;
+  if (key === "sb" && wasRefilled(real, candidates)) return true;
   const size = (of: string): number | undefined =>
     key === "nb" ? evidence.rows?.nb?.[of] : familyRows(of, candidates);
   const [own, others] = [size(id), size(real) ?? familyRows(real, candidates)];
   return own !== undefined && others !== undefined && others > 0 && own <= others * SMALL_PART;
 }
 
-/** Whether the Southbound `id` has its rows from the chassis and ovn-northd, which fill a new one. Its size then says little. */
-function wasRefilled(id: string, real: string, { servers, lineage, evidence, northbound }: Candidates): boolean {
-  const accidents = northbound?.accidental ?? [];
-  const isUnusedFile = lineage.abandonedReplacement(id, real)?.source !== undefined;
-  if (!isUnusedFile) return hasLeader(real, servers) || accidents.length > 0;
-  // An abandoned plan may have found both an accident and a survivor. The Northbound on the same members shows which one this is.
-  const members = servers.filter(({ clusterId }) => clusterId === id).map(({ name }) => name);
-  const beside =
-    northbound?.servers.flatMap(({ name, clusterId = [] }) => (members.includes(name) ? clusterId : [])) ?? [];
-  const bornMs = (key: DatabaseKey, of: string): number => evidence.clusters?.[key]?.[of]?.bornMs ?? Number.NaN;
-  const plan = evidence.hosts?.records?.find(({ successions }) => successions.some(({ to }) => to === real));
-  const replaced = plan?.successions.find(({ database }) => database === "nb")?.from ?? [];
-  // If only Northbound was lost on these members, that happened after the plan, or the Southbound is older than the accident.
-  const isOfSameWipe = (north: string): boolean =>
-    accidents.includes(north) &&
-    replaced.includes(north) &&
-    bornMs("nb", north) - bornMs("sb", id) <= SOUTHBOUND_LEAD_MS;
-  return beside.length > 0 && beside.every(isOfSameWipe);
+/** Whether a new Southbound has its rows from the chassis and ovn-northd, which fill it. Its size then says little. */
+function wasRefilled(real: string, { servers, northbound }: Candidates): boolean {
+  return hasLeader(real, servers) || (northbound?.accidental.length ?? 0) > 0;
 }
 
 /** A young site can be smaller than an accident that clients have filled. Only a rebuild makes the real cluster the newer one. */
@@ -215,12 +198,13 @@ function isOlder(id: string, real: string, { key, servers, lineage, evidence, si
 }
 
 /** Whether a plan of the last day had begun to give the cluster up. Clients have gone on writing to it since. */
-function isBeingGivenUp(id: string, real: string, { evidence, nowMs }: Candidates): boolean {
+function isBeingGivenUp(id: string, real: string, { evidence, nowMs, abandoned }: Candidates): boolean {
   const records = evidence.hosts?.records ?? [];
   // The first stage of a restore has left this Southbound running, however long the resynchronization takes.
   if (unfinishedRecords(records).some(({ awaitsResync, accidental }) => awaitsResync && accidental?.includes(id)))
     return true;
-  return [...unfinishedRecords(records), ...records.filter(({ accidental }) => accidental?.includes(id))].some(
+  const begun = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
+  return [...begun, ...records.filter(({ accidental }) => accidental?.includes(id))].some(
     ({ atMs, successions }) =>
       Math.abs(nowMs - atMs) < DAY_MS &&
       successions.some(({ from, to, source }) => from.includes(id) && (source?.clusterId ?? to) === real),

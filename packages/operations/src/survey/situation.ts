@@ -10,7 +10,10 @@ import {
 } from "@ovnha/cluster/core";
 import { clustersOf } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
+import type { PlanRecord } from "../plan/record.ts";
+import { abandonedPlans, isPreparedBy } from "./commit-point.ts";
 import { memberOf } from "../plan/site.ts";
+import type { SourceFacts } from "./facts.ts";
 import { Lineage } from "./lineage.ts";
 import { type Identity, identify } from "./own-cluster.ts";
 import { listedByAuthority, withProtocolInUse } from "./protocol.ts";
@@ -35,6 +38,10 @@ export interface Situation extends Identity {
   readonly judged: Judged;
   readonly servers: readonly Server[];
   readonly lineage: Lineage;
+  /** The plans whose new clusters have no claim to be the site's. */
+  readonly abandoned: readonly PlanRecord[];
+  /** The files that those plans have made, of both databases. They are not in `options.setAside`. */
+  readonly prepared: readonly SourceFacts[];
   /** What a keeper has recorded on members that lack the cluster that it knows. */
   readonly siteRecord: SiteRecord | undefined;
   /** The leader, if it has a quorum. */
@@ -47,10 +54,13 @@ export interface Situation extends Identity {
 /** Returns the situation of each of OVN's databases that was observed, Northbound first. */
 export function situationsOf(site: Site, observation: Observation, evidence: Evidence): Situation[] {
   const accepted = [...(evidence.accepted ?? []), ...acceptedClusters(observation)];
-  const options = expectedBy(site, { ...evidence, accepted });
+  const abandoned = abandonedPlans(evidence, observation);
+  const setAside = evidence.setAside?.filter((file) => !isPreparedBy(abandoned, file));
+  const prepared = evidence.setAside?.filter((file) => isPreparedBy(abandoned, file)) ?? [];
+  const options = expectedBy(site, { ...evidence, accepted, setAside });
   const marked = markRelays(observation, findRelays(site, observation, evidence));
-  const north = situationOf(site, marked, "nb", options, undefined);
-  const south = situationOf(site, marked, "sb", options, north);
+  const north = situationOf(site, marked, "nb", options, { abandoned, prepared }, undefined);
+  const south = situationOf(site, marked, "sb", options, { abandoned, prepared }, north);
   return [north, south].filter((situation) => situation !== undefined);
 }
 
@@ -59,6 +69,7 @@ function situationOf(
   observation: Observation,
   key: DatabaseKey,
   options: Evidence,
+  { abandoned, prepared }: Pick<Situation, "abandoned" | "prepared">,
   northbound: Situation | undefined,
 ): Situation | undefined {
   const { expected, history, hosts } = options;
@@ -84,6 +95,7 @@ function situationOf(
     nowMs,
     northbound,
     siteRecord,
+    abandoned,
   });
   const { clusterId } = identity;
   const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
@@ -106,7 +118,21 @@ function situationOf(
     .flat()
     .flatMap(({ view, file }) => view.status?.electionTimer?.ms ?? file?.electionTimerMs ?? []);
   const servers = withOwnAddresses(found, key);
-  return { ...identity, key, database, options, judged, servers, lineage, siteRecord, leader, listed, timerMs };
+  return {
+    ...identity,
+    key,
+    database,
+    options,
+    judged,
+    servers,
+    lineage,
+    abandoned,
+    prepared,
+    siteRecord,
+    leader,
+    listed,
+    timerMs,
+  };
 }
 
 /** A copy of another member's file says nothing about the address of this one. */

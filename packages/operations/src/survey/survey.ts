@@ -20,7 +20,22 @@ export interface ClusterFacts {
   readonly lastWriteMs: number | undefined;
   /** Some rows that clients have stored, such as `Logical_Switch sw0`. */
   readonly written: readonly string[];
+  /** The UUID of the row in `NB_Global` or `SB_Global`. */
+  readonly globalRow?: string | undefined;
 }
+
+/** What the backups of one cluster show, without being read. Times are in ms since 1970. */
+export type ClusterBackups = {
+  readonly clusterId: string;
+  readonly globalRow: string | undefined;
+  /** The most recent one. */
+  readonly path: string;
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** Of the most recent full backup. Undefined if there is only a continuous backup. */
+  readonly clientRows: number | undefined;
+  readonly totalRows: number | undefined;
+};
 
 /** A file that the plan `plan` has left on the member `at`. For a backup or a bucket, `plan` is empty. */
 export type UnreadFile = {
@@ -64,6 +79,8 @@ export interface Survey {
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
   /** Only of databases of which more than one cluster was found. */
   readonly backedUp?: { readonly [Key in DatabaseKey]?: BackedUpData } | undefined;
+  /** The clusters that have backups, apart from those of other sites. Only of databases that may need a rebuild. */
+  readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
   /** Only if the operator must choose between the present cluster and a backup. */
   readonly uniqueRows?: UniqueRows | undefined;
   /** The site's databases besides Northbound and Southbound. A recovery reports their faults, but does not repair them. */
@@ -94,6 +111,7 @@ export type Evidence = JudgeOptions &
     | "rows"
     | "clusters"
     | "backedUp"
+    | "clusterBackups"
     | "uniqueRows"
     | "backups"
     | "handMade"

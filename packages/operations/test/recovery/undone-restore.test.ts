@@ -9,7 +9,6 @@ import { CLUSTER, idOf, NB, OTHER, observed, SB, State } from "../rehearse/state
 import { aside, both, NEXT, record, remembers, site, spares, surveyOf } from "./surveys.ts";
 
 const EARLIER = idOf(500);
-const SECOND_ACCIDENT = idOf(501);
 
 interface Restore {
   stage: PlanRecord["stage"];
@@ -47,7 +46,6 @@ function identified(state: (state: State) => State, options: Restore) {
   const clusters = (accidentRows: number, accidentMs: number) => ({
     [CLUSTER]: young(ownRows, -600_000),
     [OTHER]: young(accidentRows, accidentMs),
-    [SECOND_ACCIDENT]: young(accidentRows, accidentMs),
     [NEXT]: restored,
   });
   const restore = record(stage, { kind: "restore", successions });
@@ -61,7 +59,7 @@ function identified(state: (state: State) => State, options: Restore) {
     history: known === undefined ? undefined : remembers(known),
     // The chassis can write to a new Southbound before any client writes to the new Northbound.
     clusters: { nb: clusters(2, northboundMs), sb: clusters(240, -120_000) },
-    rows: both({ [CLUSTER]: ownRows, [OTHER]: 2, [SECOND_ACCIDENT]: 2, [NEXT]: 420 }),
+    rows: both({ [CLUSTER]: ownRows, [OTHER]: 2, [NEXT]: 420 }),
   });
   const [nb, sb] = situationsOf(site, survey.observation, survey);
   return { nb, sb };
@@ -81,8 +79,9 @@ describe.each(["undone", "prepared", "stopped"] as const)("after a restore that 
     expect([sb?.clusterId, sb?.accidental]).toEqual([CLUSTER, [OTHER]]);
   });
 
-  test("a cluster with a small part of another cluster's rows was an accident itself", () => {
-    expect(afterFoundingStory({ backup: EARLIER, from: [CLUSTER, EARLIER], ownRows: 100 }).sb?.clusterId).toBe(NEXT);
+  test("a cluster with a small part of the rows of another cluster's backup is the site's own", () => {
+    const { sb } = afterFoundingStory({ backup: EARLIER, from: [CLUSTER, EARLIER], ownRows: 100 });
+    expect(sb?.clusterId).toBe(CLUSTER);
   });
 
   test.each(["nb", "sb"] as const)(
@@ -92,17 +91,10 @@ describe.each(["undone", "prepared", "stopped"] as const)("after a restore that 
     },
   );
 
-  test("after a wipe of all members, a refilled Southbound is an accident like its Northbound", () => {
+  test("its files do not displace the only cluster, however small that is", () => {
     const wiped = (state: State) => state.cluster(OTHER, [1, 2, 3], 30);
     const { nb, sb } = identified(wiped, { stage, from: [OTHER], backup: undefined });
-    expect([nb?.clusterId, nb?.accidental]).toEqual([NEXT, [OTHER]]);
-    expect([sb?.clusterId, sb?.accidental]).toEqual([NEXT, [OTHER]]);
-  });
-
-  test("this holds for each Southbound, if the wiped members have bootstrapped several", () => {
-    const wiped = (state: State) => state.cluster(OTHER, [1, 2], 30).cluster(SECOND_ACCIDENT, [3], 30);
-    const { sb } = identified(wiped, { stage, from: [OTHER, SECOND_ACCIDENT], backup: undefined });
-    expect([sb?.clusterId, sb?.accidental]).toEqual([NEXT, [OTHER, SECOND_ACCIDENT]]);
+    expect([nb?.clusterId, nb?.accidental, sb?.clusterId, sb?.accidental]).toEqual([OTHER, [], OTHER, []]);
   });
 
   describe.each([

@@ -8,14 +8,17 @@ import { isHeard, isInconsistent, situationsOf } from "../../survey/situation.ts
 import type { Evidence } from "../../survey/survey.ts";
 import type { StageOptions } from "../northbound-first.ts";
 import { orderDatabases, unlessPodsRejected } from "./between-databases.ts";
+import { copiesOf } from "./copies.ts";
 import { diagnose, type Diagnosis, isUnclustered, isUnidentified, refuse } from "./diagnosis.ts";
 import { keepCluster, runningVoters } from "./keep-cluster.ts";
 import { isVoting } from "./member-repair.ts";
+import { unpermittedCopies } from "./permission.ts";
 import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
 import { questionsOf } from "./repair.ts";
 import { askWhichCluster, criticalFindings, reportOf } from "./report.ts";
 import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
+import { askAboutCopy, withoutWipeClaims } from "./unpermitted.ts";
 
 /** Returns a decision for each of OVN's databases that was observed, Northbound first. `only`: those that may be changed. */
 export function decide(
@@ -29,8 +32,8 @@ export function decide(
   const situations = situationsOf(site, observation, evidence);
   // 2. Classify each member.
   const diagnoses = situations.map((situation) => diagnose(site, situation));
-  // 3. Decide for each database.
-  const separate = decideEach(site, diagnoses);
+  // 3. Decide for each database, and check that the decision leaves nothing behind that it may not.
+  const separate = decideEach(site, diagnoses, observation.endedMs);
   // 4. Apply the rules between the databases.
   const ordered = orderDatabases(separate, evidence, only);
   return unlessPodsRejected(site, fitPods(site, ordered));
@@ -83,16 +86,20 @@ function isUnsafeToStart({ leader, listed, leaderChecker }: Diagnosis): boolean 
   return leader === undefined && listed.length < (leaderChecker?.serversMin ?? 0);
 }
 
-function decideEach(site: Site, diagnoses: readonly Diagnosis[]): Decision[] {
+function decideEach(site: Site, diagnoses: readonly Diagnosis[], nowMs: number): Decision[] {
   const chosen = diagnoses.map((diagnosis) => ({ diagnosis, outcome: chooseOutcome(diagnosis) }));
   const rebuildsPods = site.platform !== undefined && chosen.some(({ outcome }) => outcome.kind === "rebuild");
-  return chosen.map(({ diagnosis, outcome }) =>
-    decisionOf(
-      site,
-      diagnosis,
-      rebuildsPods && followsRebuild(diagnosis, outcome) ? rebuildCluster(diagnosis) : outcome,
-    ),
-  );
+  // Northbound comes first, and a wipe that it shows also explains a refilled Southbound.
+  let isNorthboundWiped = false;
+  return chosen.map(({ diagnosis, outcome: own }) => {
+    const outcome = rebuildsPods && followsRebuild(diagnosis, own) ? rebuildCluster(diagnosis) : own;
+    const copies = copiesOf(diagnosis, outcome, nowMs, isNorthboundWiped);
+    isNorthboundWiped = copies.leftBehind.some(({ isOnSourceLine }) => !isOnSourceLine);
+    const unpermitted = unpermittedCopies(copies);
+    if (unpermitted.length === 0) return decisionOf(site, diagnosis, outcome);
+    const questions = unpermitted.map((copy) => askAboutCopy(diagnosis, copies, copy));
+    return decisionOf(site, withoutWipeClaims(diagnosis, unpermitted), { kind: "undecided", questions });
+  });
 }
 
 /**

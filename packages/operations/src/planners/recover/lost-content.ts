@@ -5,12 +5,14 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
+import { isAbandonedRestore } from "../../survey/commit-point.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { ask, type MemberRepair, manualRemedy } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
-export function lostContent({ judged, options, key, database, clusterId = "" }: Situation): PlanFinding[] {
+export function lostContent(situation: Situation): PlanFinding[] {
+  const { judged, options, key, database, clusterId = "" } = situation;
   // ovn-northd recreates these rows as soon as the lock holder reads the site's Northbound.
   if (key === "sb" && options.notices?.some(({ code }) => code === "southbound-erased")) return [];
   const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
@@ -37,7 +39,8 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
   if (options.accepted?.includes(clusterId) === true) return [];
   const backup = options.backups?.find((one) => one.database === key && one.cid !== clusterId);
   const rows = clientRows(key, backup?.rows ?? {});
-  if (backup === undefined || rows === 0 || options.rows?.[key]?.[clusterId] !== 0) return [];
+  if (options.rows?.[key]?.[clusterId] !== 0) return [];
+  if (backup === undefined || rows === 0) return key === "nb" ? unfinishedRestore(situation) : [];
   const text = `the database is empty, but its newest backup has ${plural(rows, "row")} and a different cluster ID`;
   const remedy = [
     {
@@ -50,6 +53,23 @@ export function lostContent({ judged, options, key, database, clusterId = "" }: 
     },
   ];
   return [{ code: "NOT_HEALTHY", text, ...advised(remedy) }];
+}
+
+/** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
+export function unfinishedRestore({ key, options, abandoned }: Situation): PlanFinding[] {
+  const [last] = (options.hosts?.records ?? []).filter(({ successions }) =>
+    successions.some((one) => one.database === key),
+  );
+  if (last === undefined || last.stage === "undone" || !isAbandonedRestore(last, abandoned)) return [];
+  const name = last.successions.find(({ database }) => database === key)?.source?.name;
+  const remedy = { text: "if you still want that data, repeat {command}", command: ovnha("restore", "FILE") };
+  return [
+    {
+      code: "NOT_HEALTHY",
+      text: `the restore of ${name} was interrupted before it replaced any data`,
+      ...advised(remedy),
+    },
+  ];
 }
 
 /** Returns a warning if only the off-site copy could show whether a working cluster has replaced the site's own, and it was not read. */

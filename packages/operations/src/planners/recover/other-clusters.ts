@@ -13,7 +13,7 @@ import { timeText } from "./time-text.ts";
 const NAMED_MAX = 8;
 
 export function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
-  const { servers, listed, options, key, database, accidental, lineage } = situation;
+  const { servers, listed, options, key, accidental, lineage } = situation;
   const rows = options.rows?.[key] ?? {};
   const kind = judgeOther(server, servers, listed, rows);
   const isStandalone = clusterId.startsWith(STANDALONE);
@@ -68,20 +68,10 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const content = count === undefined ? "the rows" : plural(count, "row");
   if (options.accept?.includes("SECOND_CLUSTER") === true)
     return discard("in a second cluster (split brain)", `${content} of ${what}`);
-  // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
-  const isFormer = lineage.follow(clusterId, new Set(present.keys())) !== clusterId;
-  const keep: Advice =
-    isStandalone || isFormer
-      ? {
-          text: "copy this member's database file to this machine and run {command}",
-          command: ovnha("restore", "FILE"),
-        }
-      : hasOwn
-        ? { text: `set expected.clusterIds.${database} to ${clusterId} in the site file`, needs: "site-file" }
-        : { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") };
+  const keep = adviceToKeep(situation, clusterId);
   if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);
   const flags = ["--accept", "second-cluster"];
-  if (isFormer)
+  if (isFormer(situation, clusterId))
     return ask(
       server,
       "in the pre-rebuild cluster, which may have extra writes",
@@ -106,6 +96,24 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       "Their data cannot be merged",
     flags,
   );
+}
+
+/** Returns how the operator makes another cluster on the members the site's own. */
+export function adviceToKeep(situation: Situation, clusterId: string): Advice {
+  const { servers, database, clusterId: own = "" } = situation;
+  // A pinned id is followed to the cluster that was made from it, so it cannot choose the former one.
+  if (clusterId.startsWith(STANDALONE) || isFormer(situation, clusterId))
+    return {
+      text: "copy this member's database file to this machine and run {command}",
+      command: ovnha("restore", "FILE"),
+    };
+  return clustersOf(servers).has(own)
+    ? { text: `set expected.clusterIds.${database} to ${clusterId} in the site file`, needs: "site-file" }
+    : { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") };
+}
+
+function isFormer({ servers, lineage }: Situation, clusterId: string): boolean {
+  return lineage.follow(clusterId, new Set(clustersOf(servers).keys())) !== clusterId;
 }
 
 /** Whether a rebuild has taken all that the file of this server has into the site's own cluster. */

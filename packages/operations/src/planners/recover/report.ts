@@ -8,6 +8,7 @@ import { namesOf, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { type Diagnosis, isUnidentified } from "./diagnosis.ts";
+import { unfinishedRestore } from "./lost-content.ts";
 import { comparisonOf } from "./other-clusters.ts";
 import { aboutMembers, manualRemedy, type MemberRepair } from "./repair.ts";
 import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
@@ -20,7 +21,11 @@ export function reportOf(diagnosis: Diagnosis, outcome: Outcome): Report {
     problems: [],
     comparison,
     clientOutages: findingsOf(diagnosis, "critical", (code) => code === "client-port-silent"),
-    warnings: [...(outcome.kind === "healthy" ? [] : [skipped(diagnosis)]), ...findingsOf(diagnosis, "warning")],
+    warnings: [
+      ...(outcome.kind === "healthy" ? [] : [skipped(diagnosis)]),
+      ...unfinishedRestore(diagnosis),
+      ...findingsOf(diagnosis, "warning"),
+    ],
   };
 }
 

@@ -36,7 +36,9 @@ export function chooseSource(situation: Situation): Chosen {
     .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
     .sort(newestFirst)
     .map((server): Ranked => ({ source: server, generation: own, ...server.log }));
-  const ranked = spares.flatMap((spare) => rank(situation, family, spare));
+  // A prepared file ranks only as the data that it was made from, of which it may be the last copy.
+  const prepared = situation.prepared.filter(({ database, problems }) => database === key && problems.length === 0);
+  const ranked = [...spares, ...prepared].flatMap((spare) => rank(situation, family, spare));
   // Of equal files, one in use is first. Terms tell which of two logs is newer; a backup has only its index.
   const [log] = [...inUse, ...ranked.filter(({ term }) => term !== undefined)].sort(
     (a, b) => b.generation - a.generation || (b.term ?? 0) - (a.term ?? 0) || b.index - a.index,
@@ -45,7 +47,7 @@ export function chooseSource(situation: Situation): Chosen {
   const [best] = [...(log === undefined ? [] : [log]), ...ranked.filter(({ term }) => term === undefined)].sort(
     (a, b) => b.generation - a.generation || reach(b) - reach(a),
   );
-  const indexes = [...servers.map(({ log }) => log.index), ...spares.map(({ index = 0 }) => index)];
+  const indexes = [...servers.map(({ log }) => log.index), ...[...spares, ...prepared].map(({ index = 0 }) => index)];
   const highestIndex = Math.max(lineage.highestIndex, ...indexes);
   const wanted = preparedByRestore(situation, spares);
   if (wanted !== undefined) return { ...wanted, lastIndex: Number.POSITIVE_INFINITY, highestIndex };

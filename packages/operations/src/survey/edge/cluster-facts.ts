@@ -14,7 +14,7 @@ const FIRST_ENTRIES = 8;
 /** A snapshot with a schema and without rows is smaller than this. */
 const EMPTY_BYTES_MAX = 1 << 20;
 
-export type Counted = { readonly rows: number; readonly facts: ClusterFacts; readonly globalRow?: string | undefined };
+export type Counted = { readonly rows: number; readonly facts: ClusterFacts };
 
 /** `firstUsedMs`: since when its folder is in use. Undefined if the file cannot be read, or has no rows yet. */
 export async function readCluster(
@@ -37,8 +37,8 @@ export async function readCluster(
     const birth = await birthOf(file, found, firstUsedMs, signal);
     const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);
     const datapaths = NETWORK_TABLES.reduce((sum, table) => sum + (rows[table] ?? 0), 0);
-    const facts = { ...birth, totalRows, datapaths, lastWriteMs: dateMs, written: [...written.values()] };
-    return { rows: clientRows(key, rows), facts, globalRow };
+    const facts = { ...birth, totalRows, datapaths, lastWriteMs: dateMs, written: [...written.values()], globalRow };
+    return { rows: clientRows(key, rows), facts };
   };
   const counted = await withMemberFile(host, path, sizeBytes, read).catch(() => undefined);
   signal?.throwIfAborted();

@@ -1,8 +1,10 @@
 /** Reads the catalogue of a site's backups. Every operation that looks for a backup starts here. */
 import { backupDirectoryOf, type BackupStore, directoryStore, readStores, SiteCatalogue } from "@ovnha/backup/internal";
-import { HERE, type Site } from "@ovnha/cluster/core";
+import { type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
+import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import type { Situation } from "../situation.ts";
+import type { ClusterBackups } from "../survey.ts";
 import type { OffsiteBackups } from "./offsite-backups.ts";
 
 export type SearchedSite = Site & {
@@ -44,4 +46,13 @@ export async function siteCatalogue(
   // The backups of a present cluster are not downloaded, but they can show that it was accepted.
   const listed = site.bucket?.listed.filter(({ clusterId: id = "" }) => present.includes(id));
   return new SiteCatalogue(entries, records, Date.now(), listed);
+}
+
+/** Summarizes the backups of each cluster that this site may have had. */
+export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey): ClusterBackups[] {
+  return catalogue.clustersHere().flatMap(({ clusterId, globalRow, path, firstMs, lastMs, rows }) => {
+    if (clusterId === undefined || path === undefined) return [];
+    const totalRows = rows && Object.values(rows).reduce((sum, count) => sum + count, 0);
+    return [{ clusterId, globalRow, path, firstMs, lastMs, clientRows: rows && clientRows(key, rows), totalRows }];
+  });
 }

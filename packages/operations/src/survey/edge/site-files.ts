@@ -7,12 +7,12 @@ import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
 import { mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
-import type { BackedUpData, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
+import type { BackedUpData, ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
 import { filesAheadOfMembers, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
 import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
 import type { Places } from "./places.ts";
-import { type SearchedSite, siteCatalogue } from "./site-backups.ts";
+import { clusterBackupsIn, type SearchedSite, siteCatalogue } from "./site-backups.ts";
 import { asideFiles, handMadeOf, ownBackup, readBackup, readSetAside, type SetAside } from "./spares.ts";
 
 /** Reads the files that a decision may need. Each is read once, because that takes long for a large database. */
@@ -23,6 +23,7 @@ export class SiteFiles {
   readonly #unreadContinuous = new Map<DatabaseKey, UnreadFile[]>();
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
   readonly #backedUp = new Map<DatabaseKey, BackedUpData>();
+  readonly #clusterBackups = new Map<DatabaseKey, ClusterBackups[]>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
   /** By database and cluster ID. `position` is how far the backup had got when it was read. */
@@ -90,6 +91,7 @@ export class SiteFiles {
       clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
       backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
       backedUp: Object.fromEntries(this.#backedUp),
+      clusterBackups: Object.fromEntries(this.#clusterBackups),
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
       unread: [...this.#setAside.values()].flatMap(({ unread }) => unread).concat(...this.#unreadContinuous.values()),
@@ -124,7 +126,8 @@ export class SiteFiles {
     await this.#countPresent(situation, hosts);
     if (last?.clusterId !== undefined) {
       const answerFor = (id: string): Identity["answer"] =>
-        catalogue.identifyRunning({ clusterId: id, globalRow: this.#counted.get(`${key} ${id}`)?.globalRow }).answer;
+        catalogue.identifyRunning({ clusterId: id, globalRow: this.#counted.get(`${key} ${id}`)?.facts.globalRow })
+          .answer;
       const answers = Object.fromEntries(present.map((id) => [id, answerFor(id)]));
       this.#backedUp.set(key, { clusterId: last.clusterId, generations: last.generations, answers });
     }
@@ -135,7 +138,9 @@ export class SiteFiles {
   }
 
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
-    const { continuous, full: backups } = (await siteCatalogue(this.#places.site, situation)).sources();
+    const catalogue = await siteCatalogue(this.#places.site, situation);
+    const { continuous, full: backups } = catalogue.sources();
+    this.#clusterBackups.set(situation.key, clusterBackupsIn(catalogue, situation.key));
     // While a leader commits, the continuous backup is ahead of every observation, and would be read again each time.
     if (situation.leader === undefined) {
       this.#unreadContinuous.set(situation.key, await unreadContinuousFiles(this.#places.site, situation));

@@ -1,0 +1,40 @@
+/** Decides whether a plan may leave data behind without asking. It looks at the copies, and not at the planner's reasons. */
+import type { Copies, Copy } from "./copies.ts";
+
+const DAY_MS = 86_400_000;
+const SMALL_PART = 1 / 3;
+
+/**
+ * Returns the copies that the plan may not leave behind.
+ *
+ * The planner chooses the site's data partly by age and size, and can be wrong. This check makes such a mistake cost a question
+ * instead of the site. For example, an operator restores a dump by hand, and the site works for two days. The planner may take the
+ * small new cluster for the result of a disk wipe. But it has the backup's global row and later writes, so the plan is refused.
+ */
+export function unpermittedCopies(copies: Copies): Copy[] {
+  return copies.leftBehind.filter(
+    (copy) =>
+      !(
+        copy.isLossAccepted ||
+        copy.clientRows === 0 ||
+        isContainedIn(copies.source, copy) ||
+        isSmallWipe(copies, copy)
+      ),
+  );
+}
+
+/** The source continues the copy's data, and is at least as new. */
+function isContainedIn(source: Copies["source"], copy: Copy): boolean {
+  return copy.isOnSourceLine && (copy.lastWriteMs ?? 0) <= (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
+}
+
+/**
+ * The copy began empty, and has collected little. It must have been in use for less than a day, unless the original has kept serving
+ * beside it. For example, five stray ports that were written in the hour after a wipe may be discarded, but not the ports of a week.
+ */
+function isSmallWipe({ source, sourceHasLeader, ignoresSize }: Copies, copy: Copy): boolean {
+  if (copy.isOnSourceLine || copy.beganWithRows) return false;
+  const isSmall = (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
+  const usedMs = (copy.lastWriteMs ?? Number.NaN) - (copy.firstWriteMs ?? Number.NaN);
+  return (isSmall || ignoresSize) && (usedMs < DAY_MS || sourceHasLeader);
+}

@@ -1,0 +1,63 @@
+/** Decides which plans have replaced a cluster, and which have only prepared files for that. */
+import { DATABASE_NAMES, diskOf, type FileFacts, type Observation } from "@ovnha/cluster/core";
+import type { PlanRecord } from "../plan/record.ts";
+import { hostFacts, type SourceFacts } from "./facts.ts";
+import type { Evidence } from "./survey.ts";
+
+/** A write must be this much later than a plan's record to count as later, because the two times come from different hosts. In ms. */
+const CLOCK_MARGIN_MS = 10 * 60_000;
+
+/**
+ * Returns the plans whose new clusters have no claim to be the site's.
+ *
+ * A restore or rebuild uploads its new files while the old cluster still serves clients. Its commit point is the first rename on a
+ * member. Before that point, the plan has changed no data, and the operator may have interrupted it on purpose. After it, any machine
+ * can finish the plan, unless it was undone, or clients have written to the old cluster again.
+ *
+ * For example, a restore is killed after it has stopped the servers, and the operator starts them again. Three weeks later, two
+ * disks are wiped. The third member has every write, and also the restore's unused file, which must play no part in the recovery.
+ */
+export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: Observation): PlanRecord[] {
+  return (hosts?.records ?? []).filter((record) => {
+    const { stage, successions, updatedMs, atMs } = record;
+    if (stage === "placed" || stage === "done" || successions.every(({ source }) => source === undefined)) return false;
+    if (stage !== "moved") return true;
+    // The record reaches this stage just before the first rename, so only the files show whether that has happened.
+    const inPlace = formerFilesInPlace(record, observation);
+    const wasWrittenSince = inPlace.some(({ lastWriteMs = 0 }) => lastWriteMs > (updatedMs ?? atMs) + CLOCK_MARGIN_MS);
+    return wasWrittenSince || (inPlace.length > 0 && !hasMovedFile(record, hosts));
+  });
+}
+
+/** A recovery keeps the site's data, so its record names that data at any stage. A restore's source may be any other data. */
+export function isAbandonedRestore(record: PlanRecord, abandoned: readonly PlanRecord[]): boolean {
+  return record.kind === "restore" && abandoned.includes(record);
+}
+
+/** Returns whether one of these plans has made the file. Such a file was either never served, or discarded by an undo. */
+export function isPreparedBy(plans: readonly PlanRecord[], { cid }: SourceFacts): boolean {
+  return plans.some(({ successions }) => successions.some(({ to, source }) => to === cid && source !== undefined));
+}
+
+/** Returns the members' files of the clusters that the plan was to replace, apart from those that wiped members had bootstrapped. */
+function formerFilesInPlace({ successions, accidental = [] }: PlanRecord, { databases }: Observation): FileFacts[] {
+  return successions
+    .filter(({ source }) => source !== undefined)
+    .flatMap(({ database: key, from }) =>
+      databases
+        .filter(({ database }) => database === DATABASE_NAMES[key])
+        .flatMap(({ members }) => members.flatMap((seen) => diskOf(seen)?.file ?? []))
+        .filter(({ clusterId = "" }) => from.includes(clusterId) && !accidental.includes(clusterId)),
+    );
+}
+
+/** A member that cannot be reached may have moved its file. */
+function hasMovedFile({ plan, successions }: PlanRecord, hosts: Evidence["hosts"]): boolean {
+  return (hosts?.members ?? []).some(
+    ({ name, reachable }) =>
+      !reachable ||
+      successions.some(({ database }) =>
+        hostFacts(hosts, name, database)?.aside?.some((file) => file.plan === plan && file.state === "old"),
+      ),
+  );
+}
