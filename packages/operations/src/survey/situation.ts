@@ -39,9 +39,9 @@ export interface Situation extends Identity {
   readonly servers: readonly Server[];
   readonly lineage: Lineage;
   /** The plans whose new clusters have no claim to be the site's. */
-  readonly abandoned: readonly PlanRecord[];
+  readonly abandoned?: readonly PlanRecord[] | undefined;
   /** The files that those plans have made, of both databases. They are not in `options.setAside`. */
-  readonly prepared: readonly SourceFacts[];
+  readonly prepared?: readonly SourceFacts[] | undefined;
   /** What a keeper has recorded on members that lack the cluster that it knows. */
   readonly siteRecord: SiteRecord | undefined;
   /** The leader, if it has a quorum. */
@@ -69,7 +69,7 @@ function situationOf(
   observation: Observation,
   key: DatabaseKey,
   options: Evidence,
-  { abandoned, prepared }: Pick<Situation, "abandoned" | "prepared">,
+  { abandoned = [], prepared }: Pick<Situation, "abandoned" | "prepared">,
   northbound: Situation | undefined,
 ): Situation | undefined {
   const { expected, history, hosts } = options;

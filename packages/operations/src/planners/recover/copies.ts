@@ -127,7 +127,7 @@ function isSameLine(situation: Situation, source: string, id: string): boolean {
  * A plan records the clusters that it leaves behind, once it has been permitted and confirmed. Past its commit point, it must be
  * finished however long that takes. Before that, the consent lasts for a day, because clients can go on writing.
  */
-function hasRecordedConsent({ key, options, abandoned }: Situation, id: string, nowMs: number): boolean {
+function hasRecordedConsent({ key, options, abandoned = [] }: Situation, id: string, nowMs: number): boolean {
   const records = options.hosts?.records ?? [];
   const unfinished = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
   return records.some((record) => {

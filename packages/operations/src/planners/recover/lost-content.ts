@@ -56,7 +56,7 @@ export function lostContent(situation: Situation): PlanFinding[] {
 }
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
-export function unfinishedRestore({ key, options, abandoned }: Situation): PlanFinding[] {
+export function unfinishedRestore({ key, options, abandoned = [] }: Situation): PlanFinding[] {
   const [last] = (options.hosts?.records ?? []).filter(({ successions }) =>
     successions.some((one) => one.database === key),
   );
