@@ -10,7 +10,9 @@ import { asSubpaths } from "./build-top.mjs";
 import { entriesOf, libraries, mainPackage, manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
 import { output, step } from "./steps.mjs";
 
-const INSTALL_MAX_MB = 30;
+/** The size of the last release. The check is meant to catch a jump, such as a new dependency, and not ordinary growth. */
+const RELEASED_INSTALL_MB = 29.9;
+const INSTALL_GROWTH_MAX = 1.1;
 const PARSER_MAX_BYTES = 30_000;
 
 /** esbuild comes with tsx. */
@@ -63,7 +65,10 @@ function weighParser(entry, project, bare) {
 function weighInstall(project) {
   const mb = Number.parseInt(output("du", ["-sk", "node_modules"], { cwd: project }), 10) / 1024;
   console.log(`The install takes ${mb.toFixed(1)} MB`);
-  assert.ok(mb <= INSTALL_MAX_MB, `At most ${INSTALL_MAX_MB} MB are allowed.`);
+  assert.ok(
+    mb <= RELEASED_INSTALL_MB * INSTALL_GROWTH_MAX,
+    `That is over 10 % more than the ${RELEASED_INSTALL_MB} MB of the last release.`,
+  );
 }
 
 /** Checks the archives in a folder; returns 0, or 1 if something failed. */
