@@ -8,6 +8,7 @@ import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
 import { mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
 import type { BackedUpData, ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
+import { backupsBeforeCut } from "./backups-before-cut.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
 import { filesAheadOfMembers, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
 import type { OffsiteBackups, OffsiteRequest } from "./offsite-backups.ts";
@@ -70,7 +71,7 @@ export class SiteFiles {
     // The rivals may have shown that the site's own cluster is another one.
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       if (mayNeedSource(situation)) await this.#readSources(situation, survey.hosts);
-      else await this.#readBeforeCut(situation, survey);
+      else await this.#readBeforeCut(situation);
     return this.#addedTo(survey);
   }
 
@@ -152,14 +153,9 @@ export class SiteFiles {
     await this.#readSetAside(situation, hosts);
   }
 
-  /** Reads the newest backup that has entries which the log has lost. One from after the cut has others with the same index. */
-  async #readBeforeCut(situation: Situation, { history }: Survey): Promise<void> {
-    const { cutTo, atMs = 0 } = history?.databases[situation.database]?.committed ?? {};
-    if (cutTo === undefined || situation.leader === undefined) return;
-    const untilMs = Math.max(atMs, ...situation.servers.map(({ disk }) => disk?.copy?.madeMs ?? 0));
-    const earlier = (await siteCatalogue(this.#places.site, situation)).fullBefore(untilMs);
-    const backup = earlier.find(({ clusterId, index = 0 }) => clusterId === situation.clusterId && index > cutTo);
-    if (backup !== undefined) await this.#addBackup(backup.path, () => readBackup(backup, this.#signal));
+  async #readBeforeCut(situation: Situation): Promise<void> {
+    for (const backup of await backupsBeforeCut(this.#places.site, situation))
+      await this.#addBackup(backup.path, () => readBackup(backup, this.#signal));
   }
 
   get #signal(): AbortSignal | undefined {
