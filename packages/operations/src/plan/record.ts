@@ -68,6 +68,15 @@ export interface PlanRecord {
   readonly accidental?: readonly string[] | undefined;
   /** The IDs of the new servers that have started without their rows. */
   readonly rejectedBy?: readonly string[] | undefined;
+  /** Only in a record of `rejoinRecord`, which describes one member instead of a plan's progress. */
+  readonly rejoin?: PendingRejoin | undefined;
+}
+
+/** A member whose server ID at this Raft address is removed, so that it can join again at the same address. */
+export interface PendingRejoin {
+  readonly database: DatabaseKey;
+  readonly member: string;
+  readonly address: string;
 }
 
 const id = z.string().regex(/^[0-9a-f]{8}$/);
@@ -113,6 +122,7 @@ export const recordSchema: z.ZodType<PlanRecord> = z.object({
   undoes: id.optional(),
   accidental: z.array(clusterId).optional(),
   rejectedBy: z.array(z.string()).optional(),
+  rejoin: z.object({ database: z.enum(["nb", "sb"]), member: z.string(), address: z.string() }).optional(),
 });
 
 /** Returns what the members are to remember now. Undefined if the plan leaves nothing that a survey could not see. */
@@ -212,9 +222,14 @@ export function successionOf(
   };
 }
 
-/** Returns one record for each plan, the newest first. A member that was away has an earlier stage of it, so the latest counts. */
+/**
+ * Returns one record for each plan, the newest first. A member that was away has an earlier stage of it, so the latest counts.
+ * Records of pending rejoins are left out, because there is nothing in them to finish or to undo.
+ */
 export function mergeRecords(copies: readonly PlanRecord[]): PlanRecord[] {
-  const byStage = copies.toSorted((a, b) => STAGES.indexOf(a.stage) - STAGES.indexOf(b.stage));
+  const byStage = copies
+    .filter(({ rejoin }) => rejoin === undefined)
+    .sort((a, b) => STAGES.indexOf(a.stage) - STAGES.indexOf(b.stage));
   const records = [...new Map(byStage.map((record) => [record.plan, record])).values()];
   const isTakenBack = ({ plan }: PlanRecord): boolean =>
     records.some(({ undoes, stage }) => undoes === plan && stage === "done");

@@ -67,6 +67,10 @@ export interface MemberDatabaseFacts {
   readonly place?: string | undefined;
   /** When a server first opened a database file in this folder, in ms since 1970. A wipe of the folder sets it back. */
   readonly firstUsedMs?: number | undefined;
+  /** The member's Raft address in the site file. */
+  readonly address?: string | undefined;
+  /** The Raft addresses that this host records as removed from the cluster, for members that have not rejoined yet. */
+  readonly removedAddresses?: readonly string[] | undefined;
   /** The files that plans have left beside the database. */
   readonly aside?: readonly AsideFile[] | undefined;
   /** Undefined if the server does not answer. */

@@ -1,11 +1,13 @@
 /** Keeps the members informed of how far a plan has come, and learns from them whether another plan has overtaken it. */
+import { createHash } from "node:crypto";
 import type { SiteMember } from "@ovnha/cluster/core";
 import { PlanError } from "../../plan/error.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { hasActed, type PlanState } from "../../plan/progress.ts";
-import { follows, type PlanRecord, recordOf } from "../../plan/record.ts";
+import { follows, type PendingRejoin, type PlanRecord, recordOf } from "../../plan/record.ts";
+import { rejoinProgress, rejoinRecord } from "../../plan/rejoin-record.ts";
 import type { Places } from "../../survey/edge/places.ts";
-import { readRecords, writeRecord } from "../../survey/edge/records.ts";
+import { readRecords, removeRecord, writeRecord } from "../../survey/edge/records.ts";
 import { whoAmI } from "../lock/edge/token.ts";
 
 export class MemberRecords {
@@ -14,6 +16,8 @@ export class MemberRecords {
   /** A host that is down would delay every step while the servers are stopped, so it is asked again only at the end. */
   #reached: readonly SiteMember[];
   #written: string | undefined;
+  /** What the members have been told about each rejoin, by record ID. */
+  readonly #rejoins = new Map<string, "removed" | "joined">();
 
   /** `isUndo`: an operator has asked to take the plan back, and so withdraws its verdict on accidental clusters. */
   constructor(plan: Plan, places: Places, isUndo = false) {
@@ -45,6 +49,21 @@ export class MemberRecords {
 
   /** Called before a step acts. A member that cannot store the record does not stop the plan: its files tell the rest. */
   async update(state: PlanState): Promise<void> {
+    await Promise.all([this.#updateProgress(state), this.#updateRejoins(state)]);
+  }
+
+  /** Stores the record of a rejoin before the old server ID is removed, and deletes it once the member has joined. */
+  async #updateRejoins(state: PlanState): Promise<void> {
+    for (const { rejoin, stage } of rejoinProgress(this.#plan, state)) {
+      const id = rejoinId(rejoin);
+      if (this.#rejoins.get(id) === stage) continue;
+      if (stage === "joined") await removeRecord(this.#places, id);
+      else if ((await writeRecord(this.#places, this.#reached, rejoinRecord(id, rejoin))).length === 0) continue;
+      this.#rejoins.set(id, stage);
+    }
+  }
+
+  async #updateProgress(state: PlanState): Promise<void> {
     const { site } = this.#places;
     // An accidental cluster grows, so a colleague who takes over needs the verdict from the moment of the agreement.
     // A plan that only proves the work of an interrupted one must still record that this work is over.
@@ -65,4 +84,9 @@ export class MemberRecords {
     this.#reached = this.#places.site.members;
     this.#written &&= "";
   }
+}
+
+/** Returns the same ID in every plan, so that repeated attempts share one record, and the plan that succeeds can delete it. */
+function rejoinId({ database, member }: PendingRejoin): string {
+  return createHash("sha256").update(`rejoin ${database} ${member}`).digest("hex").slice(0, 8);
 }

@@ -28,6 +28,7 @@ import {
 } from "../facts.ts";
 import { asideFolder } from "../../plan/places.ts";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
+import { removedAddresses } from "../../plan/rejoin-record.ts";
 import { type FolderReport, MACHINE_SCRIPT, parseMachine } from "../machine.ts";
 import { readMember } from "./member.ts";
 import { readNorthd } from "./northd.ts";
@@ -139,13 +140,17 @@ async function askMember(
       isKnown ? host.find(identityPath).catch(() => undefined) : undefined,
       Promise.all([...withRecords].map((folder) => recordsIn(host, folder))),
     ]);
+    const withAddresses = found.map(([key, facts]) => [
+      key,
+      { ...facts, address: member.addresses[key], removedAddresses: removedAddresses(records.flat(), site, key) },
+    ]);
     const facts: MemberFacts = {
       name,
       where,
       reachable: true,
       missingTools,
       ipAddresses,
-      databases: Object.fromEntries(found),
+      databases: Object.fromEntries(withAddresses),
       ...(identity === undefined ? {} : { identity: identityPath }),
     };
     return { facts, records: records.flat() };
