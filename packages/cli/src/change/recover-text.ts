@@ -24,15 +24,39 @@ const RISKS: readonly PlanFinding["code"][] = ["NEEDS_FENCE", "NORTHBOUND_UNVERI
 
 const REJECTED_CAUSE = "pods-rejected: the API server rejects the helper pods needed for the repair (details below)";
 
-/** One line for each cause, as `doctor` names it. A cause that hits both databases has one line. A fault of this machine is not a cause. */
-function causeLines({ causes, notices }: Examined): string[] {
-  const findings = causes.flatMap(({ finding: { severity, code, title, members } }) =>
-    severity === "info" || code === "local-tls-unusable"
-      ? []
-      : `${code}: ${title}${members.length === 0 ? "" : ` (${members.join(", ")})`}`,
+/** The notices that can explain a fault of a database. The others are about backups, clients or ovn-northd. */
+const DATABASE_CAUSES: readonly Examined["notices"][number]["code"][] = [
+  "plan-unfinished",
+  "data-replaced",
+  "pods-rejected",
+  "master-replacement",
+  "southbound-erased",
+];
+
+/**
+ * Returns one line for each finding and notice, as `doctor` names it. `causes` have made the recovery necessary, and `others` are
+ * consequences or unrelated. A fault that hits both databases has one line, and a fault of this machine has none.
+ */
+function faultLines(plan: RecoveryPlan, { causes, notices }: Examined): { causes: string[]; others: string[] } {
+  const hasDatabaseFault = [...plan.problems, ...plan.questions.map(({ text }) => text)].some((line) =>
+    /^\[[ns]b\]/.test(line),
   );
-  const around = notices.flatMap(({ severity, code, text }) => (severity === "info" ? [] : `${code}: ${text}`));
-  return [...new Set([...findings, ...around])].map(visibleLine);
+  const findings = causes
+    .filter(({ finding }) => finding.severity !== "info" && finding.code !== "local-tls-unusable")
+    .map(({ finding: { code, title, members, database, severity }, weight }) => ({
+      line: `${code}: ${title}${members.length === 0 ? "" : ` (${members.join(", ")})`}`,
+      // A mere warning never needs a rebuild. After a wipe, it describes the empty cluster.
+      isCause: [severity, weight].includes("critical") || !plan.rebuilt.includes(database),
+    }));
+  const around = notices
+    .filter(({ severity }) => severity !== "info")
+    .map(({ code, text, isRecoverable = code.startsWith("northd-") }) => ({
+      line: `${code}: ${text}`,
+      isCause: DATABASE_CAUSES.includes(code) || (isRecoverable && !hasDatabaseFault),
+    }));
+  const all = [...findings, ...around].map(({ line, isCause }) => ({ line: visibleLine(line), isCause }));
+  const named = new Set(all.filter(({ isCause }) => isCause && !plan.isDone).map(({ line }) => line));
+  return { causes: [...named], others: [...new Set(all.map(({ line }) => line))].filter((line) => !named.has(line)) };
 }
 
 function conclusionOf({ isDone, databases, blockers, questions, warnings }: RecoveryPlan): string {
@@ -54,16 +78,18 @@ export function printSummary(terminal: Terminal, plan: RecoveryPlan, examined: E
   };
   const isRejected = [...blockers, ...questions].some(({ code }) => code === "PODS_REJECTED");
   print(terminal, `${bold(conclusionOf(plan))}\n`);
-  say("Cause", [...(isRejected ? [REJECTED_CAUSE] : []), ...causeLines(examined)]);
+  const { causes, others } = faultLines(plan, examined);
+  say("Cause", [...(isRejected ? [REJECTED_CAUSE] : []), ...causes]);
   if (plan.isDone) {
     const notes = plan.warnings
       .slice(0, 8)
       .flatMap(({ text, remedy, advice }) =>
         remedy === undefined ? text : [text, `→ ${renderRemedy({ remedy, advice }, flags)}`],
       );
-    return say("Note", notes);
+    return say("Note", [...others, ...notes]);
   }
   say("State", problems);
+  say("Also", others);
   const local = examined.causes.find(({ finding }) => finding.code === "local-tls-unusable")?.finding;
   if (local !== undefined) say("Note", [visibleLine(`${local.title}: ${local.evidence[0]?.text}`)]);
   for (const [index, line] of comparison.entries())
