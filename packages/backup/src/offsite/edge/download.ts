@@ -7,6 +7,7 @@ import { mostRecentFirst } from "../../catalogue/order.ts";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { Bucket, BucketProblem } from "../bucket.ts";
+import { readEach } from "../read-each.ts";
 import { type Downloaded, downloadBackup, downloadStream } from "./download-file.ts";
 import type { BucketContents } from "./list.ts";
 import { listStoredBackups, readStoredManifest } from "./stored-backups.ts";
@@ -77,8 +78,11 @@ async function listOffers(
       remedy: `check the name with \`ovnha backup list ${bucket.address}\``,
     });
   const isWanted = ({ name }: { readonly name: string }): boolean => fileNames?.includes(name) ?? true;
-  for (const backup of backups.filter(isWanted)) {
-    const read = await readStoredManifest(bucket, backup, signal);
+  const manifests = await readEach(backups.filter(isWanted), signal, async (backup, signal) => ({
+    backup,
+    read: await readStoredManifest(bucket, backup, signal),
+  }));
+  for (const { backup, read } of manifests) {
     if (read.entry === undefined) problems.push(read.problem);
     else offers.set(read.entry, () => downloadBackup(transfer, backup, read));
   }

@@ -7,8 +7,9 @@ import type { BackupStore } from "../../catalogue/store.ts";
 import { BackupError } from "../../error.ts";
 import { siteName } from "../../store/names.ts";
 import { type Bucket, type BucketProblem, pathIn } from "../bucket.ts";
-import { type Segment, streamKey, streamSiteKey } from "../layout.ts";
-import { readSegmentState, type SegmentRead } from "./segment-file.ts";
+import { streamKey, streamSiteKey } from "../layout.ts";
+import { readEach } from "../read-each.ts";
+import { readSegmentState } from "./segment-file.ts";
 import { listStoredBackups, readStoredManifest, readStoredMark, readText } from "./stored-backups.ts";
 import { listStoredStreams, readStoredStream } from "./stored-streams.ts";
 
@@ -58,20 +59,37 @@ async function listMatching(
   const entries: CatalogueEntry[] = [];
   const backups = new Map<string, ListedBackup>();
   const problems: BucketProblem[] = [];
-  for (const backup of (await listStoredBackups(bucket, signal)).values()) {
-    if (!backup.name.startsWith(namePrefix)) continue;
+  const stored = [...(await listStoredBackups(bucket, signal)).values()].filter(({ name }) =>
+    name.startsWith(namePrefix),
+  );
+  const described = await readEach(stored, signal, async (backup, signal) => {
     const { entry, problem } = await readStoredManifest(bucket, backup, signal);
-    if (entry === undefined) problems.push(problem);
+    if (entry === undefined) return { problem };
+    const { text: _text, ...marked } = await readStoredMark(bucket, backup, entry, signal);
+    return { marked };
+  });
+  for (const { marked, problem } of described) {
+    if (marked === undefined) problems.push(problem);
     else {
-      const { text: _text, ...marked } = await readStoredMark(bucket, backup, entry, signal);
       backups.set(marked.path, { damagedAt: undefined, sitePath: undefined, ...marked });
       entries.push(manifestEntry(marked));
     }
   }
-  const read = (segment: Segment): Promise<SegmentRead> => readSegmentState(bucket, segment, signal);
-  for (const stream of await listStoredStreams(bucket, namePrefix, signal)) {
-    const { state, problem } = await readStoredStream(bucket, stream, { read }, signal);
-    if (state !== undefined) entries.push(continuousEntry({ path: pathIn(bucket, streamKey(stream.name)), state }));
+  const streams = await readEach(
+    await listStoredStreams(bucket, namePrefix, signal),
+    signal,
+    async (stream, signal) => ({
+      path: pathIn(bucket, streamKey(stream.name)),
+      ...(await readStoredStream(
+        bucket,
+        stream,
+        { read: (segment) => readSegmentState(bucket, segment, signal) },
+        signal,
+      )),
+    }),
+  );
+  for (const { path, state, problem } of streams) {
+    if (state !== undefined) entries.push(continuousEntry({ path, state }));
     if (problem !== undefined) problems.push(problem);
   }
   const sorted = mostRecentFirst(entries, Date.now());

@@ -5,6 +5,7 @@ import type { RotateOptions } from "../../catalogue/edge/rotate.ts";
 import { type ManifestEntry, type MarkedBackup, manifestEntry } from "../../catalogue/entry.ts";
 import { manifestName, verifiedName } from "../../store/names.ts";
 import { type Bucket, deleteIfAllowed, pathIn } from "../bucket.ts";
+import { readEach } from "../read-each.ts";
 import { Ledger } from "./ledger.ts";
 import { listStoredBackups, readStoredManifest, readStoredMark, type StoredBackup } from "./stored-backups.ts";
 
@@ -30,11 +31,10 @@ export async function rotateBucket(bucket: Bucket, options: RotateOptions): Prom
   const receipts = await new Ledger(folder, bucket.address).receipts();
   const own = [...(await listStoredBackups(bucket, signal)).values()].filter(({ name }) => receipts.has(name));
 
-  const complete: ManifestEntry[] = [];
-  for (const stored of own) {
-    const backup = await describe(bucket, stored, localsByName.get(stored.name), signal);
-    if (backup !== undefined) complete.push(manifestEntry(backup));
-  }
+  const described = await readEach(own, signal, (stored, signal) =>
+    describe(bucket, stored, localsByName.get(stored.name), signal),
+  );
+  const complete = described.filter((backup) => backup !== undefined).map(manifestEntry);
   const { deleted, rotation } = planDeletions(complete, { ...request, local: localEntries });
   const expired = namesOf(deleted);
   // The data is deleted first, so objects without it are the rest of an interrupted deletion.
