@@ -1,0 +1,2 @@
+/** The same property with more histories. */
+import "./history.test.ts";

@@ -1,0 +1,201 @@
+/** The true state of a site with three members: its files, its servers, and every write that a client has had acknowledged. */
+import { parseSite } from "@ovnha/cluster";
+import { DATABASE_KEYS, type DatabaseKey, type IdentityRecords, type Site } from "@ovnha/cluster/core";
+import type { PlanRecord } from "../../src/plan/record.ts";
+import type { AsideFile } from "../../src/survey/facts.ts";
+
+export const HOUR_MS = 3_600_000;
+export const DAY_MS = 24 * HOUR_MS;
+export const WEEK_MS = 7 * DAY_MS;
+export const START_MS = Date.UTC(2025, 0, 1);
+export const BACKUP_DIRECTORY = "/nonexistent/backups";
+
+export const addressOf = (name: string, key: DatabaseKey): string =>
+  `tcp:${name}.invalid:${key === "nb" ? 6643 : 6644}`;
+
+export const SITE_FILE = JSON.stringify({
+  profile: "debian",
+  backups: BACKUP_DIRECTORY,
+  keeper: { may: ["start", "remove-ids", "rejoin", "hand-over", "contain", "rebuild", "restore"] },
+  members: ["m1", "m2", "m3"].map((name) => ({
+    name,
+    address: `${name}.invalid`,
+    ssh: `${name}.invalid`,
+    nb: { address: addressOf(name, "nb") },
+    sb: { address: addressOf(name, "sb") },
+  })),
+});
+export const site: Site = parseSite(SITE_FILE, "site.yaml");
+
+/** A moment by the true clock, and by the clock of the host that has recorded it. */
+export type Moment = { readonly trueMs: number; readonly recordedMs: number };
+
+/** Rows that a client has stored. A controller that refills a database stores the same batch again. */
+export type Batch = { readonly name: string; readonly rows: number };
+export type Write = { readonly batch: Batch; readonly at: Moment };
+
+/** All copies with the same global row. `replaced` has the lines that were on the members in the week before it began. */
+export type Line = { readonly globalRow: string; readonly began: Moment; readonly replaced: readonly Line[] };
+
+/** The content of a database. `derivedRows` are those that ovn-northd has computed. */
+export type Data = { readonly line: Line; readonly writes: readonly Write[]; readonly derivedRows: number };
+
+export interface ClusterFile {
+  readonly clusterId: string;
+  readonly serverId: string;
+  /** The Raft configuration: the member of each server ID. */
+  readonly servers: Readonly<Record<string, string>>;
+  readonly term: number;
+  readonly index: number;
+  readonly data: Data;
+  readonly lastWrite: Moment;
+  /** When the cluster was created. */
+  readonly created: Moment;
+  /** What the start of the log shows. A compaction removes that, and the files that ovnha creates never have it. */
+  readonly firstEntry: "empty" | "with rows" | undefined;
+}
+
+export type SetAsideFile = Pick<AsideFile, "plan" | "state"> & { readonly file: ClusterFile };
+
+/** What a member's database directory has of one database. */
+export interface Stored {
+  readonly file?: ClusterFile | undefined;
+  /** The date of the lock file. */
+  readonly firstUsedMs?: number | undefined;
+  readonly aside: readonly SetAsideFile[];
+  readonly identity?: IdentityRecords | undefined;
+}
+
+export type Disk = Readonly<Record<DatabaseKey, Stored>> & { readonly records: readonly PlanRecord[] };
+export const EMPTY_DISK: Disk = { nb: { aside: [] }, sb: { aside: [] }, records: [] };
+
+export type Member = { readonly name: string; disk: Disk; readonly runs: Record<DatabaseKey, boolean> };
+
+/** A cluster with a quorum. All its running members have the log of `file`, and the first one leads. */
+export type Quorum = { readonly file: ClusterFile; readonly members: readonly Member[] };
+
+export const rowsOf = ({ writes }: Data): number => writes.reduce((sum, { batch }) => sum + batch.rows, 0);
+export const newestLogFirst = (a: ClusterFile, b: ClusterFile): number => b.term - a.term || b.index - a.index;
+
+export class World {
+  nowMs: number = START_MS;
+  /** By how much the members' clocks are ahead. The operator's clock is right. */
+  clockOffsetMs = 0;
+  readonly members: readonly Member[] = site.members.map(({ name }) => ({
+    name,
+    disk: EMPTY_DISK,
+    runs: { nb: false, sb: false },
+  }));
+  /** The batches that nobody has decided to do without. */
+  readonly wanted: Record<DatabaseKey, Set<Batch>> = { nb: new Set(), sb: new Set() };
+  /** The line of every cluster that has existed. */
+  readonly lines = new Map<string, Line>();
+  readonly #lastPresentMs: Record<DatabaseKey, Map<Line, number>> = { nb: new Map(), sb: new Map() };
+  #leaders = new Set<string>();
+  #ids = 0;
+
+  get now(): Moment {
+    return { trueMs: this.nowMs, recordedMs: this.nowMs + this.clockOffsetMs };
+  }
+
+  /** Returns a new UUID. Its first four digits are unique too, because `cluster/status` prints no more. */
+  newId(): string {
+    return `${(0x1000 + this.#ids++).toString(16)}0000-0000-4000-8000-000000000000`;
+  }
+
+  member(name: string): Member {
+    return this.members.find((member) => member.name === name)!;
+  }
+
+  files(key: DatabaseKey): ClusterFile[] {
+    return this.members.flatMap(({ disk }) => disk[key].file ?? []);
+  }
+
+  store(member: Member, key: DatabaseKey, change: Partial<Stored>): void {
+    member.disk = { ...member.disk, [key]: { ...member.disk[key], ...change } };
+  }
+
+  /** Starts a server if it has a file. */
+  start(member: Member, key: DatabaseKey): void {
+    const { file, firstUsedMs = this.now.recordedMs } = member.disk[key];
+    member.runs[key] = file !== undefined;
+    if (file !== undefined) this.store(member, key, { firstUsedMs });
+  }
+
+  /** Returns the content of a database that has just been initialized. */
+  emptyData(key: DatabaseKey): Data {
+    const recent = [...this.#lastPresentMs[key]].filter(([, ms]) => this.nowMs - ms <= WEEK_MS);
+    const replaced = [...new Set(recent.flatMap(([line]) => [line, ...line.replaced]))];
+    return { line: { globalRow: this.newId(), began: this.now, replaced }, writes: [], derivedRows: 0 };
+  }
+
+  /** Creates and starts a cluster as `ovsdb-tool create-cluster` and `join-cluster` do. Without data, it begins empty. */
+  createCluster(members: readonly Member[], key: DatabaseKey, restored?: Data): void {
+    const [clusterId, data] = [this.newId(), restored ?? this.emptyData(key)];
+    const servers = Object.fromEntries(members.map(({ name }) => [this.newId(), name]));
+    const log = {
+      clusterId,
+      servers,
+      term: 1,
+      index: 2 + members.length,
+      data,
+      lastWrite: this.now,
+      created: this.now,
+    };
+    this.lines.set(clusterId, data.line);
+    for (const [serverId, name] of Object.entries(servers)) {
+      this.store(this.member(name), key, { file: { ...log, serverId, firstEntry: restored ? "with rows" : "empty" } });
+      this.start(this.member(name), key);
+    }
+  }
+
+  /** Returns the clusters of a database that accept writes, the oldest first. */
+  quorums(key: DatabaseKey): Quorum[] {
+    const running = this.members.filter(({ runs }) => runs[key]);
+    const files = running.flatMap(({ disk }) => disk[key].file ?? []).sort(newestLogFirst);
+    return files
+      .filter((file) => file === files.find(({ clusterId }) => clusterId === file.clusterId))
+      .map((file) => ({
+        file,
+        members: running.filter(({ disk }) => (disk[key].file?.serverId ?? "") in file.servers),
+      }))
+      .filter(({ file, members }) => members.length * 2 > Object.keys(file.servers).length)
+      .sort((a, b) => a.file.created.trueMs - b.file.created.trueMs);
+  }
+
+  /** Replicates a change of the log to all members of a quorum. */
+  commit(key: DatabaseKey, { file, members }: Quorum, change: Partial<ClusterFile>): void {
+    for (const member of members)
+      this.store(member, key, { file: { ...file, ...change, serverId: member.disk[key].file!.serverId } });
+  }
+
+  /** Lets the servers elect leaders and catch up. */
+  settle(): void {
+    const leaders = new Set<string>();
+    for (const key of DATABASE_KEYS) {
+      for (const quorum of this.quorums(key)) {
+        const { term, index } = quorum.file;
+        const { serverId } = quorum.members[0]!.disk[key].file!;
+        const isElected = !this.#leaders.has(`${serverId} ${term}`);
+        this.commit(key, quorum, isElected ? { term: term + 1, index: index + 1 } : {});
+        leaders.add(`${serverId} ${term + Number(isElected)}`);
+      }
+      const present = [...this.files(key), ...this.members.flatMap(({ disk }) => filesBeingPlaced(disk, key))];
+      for (const { data } of present) this.#lastPresentMs[key].set(data.line, this.nowMs);
+    }
+    this.#leaders = leaders;
+  }
+
+  /** Records that an operator wants to continue with this data, and can do without all other writes. */
+  prefer(key: DatabaseKey, data: Data | undefined): void {
+    this.wanted[key] = new Set(data?.writes.map(({ batch }) => batch));
+  }
+}
+
+/** Returns the prepared files of plans that have begun to move files. */
+function filesBeingPlaced(disk: Disk, key: DatabaseKey): ClusterFile[] {
+  const moving = disk.records.filter(({ stage }) => stage === "moved" || stage === "placed").map(({ plan }) => plan);
+  return disk[key].aside
+    .filter(({ plan, state }) => state === "ready" && moving.includes(plan))
+    .map(({ file }) => file);
+}
