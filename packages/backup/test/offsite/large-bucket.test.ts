@@ -1,5 +1,4 @@
 /** A bucket with many backups must be read within the time limits of `doctor` and the keeper. */
-import { setImmediate } from "node:timers/promises";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { type Bucket, downloadBucket, listBucket } from "../../src/index.ts";
@@ -19,7 +18,7 @@ function largeBucket(failingRead?: number) {
     if (method !== "get") return;
     const number = ++reads.begun;
     reads.most = Math.max(reads.most, ++reads.open);
-    for (let turn = 0; turn <= number % 2; turn++) await setImmediate();
+    for (let turn = 0; turn <= (number % 2) * 50; turn++) await Promise.resolve();
     reads.open--;
     if (number === failingRead) throw new Error("connection reset");
   };
