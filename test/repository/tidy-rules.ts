@@ -52,7 +52,7 @@ export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
     ...["take", "verify", "archive", "follow", "tool", "rebuild", "rehearse", "checked"],
   ],
   cluster: [
-    ...["input", "status", "control", "site", "reach", "observe", "quorum", "history", "advice"],
+    ...["input", "status", "control", "site", "reach", "observe", "quorum", "history", "identity", "advice"],
     ...["findings", "verdict", "notices", "paste", "metrics", "checked"],
   ],
   cli: [

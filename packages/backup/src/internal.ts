@@ -14,7 +14,7 @@ export { type LogStart, readLogStart } from "./catalogue/edge/log-start.ts";
 export { checkMoment, withSiblings } from "./catalogue/edge/moment.ts";
 export { backupDirectoryOf, directoryStore, entriesIn, readableEntries, readSiteCopy } from "./catalogue/edge/read.ts";
 export { type ContinuousEntry, hasManifest, isContinuous, type ManifestEntry } from "./catalogue/entry.ts";
-export { describeDoubt, type Identity, type SiteRecords, YOUNG_MS } from "./catalogue/identity.ts";
+export { describeDoubt, type Identity, type SiteRecords } from "./catalogue/identity.ts";
 export { type LastData, SiteCatalogue } from "./catalogue/site-catalogue.ts";
 export { addressesIn, type BackupStore, listedStore, readStores } from "./catalogue/store.ts";
 export { hasBucketKeys, identifyCluster, siteBucket } from "./identify/edge/identify-cluster.ts";

@@ -19,6 +19,10 @@ export type BackedUpCluster = Subject & {
   readonly lastMs: number;
   /** When a snapshot was last read from a running server, or 0. An emergency copy or a growing file can outlast the quorum. */
   readonly lastSnapshotMs: number;
+  /** The last time at which it was serving clients. An emergency copy counts only if there is no other backup. */
+  readonly lastServedMs: number;
+  /** The end of its last verified backup from a running server. */
+  readonly lastVerifiedMs: number | undefined;
   readonly hasVerified: boolean;
   /** A verified backup is in a backup directory, where it was compared with the earlier ones. */
   readonly hasVerifiedLocally: boolean;
@@ -26,6 +30,12 @@ export type BackedUpCluster = Subject & {
   /** What its backups say: an operator or a plan has chosen it, or it was found not to be the site's. */
   readonly label: "accepted" | "rejected" | undefined;
 };
+
+/** Returns whether two clusters are the same, or one was made from a copy of the other's data. */
+export function hasSameData(a: Subject, b: Subject): boolean {
+  if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
+  return a.globalRow !== undefined && a.globalRow === b.globalRow;
+}
 
 /** Returns a summary of each cluster among the backups of one database, the most recent last. */
 export function clustersIn(entries: readonly CatalogueEntry[], nowMs: number): BackedUpCluster[] {
@@ -55,11 +65,17 @@ export function summarize(
     firstMs,
     lastMs: dated.reduce((last, { endMs }) => Math.max(last, endMs), firstMs),
     lastSnapshotMs: snapshots.reduce((last, { startMs }) => Math.max(last, startMs), 0),
+    lastServedMs: lastEndOf(snapshots) ?? firstMs,
+    lastVerifiedMs: lastEndOf(snapshots.filter(isVerified)),
     hasVerified: verified.length > 0,
     hasVerifiedLocally: verified.some(({ path }) => !isFromBucket(path)),
     hasDoubt,
     label: labelOfCluster(identified),
   };
+}
+
+function lastEndOf(entries: readonly CatalogueEntry[]): number | undefined {
+  return entries.length === 0 ? undefined : entries.reduce((last, { endMs }) => Math.max(last, endMs), -Infinity);
 }
 
 /** The most recent backup with a definite answer counts. */

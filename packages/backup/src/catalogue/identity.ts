@@ -1,11 +1,10 @@
-/**
- * Decides whether a cluster continues the site's data. Every command and service gets its answer from here. Row counts play no
- * part, because controllers refill an empty database within seconds.
- */
+/** Says whether a cluster continues the site's data, judging by the backups, and why. `chooseSiteData` has the rules. */
+import { type ClusterEvidence, chooseSiteData, YOUNG_MS } from "@ovnha/cluster/internal";
 import type { IdentityLabel } from "../store/label.ts";
 import { isFromBucket } from "../store/names.ts";
 import type { StreamState } from "../store/stream-state.ts";
-import type { BackedUpCluster, Subject } from "./clusters.ts";
+import { type BackedUpCluster, hasSameData } from "./clusters.ts";
+import { backupEvidence, isRebuilt, NO_CLUSTER } from "./evidence.ts";
 
 export type ClusterIdentity = Pick<StreamState, "clusterId" | "globalRow">;
 
@@ -60,27 +59,48 @@ export type Identity = {
   readonly unread?: string | undefined;
 };
 
-/** A cluster that ovnha has rebuilt begins above this log index. A bootstrapped cluster begins at 1. */
-export const REBUILT_INDEX_MIN = 1e9;
-
-/** A cluster that has been the only working one for longer than this is in use, whatever came before it. In ms. */
-export const YOUNG_MS: number = 7 * 86_400_000;
-
 /** Returns the table with a database's single configuration row, such as `NB_Global`. */
 export function globalTableOf(tables: Iterable<string>): string | undefined {
   return [...tables].find((name) => name.endsWith("_Global"));
 }
 
-/** Returns whether a cluster continues the site's data. `clusters` are those in all stores, the most recent last. */
-export function identify(
+/** Returns whether a running cluster continues the site's data. `clusters` are those in all stores, the most recent last. */
+export function identifyRunning(
+  cluster: BackedUpCluster,
+  clusters: readonly BackedUpCluster[],
+  records: SiteRecords,
+  nowMs: number,
+): Identity {
+  const { accepted = [], disowned = [], unread } = records;
+  if (accepted.includes(cluster.clusterId) || cluster.label === "accepted") return because("accepted");
+  // A standalone file from before the site was clustered says nothing about a wipe.
+  const others = clusters.filter(({ clusterId }) => clusterId !== undefined && clusterId !== cluster.clusterId);
+  const { chosen, rivals, bootstraps } = chooseAmong(others, records, nowMs, cluster);
+  const original = chosen === cluster ? rivals.findLast((rival) => !hasSameData(rival, cluster)) : chosen;
+
+  if (disowned.includes(cluster.clusterId))
+    return because(original !== undefined && hasSameData(cluster, original) ? "copy" : "disowned", original);
+  if (original !== undefined && !hasSameData(cluster, original)) {
+    if (cluster.label !== "rejected" && cluster.hasVerified) return because("unconfirmed", original);
+    const isReplacement = cluster.label === "rejected" || bootstraps.includes(cluster);
+    return because(isReplacement ? "other-data" : "old-data", original);
+  }
+  const earlier = others.filter(({ clusterId }) => !records.elsewhere?.includes(clusterId));
+  if (earlier.some((other) => hasSameData(cluster, other) && other.label !== "rejected")) return because("same-data");
+  if (cluster.label === "rejected") return because("disowned");
+  if (isRebuilt(cluster)) return because("rebuilt");
+  if (cluster.hasVerified && cluster.lastSnapshotMs > 0) return because("backed-up");
+  return unread === undefined ? compareWithStrangers(cluster, others) : { ...because("unread"), unread };
+}
+
+/** Returns whether the backups of a cluster have the data of the site's clusters, which `records.own` names. */
+export function identifyBackup(
   cluster: BackedUpCluster,
   clusters: readonly BackedUpCluster[],
   records: SiteRecords,
 ): Identity {
-  const { own = [], accepted = [] } = records;
-  if (accepted.includes(cluster.clusterId)) return because("accepted");
+  const { own = [] } = records;
   if (own.includes(cluster.clusterId)) return because("recorded");
-  if (own.length === 0) return compareWithStores(cluster, clusters, records);
   return compareWithOwn(
     cluster,
     clusters.filter(({ clusterId }) => own.includes(clusterId)),
@@ -88,80 +108,46 @@ export function identify(
   );
 }
 
-/** Returns the last cluster that had the site's data, judging by the backups. */
-export function lastSiteCluster(
+export type BackupChoice = {
+  readonly chosen: BackedUpCluster | undefined;
+  readonly rivals: readonly BackedUpCluster[];
+  readonly bootstraps: readonly BackedUpCluster[];
+};
+
+/** Returns the choice among the backed-up clusters of this site, and the one that is `running`. */
+export function chooseAmong(
   clusters: readonly BackedUpCluster[],
-  records: SiteRecords,
-): BackedUpCluster | undefined {
-  const { accepted = [], disowned = [], elsewhere = [] } = records;
-  const here = clusters.filter(({ clusterId }) => !elsewhere.includes(clusterId) && !disowned.includes(clusterId));
-  let last =
-    here.find(({ hasVerified, label }) => hasVerified && label !== "rejected") ??
-    here.find(({ label }) => label !== "rejected");
-  for (const next of here.slice(last === undefined ? 0 : here.indexOf(last) + 1))
-    if (accepted.includes(next.clusterId) || (last !== undefined && succession(next, last) !== undefined)) last = next;
-  return last;
+  { accepted = [], disowned = [], elsewhere = [] }: SiteRecords,
+  nowMs: number,
+  running?: BackedUpCluster,
+): BackupChoice {
+  const all = [...clusters.filter(({ clusterId }) => !elsewhere.includes(clusterId)), ...(running ? [running] : [])];
+  const evidence = all.map((cluster): ClusterEvidence => {
+    const stored = { ...backupEvidence(cluster, all), places: [SITE] };
+    return {
+      ...stored,
+      ...(cluster === running && { members: [SITE], listed: [SITE], lastMs: nowMs }),
+      ...(accepted.includes(cluster.clusterId) && { confirmedMs: nowMs }),
+      ...(disowned.includes(cluster.clusterId) && { isRejected: true, confirmedMs: undefined }),
+    };
+  });
+  // The rule for Southbound needs both databases, so a single one is judged like Northbound.
+  const { clusterId, rivals, bootstraps } = chooseSiteData({ nb: { clusters: evidence } }, nowMs).nb;
+  const among = (ids: readonly (string | undefined)[]): BackedUpCluster[] =>
+    all.filter((cluster) => ids.includes(cluster.clusterId ?? NO_CLUSTER));
+  return { chosen: among([clusterId])[0], rivals: among(rivals), bootstraps: among(bootstraps) };
 }
 
-/** Identifies a cluster if no record says which one is the site's. */
-function compareWithStores(
-  cluster: BackedUpCluster,
-  clusters: readonly BackedUpCluster[],
-  records: SiteRecords,
-): Identity {
-  const { disowned = [], unread } = records;
-  // A standalone file from before the site was clustered says nothing about a wipe.
-  const others = clusters.filter(({ clusterId }) => clusterId !== undefined && clusterId !== cluster.clusterId);
-  const original = lastSiteCluster(others, records);
-  if (cluster.label === "accepted") return because("accepted");
-  if (disowned.includes(cluster.clusterId))
-    return because(original !== undefined && hasSameData(cluster, original) ? "copy" : "disowned", original);
+/** The backups of other addresses are left out of the choice, so one name can stand for all members. */
+const SITE = "site";
 
-  const evidence = original && succession(cluster, original);
-  if (evidence !== undefined) return because(evidence);
-  // A later cluster may be the real one, and must not be passed over.
-  const latest = unconfirmedAfter(original, others, records) ?? original;
-  if (cluster.label === "rejected") return because(latest === undefined ? "disowned" : "other-data", latest);
-  const hasRival = original !== undefined && others.some((other) => other.hasVerified && hasSameData(other, original));
-  if (cluster.hasVerified && cluster.lastSnapshotMs > 0)
-    return hasRival ? because("unconfirmed", original) : because("backed-up");
-  if (latest !== undefined) return because(endedLongBefore(latest, cluster) ? "old-data" : "other-data", latest);
-
-  if (isRebuilt(cluster)) return because("rebuilt");
-  if (unread !== undefined) return { ...because("unread"), unread };
+/** Recent backups of other members in the site's prefix can be this site's own, from before all its hosts were replaced. */
+function compareWithStrangers(cluster: BackedUpCluster, others: readonly BackedUpCluster[]): Identity {
   const stranger = others.findLast(
-    (other) => isFromBucket(other.path ?? "") && other.hasVerified && !endedLongBefore(other, cluster),
+    ({ path = "", hasVerified, lastMs }) => isFromBucket(path) && hasVerified && cluster.firstMs - lastMs <= YOUNG_MS,
   );
   if (stranger === undefined) return because("first");
   return hasSameData(cluster, stranger) ? because("same-data") : because("used-prefix", stranger);
-}
-
-/** Returns the last cluster after the site's own whose backups were verified without a comparison with that one. */
-export function unconfirmedAfter(
-  own: BackedUpCluster | undefined,
-  clusters: readonly BackedUpCluster[],
-  { elsewhere = [] }: SiteRecords,
-): BackedUpCluster | undefined {
-  const later = own === undefined ? [] : clusters.slice(clusters.indexOf(own) + 1);
-  return later.findLast(
-    ({ clusterId, hasVerified, label }) => hasVerified && label !== "rejected" && !elsewhere.includes(clusterId),
-  );
-}
-
-function endedLongBefore(earlier: BackedUpCluster, cluster: BackedUpCluster): boolean {
-  return cluster.firstMs - earlier.lastMs > YOUNG_MS;
-}
-
-/** Returns the evidence that a cluster has rightly followed an earlier one, if there is any. */
-function succession(cluster: BackedUpCluster, earlier: BackedUpCluster): Identity["evidence"] | undefined {
-  if (cluster.label === "accepted") return "accepted";
-  if (hasSameData(cluster, earlier)) return "same-data";
-  if (cluster.label === "rejected") return undefined;
-  if (isRebuilt(cluster)) return "rebuilt";
-  // A writer with an empty directory and no bucket verifies whichever cluster it finds, so a mark alone is not enough.
-  const wasCompared = cluster.hasVerifiedLocally && earlier.hasVerifiedLocally;
-  const isInUse = cluster.firstMs < earlier.lastSnapshotMs || cluster.lastMs - earlier.lastMs > YOUNG_MS;
-  return cluster.hasVerified && (wasCompared || isInUse) ? "backed-up" : undefined;
 }
 
 /** Identifies another cluster than the site's. `own` has those of the site's clusters that have backups. */
@@ -180,16 +166,6 @@ function compareWithOwn(
   const isComparable = cluster.globalRow !== undefined && own.some(({ globalRow }) => globalRow !== undefined);
   if (isComparable) return because("other-data", own.at(-1));
   return because(cluster.label === "rejected" ? "disowned" : "no-evidence");
-}
-
-/** Returns whether two clusters are the same, or one was made from a copy of the other's data. */
-export function hasSameData(a: Subject, b: Subject): boolean {
-  if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
-  return a.globalRow !== undefined && a.globalRow === b.globalRow;
-}
-
-function isRebuilt({ index = 0 }: BackedUpCluster): boolean {
-  return index >= REBUILT_INDEX_MIN;
 }
 
 function because(evidence: Identity["evidence"], original?: BackedUpCluster): Identity {

@@ -4,8 +4,7 @@
  */
 import { isLearnedTable } from "@ovnha/cluster/core";
 import { type Described, previousOf } from "./baseline.ts";
-import type { Subject } from "./clusters.ts";
-import { hasSameData } from "./identity.ts";
+import { hasSameData, type Subject } from "./clusters.ts";
 import { rowCount } from "../counts.ts";
 import type { Manifest } from "../store/manifest.ts";
 

@@ -1,8 +1,8 @@
 /** Answers which backups and policies are the site's to count and delete. */
 import type { StoredPolicy } from "../store/retention-policy.ts";
-import type { Subject } from "./clusters.ts";
+import { hasSameData, type Subject } from "./clusters.ts";
 import { type CatalogueEntry, type ContinuousEntry, isVerified } from "./entry.ts";
-import { type ClusterIdentity, hasSameData } from "./identity.ts";
+import type { ClusterIdentity } from "./identity.ts";
 
 export type RetentionScope = {
   /** The cluster that the writer has identified. Files of other sites are neither counted nor deleted. */

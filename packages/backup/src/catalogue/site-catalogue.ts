@@ -1,19 +1,29 @@
 /** The answers about one database's backups. Callers get them from here, and do not sort or filter backups themselves. */
+import type { ClusterEvidence } from "@ovnha/cluster/internal";
 import type { Manifest } from "../store/manifest.ts";
-import { type BackedUpCluster, clustersIn, type Subject, summarize } from "./clusters.ts";
+import { type BackedUpCluster, clustersIn, hasSameData, type Subject, summarize } from "./clusters.ts";
 import { entriesCovering, searchOrder } from "./coverage.ts";
-import { type CatalogueEntry, type ContinuousEntry, hasManifest, isVerified, type ManifestEntry } from "./entry.ts";
 import {
+  type CatalogueEntry,
+  type ContinuousEntry,
+  hasManifest,
+  isContinuous,
+  isVerified,
+  type ManifestEntry,
+} from "./entry.ts";
+import { backupEvidence } from "./evidence.ts";
+import {
+  type BackupChoice,
+  chooseAmong,
   describeDoubt,
-  hasSameData,
   type Identity,
-  identify,
-  lastSiteCluster,
+  identifyBackup,
+  identifyRunning,
   type SiteRecords,
-  unconfirmedAfter,
 } from "./identity.ts";
 import { findLosses } from "./loss.ts";
 import {
+  CLOCK_SLACK_MS,
   continuousFiles,
   isFromFuture,
   mostRecentFirst,
@@ -24,6 +34,11 @@ import {
 
 /** Backups by kind, the most recent data first. */
 export type Sources = { readonly continuous: readonly ContinuousEntry[]; readonly full: readonly ManifestEntry[] };
+
+export type ClusterInBackups = BackedUpCluster & {
+  readonly evidence: ClusterEvidence;
+  readonly rows: Manifest["rows"] | undefined;
+};
 
 export type LastData = {
   readonly clusterId: string | undefined;
@@ -39,8 +54,7 @@ export class SiteCatalogue {
   readonly #clusters: readonly BackedUpCluster[];
   readonly #records: SiteRecords;
   readonly #nowMs: number;
-  /** The last cluster that had the site's data, judging by the backups. */
-  readonly #last: BackedUpCluster | undefined;
+  readonly #choice: BackupChoice;
 
   /** `unavailable` backups, such as those that were not downloaded, are evidence about their clusters, but are never returned. */
   constructor(
@@ -53,7 +67,7 @@ export class SiteCatalogue {
     this.#clusters = clustersIn([...entries, ...unavailable], nowMs);
     this.#records = records;
     this.#nowMs = nowMs;
-    this.#last = lastSiteCluster(this.#clusters, records);
+    this.#choice = chooseAmong(this.#clusters, records, nowMs);
   }
 
   /** Returns whether a cluster on the members continues the site's data. */
@@ -64,7 +78,7 @@ export class SiteCatalogue {
       globalRow: subject.globalRow ?? stored.globalRow,
       index: subject.index ?? stored.index,
     };
-    return identify(cluster, this.#clusters, { ...this.#records, own: undefined });
+    return identifyRunning(cluster, this.#clusters, this.#records, this.#nowMs);
   }
 
   /**
@@ -77,7 +91,7 @@ export class SiteCatalogue {
     const identity = this.identifyRunning(subject);
     if (identity.answer === "no" || identity.evidence === "unconfirmed") return identity;
     if (isRecorded || this.#last?.label !== "accepted") return undefined;
-    const sinceAcceptance = identify(this.#summaryOf(subject), this.#clusters, { own: [this.#last.clusterId] });
+    const sinceAcceptance = identifyBackup(this.#summaryOf(subject), this.#clusters, { own: [this.#last.clusterId] });
     return sinceAcceptance.answer === "no" ? sinceAcceptance : undefined;
   }
 
@@ -92,7 +106,7 @@ export class SiteCatalogue {
   /** Returns whether the backups of a cluster have the site's data. */
   identifyBackup(subject: Subject): Identity {
     // The acceptance of an earlier installation does not make its backups those of the present one.
-    return identify(this.#summaryOf(subject), this.#clusters, {
+    return identifyBackup(this.#summaryOf(subject), this.#clusters, {
       own: this.#ownIds,
       elsewhere: this.#records.elsewhere,
     });
@@ -183,14 +197,26 @@ export class SiteCatalogue {
   }
 
   /** Returns every cluster with backups, trusted or not, unless it is another site's. `rows` are those of its last full backup. */
-  clustersHere(): (BackedUpCluster & { readonly rows: Manifest["rows"] | undefined })[] {
-    const { elsewhere = [] } = this.#records;
-    return this.#clusters
-      .filter(({ clusterId }) => !elsewhere.includes(clusterId))
-      .map((cluster) => {
-        const full = this.#entries.find(({ clusterId, manifest }) => clusterId === cluster.clusterId && manifest);
-        return { ...cluster, rows: full?.manifest?.rows };
-      });
+  clustersHere(): ClusterInBackups[] {
+    const here = this.#clusters.filter(({ clusterId }) => !this.#records.elsewhere?.includes(clusterId));
+    return here.map((cluster) => {
+      const full = this.#entries.find(({ clusterId, manifest }) => clusterId === cluster.clusterId && manifest);
+      return { ...cluster, evidence: backupEvidence(cluster, here), rows: full?.manifest?.rows };
+    });
+  }
+
+  /**
+   * Returns the intact backup of a cluster with the highest log index, among those that were complete at a moment. A cluster that
+   * is behind that index after this moment has been rolled back. The current continuous file only counts once it has stopped growing.
+   */
+  furthest(clusterId: string | undefined, beforeMs: number): CatalogueEntry | undefined {
+    const own = this.#entries.filter((entry) => entry.clusterId === clusterId);
+    const lastStartMs = Math.max(...own.filter(isContinuous).map(({ startMs }) => startMs));
+    const isComplete = ({ kind, startMs, endMs }: CatalogueEntry): boolean =>
+      endMs < beforeMs - (kind === "continuous" && startMs === lastStartMs ? CLOCK_SLACK_MS : WRITERS_SLACK_MS);
+    return own
+      .filter((entry) => entry.kind !== "emergency" && entry.trust !== "damaged" && isComplete(entry))
+      .toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0))[0];
   }
 
   /** Returns the last backup of the site's data, if a lost cluster that nobody has confirmed has more recent verified backups. */
@@ -245,6 +271,13 @@ export class SiteCatalogue {
     );
   }
 
+  /** The last cluster that had the site's data, judging by the backups. Until a question is answered, a confirmed one counts. */
+  get #last(): BackedUpCluster | undefined {
+    const { chosen, rivals } = this.#choice;
+    const trusted = [...rivals, ...(chosen ? [chosen] : [])].filter(({ label }) => label !== "rejected");
+    return trusted.findLast(({ hasVerified }) => hasVerified) ?? trusted.at(-1);
+  }
+
   /** No cluster has the empty ID, so it stands for a site that has no backups. */
   get #ownIds(): readonly (string | undefined)[] {
     return this.#records.own ?? [this.#last === undefined ? "" : this.#last.clusterId];
@@ -272,10 +305,12 @@ export class SiteCatalogue {
 
   /** Returns a lost cluster whose backups were verified without a comparison with the site's earlier data. */
   #unconfirmed(present: readonly string[]): BackedUpCluster | undefined {
-    const lost = this.#clusters.filter(
-      (cluster) => cluster === this.#last || !present.includes(cluster.clusterId ?? ""),
-    );
-    return unconfirmedAfter(this.#last, lost, this.#records);
+    const later = this.#last === undefined ? [] : this.#clusters.slice(this.#clusters.indexOf(this.#last) + 1);
+    return later
+      .filter((cluster) => this.#choice.bootstraps.includes(cluster))
+      .findLast(
+        ({ clusterId = "", hasVerified, label }) => hasVerified && label !== "rejected" && !present.includes(clusterId),
+      );
   }
 
   #sourcesAmong(entries: readonly CatalogueEntry[]): Sources {

@@ -1,6 +1,6 @@
 /** Local copies of a bucket: where they are stored, and which of the bucket's problems matter to a restore. */
 import type { CatalogueEntry } from "../catalogue/entry.ts";
-import { REBUILT_INDEX_MIN } from "../catalogue/identity.ts";
+import { REBUILT_INDEX_MIN } from "../catalogue/evidence.ts";
 import { BUCKET_COPIES } from "../store/names.ts";
 import { parseBucketAddress } from "./address.ts";
 import type { BucketProblem } from "./bucket.ts";

@@ -4,7 +4,7 @@ import { chooseCandidate } from "../../src/follow/edge/choose-source.ts";
 import type { Candidate } from "../../src/take/choose-member.ts";
 import { covers } from "../../src/catalogue/coverage.ts";
 import { continuousEntry } from "../../src/catalogue/entry.ts";
-import { hasSameData } from "../../src/catalogue/identity.ts";
+import { hasSameData } from "../../src/catalogue/clusters.ts";
 import { checkpointOf, type MemberReport } from "../../src/follow/progress.ts";
 import { nextAttemptMs, repeatedAttempt } from "../../src/follow/snapshot-pace.ts";
 import { formatStreamState, parseStreamState, type StreamGap, withGap } from "../../src/store/stream-state.ts";

@@ -1,31 +1,38 @@
 /** What a keeper does about a lost cluster that it knows only from the off-site copy, as after its pod has moved. */
-import { DATABASE_NAMES, type History, type Observation } from "@ovnha/cluster/core";
-import type { ClusterDoubt } from "@ovnha/cluster/internal";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type History, type Observation } from "@ovnha/cluster/core";
+import { type ClusterDoubt, chooseSiteData, type DatabaseEvidence } from "@ovnha/cluster/internal";
 import type { Decision } from "../steps/decision.ts";
 import { clustersOf } from "../survey/clusters.ts";
-import { presentClusters } from "../survey/shared-identity.ts";
+import { observedClusters } from "../survey/shared-identity.ts";
 import type { KeeperContext } from "./context.ts";
 import { knownOf } from "./last-commit.ts";
 
 /** Returns, by database, the cluster in the backups in whose place all the present ones were bootstrapped. */
 export function replacedOriginals(
-  { databases }: Observation,
+  { databases, endedMs }: Observation,
   history: History,
   doubts: readonly ClusterDoubt[],
 ): Map<string, string> {
-  const originals = new Map<string, string>();
-  let isNorthboundLost = false;
-  for (const seen of databases) {
-    const { database } = seen;
-    const present = presentClusters(seen);
-    const rejected = doubts.filter((doubt) => doubt.database === database && doubt.answer === "no" && !doubt.isUnread);
-    const originalId = rejected.length === present.length ? rejected[0]?.originalId : undefined;
-    if (originalId !== undefined) originals.set(database, originalId);
-    const ownId = originalId ?? history.databases[database]?.clusterId;
-    if (database === DATABASE_NAMES.nb) isNorthboundLost = ownId !== undefined && !present.includes(ownId);
-  }
-  // An operator may let ovn-northd fill a new Southbound, so only Northbound shows a wipe.
-  return isNorthboundLost ? originals : new Map();
+  const rejections = doubts.filter(({ answer, isUnread }) => answer === "no" && !isUnread);
+  const evidenceOf = (key: DatabaseKey): DatabaseEvidence => {
+    const database = DATABASE_NAMES[key];
+    const own = rejections.filter((doubt) => doubt.database === database);
+    const rememberedId = history.databases[database]?.clusterId;
+    const named = [rememberedId, ...own.map(({ originalId }) => originalId)].filter((id) => id !== undefined);
+    const clusters = [
+      ...databases.filter((seen) => seen.database === database).flatMap(observedClusters),
+      ...named.map((clusterId) => ({ clusterId })),
+      ...own.map(({ clusterId }) => ({ clusterId, isRejected: true })),
+    ];
+    return { clusters, rememberedId };
+  };
+  const choices = chooseSiteData({ nb: evidenceOf("nb"), sb: evidenceOf("sb") }, endedMs);
+  const chosen = new Map<string, unknown>(DATABASE_KEYS.map((key) => [DATABASE_NAMES[key], choices[key].clusterId]));
+  return new Map(
+    rejections.flatMap(({ database, originalId }) =>
+      originalId !== undefined && chosen.get(database) === originalId ? [[database, originalId]] : [],
+    ),
+  );
 }
 
 /** Returns whether no member has a database's cluster, and the bucket must stand in for the keeper's own observations of it. */

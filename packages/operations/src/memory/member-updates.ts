@@ -6,7 +6,7 @@ import {
   clusterIdOf,
   presentClusters,
   type SiteRecord,
-} from "../survey/shared-identity.ts";
+} from "../survey/identity-records.ts";
 import { raftMembersOf } from "../survey/raft-members.ts";
 
 export interface MemberUpdate {

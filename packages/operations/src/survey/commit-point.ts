@@ -1,11 +1,9 @@
 /** Decides which plans have replaced a cluster, and which have only prepared files for that. */
 import { DATABASE_NAMES, diskOf, type FileFacts, type Observation } from "@ovnha/cluster/core";
+import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
 import { hostFacts, type SourceFacts } from "./facts.ts";
 import type { Evidence } from "./survey.ts";
-
-/** A write must be this much later than a plan's record to count as later, because the two times come from different hosts. In ms. */
-const CLOCK_MARGIN_MS = 10 * 60_000;
 
 /**
  * Returns the plans whose new clusters have no claim to be the site's.

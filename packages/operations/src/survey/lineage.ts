@@ -50,6 +50,17 @@ export class Lineage {
     return [...new Set([...descendants(id, back).reverse(), id, ...descendants(id, steps)])];
   }
 
+  /** Returns the clusters whose rows went into `id`. The oldest is first. */
+  ancestorsOf(id: string): string[] {
+    const family = this.generations(id);
+    return family.slice(0, family.indexOf(id));
+  }
+
+  /** Returns the clusters whose files can stand in for `id`: its ancestors, and then itself. */
+  upTo(id: string): string[] {
+    return [...this.ancestorsOf(id), id];
+  }
+
   /** Returns the valid successions, and those of the interrupted plans from whose prepared files they were made. */
   #used(): Succession[] {
     const used = new Set(this.#valid);
@@ -63,6 +74,11 @@ export class Lineage {
   /** Whether a plan has created this cluster, or has kept it in favour of another one. */
   wasChosen(id: string): boolean {
     return this.#valid.some(({ to }) => to === id);
+  }
+
+  /** Whether a plan has created this cluster, and was then undone. */
+  wasUndone(id: string): boolean {
+    return this.#undone.some(({ to, source }) => to === id && source !== undefined);
   }
 
   /**

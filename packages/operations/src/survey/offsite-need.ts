@@ -1,10 +1,10 @@
 /** Decides whether a recovery needs the off-site copy of a database, after the members and the local backups were read. */
 import type { CatalogueEntry } from "@ovnha/backup";
 import type { Site } from "@ovnha/cluster/core";
-import { YOUNG_MS } from "@ovnha/backup/internal";
+import { YOUNG_MS } from "@ovnha/cluster/internal";
 import { unfinishedRecords } from "../plan/record.ts";
 import { KEEPER_DEFAULTS } from "./keeper-defaults.ts";
-import { sparesOf } from "./own-cluster.ts";
+import { savedFiles } from "./file-evidence.ts";
 import { isListed, mayBeNew, mayNeedSource, type Situation } from "./situation.ts";
 
 export type OffsiteNeed =
@@ -42,7 +42,7 @@ function hasInterruptedSource({ key, options }: Situation): boolean {
     .flatMap(({ successions }) => successions)
     .find(({ database }) => database === key)?.source;
   if (source?.clusterId === undefined) return false;
-  return sparesOf(key, options).some(
+  return savedFiles(key, options).some(
     ({ cid, index = 0, problems }) => cid === source.clusterId && index >= (source.index ?? 0) && problems.length === 0,
   );
 }

@@ -1,7 +1,9 @@
 /** What is known about one database before anything is decided. */
 import {
+  DATABASE_KEYS,
   DATABASE_NAMES,
   type DatabaseKey,
+  type DatabaseObservation,
   majorityOf,
   type Observation,
   type Site,
@@ -15,7 +17,7 @@ import { abandonedPlans, isPreparedBy } from "./commit-point.ts";
 import { memberOf } from "../plan/site.ts";
 import type { SourceFacts } from "./facts.ts";
 import { Lineage } from "./lineage.ts";
-import { type Identity, identify } from "./own-cluster.ts";
+import { type Identity, identify, type SurveyedDatabase } from "./own-cluster.ts";
 import { listedByAuthority, withProtocolInUse } from "./protocol.ts";
 import { findRelays, markRelays } from "./relays.ts";
 import {
@@ -28,7 +30,7 @@ import {
   type Server,
   serverOf,
 } from "./server.ts";
-import { acceptedClusters, type SiteRecord, siteRecordOf } from "./shared-identity.ts";
+import { acceptedClusters, type SiteRecord, siteRecordOf } from "./identity-records.ts";
 import type { Evidence } from "./survey.ts";
 
 export interface Situation extends Identity {
@@ -59,45 +61,37 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
   const prepared = evidence.setAside?.filter((file) => isPreparedBy(abandoned, file)) ?? [];
   const options = expectedBy(site, { ...evidence, accepted, setAside });
   const marked = markRelays(observation, findRelays(site, observation, evidence));
-  const north = situationOf(site, marked, "nb", options, { abandoned, prepared }, undefined);
-  const south = situationOf(site, marked, "sb", options, { abandoned, prepared }, north);
-  return [north, south].filter((situation) => situation !== undefined);
+  const databases = DATABASE_KEYS.flatMap((key): SurveyedDatabase[] => {
+    const seen = marked.databases.find(({ database }) => database === DATABASE_NAMES[key]);
+    if (seen === undefined) return [];
+    const past = options.history?.databases[seen.database];
+    const lineage = new Lineage(options.hosts?.records, key, past?.ancestors === undefined ? siteRecordOf(seen) : past);
+    return [{ key, seen, servers: serversOf(site, key, seen, options), lineage, options, abandoned }];
+  });
+  return identify(databases, observation.endedMs).flatMap((database) => situationOf(marked, database, prepared) ?? []);
 }
 
-function situationOf(
-  site: Site,
-  observation: Observation,
-  key: DatabaseKey,
-  options: Evidence,
-  { abandoned = [], prepared }: Pick<Situation, "abandoned" | "prepared">,
-  northbound: Situation | undefined,
-): Situation | undefined {
+function serversOf(site: Site, key: DatabaseKey, seen: DatabaseObservation, options: Evidence): Server[] {
   const { expected, history, hosts } = options;
-  const database = DATABASE_NAMES[key];
-  const seen = observation.databases.find((one) => one.database === database);
-  if (seen === undefined) return undefined;
-  const past = history?.databases[database];
-  const known = expected?.clusterIds?.[database] ?? past?.clusterId;
+  const past = history?.databases[seen.database];
+  const known = expected?.clusterIds?.[seen.database] ?? past?.clusterId;
   const asWritten = viewDatabase(seen, { ...past, clusterId: known }).members.flatMap((view) => {
     const member = memberOf(site, view.member);
     return member === undefined ? [] : [serverOf(member, key, view, hosts)];
   });
   const inUse = listedByAuthority(asWritten);
-  const found = asWritten.map(({ member, view }) => serverOf(withProtocolInUse(inUse, member, key), key, view, hosts));
-  const siteRecord = siteRecordOf(seen);
-  const lineage = new Lineage(hosts?.records, key, past?.ancestors === undefined ? siteRecord : past);
-  const nowMs = observation.endedMs;
-  const identity = identify({
-    key,
-    servers: found,
-    lineage,
-    evidence: options,
-    nowMs,
-    northbound,
-    siteRecord,
-    abandoned,
-  });
-  const { clusterId } = identity;
+  return asWritten.map(({ member, view }) => serverOf(withProtocolInUse(inUse, member, key), key, view, hosts));
+}
+
+function situationOf(
+  observation: Observation,
+  { seen, servers: found, ...identified }: SurveyedDatabase & Identity,
+  prepared: readonly SourceFacts[],
+): Situation | undefined {
+  const { key, options, clusterId } = identified;
+  const { expected, history } = options;
+  const { database } = seen;
+  const past = history?.databases[database];
   const pinned = clusterId === undefined ? expected : { ...expected, clusterIds: { [database]: clusterId } };
   const judged = judge({ ...observation, databases: [seen] }, { ...options, expected: pinned }).get(database);
   if (judged === undefined) return undefined;
@@ -118,21 +112,8 @@ function situationOf(
     .flat()
     .flatMap(({ view, file }) => view.status?.electionTimer?.ms ?? file?.electionTimerMs ?? []);
   const servers = withOwnAddresses(found, key);
-  return {
-    ...identity,
-    key,
-    database,
-    options,
-    judged,
-    servers,
-    lineage,
-    abandoned,
-    prepared,
-    siteRecord,
-    leader,
-    listed,
-    timerMs,
-  };
+  const siteRecord = siteRecordOf(seen);
+  return { ...identified, database, judged, servers, prepared, siteRecord, leader, listed, timerMs };
 }
 
 /** A copy of another member's file says nothing about the address of this one. */

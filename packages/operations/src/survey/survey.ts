@@ -32,6 +32,15 @@ export type ClusterBackups = {
   readonly path: string;
   readonly firstMs: number;
   readonly lastMs: number;
+  /** When it was last backed up from a running server. The copy of a stopped server's file can be much later. */
+  readonly servedMs?: number | undefined;
+  /** When a backup last found it to be the site's cluster. */
+  readonly confirmedMs?: number | undefined;
+  /** Its backups record that it has appeared in place of the site's cluster. */
+  readonly isRejected?: boolean | undefined;
+  readonly beganWithRows?: boolean | undefined;
+  /** The one with the highest log index, of those that were complete before the observation. */
+  readonly furthest?: { readonly path: string; readonly index: number; readonly endMs: number } | undefined;
   /** Of the most recent full backup. Undefined if there is only a continuous backup. */
   readonly clientRows: number | undefined;
   readonly totalRows: number | undefined;
@@ -79,7 +88,7 @@ export interface Survey {
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
   /** Only of databases of which more than one cluster was found. */
   readonly backedUp?: { readonly [Key in DatabaseKey]?: BackedUpData } | undefined;
-  /** The clusters that have backups, apart from those of other sites. Only of databases that may need a rebuild. */
+  /** The clusters that have backups, apart from those of other sites. */
   readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
   /** Only if the operator must choose between the present cluster and a backup. */
   readonly uniqueRows?: UniqueRows | undefined;

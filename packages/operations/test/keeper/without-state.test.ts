@@ -1,9 +1,10 @@
 /** A keeper that knows the lost cluster only from the off-site copy. */
 import { expect, test } from "vitest";
+import type { ClusterBackups } from "../../src/survey/survey.ts";
 import { replacedOriginals } from "../../src/keeper/without-state.ts";
-import { DAY_MS, NEXT, remembers, rivals, spares, surveyOf } from "../recovery/surveys.ts";
+import { both, DAY_MS, NEXT, remembers, rivals, spares, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER, SB, type State } from "../rehearse/states.ts";
-import { type Case, firstAlone, last, twoWiped } from "./rounds.ts";
+import { type Case, firstAlone, last, seen, twoWiped } from "./rounds.ts";
 
 const offsite = "s3://ovn/site";
 const allWiped = (state: State) => state.with("wiped", 1, 2, 3);
@@ -20,7 +21,9 @@ function decide(fault: (state: State) => State, given: Case) {
 const doubt = (database: string, answer: "no" | "unknown", clusterId = OTHER) =>
   ({ database, clusterId, answer, reason: "", originalId: CLUSTER, isUnread: answer === "unknown" }) as const;
 
-const successor = { clusterId: NEXT, generations: [CLUSTER, NEXT], answers: {} };
+const successor = [
+  { clusterId: NEXT, path: "/b", firstMs: 20_000, lastMs: 20_000, confirmedMs: 20_000 } as ClusterBackups,
+];
 
 test.each<[string, (state: State) => State, Case, string]>([
   ["no member has a file", allWiped, { history: undefined }, "restore"],
@@ -29,7 +32,7 @@ test.each<[string, (state: State) => State, Case, string]>([
   [
     "its state predates a rebuild",
     allWiped,
-    { backups: continuous({ cid: NEXT, takenMs: 1 }), backedUp: { nb: successor, sb: successor } },
+    { history: seen(), backups: continuous({ cid: NEXT, takenMs: 20_000 }), clusterBackups: both(successor) },
     "restore",
   ],
 ])("acts if %s", (_name, fault, given, action) => {

@@ -9,7 +9,8 @@ import { both, DAY_MS, plan, surveyOf } from "./surveys.ts";
 
 vi.mock("../../src/survey/own-cluster.ts", async (original) => ({
   ...(await original()),
-  identify: () => ({ clusterId: CLUSTER, isKnown: true, accidental: [OTHER] }),
+  identify: (databases: object[]) =>
+    databases.map((database) => ({ ...database, clusterId: CLUSTER, isKnown: true, accidental: [OTHER] })),
 }));
 
 const HOUR_MS = 3_600_000;
@@ -94,7 +95,10 @@ describe("a backup of a cluster that no member has", () => {
     ["is older than the file", { firstMs: -40 * DAY_MS, lastMs: -20 * DAY_MS }],
     ["has no rows of clients", { clientRows: 0, firstMs: -3 * DAY_MS }],
     ["is the small result of a wipe", few],
-    ["is only a short continuous backup of a wiped site", { clientRows: undefined, totalRows: undefined }],
+    [
+      "is only a short continuous backup of a wiped site",
+      { clientRows: undefined, totalRows: undefined, isRejected: true },
+    ],
   ])("does not stop it if it %s", (_what, backups) => {
     expect(planFor(backups).rebuilt).toHaveLength(2);
   });

@@ -8,9 +8,9 @@ import {
 } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
 import { newAcceptance, siteRecordUpdates } from "../../src/memory/member-updates.ts";
-import { withoutOutdatedClusters } from "../../src/survey/restore-identity.ts";
-import { type Acceptance, type SiteRecord, withSharedIdentity } from "../../src/survey/shared-identity.ts";
-import { aside, NEXT, plan, record, remembers, rivals, spares, surveyOf } from "../recovery/surveys.ts";
+import type { Acceptance, SiteRecord } from "../../src/survey/identity-records.ts";
+import { withSharedIdentity } from "../../src/survey/shared-identity.ts";
+import { aside, NEXT, plan, record, remembers, rivals, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER, observed, State } from "../rehearse/states.ts";
 
 const size = (atMs: number, cells = 9_000): KnownCluster["content"] => ({ cells, atMs });
@@ -122,14 +122,4 @@ test("a restore is followed even if its record lacks the known cluster, unless i
   const known = (atMs: number) => withSharedIdentity(saved, restored, [record("done", { atMs })]).databases[NB];
   expect(known(200)).toMatchObject({ clusterId: NEXT, ancestors: [CLUSTER] });
   expect(known(50)?.clusterId).toBe(OTHER);
-});
-
-test("restore forgets a lost cluster only for a newer backup of a third cluster", () => {
-  const known = (state: State, cid: string, takenMs: number): string | undefined =>
-    withoutOutdatedClusters(historyOf(SITE), observed(state), { sources: spares({ cid, takenMs }) }).databases[NB]
-      ?.clusterId;
-  expect(known(replaced(), NEXT, 200)).toBeUndefined();
-  expect(known(replaced(), NEXT, 50)).toBe(CLUSTER);
-  expect(known(replaced(), OTHER, 200)).toBe(CLUSTER);
-  expect(known(new State(), NEXT, 200)).toBe(CLUSTER);
 });

@@ -13,7 +13,7 @@ import { DATABASE_OF } from "@ovnha/cluster/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { checkMount } from "../../memory/edge/mount.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
-import { presentClusters } from "../../survey/shared-identity.ts";
+import { presentClusters } from "../../survey/identity-records.ts";
 import { backupAgeMaxMs } from "../backup-age.ts";
 import { readStreamLags } from "./stream-lag.ts";
 

@@ -15,6 +15,7 @@ import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { planRecovery, type RecoveryOptions, type RecoveryPlan } from "../../planners/recover/plan.ts";
 import { planTakeBack } from "../../planners/recover/take-back.ts";
 import type { RehearsePlanOptions } from "../../rehearse/edge/rehearse-plan.ts";
+import { CONSENT_MS } from "../../survey/copies.ts";
 import type { OffsiteOptions } from "../../survey/edge/offsite-backups.ts";
 import type { SiteSurveyOptions } from "../../survey/edge/survey-site.ts";
 import type { Survey } from "../../survey/survey.ts";
@@ -151,13 +152,10 @@ function isLater(other: PlanRecord, { plan }: LastRecovery, own: PlanRecord | un
   return (own !== undefined && follows(other, own)) || other.atMs > plan.createdMs;
 }
 
-/** Clients go on writing to an accidental cluster, so the agreement to give it up ends after this time, in ms. */
-const VERDICT_MS = 86_400_000;
-
 /** A rebuild that has not moved a file is planned again, because its copy of the best file may be out of date. */
 function canResume({ plan, state }: LastRecovery): boolean {
   if (state.closed !== undefined || state.undoing) return false;
-  if (plan.accidental !== undefined && Date.now() - plan.createdMs > VERDICT_MS) return false;
+  if (plan.accidental !== undefined && Date.now() - plan.createdMs > CONSENT_MS) return false;
   return plan.rebuilt.length === 0 || isHalfDone(plan, state) || hasFinished(state, "move");
 }
 

@@ -1,6 +1,7 @@
 /** The rehearsal of a plan that was made from a survey. */
 import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
 import type { Plan } from "../../plan/plan.ts";
+import { resumeBlockers } from "../../planners/resume.ts";
 import { type RehearsePlanOptions, rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { findRelays, markRelays } from "../../survey/relays.ts";
@@ -8,14 +9,19 @@ import type { Survey } from "../../survey/survey.ts";
 
 /**
  * Rehearses a plan against the survey that it was made from, ovn-northd included. The plan has decided which cluster is the site's
- * own, whatever this machine remembers.
+ * own, whatever this machine remembers. A plan that is resumed must first pass the permission again.
  */
-export function rehearseInSurvey<P extends Plan>(
+export async function rehearseInSurvey<P extends Plan>(
   plan: P,
   site: Site,
-  { observation, history, rows, hosts, backups, notices = [] }: Survey,
+  survey: Survey,
   options: RehearsePlanOptions = {},
 ): Promise<P> {
+  const { observation, history, rows, hosts, backups, notices = [] } = survey;
+  const { state, undo = false } = options;
+  const refusals = state === undefined || undo !== false ? [] : resumeBlockers(plan, site, state, survey);
+  if (refusals.length > 0) return { ...plan, blockers: [...refusals, ...plan.blockers] };
+
   const expected = { ...site.expected, clusterIds: { ...site.expected?.clusterIds, ...plan.clusterIds } };
   const unlocked = DATABASE_KEYS.map((key) => [
     DATABASE_NAMES[key],
@@ -27,7 +33,7 @@ export function rehearseInSurvey<P extends Plan>(
   const actions = plan.steps.flatMap((step) => step.do);
   const joining = actions.flatMap((action) => (action.kind === "join-cluster" ? [action.member] : []));
   const relays = findRelays(site, observation, { history, hosts, backups, joining });
-  return rehearsePlan(plan, { ...site, expected }, markRelays(observation, relays), {
+  return await rehearsePlan(plan, { ...site, expected }, markRelays(observation, relays), {
     ...options,
     ...known,
     isSouthboundErased,

@@ -15,7 +15,7 @@ import { z } from "zod";
 import { placesOf } from "../../survey/edge/places.ts";
 import { readRecords } from "../../survey/edge/records.ts";
 import { Lineage } from "../../survey/lineage.ts";
-import { acceptedClusters } from "../../survey/shared-identity.ts";
+import { acceptedClusters } from "../../survey/identity-records.ts";
 import { checkMount } from "./mount.ts";
 import { SiteMemory } from "./site-memory.ts";
 import { readState, writeState } from "./state-files.ts";

@@ -13,7 +13,7 @@ import {
 import { identityRecordPath } from "@ovnha/cluster/internal";
 import { memberOf } from "../../plan/site.ts";
 import { placesOf } from "../../survey/edge/places.ts";
-import type { Acceptance } from "../../survey/shared-identity.ts";
+import type { Acceptance } from "../../survey/identity-records.ts";
 import { type MemberUpdate, siteRecordUpdates } from "../member-updates.ts";
 
 const LIMITS = { timeoutMs: 10_000, outputBytesMax: 65_536 };

@@ -15,7 +15,7 @@ import {
 import { z } from "zod";
 import type { Plan } from "../../plan/plan.ts";
 import { followClusters } from "../../survey/edge/records.ts";
-import { acceptanceOf } from "../../survey/shared-identity.ts";
+import { acceptanceOf } from "../../survey/identity-records.ts";
 import type { DrillRecord } from "../drill-record.ts";
 import { decisionSchema, drillsSchema, knownSchema, type LastDecision } from "../formats.ts";
 import { newAcceptance } from "../member-updates.ts";

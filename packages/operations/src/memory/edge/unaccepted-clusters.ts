@@ -4,7 +4,7 @@ import { DATABASE_KEYS, emptyHistory, type Observation, type Site } from "@ovnha
 import { placesOf } from "../../survey/edge/places.ts";
 import { followClusters, readRecords } from "../../survey/edge/records.ts";
 import { Lineage } from "../../survey/lineage.ts";
-import { acceptedClusters, siteRecordOf } from "../../survey/shared-identity.ts";
+import { acceptedClusters, siteRecordOf } from "../../survey/identity-records.ts";
 
 /**
  * Returns the IDs of the clusters that a keeper has found in place of the site's own, and that no operator or plan has accepted.

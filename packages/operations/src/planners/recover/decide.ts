@@ -8,11 +8,11 @@ import { isHeard, isInconsistent, situationsOf } from "../../survey/situation.ts
 import type { Evidence } from "../../survey/survey.ts";
 import type { StageOptions } from "../northbound-first.ts";
 import { orderDatabases, unlessPodsRejected } from "./between-databases.ts";
-import { copiesOf } from "./copies.ts";
+import { copiesOf } from "./left-behind.ts";
 import { diagnose, type Diagnosis, isUnclustered, isUnidentified, refuse } from "./diagnosis.ts";
 import { keepCluster, runningVoters } from "./keep-cluster.ts";
 import { isVoting } from "./member-repair.ts";
-import { unpermittedCopies } from "./permission.ts";
+import { unpermittedCopies } from "../../survey/permission.ts";
 import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
 import { questionsOf } from "./repair.ts";

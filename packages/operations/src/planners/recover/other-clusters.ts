@@ -13,9 +13,9 @@ import { timeText } from "./time-text.ts";
 const NAMED_MAX = 8;
 
 export function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
-  const { servers, listed, options, key, accidental, lineage } = situation;
+  const { servers, options, key, accidental, lineage } = situation;
   const rows = options.rows?.[key] ?? {};
-  const kind = judgeOther(server, servers, listed, rows);
+  const kind = judgeOther(server, situation);
   const isStandalone = clusterId.startsWith(STANDALONE);
   const what = isStandalone ? "a standalone database" : `cluster ${clusterId}`;
   if (kind === "foreign") {
@@ -142,9 +142,9 @@ function strayRows({ key, options }: Situation, clusterId: string): string {
 }
 
 /** Returns whether a cluster that is not discarded could serve clients beside the site's own, or in its place. */
-export function mayCompete({ servers, listed, options, key, leader }: Situation, repair: MemberRepair): boolean {
+export function mayCompete(situation: Situation, repair: MemberRepair): boolean {
   if (!isBlockedBy(repair, "SECOND_CLUSTER")) return false;
-  return leader === undefined || judgeOther(repair.server, servers, listed, options.rows?.[key] ?? {}) !== "ended";
+  return situation.leader === undefined || judgeOther(repair.server, situation) !== "ended";
 }
 
 /** Returns a table of the clusters, if there are several with known rows. The site's own is first. */

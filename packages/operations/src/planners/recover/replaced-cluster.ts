@@ -3,7 +3,6 @@ import { joinSentences, ovnha } from "@ovnha/cluster/internal";
 import type { Advice } from "@ovnha/cluster/core";
 import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
-import { recordedOwnCluster } from "../../survey/own-cluster.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { RowSample, UniqueRows } from "../../survey/survey.ts";
@@ -50,7 +49,7 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
     continuous !== undefined ||
     options.backups?.some(({ cid, problems }) => cid === own && problems.length === 0) === true;
   const alternatives = joinSentences(backupLocation(situation), hasBackup ? [] : withoutBackup(key, true));
-  if (recordedOwnCluster(id, { ...situation, evidence: options }) !== undefined) {
+  if (isRecordedBootstrap(situation, id)) {
     const remedy = joinSentences(
       `do not start or accept this cluster, which was bootstrapped on wiped disks${hasBackup ? "" : ", unless you have no backup"}`,
       ["To get your data back,", restore],
@@ -80,6 +79,10 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
     alternatives,
   );
   return ask(server, "unexpected cluster ID", "SECOND_CLUSTER", remedy, detail);
+}
+
+function isRecordedBootstrap({ options, bootstraps = [] }: Situation, id: string): boolean {
+  return bootstraps.includes(id) && options.hosts?.records?.some(({ accidental }) => accidental?.includes(id)) === true;
 }
 
 function uniqueRowsText(unique: UniqueRows | undefined): string {

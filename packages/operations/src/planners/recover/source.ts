@@ -2,7 +2,7 @@
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { Source } from "../../steps/decision.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
-import { sparesOf } from "../../survey/own-cluster.ts";
+import { savedFiles } from "../../survey/file-evidence.ts";
 import { isSameAddress, newestFirst } from "../../survey/server.ts";
 import { type Situation, validUntil } from "../../survey/situation.ts";
 
@@ -28,9 +28,9 @@ interface Ranked {
 export function chooseSource(situation: Situation): Chosen {
   const { key, clusterId, servers, lineage, options } = situation;
   // A damaged backup shows which cluster the site had, but nothing is made from it.
-  const spares = sparesOf(key, options).filter(({ problems }) => problems.length === 0);
+  const spares = savedFiles(key, options).filter(({ problems }) => problems.length === 0);
   // With nothing else to go by, the survey offers only backups that all belong together.
-  const family = lineage.generations(clusterId ?? spares[0]?.cid ?? "");
+  const family = lineage.upTo(clusterId ?? spares[0]?.cid ?? "");
   const own = family.indexOf(clusterId ?? "");
   const inUse = servers
     .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
@@ -55,7 +55,7 @@ export function chooseSource(situation: Situation): Chosen {
   if (wanted !== undefined) return { ...wanted, lastIndex: Number.POSITIVE_INFINITY, highestIndex };
   return {
     source: best?.source ?? lastResort(situation, spares),
-    lastIndex: best === undefined ? 0 : best.generation > own ? Number.POSITIVE_INFINITY : best.index,
+    lastIndex: best?.index ?? 0,
     highestIndex,
   };
 }

@@ -5,7 +5,7 @@ import { plural } from "../../plan/plural.ts";
 import type { Question } from "../../steps/decision.ts";
 import { namesOf } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
-import type { Copies, Copy } from "./copies.ts";
+import type { Copies, Copy } from "../../survey/copies.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { adviceToKeep } from "./other-clusters.ts";
 import { timeText } from "./time-text.ts";

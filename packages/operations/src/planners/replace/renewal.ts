@@ -196,7 +196,7 @@ export function checkJoined(whole: Situation, joined: string | undefined, findin
 
 /** A replacement gives up only what belongs to the cluster, or has gone into it. */
 function checkIdentity(situation: Situation, server: Server, findings: Findings): void {
-  const { key, database, servers, listed, leader, options, clusterId: own } = situation;
+  const { key, database, leader, options, clusterId: own } = situation;
   const { clusterId = own ?? "", isJoining, name } = server;
   const what = `${database} on ${name}`;
   const { question: doubt } = findContradiction(situation, server) ?? {};
@@ -221,7 +221,7 @@ function checkIdentity(situation: Situation, server: Server, findings: Findings)
         command: ovnha("recover"),
       });
   } else if (!isJoining && server.file?.hasLeft !== true) {
-    if (judgeOther(server, servers, listed, {}) === "ended") {
+    if (judgeOther(server, { ...situation, options: {} }) === "ended") {
       if (!isCarriedOver(situation, server) && options.rows?.[key]?.[clusterId] !== 0)
         findings.refuse(
           "SECOND_CLUSTER",

@@ -26,7 +26,7 @@ export async function unreadContinuousFiles(
 
 /** Returns the files of the site's cluster and its family that are more recent than every usable member file, or truncated. */
 export function filesAheadOfMembers(files: readonly ContinuousEntry[], situation: Situation): ContinuousEntry[] {
-  const family = situation.lineage.generations(situation.clusterId ?? "");
+  const family = situation.lineage.upTo(situation.clusterId ?? "");
   return files.filter(
     ({ state: { clusterId, index }, problem }) =>
       family.includes(clusterId) &&

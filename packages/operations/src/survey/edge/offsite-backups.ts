@@ -7,9 +7,9 @@ import {
   problemsHidingData,
   removeBackup,
   type SiteCatalogue,
-  YOUNG_MS,
 } from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { YOUNG_MS } from "@ovnha/cluster/internal";
 import { clustersOf } from "../clusters.ts";
 import type { OffsiteNeed } from "../offsite-need.ts";
 import type { Situation } from "../situation.ts";

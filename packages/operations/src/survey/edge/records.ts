@@ -10,7 +10,8 @@ import {
   type SiteMember,
 } from "@ovnha/cluster/core";
 import { mergeRecords, type PlanRecord, RECORD_PREFIX, recordSchema } from "../../plan/record.ts";
-import { presentClusters, withSharedIdentity } from "../shared-identity.ts";
+import { presentClusters } from "../identity-records.ts";
+import { withSharedIdentity } from "../shared-identity.ts";
 import { parseListed } from "../small-files.ts";
 import { type Places, placesOf } from "./places.ts";
 

@@ -48,11 +48,24 @@ export async function siteCatalogue(
   return new SiteCatalogue(entries, records, Date.now(), listed);
 }
 
-/** Summarizes the backups of each cluster that this site may have had. */
-export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey): ClusterBackups[] {
-  return catalogue.clustersHere().flatMap(({ clusterId, globalRow, path, firstMs, lastMs, rows }) => {
+/** Summarizes the backups of each cluster that this site may have had. `observedMs`: when the members were observed. */
+export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, observedMs: number): ClusterBackups[] {
+  return catalogue.clustersHere().flatMap(({ clusterId, globalRow, path, firstMs, lastMs, rows, evidence }) => {
     if (clusterId === undefined || path === undefined) return [];
-    const totalRows = rows && Object.values(rows).reduce((sum, count) => sum + count, 0);
-    return [{ clusterId, globalRow, path, firstMs, lastMs, clientRows: rows && clientRows(key, rows), totalRows }];
+    const furthest = catalogue.furthest(clusterId, observedMs);
+    return {
+      clusterId,
+      globalRow,
+      path,
+      firstMs,
+      lastMs,
+      servedMs: evidence.lastMs,
+      confirmedMs: evidence.confirmedMs,
+      isRejected: evidence.isRejected,
+      beganWithRows: evidence.beganWithRows,
+      furthest: furthest && { path: furthest.path, index: furthest.index ?? 0, endMs: furthest.endMs },
+      clientRows: rows && clientRows(key, rows),
+      totalRows: rows && Object.values(rows).reduce((sum, count) => sum + count, 0),
+    };
   });
 }

@@ -66,7 +66,11 @@ export class SiteFiles {
 
   async #addLocal(survey: Survey): Promise<Survey> {
     const { site } = this.#places;
-    for (const situation of situationsOf(site, survey.observation, survey))
+    for (const situation of situationsOf(site, survey.observation, survey)) {
+      const catalogue = await siteCatalogue(site, situation);
+      this.#clusterBackups.set(situation.key, clusterBackupsIn(catalogue, situation.key, survey.observation.startedMs));
+    }
+    for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
       await this.#readRivals(situation, survey.hosts);
     // The rivals may have shown that the site's own cluster is another one.
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
@@ -116,7 +120,7 @@ export class SiteFiles {
     const isOther =
       situation.clusterId === undefined || !lineage.generations(clusterId).includes(last?.clusterId ?? "");
     const { full: backup, continuous: followed = [] } = (isOther ? last : undefined) ?? {};
-    const isAlone = present.every((id) => id === clusterId);
+    const isAlone = present.every((id) => id === clusterId) && !situation.rivals?.length;
     // The members may have been started without a file, after a plan had moved the real ones away.
     const mayHideFiles =
       asideFiles(situation, hosts).length > 0 && !lineage.wasChosen(clusterId) && mayBeNew(situation);
@@ -141,7 +145,6 @@ export class SiteFiles {
   async #readSources(situation: Situation, hosts: RestoreFacts): Promise<void> {
     const catalogue = await siteCatalogue(this.#places.site, situation);
     const { continuous, full: backups } = catalogue.sources();
-    this.#clusterBackups.set(situation.key, clusterBackupsIn(catalogue, situation.key));
     // While a leader commits, the continuous backup is ahead of every observation, and would be read again each time.
     if (situation.leader === undefined) {
       this.#unreadContinuous.set(situation.key, await unreadContinuousFiles(this.#places.site, situation));

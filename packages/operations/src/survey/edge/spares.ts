@@ -44,7 +44,7 @@ export async function ownBackup(
   const { clusterId, lineage } = situation;
   const cidOf = (backup: CatalogueEntry): string => backup.clusterId ?? "";
   const all = [...new Set(backups.map(cidOf))];
-  const family = clusterId === undefined ? lineage.generations(all[0] ?? "") : lineage.generations(clusterId);
+  const family = clusterId === undefined ? lineage.generations(all[0] ?? "") : lineage.upTo(clusterId);
   if (clusterId === undefined && all.some((cid) => !family.includes(cid))) return undefined;
   const newer = backups
     .filter((backup) => family.includes(cidOf(backup)))

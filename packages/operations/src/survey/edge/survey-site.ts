@@ -18,7 +18,6 @@ import { findRelays, withoutRelays } from "../relays.ts";
 import { clustersOf } from "../clusters.ts";
 import { memberTimers } from "../election-timer.ts";
 import type { RestoreFacts } from "../facts.ts";
-import { withoutOutdatedClusters } from "../restore-identity.ts";
 import { withSharedIdentity } from "../shared-identity.ts";
 import { type Situation, situationsOf } from "../situation.ts";
 import type { Survey } from "../survey.ts";
@@ -74,7 +73,6 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   asked.catch(() => {});
   const ifSure = async (observation: Observation, number: number): Promise<Survey | undefined> => {
     const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
-    history = withoutOutdatedClusters(history, observation, hosts);
     history = withSharedIdentity(history, observation, hosts.records, accepted);
     const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
     return number >= (samplesFor?.(survey) ?? 1)

@@ -25,7 +25,8 @@ export function unpermittedCopies(copies: Copies): Copy[] {
 
 /** The source continues the copy's data, and is at least as new. */
 function isContainedIn(source: Copies["source"], copy: Copy): boolean {
-  return copy.isOnSourceLine && (copy.lastWriteMs ?? 0) <= (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
+  if (!copy.isOnSourceLine || copy.mayHaveOwnWrites) return false;
+  return (copy.lastWriteMs ?? 0) <= (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
 }
 
 /**

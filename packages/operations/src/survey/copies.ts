@@ -1,14 +1,14 @@
-/** Collects the facts that the permission needs: the data with which a plan continues, and the data that it leaves behind. */
-import { unfinishedRecords } from "../../plan/record.ts";
-import { isSavedFile, type Outcome } from "../../steps/decision.ts";
-import { clustersOf } from "../../survey/clusters.ts";
-import { isAbandonedRestore } from "../../survey/commit-point.ts";
-import type { Server } from "../../survey/server.ts";
-import type { Situation } from "../../survey/situation.ts";
-import type { ClusterBackups } from "../../survey/survey.ts";
+/** Describes the data of one cluster for the permission. */
+import { unfinishedRecords } from "../plan/record.ts";
+import { isAbandonedRestore } from "./commit-point.ts";
+import type { Server } from "./server.ts";
+import type { Situation } from "./situation.ts";
+import type { ClusterBackups } from "./survey.ts";
+
+type Database = Pick<Situation, "key" | "options" | "lineage" | "abandoned">;
 
 /** How long a plan's record stands for the operator's consent, in ms. */
-const CONSENT_MS = 86_400_000;
+export const CONSENT_MS = 86_400_000;
 
 /** The data of one cluster, in the members' files or in its backups. Times are in ms since 1970. What is undefined is not known. */
 export type Copy = {
@@ -19,6 +19,8 @@ export type Copy = {
   readonly path: string | undefined;
   /** It has the same global row as the source, or a plan has made one of the two from the other. */
   readonly isOnSourceLine: boolean;
+  /** The evidence disagrees about which of the two is newer, or a backup is ahead of its own cluster's log. */
+  readonly mayHaveOwnWrites: boolean;
   readonly beganWithRows: boolean;
   /** For backups, these are the times of the first and the last one. */
   readonly firstWriteMs: number | undefined;
@@ -39,66 +41,45 @@ export type Copies = {
   readonly leftBehind: readonly Copy[];
 };
 
-/** Returns the copies for an outcome. `isNorthboundWiped`: the plan also leaves another Northbound behind. */
-export function copiesOf(situation: Situation, outcome: Outcome, nowMs: number, isNorthboundWiped: boolean): Copies {
-  const { key, options, leader } = situation;
-  const source = sourceOf(situation, outcome);
-  const replaced = [
-    ...("discard" in outcome ? outcome.discard.servers : []),
-    ...(outcome.kind === "rebuild" ? outcome.members : []),
-  ];
-  const inFiles = [...clustersOf([...new Set(replaced)])]
-    .filter(([id]) => id !== source.clusterId)
-    .map(([id, servers]) => copyOf(situation, source.clusterId, id, servers, nowMs));
-  const inBackups = (outcome.kind === "rebuild" ? (options.clusterBackups?.[key] ?? []) : [])
-    .filter(({ clusterId }) => ![source, ...inFiles].some((copy) => copy.clusterId === clusterId))
-    .filter(({ lastMs }) => lastMs > (source.lastWriteMs ?? Number.POSITIVE_INFINITY))
-    .map(({ clusterId }) => copyOf(situation, source.clusterId, clusterId, [], nowMs));
-  const sourceHasLeader = leader !== undefined;
-  const ignoresSize = key === "sb" && (sourceHasLeader || isNorthboundWiped);
-  return { source, sourceHasLeader, ignoresSize, leftBehind: [...inFiles, ...inBackups] };
-}
-
-function sourceOf(situation: Situation, outcome: Outcome): Copies["source"] {
-  const { servers, lineage, clusterId: own = "" } = situation;
-  const chosen = outcome.kind === "rebuild" ? outcome.source : undefined;
-  const file = chosen !== undefined && isSavedFile(chosen) ? chosen : undefined;
-  const clusterId = file?.cid ?? (chosen as Server | undefined)?.clusterId ?? own;
-  const holders = chosen === undefined ? (clustersOf(servers).get(own) ?? []) : [chosen as Server];
-  const sizes = [clusterId, ...lineage.generations(own).reverse()].map((id) => sizeOf(situation, id));
-  return {
-    clusterId,
-    lastWriteMs: file === undefined ? lastWriteOn(holders) : file.takenMs,
-    size: sizes.find((size) => size !== undefined),
-  };
-}
-
-function copyOf(situation: Situation, source: string, id: string, servers: readonly Server[], nowMs: number): Copy {
-  const { key, options, clusterId: own } = situation;
+/** Describes the cluster `id` in comparison with the cluster `source`. Without `servers`, it describes the backups. */
+export function copyOf(
+  situation: Database,
+  source: string,
+  id: string,
+  servers: readonly Server[],
+  nowMs: number,
+): Copy {
+  const { key, options } = situation;
   const backups = backupsOf(situation, id);
   const facts = options.clusters?.[key]?.[id];
   const isInFiles = servers.length > 0;
-  const flag = isInFiles && id !== own ? "SECOND_CLUSTER" : "NEWER_FILE";
   return {
     clusterId: id,
     servers,
     path: backups?.path,
     isOnSourceLine: isSameLine(situation, source, id),
-    beganWithRows: facts?.began === "with rows",
+    mayHaveOwnWrites: false,
+    beganWithRows: facts?.began === "with rows" || backups?.beganWithRows === true,
     firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
     lastWriteMs: isInFiles ? (facts?.lastWriteMs ?? lastWriteOn(servers) ?? facts?.bornMs) : backups?.lastMs,
     clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
-    size: sizeOf(situation, id) ?? (isInFiles ? undefined : 0),
-    isLossAccepted: options.accept?.includes(flag) === true || hasRecordedConsent(situation, id, nowMs),
+    size: sizeOf(situation, id) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
+    isLossAccepted: hasRecordedConsent(situation, id, nowMs),
   };
 }
 
-function backupsOf({ key, options }: Situation, id: string): ClusterBackups | undefined {
+function backupsOf({ key, options }: Database, id: string): ClusterBackups | undefined {
   return options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === id);
 }
 
-function sizeOf(situation: Situation, id: string): number | undefined {
+/** Returns the size of a cluster, or else that of its nearest relative whose size is known. */
+export function sizeOfData(situation: Database, id: string): number | undefined {
+  const family = [id, ...situation.lineage.generations(id).reverse()];
+  return family.map((each) => sizeOf(situation, each)).find((size) => size !== undefined);
+}
+
+function sizeOf(situation: Database, id: string): number | undefined {
   const { key, options } = situation;
   const backups = backupsOf(situation, id);
   return key === "nb"
@@ -106,13 +87,13 @@ function sizeOf(situation: Situation, id: string): number | undefined {
     : (options.clusters?.sb?.[id]?.totalRows ?? backups?.totalRows);
 }
 
-function lastWriteOn(servers: readonly Server[]): number | undefined {
+export function lastWriteOn(servers: readonly Server[]): number | undefined {
   const times = servers.flatMap(({ file }) => file?.lastWriteMs ?? []);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /** The global row survives a rebuild, a compaction and a manual restore, but not a bootstrap. Where it is unknown, the records tell. */
-function isSameLine(situation: Situation, source: string, id: string): boolean {
+function isSameLine(situation: Database, source: string, id: string): boolean {
   const { key, options, lineage } = situation;
   const [one, other] = [source, id].map(
     (each) => options.clusters?.[key]?.[each]?.globalRow ?? backupsOf(situation, each)?.globalRow,
@@ -127,7 +108,7 @@ function isSameLine(situation: Situation, source: string, id: string): boolean {
  * A plan records the clusters that it leaves behind, once it has been permitted and confirmed. Past its commit point, it must be
  * finished however long that takes. Before that, the consent lasts for a day, because clients can go on writing.
  */
-function hasRecordedConsent({ key, options, abandoned = [] }: Situation, id: string, nowMs: number): boolean {
+function hasRecordedConsent({ key, options, abandoned = [] }: Database, id: string, nowMs: number): boolean {
   const records = options.hosts?.records ?? [];
   const unfinished = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
   return records.some((record) => {

@@ -1,0 +1,212 @@
+/**
+ * Chooses the cluster that has the site's data. Every command and service gets its answer from here.
+ *
+ * Row counts play no part, because controllers refill an empty database within seconds. The limits of time only keep a cluster or
+ * raise a question. The choice never permits a loss: a separate check decides what a plan may leave behind.
+ */
+import { type Cluster, combine, type DatabaseEvidence, isSameLine, type OperatorDecision } from "./evidence.ts";
+
+export type Choice = {
+  /** With a question, this is the cluster that ovnha presumes until it has an answer. Undefined if it cannot even do that. */
+  readonly clusterId: string | undefined;
+  readonly rule: "site-file" | "decision" | "newest" | "before-wipe" | "question";
+  /** With a question: the other clusters that may have the site's data. */
+  readonly rivals: readonly string[];
+  /** The other clusters that start scripts have created on wiped disks. */
+  readonly bootstraps: readonly string[];
+};
+
+export type SiteEvidence = { readonly nb?: DatabaseEvidence | undefined; readonly sb?: DatabaseEvidence | undefined };
+export type SiteChoice = { readonly nb: Choice; readonly sb: Choice };
+
+/** A cluster that has been in use for longer than this has stopped being new, whatever came before it. In ms. */
+export const YOUNG_MS: number = 7 * 86_400_000;
+/** Two databases that were lost within this time were lost in the same wipe. In ms. */
+const SAME_WIPE_MS = 86_400_000;
+/** A decision and a write get their times on different hosts, whose clocks may differ by this much. In ms. */
+export const CLOCK_MARGIN_MS = 600_000;
+
+/**
+ * Returns the choice for both databases. A caller that knows only one leaves the other out.
+ *
+ * Operators replace Southbound on purpose, because ovn-northd fills it again. So a new Southbound that has replaced every old file
+ * counts as a wipe only if Northbound was lost at the same time, or if this machine remembers the old one. For example, Southbound
+ * was renewed five days ago, and today two members lose Northbound. The choice for Southbound does not go back to its old backup.
+ */
+export function chooseSiteData({ nb, sb }: SiteEvidence, nowMs: number): SiteChoice {
+  const north = choose(nb ?? { clusters: [] }, nowMs, () => false);
+  const lostMs = nb === undefined ? Number.NEGATIVE_INFINITY : timeOfLoss(combine(nb.clusters, nowMs), north);
+  const south = choose(sb ?? { clusters: [] }, nowMs, (cluster, others) => {
+    const isAlone = isPresent(cluster) && !others.some((one) => isPresent(one) || one.clusterId === sb?.rememberedId);
+    return isAlone && (cluster.firstMs ?? nowMs) < lostMs - SAME_WIPE_MS;
+  });
+  return { nb: north, sb: south };
+}
+
+/** Applies the rules in their order. Each one rules clusters out, and more than one survivor is a question for the operator. */
+function choose(
+  { clusters: evidence, pinnedId, rememberedId, decisions = [] }: DatabaseEvidence,
+  nowMs: number,
+  mayBeIntended: (cluster: Cluster, others: readonly Cluster[]) => boolean,
+): Choice {
+  const [decision] = decisions.toSorted((a, b) => b.atMs - a.atMs);
+  const decided = decision && { clusterId: decision.clusterId, lastMs: decision.atMs, confirmedMs: decision.atMs };
+  const clusters = combine([...evidence, ...(decided ? [decided] : [])], nowMs);
+  const open = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters));
+  const bootstraps = clusters.filter((cluster) =>
+    open.some((original) => isWipeBootstrap(cluster, original, clusters, nowMs)),
+  );
+  const result = (clusterId: string | undefined, rule: Choice["rule"], rivals: readonly Cluster[] = []): Choice => ({
+    clusterId,
+    rule,
+    rivals: idsOf(rivals).filter((id) => id !== clusterId),
+    bootstraps: idsOf(bootstraps).filter((id) => id !== clusterId),
+  });
+  if (pinnedId !== undefined) return result(pinnedId, "site-file");
+
+  const candidates = open.filter((cluster) => {
+    const others = open.filter((other) => other !== cluster);
+    const isIntruder = bootstraps.includes(cluster) || (isRejected(cluster) && !isEstablished(cluster, nowMs));
+    return !isIntruder || mayBeIntended(cluster, others);
+  });
+  const survivors = candidates.filter((cluster) => !candidates.some((other) => succeeds(other, cluster, nowMs)));
+
+  // A machine that has known another cluster than the one in service has seen a loss, and only an operator can accept that.
+  const remembered = clusters.find(({ clusterId }) => clusterId === rememberedId);
+  const expectedId = remembered === undefined || open.includes(remembered) ? rememberedId : decision?.clusterId;
+  const expected = candidates.find(({ clusterId }) => clusterId === expectedId);
+  const unexpected = survivors.filter((cluster) => cluster !== expected && isPresent(cluster));
+  if (expected !== undefined && unexpected.length > 0) return result(expectedId, "question", survivors);
+
+  const [survivor, second] = survivors;
+  if (survivor === undefined) return result(presume(candidates.length > 0 ? candidates : open), "question");
+  if (second !== undefined)
+    return result(expected && survivors.includes(expected) ? expectedId : presume(survivors), "question", survivors);
+  if (survivor.clusterId === decision?.clusterId) return result(survivor.clusterId, "decision");
+  return result(survivor.clusterId, candidates.length < open.length ? "before-wipe" : "newest");
+}
+
+/**
+ * An operator's latest decision rules out every cluster that has not been used since. The clusters that it names stay ruled out in
+ * spite of later writes, for as long as the plan is unfinished or the chosen cluster has a leader.
+ *
+ * For example, after a restore, the files that it has set aside no longer count. But if the operator moves them back by hand and
+ * clients write to them, they count again.
+ */
+function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, clusters: readonly Cluster[]): boolean {
+  if (decision === undefined || cluster.clusterId === decision.clusterId) return false;
+  const { clusterId, atMs, replaces, isUnderWay = false } = decision;
+  if (replaces.includes(cluster.clusterId)) {
+    const isInForce = isUnderWay || clusters.some((one) => one.clusterId === clusterId && one.hasLeader);
+    return isInForce || (cluster.lastMs ?? atMs) <= atMs + CLOCK_MARGIN_MS;
+  }
+  if (cluster.lastMs !== undefined) return cluster.lastMs <= atMs;
+  return !isPresent(cluster) && !cluster.ancestors.includes(clusterId);
+}
+
+/**
+ * A wipe bootstrap began empty, with a new global row, at the addresses of the original and while that was in use. It stops being
+ * one when it is confirmed, or when it has served for a week and the original has no leader.
+ *
+ * For example, two members boot with empty disks, and elect a leader. Their cluster has the latest writes, but the third member's
+ * file has the site's data. By contrast, a cluster that began a month after the original's last use is a new installation.
+ */
+function isWipeBootstrap(cluster: Cluster, original: Cluster, clusters: readonly Cluster[], nowMs: number): boolean {
+  if (isSameLine(cluster, original) || !cluster.members.every((member) => original.places.includes(member)))
+    return false;
+  const line = lineOf(cluster, clusters);
+  const [start = cluster] = line;
+  if (start.beganWithRows || line.some(({ confirmedMs }) => confirmedMs !== undefined)) return false;
+  if (cluster.isEmpty && !original.isEmpty && isPresent(original)) return true;
+  if (isEstablished({ ...cluster, firstMs: start.firstMs }, nowMs) && !original.hasLeader) return false;
+  if (start.isRejected) return true;
+
+  const { firstMs = Number.NaN } = start;
+  const [origin = original] = lineOf(original, clusters);
+  // A line that came from a file is older than its first cluster.
+  const isOriginalOlder = origin.beganWithRows === true || (origin.firstMs ?? Number.NEGATIVE_INFINITY) < firstMs;
+  return isOriginalOlder && firstMs <= inUseUntil(original, cluster, nowMs) + YOUNG_MS;
+}
+
+/**
+ * A cluster succeeds an earlier one if it was used later, and if one of these facts shows that the site has moved on:
+ *
+ * - It was confirmed after the earlier one began, as by a backup that was verified beside that one's backups.
+ * - It has the same line of data, and began after the earlier one's last use, as after a manual restore.
+ * - It has served for a week, in which the earlier one was not used.
+ *
+ * For example, all members return from disk snapshots that predate a rebuild, and clients write to them. The old cluster is then
+ * used later than the rebuilt one, but none of the three facts holds. Each has writes that the other lacks, so ovnha asks.
+ */
+function succeeds(cluster: Cluster, earlier: Cluster, nowMs: number): boolean {
+  if (cluster === earlier || !isUsedLater(cluster, earlier, nowMs)) return false;
+  const { confirmedMs = Number.NaN, firstMs = Number.NaN, lastMs = Number.NaN } = cluster;
+  const endMs = inUseUntil(earlier, cluster, nowMs);
+  if (confirmedMs > (earlier.firstMs ?? Number.NEGATIVE_INFINITY)) return true;
+  if (isSameLine(cluster, earlier) && (endMs <= firstMs || cluster.ancestors.includes(earlier.clusterId))) return true;
+  const quietMs = (isPresent(cluster) ? nowMs : lastMs) - endMs;
+  return isEstablished(cluster, nowMs) && !isRejected(cluster) && quietMs > YOUNG_MS;
+}
+
+/** If two clusters have run side by side, the one that is still on the members has outlasted the other. */
+function isUsedLater(cluster: Cluster, other: Cluster, nowMs: number): boolean {
+  if (cluster.lastMs === undefined || other.lastMs === undefined) return cluster.ancestors.includes(other.clusterId);
+  const overlap = (cluster.firstMs ?? Number.NaN) < other.lastMs && (other.firstMs ?? Number.NaN) < cluster.lastMs;
+  if (overlap && isPresent(cluster) !== isPresent(other)) return isPresent(cluster);
+  return cluster.lastMs > inUseUntil(other, cluster, nowMs);
+}
+
+/**
+ * Returns until when a cluster was in use, as seen from another one. A quiet site can go for weeks without a write, so a cluster is
+ * in use until now if it is on a member that the other one has never listed. NaN, which fails every comparison, means unknown.
+ */
+function inUseUntil({ members, lastMs = Number.NaN }: Cluster, other: Cluster, nowMs: number): number {
+  return isPresent(other) && members.some((member) => !other.listed.includes(member)) ? nowMs : lastMs;
+}
+
+/** Returns the clusters on the line of a cluster, the earliest first. */
+function lineOf(cluster: Cluster, clusters: readonly Cluster[]): Cluster[] {
+  const startOf = ({ firstMs = Number.MIN_SAFE_INTEGER }: Cluster): number => firstMs;
+  return clusters.filter((other) => isSameLine(other, cluster)).toSorted((a, b) => startOf(a) - startOf(b));
+}
+
+function isEstablished(cluster: Cluster, nowMs: number): boolean {
+  const untilMs = isPresent(cluster) ? nowMs : (cluster.lastMs ?? Number.NaN);
+  return untilMs - (cluster.firstMs ?? Number.NaN) > YOUNG_MS;
+}
+
+/** A confirmation withdraws a rejection. */
+function isRejected({ isRejected, confirmedMs }: Cluster): boolean {
+  return isRejected === true && confirmedMs === undefined;
+}
+
+function isPresent({ members }: Cluster): boolean {
+  return members.length > 0;
+}
+
+/**
+ * Returns the cluster with which ovnha works until a question is answered. On the members, that is the one that lists most of them,
+ * then the one with most files. If two are equal, there is none. Among backups alone, it is the latest.
+ */
+function presume(clusters: readonly Cluster[]): string | undefined {
+  const present = clusters.filter(isPresent);
+  if (present.length === 0) return clusters.toSorted((a, b) => (b.lastMs ?? 0) - (a.lastMs ?? 0))[0]?.clusterId;
+  const compare = (a: Cluster, b: Cluster): number =>
+    b.listed.length - a.listed.length || b.members.length - a.members.length;
+  const [best, second] = present.toSorted(compare);
+  return best !== undefined && second !== undefined && compare(best, second) === 0 ? undefined : best?.clusterId;
+}
+
+/** Returns when Northbound was wiped. For an intact Northbound, that time is infinitely far in the future. */
+function timeOfLoss(clusters: readonly Cluster[], { clusterId, bootstraps }: Choice): number {
+  const own = clusters.find((cluster) => cluster.clusterId === clusterId);
+  const times = clusters
+    .filter((cluster) => isPresent(cluster) && bootstraps.includes(cluster.clusterId))
+    .flatMap(({ firstMs }) => firstMs ?? []);
+  const isLost = own !== undefined && !isPresent(own);
+  return isLost ? Math.min(own.lastMs ?? Number.NEGATIVE_INFINITY, ...times) : Math.min(...times);
+}
+
+function idsOf(clusters: readonly Cluster[]): string[] {
+  return clusters.map(({ clusterId }) => clusterId);
+}

@@ -1,0 +1,74 @@
+/** Applies the permission to an interrupted plan, before it is resumed. The site may have changed since it was confirmed. */
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { advised, CLOCK_MARGIN_MS, ovnha } from "@ovnha/cluster/internal";
+import type { Plan, PlanFinding } from "../plan/plan.ts";
+import type { PlanState } from "../plan/progress.ts";
+import { type PlanRecord, recordOf } from "../plan/record.ts";
+import { clustersOf } from "../survey/clusters.ts";
+import { CONSENT_MS, type Copy, copyOf, sizeOfData } from "../survey/copies.ts";
+import { unpermittedCopies } from "../survey/permission.ts";
+import { namesOf, type Server, STANDALONE } from "../survey/server.ts";
+import { type Situation, situationsOf } from "../survey/situation.ts";
+import type { Survey } from "../survey/survey.ts";
+import { timeText } from "./recover/time-text.ts";
+
+/** Returns a blocker for each cluster whose files the remaining steps would move, and that the plan may no longer leave behind. */
+export function resumeBlockers(plan: Plan, site: Site, state: PlanState, survey: Survey): PlanFinding[] {
+  const own = recordOf(plan, site, state);
+  if (own === undefined) return [];
+  const record = { ...own, updatedMs: survey.hosts.records?.find(({ plan }) => plan === own.plan)?.updatedMs };
+  const nowMs = survey.observation.endedMs;
+  return situationsOf(site, survey.observation, survey).flatMap((situation) => {
+    const { key, leader } = situation;
+    const succession = record.successions.find(({ database }) => database === key);
+    if (succession === undefined) return [];
+    const clusterId = succession.source?.clusterId ?? succession.to;
+    const leftBehind = [...clustersOf(serversToReplace(plan, state, situation))]
+      .filter(([id]) => id !== succession.to && !id.startsWith(STANDALONE))
+      .map(([id, servers]) => copyOf(situation, clusterId, id, servers, nowMs))
+      .map((copy) => {
+        const isLossAccepted = succession.from.includes(copy.clusterId) && isStillAgreed(record, copy, nowMs);
+        return { ...copy, isLossAccepted, mayHaveOwnWrites: true };
+      });
+    const source = { clusterId, lastWriteMs: undefined, size: sizeOfData(situation, clusterId) };
+    const sourceHasLeader = leader?.clusterId === clusterId;
+    const ignoresSize = key === "sb" && (sourceHasLeader || plan.accidental !== undefined);
+    return unpermittedCopies({ source, sourceHasLeader, ignoresSize, leftBehind }).map((copy) =>
+      blockerFor(situation, copy),
+    );
+  });
+}
+
+function serversToReplace({ steps }: Plan, state: PlanState, { key, servers }: Situation): Server[] {
+  const effects = steps.filter(({ id }) => state.steps.get(id) !== "done").flatMap(({ effects = [] }) => effects);
+  return servers.filter(({ name }) =>
+    effects.some(
+      ({ type, database, member }) => type === "take file" && database === DATABASE_NAMES[key] && member === name,
+    ),
+  );
+}
+
+/**
+ * The operator has agreed to lose what a cluster had when the plan last acted. Later writes are covered for a day, and only if they
+ * were expected: the plan had not stopped the cluster yet, or had found it to be a wipe bootstrap.
+ *
+ * For example, a restore is killed after it has stopped the servers, and the operator starts them again. The writes since then
+ * were never part of the agreement, so the restore can no longer be resumed.
+ */
+function isStillAgreed(record: PlanRecord, copy: Copy, nowMs: number): boolean {
+  const { stage, atMs, updatedMs = atMs, accidental = [] } = record;
+  if ((copy.lastWriteMs ?? updatedMs) <= updatedMs + CLOCK_MARGIN_MS) return true;
+  if (accidental.includes(copy.clusterId)) return copy.isLossAccepted;
+  return stage === "prepared" && nowMs - atMs < CONSENT_MS;
+}
+
+function blockerFor({ database }: Situation, { clusterId, servers, lastWriteMs }: Copy): PlanFinding {
+  const when = lastWriteMs === undefined ? "" : `, last at ${timeText(lastWriteMs)}`;
+  return {
+    code: "NEWER_FILE",
+    text:
+      `resuming would discard ${database} cluster ${clusterId.slice(0, 8)} on ${namesOf(servers)}. ` +
+      `Clients have written to it since the operation was interrupted${when}`,
+    ...advised({ text: "to plan a new repair from the current state, run {command}", command: ovnha("recover") }),
+  };
+}

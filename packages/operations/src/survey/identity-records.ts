@@ -1,0 +1,67 @@
+/** Reads the keeper's record and the operator's acceptance from the members' disks, and which clusters the members have. */
+import {
+  type DatabaseObservation,
+  diskOf,
+  type IdentityRecords,
+  type KnownCluster,
+  type MemberObservation,
+  type Observation,
+  serverRowOf,
+  statusOf,
+} from "@ovnha/cluster/core";
+
+export type SiteRecord = NonNullable<IdentityRecords["site"]>;
+export type Acceptance = NonNullable<IdentityRecords["accepted"]>;
+
+/** Returns the cluster of a member's server, or else that of its file. */
+export function clusterIdOf(seen: MemberObservation): string | undefined {
+  const reported = statusOf(seen)?.clusterId;
+  return typeof reported === "object" ? reported.uuid : (serverRowOf(seen)?.cid ?? diskOf(seen)?.file?.clusterId);
+}
+
+/** Returns the clusters whose data the members have, sorted. A server that is still joining has no data. */
+export function presentClusters({ members }: DatabaseObservation): string[] {
+  const joined = members.filter((seen) => {
+    const status = statusOf(seen);
+    return status === undefined ? diskOf(seen)?.file?.hasJoined !== false : status.state !== "joining cluster";
+  });
+  return [...new Set(joined.flatMap((seen) => clusterIdOf(seen) ?? []))].sort();
+}
+
+/** Returns the newest acceptance on the members. */
+export function acceptanceOf({ members }: DatabaseObservation): Acceptance | undefined {
+  const all = members.flatMap((seen) => diskOf(seen)?.identity?.accepted ?? []);
+  return all.sort((a, b) => b.acceptedMs - a.acceptedMs)[0];
+}
+
+/** Returns the clusters that an operator has accepted on any machine, unless a keeper has seen another one replace them since. */
+export function acceptedClusters({ databases }: Observation): string[] {
+  return databases.flatMap((seen) => {
+    const id = acceptanceOf(seen)?.clusterId;
+    return id === undefined || siteRecordOf(seen)?.others.includes(id) ? [] : [id];
+  });
+}
+
+/** Returns the keeper's record. It expires when a cluster appears that it does not list, or when an operator accepts another. */
+export function siteRecordOf(seen: DatabaseObservation): SiteRecord | undefined {
+  const present = presentClusters(seen);
+  const acceptance = acceptanceOf(seen);
+  return seen.members
+    .flatMap((member) => diskOf(member)?.identity?.site ?? [])
+    .filter(({ clusterId, others }) => present.every((id) => id === clusterId || others.includes(id)))
+    .filter((record) => acceptance === undefined || !isWithdrawn(record, acceptance, present))
+    .sort((a, b) => (workedAtMs(b) ?? 0) - (workedAtMs(a) ?? 0))[0];
+}
+
+/** Returns the latest recorded time at which a cluster was the working one. */
+export function workedAtMs({ content, committed }: KnownCluster): number | undefined {
+  const times = [content?.atMs, committed?.atMs].filter((ms) => ms !== undefined);
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+/** Returns whether an operator has accepted a running cluster against this record, or after it. */
+function isWithdrawn(record: SiteRecord, acceptance: Acceptance, present: readonly string[]): boolean {
+  const { clusterId, acceptedMs, replaces } = acceptance;
+  if (!present.includes(clusterId) || present.includes(record.clusterId)) return false;
+  return replaces.includes(record.clusterId) || acceptedMs > (workedAtMs(record) ?? 0);
+}
