@@ -107,5 +107,5 @@ async function expectAgreement(lab: Loopback, code: string, historyFile: string)
   expect(gist(examined)).toEqual(gist(parsed(doctor.out) as never));
   expect(gist(examined).codes).toContain(code);
   const isAdvice = examined.causes.every(({ finding }) => finding.severity === "info");
-  expect(recover.out).toMatch(isAdvice ? /^Nothing to recover/ : new RegExp(`^(Cause)? +${code}: `, "m"));
+  expect(recover.out).toMatch(isAdvice ? /^Nothing to recover/ : new RegExp(`^(Cause|Also|Note)? +${code}: `, "m"));
 }

@@ -1,6 +1,14 @@
 /** What `ovnha recover` would do about the problems that an examination has found. */
-import { DATABASE_NAMES, type Finding, type FoundNotice, type Verdict, weightOf } from "@ovnha/cluster/core";
-import { recommends } from "@ovnha/cluster/internal";
+import {
+  DATABASE_NAMES,
+  type Finding,
+  type FindingCause,
+  type FoundNotice,
+  groupByCause,
+  type Verdict,
+  weightOf,
+} from "@ovnha/cluster/core";
+import { adviceWithout, recommends, urgentRemedy } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import { NEEDS_HOST_ACCESS } from "../plan/site-file-advice.ts";
 import type { RecoveryPlan } from "../planners/recover/plan.ts";
@@ -76,6 +84,20 @@ function prerequisitesOf(verdict: Verdict): string[] {
   const outdated = new Set(faults.flatMap(({ remedy, members }) => (remedy.kind === "upgrade" ? members : [])));
   // The outdated servers crash too, and the upgrade is the remedy for that.
   if (outdated.size > 0) return [`upgrade ${[...outdated].join(" and ")} first`];
-  const obstacles = START_OBSTACLES.filter((obstacle) => faults.some(({ code }) => code === obstacle));
-  return obstacles.map((code) => `first follow the advice under ${code}`);
+  const causes = verdict.databases.flatMap(({ database, findings }) =>
+    RECOVERABLE.includes(database) ? groupByCause(findings) : [],
+  );
+  const codes = START_OBSTACLES.filter((obstacle) => faults.some(({ code }) => code === obstacle)).flatMap((obstacle) =>
+    causes.flatMap((cause) => codeWithAdvice(cause, obstacle) ?? []),
+  );
+  return [...new Set(codes)].map((code) => `first follow the advice under ${code}`);
+}
+
+/** Returns the finding under which a report prints the advice for an obstacle. A consequence usually has only its cause's advice. */
+function codeWithAdvice(cause: FindingCause, obstacle: string): string | undefined {
+  const { finding, consequences } = cause;
+  const found = [finding, ...consequences].find(({ code }) => code === obstacle);
+  if (found === undefined) return undefined;
+  const shown = found === consequences[0] && urgentRemedy(cause) !== undefined ? found : finding;
+  return shown.remedy.kind !== "none" && adviceWithout(shown, "recover").length > 0 ? shown.code : undefined;
 }

@@ -150,7 +150,13 @@ export interface SourceFacts {
   /** The newer backups that cannot be used, each with the reason. */
   readonly passedOver?: readonly string[] | undefined;
   /** The most recent backup of the other kind, continuous or periodic. `isDeclined`: the operator has named the source's file. */
-  readonly alternative?: Pick<SourceFacts, "path" | "takenMs" | "cid" | "index"> & { readonly isDeclined: boolean };
+  readonly alternative?: Pick<SourceFacts, "path" | "takenMs" | "cid" | "index"> & {
+    readonly isDeclined: boolean;
+    /** The cluster was rolled back between the source and this backup. */
+    readonly isAfterRollback?: boolean | undefined;
+  };
+  /** If the cluster was rolled back shortly before this backup: the backup with the writes that were lost then. */
+  readonly beforeRollback?: Pick<SourceFacts, "path" | "takenMs"> | undefined;
   /** Added by a survey: whether the catalogue finds that it has the site's data. */
   readonly isOwn?: boolean | undefined;
   /** Added by a survey: why its cluster may be an empty one, as the rest of a sentence about that cluster. */

@@ -156,3 +156,8 @@ export function isLeaving({ view }: Server): boolean {
 export function namesOf(servers: readonly { readonly name: string }[]): string {
   return servers.map(({ name }) => name).join(", ");
 }
+
+/** Returns the end of a server's log, which can be further in its memory than in its file. */
+export function lastIndexOf({ log, view }: Server): number {
+  return Math.max(log.index, (view.status?.log?.end ?? 0) - 1);
+}

@@ -1,39 +1,27 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
-import { DATABASE_KEYS } from "@ovnha/cluster/core";
-import { advised, ovnha } from "@ovnha/cluster/internal";
+import { type Advice, DATABASE_KEYS } from "@ovnha/cluster/core";
+import { adviceOf, advised, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { isAbandonedRestore } from "../../survey/commit-point.ts";
 import { clientRows } from "../../survey/client-rows.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
+import { backupWithLostEntries } from "../../survey/lost-entries.ts";
+import { timeText } from "./time-text.ts";
 import { ask, type MemberRepair, manualRemedy } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
 export function lostContent(situation: Situation): PlanFinding[] {
-  const { judged, options, key, database, clusterId = "" } = situation;
+  const { judged, options, key, clusterId = "" } = situation;
   // ovn-northd recreates these rows as soon as the lock holder reads the site's Northbound.
   if (key === "sb" && options.notices?.some(({ code }) => code === "southbound-erased")) return [];
   const finding = judged.verdict.findings.find(({ code }) => code === "content-lost");
   if (finding !== undefined) {
     const evidence = finding.evidence.map(({ member, text }) => (member === undefined ? text : `${member}: ${text}`));
-    const { cutTo = Infinity } = options.history?.databases[database]?.committed ?? {};
-    // A later backup has the log that began at the cut.
-    const [beforeCut] = (options.backups ?? [])
-      .filter(({ cid, index = 0, problems }) => cid === clusterId && index > cutTo && problems.length === 0)
-      .sort((one, other) => one.takenMs - other.takenMs);
-    const offer =
-      beforeCut === undefined
-        ? ""
-        : [
-            "An earlier backup has writes that were lost, but none made since the Raft log was truncated.",
-            {
-              text: "To restore it, run {command}",
-              command: ovnha("restore", beforeCut.path, "--accept", "still-alive"),
-            },
-          ];
-    const remedy = advised([manualRemedy(finding), offer]);
+    const remedy = advised(withBackup(manualRemedy(finding), backupWithLostEntries(situation)));
     return [{ code: "NOT_HEALTHY", text: `${finding.title} (${evidence.join("; ")})`, ...remedy }];
   }
   if (options.accepted?.includes(clusterId) === true) return [];
@@ -53,6 +41,18 @@ export function lostContent(situation: Situation): PlanFinding[] {
     },
   ];
   return [{ code: "NOT_HEALTHY", text, ...advised(remedy) }];
+}
+
+/** Names the backup in the remedy's `restore` command. Without a file, that command would choose a backup from after the rollback. */
+function withBackup(remedy: Sentences, backup: SourceFacts | undefined): Sentences {
+  if (backup === undefined) return remedy;
+  const kind = backup.isContinuous === true ? "continuous backup" : "backup";
+  const found = `The ${kind} from ${timeText(backup.takenMs)} has writes that were lost.`;
+  const command = ovnha("restore", backup.path, "--accept", "still-alive");
+  const parts = adviceOf(advised(remedy));
+  const isRestore = (part: Advice): boolean => part.command?.name === "restore";
+  if (!parts.some(isRestore)) return [parts, found, { text: "To restore it, run {command}", command }];
+  return parts.map((part) => (isRestore(part) ? [found, { ...part, command }] : part));
 }
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */

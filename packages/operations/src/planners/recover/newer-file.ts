@@ -1,10 +1,13 @@
 /** Finds a file with committed entries that the rest of the cluster lacks. A start would overwrite them, and a new file hide them. */
-import { ovnha } from "@ovnha/cluster/internal";
+import { ovnha, type Sentences } from "@ovnha/cluster/internal";
 import { plural } from "../../plan/plural.ts";
 import { sharedUntil } from "../../survey/file-conditions.ts";
+import { backupWithLostEntries } from "../../survey/lost-entries.ts";
 import type { Server } from "../../survey/server.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
+
+export { lastIndexOf } from "../../survey/server.ts";
 
 /** `lastIndex`: the end of the log with which the cluster goes on. */
 export function guardNewerFile(situation: Situation, repair: MemberRepair, lastIndex: number): MemberRepair {
@@ -14,15 +17,7 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
   if (missing <= 0) return repair;
   const loss = `${plural(missing, "committed log entry", "committed log entries")} that only ${server.name} has`;
   if (situation.options.accept?.includes("NEWER_FILE") === true) return { ...repair, kind: "rejoin", loss };
-  const keep =
-    server.state === "answers"
-      ? "do not stop this server. Save its data with `ovsdb-client backup`,"
-      : `do not start this server. Copy ${server.file?.path} to this machine,`;
-  const remedy = [
-    keep,
-    { text: "then run {command}.", command: ovnha("restore", "FILE") },
-    "To discard the extra entries instead, add --accept newer-file",
-  ];
+  const remedy = [howToKeep(situation, server), "To discard the extra entries instead, add --accept newer-file"];
   return ask(
     server,
     "Raft log is ahead of the cluster",
@@ -33,7 +28,30 @@ export function guardNewerFile(situation: Situation, repair: MemberRepair, lastI
   );
 }
 
-/** Returns the end of a server's log, which can be further in its memory than in its file. */
-export function lastIndexOf({ log, view }: Server): number {
-  return Math.max(log.index, (view.status?.log?.end ?? 0) - 1);
+/** Returns how to get the server's extra entries back. A backup is preferred, because it needs no copy and has been verified. */
+function howToKeep(situation: Situation, server: Server): Sentences {
+  const flags = situation.leader === undefined ? [] : ["--accept", "still-alive"];
+  const restoreCopy = { text: "then run {command}.", command: ovnha("restore", "FILE", ...flags) };
+  if (server.state === "answers")
+    return ["do not stop this server. Save its data with `ovsdb-client backup`,", restoreCopy];
+  const { file, flaw, committed } = server;
+  const backup = backupWithLostEntries(situation);
+  const isComplete = (backup?.index ?? 0) >= committed;
+  const isCorrupt = flaw !== undefined && file?.damage !== undefined;
+  if (backup !== undefined && (isComplete || isCorrupt))
+    return [
+      `do not start this server. A backup has ${isComplete ? "these" : "some of these"} entries.`,
+      {
+        text: "To restore it and discard all later writes, run {command}.",
+        command: ovnha("restore", backup.path, ...flags),
+      },
+    ];
+  if (!isCorrupt) return [`do not start this server. Copy ${file?.path} to this machine,`, restoreCopy];
+  return [
+    `do not start this server. Its file is corrupt, and ovnha found no backup with these entries. Copy ${file?.path} to this machine,`,
+    {
+      text: "then restore its intact part with {command}.",
+      command: ovnha("restore", "FILE", "--accept", "source-damaged", ...flags),
+    },
+  ];
 }

@@ -28,19 +28,38 @@ export function checkContinuous({ facts, current }: Restore, findings: Findings)
     );
   }
   for (const source of sources) {
-    const { database: key, databaseName, takenMs, alternative, isContinuous, truncation } = source;
+    const { database: key, databaseName, takenMs, alternative, isContinuous, truncation, beforeRollback } = source;
     if (truncation !== undefined)
       findings.warn(
         "SOURCE_BEHIND",
         `${source.path}: ${truncation}`,
         "if the original file still exists, copy it again",
       );
+    if (beforeRollback !== undefined)
+      findings.warn(
+        "SOURCE_BEHIND",
+        `this ${databaseName} backup lacks the writes that were lost when the Raft log went back after ${timeText(beforeRollback.takenMs)}`,
+        {
+          text: "to restore those writes instead of the later ones, run {command}",
+          command: ovnha(
+            "restore",
+            ...sources.map((one) => one.beforeRollback?.path ?? one.path),
+            ...acceptedRisks(current, sources),
+          ),
+        },
+      );
     if (alternative === undefined || !hasLaterChanges(alternative, source)) continue;
     const [chosen, other] = isContinuous === true ? ["continuous", "periodic"] : ["periodic", "continuous"];
     const text =
       `you are restoring the ${chosen} ${databaseName} backup from ${timeText(takenMs)}, ` +
       `but the ${other} backup has later changes, up to ${timeText(alternative.takenMs)}`;
-    const remedy = { text: "to keep those changes, run {command}", command: otherCommand(sources, source) };
+    const remedy = {
+      text:
+        alternative.isAfterRollback === true
+          ? "that backup is from after a rollback, and lacks the writes that were lost then. To restore it anyway, run {command}"
+          : "to keep those changes, run {command}",
+      command: otherCommand(sources, source),
+    };
     // Going back is the purpose of a restore over the working cluster. A newly bootstrapped empty cluster does not count.
     const { quorum, servers } = current[key];
     const isRollback = quorum !== "lost" && servers.every(({ cid }) => cid === alternative.cid);
@@ -55,4 +74,9 @@ function otherCommand(sources: readonly SourceFacts[], replaced: SourceFacts): A
     isContinuous === replaced.isContinuous ? (alternative?.path ?? path) : path,
   );
   return ovnha("restore", ...paths);
+}
+
+/** Returns the flag without which a restore over a working cluster is refused. */
+function acceptedRisks(current: Restore["current"], sources: readonly SourceFacts[]): string[] {
+  return sources.every(({ database }) => current[database].quorum === "lost") ? [] : ["--accept", "still-alive"];
 }
