@@ -100,6 +100,8 @@ export interface Report {
   readonly clientOutages: readonly Question[];
   /** Problems of a cluster that needs no recovery. */
   readonly warnings: readonly Question[];
+  /** The path of a backup that may have newer data than the plan would keep. */
+  readonly backupInQuestion?: string | undefined;
 }
 
 /** An outcome, with the facts about its database that the steps need. */

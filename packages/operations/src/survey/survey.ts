@@ -86,12 +86,17 @@ export interface Survey {
   readonly rows?: ByCluster<number> | undefined;
   /** Only of databases of which more than one cluster was found. */
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
-  /** Only of databases of which more than one cluster was found. */
+  /**
+   * Only of databases of which more than one cluster was found.
+   * @deprecated The planners use `clusterBackups`.
+   */
   readonly backedUp?: { readonly [Key in DatabaseKey]?: BackedUpData } | undefined;
   /** The clusters that have backups, apart from those of other sites. */
   readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
   /** Only if the operator must choose between the present cluster and a backup. */
   readonly uniqueRows?: UniqueRows | undefined;
+  /** Only if the operator must choose between two Northbound clusters on the members: the rows that the other lacks, by cluster ID. */
+  readonly uniqueRowsByCluster?: Readonly<Record<string, RowSample>> | undefined;
   /** The site's databases besides Northbound and Southbound. A recovery reports their faults, but does not repair them. */
   readonly otherDatabases?: { readonly observation: Observation; readonly verdict: Verdict } | undefined;
   /** The best backups of the databases that may need one. Files of the continuous backup come first. */
@@ -122,6 +127,7 @@ export type Evidence = JudgeOptions &
     | "backedUp"
     | "clusterBackups"
     | "uniqueRows"
+    | "uniqueRowsByCluster"
     | "backups"
     | "handMade"
     | "setAside"

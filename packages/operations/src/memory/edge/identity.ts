@@ -1,6 +1,14 @@
 /** Compares the running clusters with the site's backups, and remembers those that were confirmed. */
 import { existsSync } from "node:fs";
-import { describeDoubt, hasBucketKeys, type Identity, identifyCluster, siteBucket } from "@ovnha/backup/internal";
+import {
+  describeDoubt,
+  hasBucketKeys,
+  type Identity,
+  identifyCluster,
+  readableEntries,
+  SiteCatalogue,
+  siteBucket,
+} from "@ovnha/backup/internal";
 import {
   DATABASE_KEYS,
   DATABASE_NAMES,
@@ -16,6 +24,7 @@ import { placesOf } from "../../survey/edge/places.ts";
 import { readRecords } from "../../survey/edge/records.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { acceptedClusters } from "../../survey/identity-records.ts";
+import { isAheadOfLog } from "../../survey/rollback.ts";
 import { checkMount } from "./mount.ts";
 import { SiteMemory } from "./site-memory.ts";
 import { readState, writeState } from "./state-files.ts";
@@ -101,6 +110,8 @@ export async function findClusterDoubts(
         },
       ];
     }
+    const rollback = await findRollback(site, cluster, observation, history);
+    if (rollback !== undefined) return [rollback];
     // Without the bucket, the confirmation is only as good as a quick one.
     const confirmation = { clusterId, stores, isQuick: isQuick || unread !== undefined };
     if (stateFolder !== undefined) await writeState(stateFolder, fileOf(cluster), confirmation).catch(() => {});
@@ -128,6 +139,25 @@ async function identify(
     { ...cluster, globalRow },
     { site, directories, openBucket: siteBucket(offsite, env), isSiteCluster, isThorough: !isQuick, bucketMs, signal },
   );
+}
+
+/** Compares the leader's log with the backup directory. */
+async function findRollback(
+  { backups }: Site,
+  { database, clusterId }: WorkingCluster,
+  { databases, startedMs }: Observation,
+  history: History,
+): Promise<ClusterDoubt | undefined> {
+  const rows = databases.find((seen) => seen.database === database)?.members.map(serverRowOf) ?? [];
+  const index = rows.find((row) => row?.leader === true && row.cid === clusterId)?.index;
+  const { acceptedMs, committed } = history.databases[database] ?? {};
+  // A machine that has seen the log being cut reports `content-lost`.
+  if (backups === undefined || index === undefined || committed?.cutTo !== undefined) return undefined;
+  const entries = await readableEntries([backups], database);
+  const backup = new SiteCatalogue(entries, {}, startedMs).furthest(clusterId, startedMs);
+  if (backup === undefined || !isAheadOfLog(backup, index, acceptedMs)) return undefined;
+  const reason = `has lost writes: its log ends at entry ${index}, but the backup ${backup.path} reaches entry ${backup.index}`;
+  return { database, clusterId, answer: "unknown", reason, isUnread: false };
 }
 
 function fileOf({ key }: WorkingCluster): string {

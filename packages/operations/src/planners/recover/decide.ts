@@ -2,6 +2,7 @@
 import { type DatabaseKey, majorityOf, type Observation, type Site } from "@ovnha/cluster/core";
 import { withObservedMembers } from "@ovnha/cluster/internal";
 import { type Decision, isSavedFile, type Outcome } from "../../steps/decision.ts";
+import type { Copy } from "../../survey/copies.ts";
 import { memberTimers, restoredTimerMs } from "../../survey/election-timer.ts";
 import { unverifiedServers } from "../../survey/northbounds.ts";
 import { isHeard, isInconsistent, situationsOf } from "../../survey/situation.ts";
@@ -91,15 +92,25 @@ function decideEach(site: Site, diagnoses: readonly Diagnosis[], nowMs: number):
   const rebuildsPods = site.platform !== undefined && chosen.some(({ outcome }) => outcome.kind === "rebuild");
   // Northbound comes first, and a wipe that it shows also explains a refilled Southbound.
   let isNorthboundWiped = false;
-  return chosen.map(({ diagnosis, outcome: own }) => {
+  const checked = chosen.map(({ diagnosis, outcome: own }) => {
     const outcome = rebuildsPods && followsRebuild(diagnosis, own) ? rebuildCluster(diagnosis) : own;
     const copies = copiesOf(diagnosis, outcome, nowMs, isNorthboundWiped);
     isNorthboundWiped = copies.leftBehind.some(({ isOnSourceLine }) => !isOnSourceLine);
-    const unpermitted = unpermittedCopies(copies);
-    if (unpermitted.length === 0) return decisionOf(site, diagnosis, outcome);
-    const questions = unpermitted.map((copy) => askAboutCopy(diagnosis, copies, copy));
-    return decisionOf(site, withoutWipeClaims(diagnosis, unpermitted), { kind: "undecided", questions });
+    return { diagnosis, outcome, copies, unpermitted: unpermittedCopies(copies) };
   });
+  return checked.map(({ diagnosis, outcome, copies, unpermitted }) => {
+    if (unpermitted.length === 0) return decisionOf(site, diagnosis, outcome);
+    // Southbound goes back together with Northbound, but Northbound only if it is in question itself.
+    const other = checked.find((one) => one.diagnosis !== diagnosis);
+    const partners = (diagnosis.key === "nb" ? other?.copies.leftBehind : other?.unpermitted)?.filter(isBackup) ?? [];
+    const questions = unpermitted.map((copy) => askAboutCopy(diagnosis, copies, copy, partners));
+    const decision = decisionOf(site, withoutWipeClaims(diagnosis, unpermitted), { kind: "undecided", questions });
+    return { ...decision, report: { ...decision.report, backupInQuestion: unpermitted.find(isBackup)?.path } };
+  });
+}
+
+function isBackup({ servers }: Copy): boolean {
+  return servers.length === 0;
 }
 
 /**

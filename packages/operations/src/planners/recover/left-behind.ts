@@ -2,6 +2,7 @@
 import { isSavedFile, type Outcome } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { type Copies, type Copy, copyOf, lastWriteOn, sizeOfData } from "../../survey/copies.ts";
+import { isAheadOfLog } from "../../survey/rollback.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -42,21 +43,18 @@ function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Copi
   return kind === "rebuild" ? copies : [...copies, ...backupAheadOfLog(situation, nowMs)];
 }
 
-/**
- * Returns a backup of the site's cluster with a higher log index than any member has. Raft never loses a committed entry, so the
- * members have returned from disk snapshots. A machine that has seen the loss itself reports it with more detail.
- */
+/** Returns the backup that shows a rollback. A machine that has seen the loss itself reports it with more detail. */
 function backupAheadOfLog(situation: Diagnosis, nowMs: number): Copy[] {
   const { key, database, clusterId = "", servers, options, lostRows } = situation;
-  const { furthest } = options.clusterBackups?.[key]?.find((backups) => backups.clusterId === clusterId) ?? {};
-  const { acceptedMs = Number.NEGATIVE_INFINITY } = options.history?.databases[database] ?? {};
-  if (furthest === undefined || furthest.endMs < acceptedMs || lostRows.length > 0) return [];
-  const own = clustersOf(servers).get(clusterId) ?? [];
-  if (own.some((server) => lastIndexOf(server) >= furthest.index)) return [];
+  const backups = options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId);
+  const logIndex = Math.max(0, ...(clustersOf(servers).get(clusterId) ?? []).map(lastIndexOf));
+  const { furthest } = backups ?? {};
+  if (furthest === undefined || lostRows.length > 0) return [];
+  if (!isAheadOfLog(furthest, logIndex, options.history?.databases[database]?.acceptedMs)) return [];
+  const { path, endMs: lastWriteMs } = furthest;
+  const clientRows = path === backups?.path ? backups.clientRows : undefined;
   const copy = copyOf(situation, clusterId, clusterId, [], nowMs);
-  const clientRows = options.clusterBackups?.[key]?.find(({ path }) => path === furthest.path)?.clientRows;
-  const ofBackup = { path: furthest.path, lastWriteMs: furthest.endMs, clientRows };
-  return [{ ...copy, ...ofBackup, mayHaveOwnWrites: true, isLossAccepted: false }];
+  return [{ ...copy, path, lastWriteMs, clientRows, mayHaveOwnWrites: true, isLossAccepted: false }];
 }
 
 /** Returns the code with which the operator accepts the loss of a copy. */

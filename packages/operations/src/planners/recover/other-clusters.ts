@@ -3,11 +3,11 @@ import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { Advice } from "@ovnha/cluster/core";
 import { plural } from "../../plan/plural.ts";
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
-import { namesOf, type Server, STANDALONE } from "../../survey/server.ts";
+import { type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
+import { onlyIn } from "./comparison.ts";
 import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";
 import { askAboutReplacement, hasSetAsideFile } from "./replaced-cluster.ts";
-import { timeText } from "./time-text.ts";
 
 /** How many of the rows that are discarded are named in the summary. */
 const NAMED_MAX = 8;
@@ -71,6 +71,11 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const keep = adviceToKeep(situation, clusterId);
   if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);
   const flags = ["--accept", "second-cluster"];
+  const compared = key === "nb" ? options.uniqueRowsByCluster : undefined;
+  const difference = onlyIn({
+    "this cluster": compared?.[clusterId],
+    "the other": compared?.[situation.clusterId ?? ""],
+  });
   if (isFormer(situation, clusterId))
     return ask(
       server,
@@ -81,7 +86,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
         "Only if you want the old cluster back and can lose all writes since the rebuild,",
         keep,
       ],
-      `${what} predates a rebuild, and may have writes that the current cluster lacks`,
+      `${what} predates a rebuild, and may have writes that the current cluster lacks${difference}`,
       flags,
     );
   return ask(
@@ -93,7 +98,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       "To discard these rows instead, add --accept second-cluster",
     ),
     `the database holds ${content} of ${what}, but the expected cluster is ${situation.clusterId}. ` +
-      "Their data cannot be merged",
+      `Their data cannot be merged${difference}`,
     flags,
   );
 }
@@ -145,25 +150,4 @@ function strayRows({ key, options }: Situation, clusterId: string): string {
 export function mayCompete(situation: Situation, repair: MemberRepair): boolean {
   if (!isBlockedBy(repair, "SECOND_CLUSTER")) return false;
   return situation.leader === undefined || judgeOther(repair.server, situation) !== "ended";
-}
-
-/** Returns a table of the clusters, if there are several with known rows. The site's own is first. */
-export function comparisonOf({ key, servers, clusterId, options }: Situation): string[] {
-  const present = clustersOf(servers);
-  const ids = [...new Set([clusterId ?? [], ...present.keys()].flat())];
-  const known = options.clusters?.[key] ?? {};
-  if (ids.length < 2 || ids.every((id) => known[id] === undefined)) return [];
-  const lines = ids.map((id) => {
-    const { totalRows, bornMs, began, lastWriteMs } = known[id] ?? {};
-    return [
-      `[${key}] ${id.startsWith(STANDALONE) ? "single" : id.slice(0, 8)}`,
-      `${totalRows ?? "?"}`,
-      bornMs === undefined || began === "unknown" ? "?" : timeText(bornMs).slice(5, 16),
-      lastWriteMs === undefined ? "?" : timeText(lastWriteMs).slice(5, 19),
-      namesOf(present.get(id) ?? []) || "none left",
-    ];
-  });
-  const table = [["cluster", "rows", "created (UTC)", "last write", "members"], ...lines];
-  const widths = [0, 1, 2, 3].map((column) => Math.max(...table.map((line) => line[column]?.length ?? 0)));
-  return table.map((line) => line.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  "));
 }

@@ -1,14 +1,16 @@
 /** Advice for a site whose members all have another cluster than its own: after a wipe, a refill or a manual restore. */
-import { joinSentences, ovnha } from "@ovnha/cluster/internal";
-import type { Advice } from "@ovnha/cluster/core";
+import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
+import { type Advice, majorityOf } from "@ovnha/cluster/core";
 import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
+import type { SourceFacts } from "../../survey/facts.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
-import type { RowSample, UniqueRows } from "../../survey/survey.ts";
 import { withoutBackup } from "../neutron.ts";
-import { continuousBackupOf } from "./continuous.ts";
+import { onlyIn } from "./comparison.ts";
+import { asBackup } from "./continuous.ts";
 import { ask, type MemberRepair } from "./repair.ts";
+import { chooseSource } from "./source.ts";
 import { timeText } from "./time-text.ts";
 
 /**
@@ -22,45 +24,35 @@ export function hasSetAsideFile({ key, clusterId, options: { setAside = [], host
 }
 
 /**
- * Asks the operator what the cluster `id` is. It offers no flag that discards the cluster, because after a manual restore that
- * is the only good one. `restore` compares it with the backup, and asks for the flag itself.
+ * Asks the operator what the cluster `id` is. The question has no `flags`, so that no screen offers to discard the cluster without
+ * this explanation. After a manual restore, that cluster is the only good one.
  */
 export function askAboutReplacement(situation: Situation, server: Server, id: string): MemberRepair {
-  const { key, database, options, clusterId: own = "" } = situation;
+  const { key, options, clusterId: own = "" } = situation;
   const rows = options.rows?.[key]?.[id];
   const content = `${rows === undefined ? "the rows" : plural(rows, "row")} of cluster ${id}`;
   const unique = key === "nb" ? options.uniqueRows : undefined;
-  const detail = `the database holds ${content}, and no member has a file of the original cluster ${own} any more${uniqueRowsText(unique)}`;
-  const continuous = continuousBackupOf(options, key, own);
-  const restore =
-    continuous !== undefined
-      ? [
-          {
-            text: "run {command} to discard this cluster (its files are kept) and restore the continuous backup,",
-            command: ovnha("recover", "--accept", "second-cluster"),
-          },
-          `which ends at ${timeText(continuous.takenMs)}. Keep any other options that you have used`,
-        ]
-      : [
-          { text: "run {command} with the newest backup from before the loss.", command: ovnha("restore", "BACKUP") },
-          "Add --accept second-cluster to that command only if it asks for it",
-        ];
-  const hasBackup =
-    continuous !== undefined ||
-    options.backups?.some(({ cid, problems }) => cid === own && problems.length === 0) === true;
-  const alternatives = joinSentences(backupLocation(situation), hasBackup ? [] : withoutBackup(key, true));
-  if (isRecordedBootstrap(situation, id)) {
-    const remedy = joinSentences(
-      `do not start or accept this cluster, which was bootstrapped on wiped disks${hasBackup ? "" : ", unless you have no backup"}`,
+  const difference = onlyIn({ "this cluster": unique?.inCluster, "the original cluster's backup": unique?.inBackup });
+  const detail = `the database holds ${content}, and no member has a file of the original cluster ${own} any more${difference}`;
+  const backup = asBackup(chooseSource(situation).source);
+  const restore = adviceToRestore(backup);
+  const alternatives = joinSentences(backupLocation(situation), backup ? [] : withoutBackup(key, true));
+  const question = (problem: string, ...remedy: Sentences[]): MemberRepair =>
+    ask(server, problem, "SECOND_CLUSTER", joinSentences(...remedy, alternatives), detail);
+
+  if (isRecordedBootstrap(situation, id))
+    return question(
+      "bootstrapped a new cluster after a disk wipe",
+      `do not start or accept this cluster, which was bootstrapped on wiped disks${backup ? "" : ", unless you have no backup"}`,
       ["To get your data back,", restore],
-      alternatives,
     );
-    return ask(server, "bootstrapped a new cluster after a disk wipe", "SECOND_CLUSTER", remedy, detail);
-  }
-  const accept: Advice =
-    options.expected?.clusterIds?.[database] === undefined
-      ? { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") }
-      : { text: `set expected.clusterIds.${database} to ${id} in the site file`, needs: "site-file" };
+  const { lastWriteMs = Number.POSITIVE_INFINITY } = options.clusters?.[key]?.[id] ?? {};
+  if (backup !== undefined && backup.takenMs > lastWriteMs && !situation.bootstraps?.includes(id))
+    return question(
+      "has older data than the backup",
+      [`the last write to this cluster was at ${timeText(lastWriteMs)}. To get the newer data,`, restore],
+      ["To keep the older data instead,", adviceToAccept(situation, server, id)],
+    );
   const copyBack =
     unique === undefined || unique.inBackup.count === 0
       ? ""
@@ -68,31 +60,46 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
           text: "Then copy back each row that you still need with {command}",
           command: ovnha("undelete", "TABLE", "NAME", "--from", unique.backup),
         };
-  const remedy = joinSentences(
+  return question(
+    "unexpected cluster ID",
     [
       "if this cluster has your switches and ports, because Kube-OVN or Neutron has refilled it after a disk wipe " +
         "or because you restored it manually, keep it:",
-      accept,
+      adviceToAccept(situation, server, id),
     ],
     copyBack,
     ["To return to the earlier data instead, and lose the rows that only this cluster has,", restore],
-    alternatives,
   );
-  return ask(server, "unexpected cluster ID", "SECOND_CLUSTER", remedy, detail);
+}
+
+function adviceToRestore(backup: SourceFacts | undefined): Sentences {
+  if (backup === undefined)
+    return [
+      { text: "run {command} with the newest backup from before the loss.", command: ovnha("restore", "BACKUP") },
+      "Add --accept second-cluster to that command only if it asks for it",
+    ];
+  const what = backup.isContinuous === true ? "the continuous backup" : "the backup";
+  return [
+    {
+      text: `run {command} to discard this cluster (its files are kept) and restore ${what}`,
+      command: ovnha("recover", "--accept", "second-cluster"),
+    },
+    `${backup.path}, which ends at ${timeText(backup.takenMs)}. Keep any other options that you have used`,
+  ];
+}
+
+/** Only a working cluster can be accepted. The file of any other one has to be restored. */
+function adviceToAccept({ database, options, servers }: Situation, { name, file }: Server, id: string): Advice {
+  if (options.expected?.clusterIds?.[database] !== undefined)
+    return { text: `set expected.clusterIds.${database} to ${id} in the site file`, needs: "site-file" };
+  const own = servers.filter(({ clusterId }) => clusterId === id);
+  return own.length >= majorityOf(Math.max(...own.map(({ listed }) => listed.length)))
+    ? { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") }
+    : { text: `copy ${file?.path} from ${name} to this machine and run {command}`, command: ovnha("restore", "FILE") };
 }
 
 function isRecordedBootstrap({ options, bootstraps = [] }: Situation, id: string): boolean {
   return bootstraps.includes(id) && options.hosts?.records?.some(({ accidental }) => accidental?.includes(id)) === true;
-}
-
-function uniqueRowsText(unique: UniqueRows | undefined): string {
-  if (unique === undefined) return "";
-  const list = ({ count, examples }: RowSample): string =>
-    count === 0 ? "none" : `${count} (${examples.join(", ")}${count > examples.length ? ", …" : ""})`;
-  return (
-    `. Named rows only in this cluster: ${list(unique.inCluster)}. ` +
-    `Named rows only in the original cluster's backup: ${list(unique.inBackup)}`
-  );
 }
 
 /** Returns a sentence for a remedy that says where the keeper has its backups. It is empty if no keeper has recorded that. */

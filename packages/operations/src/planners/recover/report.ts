@@ -7,9 +7,9 @@ import { clustersOf } from "../../survey/clusters.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
+import { comparisonOf } from "./comparison.ts";
 import { type Diagnosis, isUnidentified } from "./diagnosis.ts";
 import { unfinishedRestore } from "./lost-content.ts";
-import { comparisonOf } from "./other-clusters.ts";
 import { aboutMembers, manualRemedy, type MemberRepair } from "./repair.ts";
 import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
 

@@ -1,46 +1,71 @@
 /** Turns a copy that a plan may not leave behind into a question for the operator. */
 import type { Advice } from "@ovnha/cluster/core";
-import { advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
+import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import { plural } from "../../plan/plural.ts";
 import type { Question } from "../../steps/decision.ts";
 import { namesOf } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Copies, Copy } from "../../survey/copies.ts";
+import { onlyIn } from "./comparison.ts";
 import type { Diagnosis } from "./diagnosis.ts";
+import { flagFor } from "./left-behind.ts";
 import { adviceToKeep } from "./other-clusters.ts";
 import { timeText } from "./time-text.ts";
 
 const NAMED_MAX = 3;
 
-/** Returns the question, with both sides and the command for each answer. */
-export function askAboutCopy(situation: Situation, { source }: Copies, copy: Copy): Question {
-  const { key, options, clusterId: own } = situation;
+/** Backups of the two databases belong together if their times differ by less than this, in ms. */
+const PAIR_MS = 3_600_000;
+
+/** Returns the question, with both sides and the command for each answer. `others` are the other database's backups in question. */
+export function askAboutCopy(situation: Situation, { source }: Copies, copy: Copy, others: readonly Copy[]): Question {
+  const { key, options, leader } = situation;
   const { clusterId, servers, path = "FILE", clientRows, lastWriteMs } = copy;
   const isBackup = servers.length === 0;
-  const isOtherCluster = !isBackup && clusterId !== own;
   const names = (options.clusters?.[key]?.[clusterId]?.written ?? []).slice(-NAMED_MAX);
   const rows = clientRows === undefined ? "data" : plural(clientRows, "row");
-  const examples = names.length === 0 ? "" : ` (such as ${names.join(", ")})`;
+  const examples = isBackup || names.length === 0 ? "" : ` (such as ${names.join(", ")})`;
   const place = isBackup ? `the backup ${path}` : `cluster ${clusterId.slice(0, 8)} on ${namesOf(servers)}`;
-  const keep: Advice = isOtherCluster
-    ? adviceToKeep(situation, clusterId)
-    : isBackup
-      ? { text: "run {command}", command: ovnha("restore", path) }
-      : { text: `copy ${servers[0]?.file?.path} to this machine and run {command}`, command: ovnha("restore", "FILE") };
-  const flags = ["--accept", isOtherCluster ? "second-cluster" : "newer-file"];
+  const unique = options.uniqueRows?.backup === path ? options.uniqueRows : undefined;
+  const code = flagFor(situation, copy);
+  const flags = ["--accept", code === "SECOND_CLUSTER" ? "second-cluster" : "newer-file"];
+  // The flag covers one repair, whereas an acceptance also ends the question on every other machine.
+  const lose: Sentences =
+    isBackup && leader !== undefined
+      ? {
+          text: "To keep the running cluster instead, run {command}",
+          command: ovnha("doctor", "--accept", "content-lost"),
+        }
+      : `To lose it instead, add ${flags.join(" ")}`;
   return {
-    code: isOtherCluster ? "SECOND_CLUSTER" : "NEWER_FILE",
+    code,
     text:
       `${place} has ${rows}${examples}${asOf(lastWriteMs)}. ` +
-      `A repair would continue with the data of cluster ${source.clusterId.slice(0, 8)}${asOf(source.lastWriteMs)} instead`,
+      `The site would continue with the data of cluster ${source.clusterId.slice(0, 8)}${asOf(source.lastWriteMs)} instead` +
+      onlyIn({ "the backup": unique?.inBackup, "that cluster": unique?.inCluster }),
     ...advised(
       joinSentences(
-        [`to keep the data of that ${isBackup ? "backup" : "cluster"},`, keep],
-        `To lose it instead, add ${flags.join(" ")}`,
+        [`to keep the data of that ${isBackup ? "backup" : "cluster"},`, adviceForCopy(situation, copy, others)],
+        lose,
       ),
     ),
     flags,
   };
+}
+
+function adviceForCopy(situation: Situation, copy: Copy, others: readonly Copy[]): Advice {
+  const { key, leader, clusterId: own } = situation;
+  const { clusterId, servers, path = "FILE", lastWriteMs = Number.NaN } = copy;
+  if (flagFor(situation, copy) === "SECOND_CLUSTER") return adviceToKeep(situation, clusterId);
+  if (servers.length > 0)
+    return {
+      text: `copy ${servers[0]?.file?.path} to this machine and run {command}`,
+      command: ovnha("restore", "FILE"),
+    };
+  const partner = others.find((other) => Math.abs((other.lastWriteMs ?? Number.NaN) - lastWriteMs) < PAIR_MS)?.path;
+  const paths = (key === "nb" ? [path, partner] : [partner, path]).filter((one) => one !== undefined);
+  const risks = [...(leader === undefined ? [] : ["still-alive"]), ...(clusterId === own ? [] : ["source-cluster"])];
+  return { text: "run {command}", command: ovnha("restore", ...paths, ...risks.flatMap((risk) => ["--accept", risk])) };
 }
 
 /** The planner may have explained these copies by a disk wipe. The evidence does not support that, so the report must not say so. */

@@ -1,11 +1,11 @@
-/** Compares a Northbound cluster with the backup of the cluster that it has replaced. */
+/** Compares a Northbound cluster with the other side of a question: a backup, or a second cluster. */
 import type { Site } from "@ovnha/cluster/core";
 import { countRows } from "@ovnha/dbfile/stream";
 import { isClientTable } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
-import { newestFirst } from "../server.ts";
+import { newestFirst, type Server } from "../server.ts";
 import { situationsOf } from "../situation.ts";
-import type { RowSample, Survey, UniqueRows } from "../survey.ts";
+import type { RowSample, Survey } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
 import { placesOf } from "./places.ts";
 
@@ -14,29 +14,40 @@ const EXAMPLES_MAX = 5;
 const NAMES_MAX = 1_000_000;
 
 /**
- * Returns the rows that only one side has, or undefined if there are no such two sides or one cannot be read. Rows are matched by
- * table and name, because a controller that refills a database gives them new UUIDs.
+ * Returns the rows that only one side has. The sides are the two clusters on the members, or else their only one and a backup:
+ * `backupPath`, or that of the site's cluster. Nothing is returned if a side cannot be read. Rows are matched by table and name,
+ * because a controller that refills a database gives them new UUIDs.
  */
 export async function readUniqueRows(
   site: Site,
   survey: Survey,
+  backupPath: string | undefined,
   signal: AbortSignal | undefined,
-): Promise<UniqueRows | undefined> {
+): Promise<Pick<Survey, "uniqueRows" | "uniqueRowsByCluster">> {
   const north = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
-  const [present = [], ...otherClusters] = clustersOf(north?.servers ?? []).values();
-  const [server] = present.filter(({ flaw }) => flaw === undefined).sort(newestFirst);
-  const backup = survey.backups?.find(
-    ({ database, cid, problems }) => database === "nb" && cid === north?.clusterId && problems.length === 0,
-  );
-  if (server?.file === undefined || backup === undefined || backup.cid === server.clusterId || otherClusters.length > 0)
-    return undefined;
-  const { path, sizeBytes = 0 } = server.file;
-  const host = placesOf(site, undefined, signal).host(server.name);
-  const current = await withMemberFile(host, path, sizeBytes, (file) => namesIn(file, signal)).catch(() => undefined);
-  const earlier = current && (await namesIn(backup.path, signal).catch(() => undefined));
+  const [first, second, third] = clustersOf(north?.servers ?? []);
+  const backup =
+    backupPath ??
+    survey.backups?.find(
+      ({ database, cid, problems }) =>
+        database === "nb" && cid === north?.clusterId && cid !== first?.[0] && problems.length === 0,
+    )?.path;
+  if (first === undefined || third !== undefined || (second ?? backup) === undefined) return {};
+
+  const namesOn = async (servers: readonly Server[]): Promise<Set<string> | undefined> => {
+    const [server] = servers.filter(({ flaw }) => flaw === undefined).sort(newestFirst);
+    if (server?.file === undefined) return undefined;
+    const host = placesOf(site, undefined, signal).host(server.name);
+    return await withMemberFile(host, server.file.path, server.file.sizeBytes ?? 0, (file) => namesIn(file, signal));
+  };
+  const one = await namesOn(first[1]).catch(() => undefined);
+  const other = one && (await (second ? namesOn(second[1]) : namesIn(backup ?? "", signal)).catch(() => undefined));
   signal?.throwIfAborted();
-  if (current === undefined || earlier === undefined) return undefined;
-  return { backup: backup.path, inCluster: difference(current, earlier), inBackup: difference(earlier, current) };
+  if (one === undefined || other === undefined) return {};
+  const [onlyInOne, onlyInOther] = [difference(one, other), difference(other, one)];
+  return second === undefined
+    ? { uniqueRows: { backup: backup ?? "", inCluster: onlyInOne, inBackup: onlyInOther } }
+    : { uniqueRowsByCluster: { [first[0]]: onlyInOne, [second[0]]: onlyInOther } };
 }
 
 async function namesIn(file: string, signal: AbortSignal | undefined): Promise<Set<string> | undefined> {

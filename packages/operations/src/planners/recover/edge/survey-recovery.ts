@@ -24,11 +24,14 @@ type Options = Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "
  */
 export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
   const [survey, otherDatabases] = await Promise.all([surveyForRepair(site, options), sampleOthers(site, options)]);
-  const needsChoice = decide(site, survey.observation, survey).some(
-    (decision) => decision.key === "nb" && hasQuestion(decision, "SECOND_CLUSTER"),
-  );
-  const uniqueRows = needsChoice ? await readUniqueRows(site, survey, options.signal) : undefined;
-  return { ...survey, otherDatabases, uniqueRows };
+  const north = decide(site, survey.observation, survey).find(({ key }) => key === "nb");
+  const backup = north?.report.backupInQuestion;
+  const needsChoice = backup !== undefined || (north !== undefined && hasQuestion(north, "SECOND_CLUSTER"));
+  return {
+    ...survey,
+    otherDatabases,
+    ...(needsChoice && (await readUniqueRows(site, survey, backup, options.signal))),
+  };
 }
 
 /** Like {@link surveyRecovery}, without the facts that only an operator can act on. They must not delay or block a keeper. */

@@ -1,6 +1,7 @@
 /** Finds the other kind of backup that a restore could use: the continuous one for a periodic one, and the reverse. */
 import type { CatalogueEntry } from "@ovnha/backup";
-import { backupDirectoryOf, directoryStore, readStores, SiteCatalogue, YOUNG_MS } from "@ovnha/backup/internal";
+import { backupDirectoryOf, directoryStore, readStores, SiteCatalogue } from "@ovnha/backup/internal";
+import { YOUNG_MS } from "@ovnha/cluster/internal";
 import { backupDirectories, type SearchedSite } from "../../../survey/edge/site-backups.ts";
 import type { SourceFacts } from "../../../survey/facts.ts";
 import { backupsBefore, lastDropMs } from "../../../survey/lost-entries.ts";

@@ -1,0 +1,41 @@
+/** Shows both sides of a question: the clusters with their sizes and last writes, and the rows that only one side has. */
+import { clustersOf } from "../../survey/clusters.ts";
+import { namesOf, STANDALONE } from "../../survey/server.ts";
+import type { Situation } from "../../survey/situation.ts";
+import type { RowSample } from "../../survey/survey.ts";
+import { timeText } from "./time-text.ts";
+
+/** Returns a table of the clusters, if there are several with known rows. The site's own is first. */
+export function comparisonOf({ key, servers, clusterId, rivals = [], options }: Situation): string[] {
+  const present = clustersOf(servers);
+  const known = options.clusters?.[key] ?? {};
+  const ids = [...new Set([clusterId ?? [], ...present.keys(), rivals.filter((id) => id in known)].flat())];
+  if (ids.length < 2 || ids.every((id) => known[id] === undefined)) return [];
+  // The year matters only if the times differ in it, as they do after a boot with a wrong clock.
+  const times = ids.flatMap((id) => [known[id]?.bornMs, known[id]?.lastWriteMs]).filter((ms) => ms !== undefined);
+  const from = new Set(times.map((ms) => new Date(ms).getUTCFullYear())).size > 1 ? 0 : 5;
+  const lines = ids.map((id) => {
+    const { totalRows, bornMs, began, lastWriteMs } = known[id] ?? {};
+    return [
+      `[${key}] ${id.startsWith(STANDALONE) ? "single" : id.slice(0, 8)}`,
+      `${totalRows ?? "?"}`,
+      bornMs === undefined || began === "unknown" ? "?" : timeText(bornMs).slice(from, 16),
+      lastWriteMs === undefined ? "?" : timeText(lastWriteMs).slice(from, 19),
+      namesOf(present.get(id) ?? []) || "none left",
+    ];
+  });
+  const table = [["cluster", "rows", "created (UTC)", "last write", "members"], ...lines];
+  const widths = [0, 1, 2, 3].map((column) => Math.max(...table.map((line) => line[column]?.length ?? 0)));
+  return table.map((line) => line.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  "));
+}
+
+/** Returns a sentence for each side that was compared, to be appended to a question. */
+export function onlyIn(sides: Readonly<Record<string, RowSample | undefined>>): string {
+  return Object.entries(sides)
+    .map(([side, rows]) => (rows === undefined ? "" : `. Named rows only in ${side}: ${sampleText(rows)}`))
+    .join("");
+}
+
+function sampleText({ count, examples }: RowSample): string {
+  return count === 0 ? "none" : `${count} (${examples.join(", ")}${count > examples.length ? ", …" : ""})`;
+}
