@@ -6,9 +6,6 @@ import { backupDirectories, type SearchedSite } from "../../../survey/edge/site-
 import type { SourceFacts } from "../../../survey/facts.ts";
 import { backupsBefore, lastDropMs } from "../../../survey/lost-entries.ts";
 
-/** A restore mentions a rollback for this long, because the writes that were lost then soon become obsolete. */
-const ROLLBACK_REPORTED_MS = 7 * 86_400_000;
-
 type Selection = {
   /** The operator has named the source's file. */
   readonly isNamed: boolean;
@@ -25,7 +22,7 @@ export async function withAlternative(source: SourceFacts, { isNamed, searched }
   const before = dropMs === undefined ? [] : backupsBefore(own, dropMs);
   const { takenMs: sourceMs, startMs = sourceMs } = source;
   const isBefore = dropMs !== undefined && startMs <= dropMs;
-  const lost = isBefore ? undefined : before.find(({ endMs }) => sourceMs - endMs < ROLLBACK_REPORTED_MS);
+  const lost = isBefore ? undefined : before.find(({ endMs }) => sourceMs - endMs < YOUNG_MS);
   const known = lost === undefined ? source : { ...source, beforeRollback: { path: lost.path, takenMs: lost.endMs } };
   const subject = { clusterId: source.cid, index: source.index, isContinuous: source.isContinuous === true };
   const alternativeIn = (offered: readonly CatalogueEntry[]): CatalogueEntry | undefined =>
