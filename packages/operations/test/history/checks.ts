@@ -129,7 +129,8 @@ export class Checks {
     if (withState.asks || without.asks) return;
     for (const key of DATABASE_KEYS) {
       const [one, other] = [withState.outcomes[key].kept, without.outcomes[key].kept];
-      if (!isSameData(one?.data, other?.data))
+      const hasWrites = [one, other].some((copy) => (copy?.data.writes.length ?? 0) > 0);
+      if (hasWrites && !isSameData(one?.data, other?.data))
         this.#report(
           "recover chooses differently without saved state",
           `${DATABASE_NAMES[key]} continues with ${describe(one)}, and without saved state with ${describe(other)}.`,

@@ -18,6 +18,8 @@ export interface Copy {
   /** The last time at which this copy shows that its data was served. */
   readonly served: Moment;
   readonly hasLeader: boolean;
+  /** The plan that has prepared the file or set it aside. */
+  readonly plan?: string | undefined;
 }
 
 /** What a plan does to one database. */
@@ -36,16 +38,16 @@ export function copiesOf(world: World, backups: Backups, key: DatabaseKey): Copy
   const working = world.quorums(key).flatMap(({ members }) => members);
   const onMembers = world.members.flatMap((member) => {
     const { file, aside } = member.disk[key];
-    const copy = (kind: Copy["kind"], path: string, file: ClusterFile) => {
+    const copy = (kind: Copy["kind"], path: string, file: ClusterFile, plan?: string) => {
       const { clusterId, index, data, lastWrite, created } = file;
       const served = kind !== "prepared" && created.trueMs > lastWrite.trueMs ? created : lastWrite;
       const hasLeader = kind === "in use" && working.includes(member);
-      return { kind, member: member.name, path, clusterId, index, data, served, hasLeader, file };
+      return { kind, member: member.name, path, clusterId, index, data, served, hasLeader, plan, file };
     };
     return [
       ...(file === undefined ? [] : [copy("in use", pathOf(key), file)]),
       ...aside.map((each) =>
-        copy(each.state === "ready" ? "prepared" : "set aside", setAsidePath(key, each), each.file),
+        copy(each.state === "ready" ? "prepared" : "set aside", setAsidePath(key, each), each.file, each.plan),
       ),
     ];
   });

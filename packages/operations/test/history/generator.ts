@@ -1,6 +1,7 @@
 /** Random histories. Events come in episodes, such as a wipe and what follows it, because single events would seldom be possible. */
 import fc, { type Arbitrary } from "fast-check";
 import { ALL, BOTH, type Databases, type Event, type History, type Members, type SourceName } from "./events.ts";
+import { EXAMPLES } from "./examples.ts";
 import { PROGRESS, type Progress } from "./execution.ts";
 import { DAY_MS, HOUR_MS } from "./world.ts";
 
@@ -106,6 +107,18 @@ const ending = weighted([5, inOrder(fault, maybe(hours, 30))], [3, returningDisk
 
 const anyHistory = inOrder(installation, schedules, precautions, repeated(use, 2), repeated(episode, 3), ending);
 
+/** Returns a named history with other times and sizes, and with more events. Some need too many coincidences to occur by chance. */
+export function variationOf({ events }: History): Events {
+  const vary = (original: Event): Events => {
+    if (original.type === "wait") return weighted([2, fc.constant([original])], [1, wait]);
+    if (original.type !== "write") return fc.constant([original]);
+    return oneOf(1, 1, 1, 0.2, 5).map((factor) => [{ ...original, rows: Math.ceil(original.rows * factor) }]);
+  };
+  const addition = weighted([6, use], [1, schedules], [1, event("lose saved state")], [1, incident]);
+  return inOrder(...events.flatMap((original) => [vary(original), maybe(addition, 15)]), maybe(ending, 20));
+}
+const variation = fc.oneof(...Object.values(EXAMPLES).map(variationOf));
+
 /** A past after which nobody can doubt which data is the site's. */
 const plainPast = inOrder(
   installation,
@@ -144,7 +157,8 @@ const automatic = (situation: NonNullable<History["automatic"]>, history: Events
 });
 
 export const histories: Arbitrary<History> = fc.oneof(
-  { weight: 17, arbitrary: anyHistory.map((events): History => ({ events })) },
+  { weight: 12, arbitrary: anyHistory.map((events): History => ({ events })) },
+  { weight: 5, arbitrary: variation.map((events): History => ({ events })) },
   automatic("one surviving disk", oneSurvivingDisk),
   automatic("total wipe", totalWipe),
   automatic("interrupted plan", interruptedPlan),

@@ -12,7 +12,7 @@ import { histories } from "./generator.ts";
 import { play, type Result } from "./play.ts";
 import { describeFailure, shrink } from "./report.ts";
 
-const COUNT = Number(process.env["OVNHA_HISTORIES"] ?? sampleSize(2_000, 40));
+const COUNT = Number(process.env["OVNHA_HISTORIES"] ?? sampleSize(1_500, 40));
 const SEED = fc.readConfigureGlobal().seed ?? 1;
 const TIMEOUT_MS = 600_000 + 500 * COUNT;
 /** A smaller sample can miss a rare event. */

@@ -3,6 +3,7 @@
  * none of ovnha's code. If the recorded facts also fit a history in which the command is right, the command is right.
  */
 import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { PlanRecord } from "../../src/plan/record.ts";
 import type { Copy } from "./copies.ts";
 import { type Batch, DAY_MS, type Data, type Line, type Moment, rowsOf, WEEK_MS, type World } from "./world.ts";
 
@@ -21,6 +22,9 @@ export interface Choice {
 type Clock = (moment: Moment) => number;
 type Comparison = Choice & { readonly kept: Copy; readonly left: Copy; readonly clock: Clock };
 
+/** Each of these is a reason to leave a copy behind. */
+const RULES = [isOlderOnSameLine, isSmallWipeBootstrap, isFromEarlierPeriod, wasPlanOverruled, mayPlanHaveCommitted];
+
 /** Returns the wanted batches that a copy has and the kept data lacks. */
 export function missingFrom({ world, key, kept }: Pick<Choice, "world" | "key" | "kept">, { data }: Copy): Batch[] {
   const present = new Set(kept?.data.writes.map(({ batch }) => batch));
@@ -36,12 +40,7 @@ export function forbiddenLosses(choice: Choice, leftBehind: readonly Copy[]): Lo
     ({ recordedMs }) => (recordedMs > world.nowMs ? Number.NaN : recordedMs),
   ];
   const isAllowed = (left: Copy): boolean =>
-    kept !== undefined &&
-    clocks.some((clock) =>
-      [isOlderOnSameLine, isSmallWipeBootstrap, isFromEarlierPeriod].some((rule) =>
-        rule({ ...choice, kept, left, clock }),
-      ),
-    );
+    kept !== undefined && clocks.some((clock) => RULES.some((rule) => rule({ ...choice, kept, left, clock })));
   return leftBehind
     .map((copy) => ({ copy, batches: missingFrom(choice, copy) }))
     .filter(({ copy, batches }) => batches.length > 0 && !isAllowed(copy));
@@ -78,6 +77,36 @@ function isFromEarlierPeriod({ kept, left, copies, clock }: Comparison): boolean
   const sinceMs = Math.max(clock(left.served), clock(kept.data.line.began));
   const isReinstalled = clock(kept.data.line.began) - leftMs > WEEK_MS;
   return isReinstalled || (clock(last.at) > clock(left.served) && keptMs - sinceMs > WEEK_MS);
+}
+
+/** A plan has prepared the copy, but the cluster that it was to replace has been served since, or the plan may have renamed no file. */
+function wasPlanOverruled({ world, kept, left, clock }: Comparison): boolean {
+  const record = movingRecordOf(world, left);
+  if (!record?.successions.some(({ from }) => from.includes(kept.clusterId ?? ""))) return false;
+  return kept.hasLeader || wasWrittenAfter(kept, record, clock) || isRenameUnknown(world, record);
+}
+
+/** A plan has prepared the kept data, and may have passed its commit point. Clients have not written to the copy since. */
+function mayPlanHaveCommitted({ world, kept, left, clock }: Comparison): boolean {
+  const record = movingRecordOf(world, kept);
+  return record !== undefined && isRenameUnknown(world, record) && !wasWrittenAfter(left, record, clock);
+}
+
+/** Returns the record of the plan that has prepared a file, if that plan was interrupted while it moved files. */
+function movingRecordOf({ members }: World, copy: Copy): PlanRecord | undefined {
+  const records = copy.kind === "prepared" ? members.flatMap(({ disk }) => disk.records) : [];
+  return records.find(({ plan, stage }) => plan === copy.plan && (stage === "moved" || stage === "placed"));
+}
+
+/** Only a disk that has been lost since could show whether the first rename has happened. */
+function isRenameUnknown({ members }: World, { plan, stage }: PlanRecord): boolean {
+  const files = members.flatMap(({ disk }) => [...disk.nb.aside, ...disk.sb.aside]);
+  const hasLostDisk = members.some(({ disk }) => !disk.records.some((record) => record.plan === plan));
+  return stage === "moved" && hasLostDisk && !files.some((file) => file.plan === plan && file.state === "old");
+}
+
+function wasWrittenAfter({ data }: Copy, { atMs }: PlanRecord, clock: Clock): boolean {
+  return data.writes.some(({ at }) => !(clock(at) <= atMs));
 }
 
 /** Returns the last time at which any file shows that the copy's cluster was served. */
