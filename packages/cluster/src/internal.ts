@@ -94,5 +94,5 @@ export { isSameAddress, sharesAddress } from "./address.ts";
 export { doubtText } from "./notices/identity.ts";
 export type { ClusterDoubt } from "./notices/types.ts";
 export { isObjection } from "./verdict/to-findings.ts";
-export { type Choice, CLOCK_MARGIN_MS, chooseSiteData, YOUNG_MS } from "./identity/choice.ts";
+export { type ClusterChoice, CLOCK_MARGIN_MS, chooseSiteData, YOUNG_MS } from "./identity/choice.ts";
 export type { ClusterEvidence, DatabaseEvidence, OperatorDecision } from "./identity/evidence.ts";

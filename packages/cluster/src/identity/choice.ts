@@ -6,7 +6,7 @@
  */
 import { type Cluster, combine, type DatabaseEvidence, isSameLine, type OperatorDecision } from "./evidence.ts";
 
-export type Choice = {
+export type ClusterChoice = {
   /** With a question, this is the cluster that ovnha presumes until it has an answer. Undefined if it cannot even do that. */
   readonly clusterId: string | undefined;
   readonly rule: "site-file" | "decision" | "newest" | "before-wipe" | "question";
@@ -17,7 +17,7 @@ export type Choice = {
 };
 
 export type SiteEvidence = { readonly nb?: DatabaseEvidence | undefined; readonly sb?: DatabaseEvidence | undefined };
-export type SiteChoice = { readonly nb: Choice; readonly sb: Choice };
+export type SiteChoice = { readonly nb: ClusterChoice; readonly sb: ClusterChoice };
 
 /** A cluster that has been in use for longer than this has stopped being new, whatever came before it. In ms. */
 export const YOUNG_MS: number = 7 * 86_400_000;
@@ -48,7 +48,7 @@ function choose(
   { clusters: evidence, pinnedId, rememberedId, decisions = [] }: DatabaseEvidence,
   nowMs: number,
   mayBeIntended: (cluster: Cluster, others: readonly Cluster[]) => boolean,
-): Choice {
+): ClusterChoice {
   const [decision] = decisions.toSorted((a, b) => b.atMs - a.atMs);
   const decided = decision && { clusterId: decision.clusterId, lastMs: decision.atMs, confirmedMs: decision.atMs };
   const clusters = combine([...evidence, ...(decided ? [decided] : [])], nowMs);
@@ -56,7 +56,11 @@ function choose(
   const bootstraps = clusters.filter((cluster) =>
     open.some((original) => isWipeBootstrap(cluster, original, clusters, nowMs)),
   );
-  const result = (clusterId: string | undefined, rule: Choice["rule"], rivals: readonly Cluster[] = []): Choice => ({
+  const result = (
+    clusterId: string | undefined,
+    rule: ClusterChoice["rule"],
+    rivals: readonly Cluster[] = [],
+  ): ClusterChoice => ({
     clusterId,
     rule,
     rivals: idsOf(rivals).filter((id) => id !== clusterId),
@@ -198,7 +202,7 @@ function presume(clusters: readonly Cluster[]): string | undefined {
 }
 
 /** Returns when Northbound was wiped. For an intact Northbound, that time is infinitely far in the future. */
-function timeOfLoss(clusters: readonly Cluster[], { clusterId, bootstraps }: Choice): number {
+function timeOfLoss(clusters: readonly Cluster[], { clusterId, bootstraps }: ClusterChoice): number {
   const own = clusters.find((cluster) => cluster.clusterId === clusterId);
   const times = clusters
     .filter((cluster) => isPresent(cluster) && bootstraps.includes(cluster.clusterId))

@@ -28,9 +28,10 @@ export function resumeBlockers(plan: Plan, site: Site, state: PlanState, survey:
       .map(([id, servers]) => copyOf(situation, clusterId, id, servers, nowMs))
       .map((copy) => {
         const isLossAccepted = succession.from.includes(copy.clusterId) && isStillAgreed(record, copy, nowMs);
-        return { ...copy, isLossAccepted, mayHaveOwnWrites: true };
+        return { ...copy, isLossAccepted };
       });
-    const source = { clusterId, lastWriteMs: undefined, size: sizeOfData(situation, clusterId) };
+    // The plan has made its new files already, so they lack every later write.
+    const source = { clusterId, lastWriteMs: Number.NEGATIVE_INFINITY, size: sizeOfData(situation, clusterId) };
     const sourceHasLeader = leader?.clusterId === clusterId;
     const ignoresSize = key === "sb" && (sourceHasLeader || plan.accidental !== undefined);
     return unpermittedCopies({ source, sourceHasLeader, ignoresSize, leftBehind }).map((copy) =>

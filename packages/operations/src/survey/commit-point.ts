@@ -1,5 +1,5 @@
 /** Decides which plans have replaced a cluster, and which have only prepared files for that. */
-import { DATABASE_NAMES, diskOf, type FileFacts, type Observation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, diskOf, type MemberObservation, type Observation, serverRowOf } from "@ovnha/cluster/core";
 import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
 import { hostFacts, type SourceFacts } from "./facts.ts";
@@ -10,7 +10,7 @@ import type { Evidence } from "./survey.ts";
  *
  * A restore or rebuild uploads its new files while the old cluster still serves clients. Its commit point is the first rename on a
  * member. Before that point, the plan has changed no data, and the operator may have interrupted it on purpose. After it, any machine
- * can finish the plan, unless it was undone, or clients have written to the old cluster again.
+ * can finish the plan, unless it was undone, or the old cluster has gone back into service.
  *
  * For example, a restore is killed after it has stopped the servers, and the operator starts them again. Three weeks later, two
  * disks are wiped. The third member has every write, and also the restore's unused file, which must play no part in the recovery.
@@ -21,9 +21,13 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
     if (stage === "placed" || stage === "done" || successions.every(({ source }) => source === undefined)) return false;
     if (stage !== "moved") return true;
     // The record reaches this stage just before the first rename, so only the files show whether that has happened.
-    const inPlace = formerFilesInPlace(record, observation);
-    const wasWrittenSince = inPlace.some(({ lastWriteMs = 0 }) => lastWriteMs > (updatedMs ?? atMs) + CLOCK_MARGIN_MS);
-    return wasWrittenSince || (inPlace.length > 0 && !hasMovedFile(record, hosts));
+    const inPlace = membersWithFormerFiles(record, observation);
+    const isBackInService = inPlace.some(
+      (seen) =>
+        serverRowOf(seen)?.leader === true ||
+        (diskOf(seen)?.file?.lastWriteMs ?? 0) > (updatedMs ?? atMs) + CLOCK_MARGIN_MS,
+    );
+    return isBackInService || (inPlace.length > 0 && !hasMovedFile(record, hosts));
   });
 }
 
@@ -37,15 +41,21 @@ export function isPreparedBy(plans: readonly PlanRecord[], { cid }: SourceFacts)
   return plans.some(({ successions }) => successions.some(({ to, source }) => to === cid && source !== undefined));
 }
 
-/** Returns the members' files of the clusters that the plan was to replace, apart from those that wiped members had bootstrapped. */
-function formerFilesInPlace({ successions, accidental = [] }: PlanRecord, { databases }: Observation): FileFacts[] {
+/** Returns the members that still have a file of a cluster that the plan was to replace. Wipe bootstraps do not count. */
+function membersWithFormerFiles(
+  { successions, accidental = [] }: PlanRecord,
+  { databases }: Observation,
+): MemberObservation[] {
   return successions
     .filter(({ source }) => source !== undefined)
     .flatMap(({ database: key, from }) =>
       databases
         .filter(({ database }) => database === DATABASE_NAMES[key])
-        .flatMap(({ members }) => members.flatMap((seen) => diskOf(seen)?.file ?? []))
-        .filter(({ clusterId = "" }) => from.includes(clusterId) && !accidental.includes(clusterId)),
+        .flatMap(({ members }) => members)
+        .filter((seen) => {
+          const { clusterId = "" } = diskOf(seen)?.file ?? {};
+          return from.includes(clusterId) && !accidental.includes(clusterId);
+        }),
     );
 }
 

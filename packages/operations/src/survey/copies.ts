@@ -1,11 +1,17 @@
 /** Describes the data of one cluster for the permission. */
-import { unfinishedRecords } from "../plan/record.ts";
+import type { DatabaseKey } from "@ovnha/cluster/core";
+import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { isAbandonedRestore } from "./commit-point.ts";
+import type { Lineage } from "./lineage.ts";
 import type { Server } from "./server.ts";
-import type { Situation } from "./situation.ts";
-import type { ClusterBackups } from "./survey.ts";
+import type { ClusterBackups, Evidence } from "./survey.ts";
 
-type Database = Pick<Situation, "key" | "options" | "lineage" | "abandoned">;
+type Database = {
+  readonly key: DatabaseKey;
+  readonly options: Evidence;
+  readonly lineage: Lineage;
+  readonly abandoned?: readonly PlanRecord[] | undefined;
+};
 
 /** How long a plan's record stands for the operator's consent, in ms. */
 export const CONSENT_MS = 86_400_000;
@@ -19,8 +25,8 @@ export type Copy = {
   readonly path: string | undefined;
   /** It has the same global row as the source, or a plan has made one of the two from the other. */
   readonly isOnSourceLine: boolean;
-  /** The evidence disagrees about which of the two is newer, or a backup is ahead of its own cluster's log. */
-  readonly mayHaveOwnWrites: boolean;
+  /** The evidence leaves open whether it or the source has the site's data, or it is a backup that is ahead of its own cluster. */
+  readonly isDisputed: boolean;
   readonly beganWithRows: boolean;
   /** For backups, these are the times of the first and the last one. */
   readonly firstWriteMs: number | undefined;
@@ -53,19 +59,20 @@ export function copyOf(
   const backups = backupsOf(situation, id);
   const facts = options.clusters?.[key]?.[id];
   const isInFiles = servers.length > 0;
+  const lastWriteMs = isInFiles ? (facts?.lastWriteMs ?? lastWriteOn(servers) ?? facts?.bornMs) : backups?.lastMs;
   return {
     clusterId: id,
     servers,
     path: backups?.path,
     isOnSourceLine: isSameLine(situation, source, id),
-    mayHaveOwnWrites: false,
+    isDisputed: false,
     beganWithRows: facts?.began === "with rows" || backups?.beganWithRows === true,
     firstWriteMs: isInFiles ? facts?.bornMs : backups?.firstMs,
-    lastWriteMs: isInFiles ? (facts?.lastWriteMs ?? lastWriteOn(servers) ?? facts?.bornMs) : backups?.lastMs,
+    lastWriteMs,
     clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
     size: sizeOf(situation, id) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
-    isLossAccepted: hasRecordedConsent(situation, id, nowMs),
+    isLossAccepted: hasRecordedConsent(situation, id, isInFiles ? lastWriteMs : undefined, nowMs),
   };
 }
 
@@ -106,18 +113,26 @@ function isSameLine(situation: Database, source: string, id: string): boolean {
 
 /**
  * A plan records the clusters that it leaves behind, once it has been permitted and confirmed. Past its commit point, it must be
- * finished however long that takes. Before that, the consent lasts for a day, because clients can go on writing.
+ * finished however long that takes. Before that, the consent lasts for a day, and ends when clients write to the cluster again.
+ *
+ * For example, a recovery stops an empty cluster and is interrupted. The servers restart, and a controller fills that cluster.
+ * Nobody has agreed to lose those rows, so the next plan is judged by their number.
  */
-function hasRecordedConsent({ key, options, abandoned = [] }: Database, id: string, nowMs: number): boolean {
+function hasRecordedConsent(
+  { key, options, abandoned = [] }: Database,
+  id: string,
+  lastWriteMs: number | undefined,
+  nowMs: number,
+): boolean {
   const records = options.hosts?.records ?? [];
   const unfinished = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
   return records.some((record) => {
-    const { stage, atMs, successions, accidental = [], awaitsResync } = record;
-    const isRecent = Math.abs(nowMs - atMs) < CONSENT_MS;
-    if (!unfinished.includes(record)) return isRecent && accidental.includes(id);
+    const { stage, atMs, updatedMs = atMs, successions, accidental = [], awaitsResync } = record;
+    const isCurrent = Math.abs(nowMs - atMs) < CONSENT_MS && (lastWriteMs ?? updatedMs) <= updatedMs;
+    if (!unfinished.includes(record)) return isCurrent && accidental.includes(id);
     const isCommitted = awaitsResync === true || (["moved", "placed"].includes(stage) && !abandoned.includes(record));
     const isNamed =
       accidental.includes(id) || successions.some(({ database, from }) => database === key && from.includes(id));
-    return isNamed && (isCommitted || isRecent);
+    return isNamed && (isCommitted || isCurrent);
   });
 }

@@ -1,6 +1,11 @@
 /** Asks `chooseSiteData` which cluster is the site's own, with everything that a survey has found. */
 import { DATABASE_NAMES, type DatabaseKey, type DatabaseObservation } from "@ovnha/cluster/core";
-import { type Choice, type ClusterEvidence, chooseSiteData, type DatabaseEvidence } from "@ovnha/cluster/internal";
+import {
+  type ClusterChoice,
+  type ClusterEvidence,
+  chooseSiteData,
+  type DatabaseEvidence,
+} from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
 import { clustersOf } from "./clusters.ts";
 import { copyOf, sizeOfData } from "./copies.ts";
@@ -81,7 +86,7 @@ function evidenceOf({ key, seen, servers, lineage, options, abandoned }: Surveye
 /** The permission decides, so that `recover`, `restore` and the keeper agree on what may be lost. */
 function discardableBootstraps(
   database: SurveyedDatabase,
-  { clusterId, bootstraps }: Choice,
+  { clusterId, bootstraps }: ClusterChoice,
   isNorthboundWiped: boolean,
   nowMs: number,
 ): string[] {
@@ -99,7 +104,11 @@ function discardableBootstraps(
   return leftBehind.filter((copy) => !kept.includes(copy)).map((copy) => copy.clusterId);
 }
 
-function isNamed({ servers }: SurveyedDatabase, evidence: DatabaseEvidence | undefined, choice: Choice): boolean {
+function isNamed(
+  { servers }: SurveyedDatabase,
+  evidence: DatabaseEvidence | undefined,
+  choice: ClusterChoice,
+): boolean {
   if ((evidence?.pinnedId ?? evidence?.rememberedId) !== undefined) return true;
   const present = [...clustersOf(servers).keys()].filter((id) => !id.startsWith(STANDALONE));
   const isDisplaced = choice.clusterId !== undefined && present.length > 0 && !present.includes(choice.clusterId);

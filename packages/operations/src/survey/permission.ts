@@ -25,7 +25,7 @@ export function unpermittedCopies(copies: Copies): Copy[] {
 
 /** The source continues the copy's data, and is at least as new. */
 function isContainedIn(source: Copies["source"], copy: Copy): boolean {
-  if (!copy.isOnSourceLine || copy.mayHaveOwnWrites) return false;
+  if (!copy.isOnSourceLine || copy.isDisputed) return false;
   return (copy.lastWriteMs ?? 0) <= (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
 }
 
@@ -34,7 +34,7 @@ function isContainedIn(source: Copies["source"], copy: Copy): boolean {
  * beside it. For example, five stray ports that were written in the hour after a wipe may be discarded, but not the ports of a week.
  */
 function isSmallWipe({ source, sourceHasLeader, ignoresSize }: Copies, copy: Copy): boolean {
-  if (copy.isOnSourceLine || copy.beganWithRows) return false;
+  if (copy.isOnSourceLine || copy.beganWithRows || copy.isDisputed) return false;
   const isSmall = (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
   const usedMs = (copy.lastWriteMs ?? Number.NaN) - (copy.firstWriteMs ?? Number.NaN);
   return (isSmall || ignoresSize) && (usedMs < DAY_MS || sourceHasLeader);

@@ -12,7 +12,7 @@ import {
 } from "@ovnha/cluster/core";
 import { clustersOf } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
-import type { PlanRecord } from "../plan/record.ts";
+import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { abandonedPlans, isPreparedBy } from "./commit-point.ts";
 import { memberOf } from "../plan/site.ts";
 import type { SourceFacts } from "./facts.ts";
@@ -181,6 +181,16 @@ export function mayNeedSource(situation: Situation): boolean {
       !isInconsistent(server),
   );
   return listed.length === 0 || usable.length < majorityOf(listed.length);
+}
+
+/** Whether an interrupted plan has begun to move the files of this database, and has not put its new ones in place. */
+export function isBeingReplaced({ key, options, abandoned = [] }: Situation): boolean {
+  return unfinishedRecords(options.hosts?.records ?? []).some(
+    (record) =>
+      record.stage === "moved" &&
+      !abandoned.includes(record) &&
+      record.successions.some(({ database, source }) => database === key && source !== undefined),
+  );
 }
 
 /** A cluster that began empty within the last days is below this log index. One that ovnha has made is far above it. */

@@ -18,6 +18,7 @@ import { fitPods } from "./pods.ts";
 import { rebuildCluster } from "./rebuild-cluster.ts";
 import { questionsOf } from "./repair.ts";
 import { askWhichCluster, criticalFindings, reportOf } from "./report.ts";
+import { chooseSource } from "./source.ts";
 import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
 import { askAboutCopy, withoutWipeClaims } from "./unpermitted.ts";
 
@@ -52,6 +53,8 @@ function chooseOutcome(diagnosis: Diagnosis): Outcome {
   if (unlistedLeader !== undefined) return refuse(diagnosis, [...questionsOf(repairs), unlistedLeader]);
   if (isHealthy(diagnosis))
     return { kind: "healthy", voters: runningVoters(diagnosis), questions: criticalFindings(diagnosis) };
+  // A restore that is past its commit point is finished, even if the old cluster still has most of its files.
+  if (leader === undefined && chooseSource(diagnosis).restore !== undefined) return rebuildCluster(diagnosis);
   if (canReachQuorum(diagnosis) && !isUnsafeToStart(diagnosis)) return keepCluster(diagnosis);
   return rebuildCluster(diagnosis);
 }

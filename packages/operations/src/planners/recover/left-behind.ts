@@ -3,10 +3,9 @@ import { isSavedFile, type Outcome } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { type Copies, type Copy, copyOf, lastWriteOn, sizeOfData } from "../../survey/copies.ts";
 import { isAheadOfLog } from "../../survey/rollback.ts";
-import type { Server } from "../../survey/server.ts";
+import { lastIndexOf, type Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
-import { lastIndexOf } from "./newer-file.ts";
 
 /** Returns the copies for an outcome. `isNorthboundWiped`: the plan also leaves another Northbound behind. */
 export function copiesOf(situation: Diagnosis, outcome: Outcome, nowMs: number, isNorthboundWiped: boolean): Copies {
@@ -38,7 +37,7 @@ function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Copi
     const isRival = rivals.includes(clusterId) && !clustersOf(servers).has(clusterId);
     const isLater = kind === "rebuild" && lastMs > (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
     if (clusterId === source.clusterId || !(isRival || isLater)) return [];
-    return { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), mayHaveOwnWrites: isRival };
+    return { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed: isRival };
   });
   return kind === "rebuild" ? copies : [...copies, ...backupAheadOfLog(situation, nowMs)];
 }
@@ -54,7 +53,7 @@ function backupAheadOfLog(situation: Diagnosis, nowMs: number): Copy[] {
   const { path, endMs: lastWriteMs } = furthest;
   const clientRows = path === backups?.path ? backups.clientRows : undefined;
   const copy = copyOf(situation, clusterId, clusterId, [], nowMs);
-  return [{ ...copy, path, lastWriteMs, clientRows, mayHaveOwnWrites: true, isLossAccepted: false }];
+  return [{ ...copy, path, lastWriteMs, clientRows, isDisputed: true, isLossAccepted: false }];
 }
 
 /** Returns the code with which the operator accepts the loss of a copy. */

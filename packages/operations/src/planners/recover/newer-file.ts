@@ -7,8 +7,6 @@ import type { Server } from "../../survey/server.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
 
-export { lastIndexOf } from "../../survey/server.ts";
-
 /** `lastIndex`: the end of the log with which the cluster goes on. */
 export function guardNewerFile(situation: Situation, repair: MemberRepair, lastIndex: number): MemberRepair {
   const { server } = repair;

@@ -6,6 +6,7 @@ import { commandText } from "../../plan/text.ts";
 import { type Decision, NO_CHANGES, NO_DISCARD, NO_REPORT } from "../../steps/decision.ts";
 import { judgeOther } from "../../survey/clusters.ts";
 import {
+  lastIndexOf,
   hasAddress,
   isListedAs,
   isSameAddress,
@@ -19,7 +20,7 @@ import type { Findings } from "../findings.ts";
 import { FIND_CAUSE, whyNoLeaderStatus } from "../no-leader.ts";
 import { findContradiction } from "../recover/contradictions.ts";
 import { isRiskyToGrow, releaseConflict } from "../recover/new-voter.ts";
-import { guardNewerFile, lastIndexOf } from "../recover/newer-file.ts";
+import { guardNewerFile } from "../recover/newer-file.ts";
 import { isCarriedOver } from "../recover/other-clusters.ts";
 import { joinAddress } from "./protocol.ts";
 

@@ -6,7 +6,7 @@ import { clustersOf } from "../clusters.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
-import { mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
+import { isBeingReplaced, mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
 import type { BackedUpData, ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { backupsBeforeCut } from "./backups-before-cut.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
@@ -74,7 +74,7 @@ export class SiteFiles {
       await this.#readRivals(situation, survey.hosts);
     // The rivals may have shown that the site's own cluster is another one.
     for (const situation of situationsOf(site, survey.observation, this.#addedTo(survey)))
-      if (mayNeedSource(situation)) await this.#readSources(situation, survey.hosts);
+      if (mayNeedSource(situation) || isBeingReplaced(situation)) await this.#readSources(situation, survey.hosts);
       else await this.#readBeforeCut(situation);
     return this.#addedTo(survey);
   }
