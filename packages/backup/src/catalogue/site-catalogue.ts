@@ -219,6 +219,11 @@ export class SiteCatalogue {
       .toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0))[0];
   }
 
+  /** Returns whether the continuous backup shows that a backup's cluster later worked with a lower log index. */
+  wasRolledBack(entry: CatalogueEntry): boolean {
+    return !withoutRolledBack(this.#entries).includes(entry);
+  }
+
   /** Returns the last backup of the site's data, if a lost cluster that nobody has confirmed has more recent verified backups. */
   displaced(present: readonly string[]): CatalogueEntry | undefined {
     return this.#unconfirmed(present) && this.#entries.find(({ path }) => path === this.#last?.path);

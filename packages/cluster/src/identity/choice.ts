@@ -137,7 +137,7 @@ function isWipeBootstrap(cluster: Cluster, original: Cluster, clusters: readonly
  *
  * - It was confirmed after the earlier one began, as by a backup that was verified beside that one's backups.
  * - It has the same line of data, and began after the earlier one's last use, as after a manual restore.
- * - It has served for a week, in which the earlier one was not used.
+ * - Clients have gone on writing to it for a week, in which the earlier one was not used.
  *
  * For example, all members return from disk snapshots that predate a rebuild, and clients write to them. The old cluster is then
  * used later than the rebuilt one, but none of the three facts holds. Each has writes that the other lacks, so ovnha asks.
@@ -148,8 +148,7 @@ function succeeds(cluster: Cluster, earlier: Cluster, nowMs: number): boolean {
   const endMs = inUseUntil(earlier, cluster, nowMs);
   if (confirmedMs > (earlier.firstMs ?? Number.NEGATIVE_INFINITY)) return true;
   if (isSameLine(cluster, earlier) && (endMs <= firstMs || cluster.ancestors.includes(earlier.clusterId))) return true;
-  const quietMs = (isPresent(cluster) ? nowMs : lastMs) - endMs;
-  return isEstablished(cluster, nowMs) && !isRejected(cluster) && quietMs > YOUNG_MS;
+  return !isRejected(cluster) && lastMs - Math.max(firstMs, endMs) > YOUNG_MS;
 }
 
 /** If two clusters have run side by side, the one that is still on the members has outlasted the other. */

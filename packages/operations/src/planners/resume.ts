@@ -1,11 +1,11 @@
 /** Applies the permission to an interrupted plan, before it is resumed. The site may have changed since it was confirmed. */
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
-import { advised, CLOCK_MARGIN_MS, ovnha } from "@ovnha/cluster/internal";
+import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";
 import { type PlanRecord, recordOf } from "../plan/record.ts";
 import { clustersOf } from "../survey/clusters.ts";
-import { CONSENT_MS, type Copy, copyOf, sizeOfData } from "../survey/copies.ts";
+import { CONSENT_MS, type Copy, copyOf, sizeOfData, wasWrittenSince } from "../survey/copies.ts";
 import { unpermittedCopies } from "../survey/permission.ts";
 import { namesOf, type Server, STANDALONE } from "../survey/server.ts";
 import { type Situation, situationsOf } from "../survey/situation.ts";
@@ -18,6 +18,7 @@ export function resumeBlockers(plan: Plan, site: Site, state: PlanState, survey:
   if (own === undefined) return [];
   const record = { ...own, updatedMs: survey.hosts.records?.find(({ plan }) => plan === own.plan)?.updatedMs };
   const nowMs = survey.observation.endedMs;
+  let earlier: readonly Copy[] = [];
   return situationsOf(site, survey.observation, survey).flatMap((situation) => {
     const { key, leader } = situation;
     const succession = record.successions.find(({ database }) => database === key);
@@ -33,8 +34,9 @@ export function resumeBlockers(plan: Plan, site: Site, state: PlanState, survey:
     // The plan has made its new files already, so they lack every later write.
     const source = { clusterId, lastWriteMs: Number.NEGATIVE_INFINITY, size: sizeOfData(situation, clusterId) };
     const sourceHasLeader = leader?.clusterId === clusterId;
-    const ignoresSize = key === "sb" && (sourceHasLeader || plan.accidental !== undefined);
-    return unpermittedCopies({ source, sourceHasLeader, ignoresSize, leftBehind }).map((copy) =>
+    const northbound = key === "sb" ? earlier : undefined;
+    earlier = leftBehind;
+    return unpermittedCopies({ source, sourceHasLeader, northbound, leftBehind }).map((copy) =>
       blockerFor(situation, copy),
     );
   });
@@ -50,17 +52,14 @@ function serversToReplace({ steps }: Plan, state: PlanState, { key, servers }: S
 }
 
 /**
- * The operator has agreed to lose what a cluster had when the plan last acted. Later writes are covered for a day, and only if they
- * were expected: the plan had not stopped the cluster yet, or had found it to be a wipe bootstrap.
+ * The operator has agreed to lose what a cluster had when the plan last acted. Later writes are covered for a day, and only if the
+ * plan has not stopped any server yet.
  *
  * For example, a restore is killed after it has stopped the servers, and the operator starts them again. The writes since then
  * were never part of the agreement, so the restore can no longer be resumed.
  */
-function isStillAgreed(record: PlanRecord, copy: Copy, nowMs: number): boolean {
-  const { stage, atMs, updatedMs = atMs, accidental = [] } = record;
-  if ((copy.lastWriteMs ?? updatedMs) <= updatedMs + CLOCK_MARGIN_MS) return true;
-  if (accidental.includes(copy.clusterId)) return copy.isLossAccepted;
-  return stage === "prepared" && nowMs - atMs < CONSENT_MS;
+function isStillAgreed(record: PlanRecord, { servers }: Copy, nowMs: number): boolean {
+  return !wasWrittenSince(record, servers) || (record.stage === "prepared" && nowMs - record.atMs < CONSENT_MS);
 }
 
 function blockerFor({ database }: Situation, { clusterId, servers, lastWriteMs }: Copy): PlanFinding {

@@ -1,5 +1,6 @@
 /** Describes the data of one cluster for the permission. */
 import type { DatabaseKey } from "@ovnha/cluster/core";
+import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { isAbandonedRestore } from "./commit-point.ts";
 import type { Lineage } from "./lineage.ts";
@@ -41,8 +42,8 @@ export type Copy = {
 export type Copies = {
   readonly source: Pick<Copy, "clusterId" | "lastWriteMs" | "size">;
   readonly sourceHasLeader: boolean;
-  /** ovn-northd and the chassis refill a new Southbound within seconds, so after a wipe its size says nothing. */
-  readonly ignoresSize: boolean;
+  /** Set for Southbound: the Northbound copies that are left behind too. */
+  readonly northbound: readonly Copy[] | undefined;
   /** Each other cluster whose files the plan takes out of service and, for a rebuild, each one with a later backup. */
   readonly leftBehind: readonly Copy[];
 };
@@ -72,7 +73,7 @@ export function copyOf(
     clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
     size: sizeOf(situation, id) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
-    isLossAccepted: hasRecordedConsent(situation, id, isInFiles ? lastWriteMs : undefined, nowMs),
+    isLossAccepted: hasRecordedConsent(situation, id, servers, nowMs),
   };
 }
 
@@ -112,27 +113,32 @@ function isSameLine(situation: Database, source: string, id: string): boolean {
 }
 
 /**
- * A plan records the clusters that it leaves behind, once it has been permitted and confirmed. Past its commit point, it must be
- * finished however long that takes. Before that, the consent lasts for a day, and ends when clients write to the cluster again.
+ * A plan records the clusters that it leaves behind, once it has been permitted and confirmed. That consent covers what they had
+ * when the plan last acted. It lasts for a day, or past the commit point until the plan is finished.
  *
  * For example, a recovery stops an empty cluster and is interrupted. The servers restart, and a controller fills that cluster.
  * Nobody has agreed to lose those rows, so the next plan is judged by their number.
  */
-function hasRecordedConsent(
-  { key, options, abandoned = [] }: Database,
-  id: string,
-  lastWriteMs: number | undefined,
-  nowMs: number,
-): boolean {
+export function hasRecordedConsent(database: Database, id: string, servers: readonly Server[], nowMs: number): boolean {
+  const { key, options, abandoned = [] } = database;
   const records = options.hosts?.records ?? [];
   const unfinished = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
   return records.some((record) => {
-    const { stage, atMs, updatedMs = atMs, successions, accidental = [], awaitsResync } = record;
-    const isCurrent = Math.abs(nowMs - atMs) < CONSENT_MS && (lastWriteMs ?? updatedMs) <= updatedMs;
-    if (!unfinished.includes(record)) return isCurrent && accidental.includes(id);
-    const isCommitted = awaitsResync === true || (["moved", "placed"].includes(stage) && !abandoned.includes(record));
-    const isNamed =
-      accidental.includes(id) || successions.some(({ database, from }) => database === key && from.includes(id));
-    return isNamed && (isCommitted || isCurrent);
+    const { stage, atMs, successions, accidental = [], awaitsResync } = record;
+    const isUnfinished = unfinished.includes(record);
+    const isReplaced = successions.some(({ database, from }) => database === key && from.includes(id));
+    if (!accidental.includes(id) && !(isUnfinished && isReplaced)) return false;
+    // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.
+    if (accidental.includes(id) && options.accepted?.includes(id) === true) return false;
+    // The first stage of a restore leaves such a Southbound running on purpose.
+    if (isUnfinished && awaitsResync === true) return true;
+    const isCommitted = isUnfinished && ["moved", "placed"].includes(stage) && !abandoned.includes(record);
+    return !wasWrittenSince(record, servers) && (isCommitted || Math.abs(nowMs - atMs) < CONSENT_MS);
   });
+}
+
+/** Returns whether clients have written to a cluster after a plan last acted. For a stopped one, that may be a difference of clocks. */
+export function wasWrittenSince({ atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
+  const marginMs = servers.some(({ view }) => view.row?.leader === true) ? 0 : CLOCK_MARGIN_MS;
+  return (lastWriteOn(servers) ?? updatedMs) > updatedMs + marginMs;
 }

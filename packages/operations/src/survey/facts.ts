@@ -201,6 +201,14 @@ export interface MemberTimer {
   readonly ms: number;
 }
 
+/** A cluster on these members. `lastWriteMs` is in ms since 1970. */
+export interface ContestedCluster {
+  readonly database: DatabaseKey;
+  readonly clusterId: string;
+  readonly members: readonly string[];
+  readonly lastWriteMs: number | undefined;
+}
+
 export interface RestoreFacts {
   /** 8 random hexadecimal digits; part of the names of all folders that the restore makes. */
   readonly id: string;
@@ -219,6 +227,8 @@ export interface RestoreFacts {
   readonly clusterIds?: Readonly<Record<string, string | undefined>> | undefined;
   /** Of a restore: the ids of other clusters on the members that a recovery would give up without a flag. */
   readonly accidental?: readonly string[] | undefined;
+  /** Of a restore: the other clusters on the members that a recovery from the same sources would not discard without a flag. */
+  readonly contested?: readonly ContestedCluster[] | undefined;
   /** Of a restore: the election timers that the members have now. */
   readonly timers?: readonly MemberTimer[] | undefined;
   /** Of a restore: the relays, which the plan leaves alone. Default: those that the site file marks. */

@@ -1,5 +1,5 @@
 /** Asks `chooseSiteData` which cluster is the site's own, with everything that a survey has found. */
-import { DATABASE_NAMES, type DatabaseKey, type DatabaseObservation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, type DatabaseObservation, type KnownCluster } from "@ovnha/cluster/core";
 import {
   type ClusterChoice,
   type ClusterEvidence,
@@ -8,7 +8,7 @@ import {
 } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
 import { clustersOf } from "./clusters.ts";
-import { copyOf, sizeOfData } from "./copies.ts";
+import { type Copy, copyOf, hasRecordedConsent, sizeOfData } from "./copies.ts";
 import { fileEvidence, savedFiles } from "./file-evidence.ts";
 import type { Lineage } from "./lineage.ts";
 import { unpermittedCopies } from "./permission.ts";
@@ -23,6 +23,8 @@ export interface Identity {
   readonly isKnown: boolean;
   /** The wipe bootstraps on the members that a plan may discard without a flag. */
   readonly accidental: readonly string[];
+  /** The clusters on the members whose loss an operator has accepted in an earlier plan. */
+  readonly consented?: readonly string[] | undefined;
   /** If the choice is a question for the operator: the other clusters that may have the site's data. */
   readonly rivals?: readonly string[] | undefined;
   /** All clusters that start scripts have created on wiped disks, however large they have grown. */
@@ -43,22 +45,35 @@ export interface SurveyedDatabase {
 export function identify(databases: readonly SurveyedDatabase[], nowMs: number): (SurveyedDatabase & Identity)[] {
   const evidence = Object.fromEntries(databases.map((database) => [database.key, evidenceOf(database)]));
   const choices = chooseSiteData(evidence, nowMs);
-  let isNorthboundWiped = false;
+  let northbound: readonly Copy[] = [];
   return databases.map((database) => {
-    const choice = choices[database.key];
+    const { key, servers } = database;
+    const choice = choices[key];
     const { clusterId, rivals, bootstraps } = choice;
-    const accidental = discardableBootstraps(database, choice, isNorthboundWiped, nowMs);
-    isNorthboundWiped = accidental.length > 0;
-    const isKnown = isNamed(database, evidence[database.key], choice);
-    return { ...database, clusterId, isKnown, accidental, rivals, bootstraps };
+    const discardable = discardableBootstraps(database, choice, key === "sb" ? northbound : undefined, nowMs);
+    northbound = discardable;
+    const consented = [...clustersOf(servers)].filter(
+      ([id, own]) => hasFiles(database, clusterId) && hasRecordedConsent(database, id, own, nowMs),
+    );
+    return {
+      ...database,
+      clusterId,
+      isKnown: isNamed(database, evidence[key], choice),
+      accidental: discardable.map((copy) => copy.clusterId),
+      consented: consented.map(([id]) => id),
+      rivals,
+      bootstraps,
+    };
   });
 }
 
 function evidenceOf({ key, seen, servers, lineage, options, abandoned }: SurveyedDatabase): DatabaseEvidence {
   const { expected, history, hosts, accepted = [] } = options;
-  const saved = history?.databases[DATABASE_NAMES[key]] ?? {};
-  const recorded = recordedEvidence(key, seen, { saved, plans: hosts?.records ?? [], abandoned, accepted });
   const present = new Set(clustersOf(servers).keys());
+  const known: KnownCluster = history?.databases[DATABASE_NAMES[key]] ?? {};
+  // The files of a present cluster show its last write. That it was seen running says less, because a survey sees that too.
+  const saved = present.has(known.clusterId ?? "") ? { clusterId: known.clusterId, ancestors: known.ancestors } : known;
+  const recorded = recordedEvidence(key, seen, { saved, plans: hosts?.records ?? [], abandoned, accepted });
   const pinned = expected?.clusterIds?.[DATABASE_NAMES[key]];
   const pinnedId = pinned === undefined ? undefined : lineage.follow(pinned, present);
 
@@ -87,21 +102,23 @@ function evidenceOf({ key, seen, servers, lineage, options, abandoned }: Surveye
 function discardableBootstraps(
   database: SurveyedDatabase,
   { clusterId, bootstraps }: ClusterChoice,
-  isNorthboundWiped: boolean,
+  northbound: readonly Copy[] | undefined,
   nowMs: number,
-): string[] {
-  const { key, servers, options } = database;
-  const present = clustersOf(servers);
-  // Without a file of the original, nothing could take the place of a discarded cluster.
-  if (clusterId === undefined || (!present.has(clusterId) && savedFiles(key, options).length === 0)) return [];
+): Copy[] {
+  if (!hasFiles(database, clusterId)) return [];
+  const present = clustersOf(database.servers);
   const leftBehind = [...present]
     .filter(([id]) => bootstraps.includes(id))
     .map(([id, own]) => copyOf(database, clusterId, id, own, nowMs));
   const sourceHasLeader = present.get(clusterId)?.some(({ view }) => view.row?.leader === true) === true;
   const source = { clusterId, lastWriteMs: undefined, size: sizeOfData(database, clusterId) };
-  const ignoresSize = key === "sb" && (sourceHasLeader || isNorthboundWiped);
-  const kept = unpermittedCopies({ source, sourceHasLeader, ignoresSize, leftBehind });
-  return leftBehind.filter((copy) => !kept.includes(copy)).map((copy) => copy.clusterId);
+  const kept = unpermittedCopies({ source, sourceHasLeader, northbound, leftBehind });
+  return leftBehind.filter((copy) => !kept.includes(copy));
+}
+
+/** Without a file of the original, nothing could take the place of a discarded cluster. */
+function hasFiles({ key, servers, options }: SurveyedDatabase, id: string | undefined): id is string {
+  return id !== undefined && (clustersOf(servers).has(id) || savedFiles(key, options).length > 0);
 }
 
 function isNamed(

@@ -32,10 +32,16 @@ function isContainedIn(source: Copies["source"], copy: Copy): boolean {
 /**
  * The copy began empty, and has collected little. It must have been in use for less than a day, unless the original has kept serving
  * beside it. For example, five stray ports that were written in the hour after a wipe may be discarded, but not the ports of a week.
+ *
+ * ovn-northd and the chassis refill a new Southbound within seconds. So its size does not count if its original has a leader, or if
+ * it comes from the same wipe as a Northbound that is left behind.
  */
-function isSmallWipe({ source, sourceHasLeader, ignoresSize }: Copies, copy: Copy): boolean {
+function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy): boolean {
   if (copy.isOnSourceLine || copy.beganWithRows || copy.isDisputed) return false;
   const isSmall = (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
   const usedMs = (copy.lastWriteMs ?? Number.NaN) - (copy.firstWriteMs ?? Number.NaN);
-  return (isSmall || ignoresSize) && (usedMs < DAY_MS || sourceHasLeader);
+  const isSameWipe = ({ isOnSourceLine, firstWriteMs = Number.NaN }: Copy): boolean =>
+    !isOnSourceLine && Math.abs(firstWriteMs - (copy.firstWriteMs ?? Number.NaN)) < DAY_MS;
+  const isRefilled = northbound !== undefined && (sourceHasLeader || northbound.some(isSameWipe));
+  return (isSmall || isRefilled) && (usedMs < DAY_MS || sourceHasLeader);
 }

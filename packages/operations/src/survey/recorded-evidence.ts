@@ -22,7 +22,7 @@ export function recordedEvidence(key: DatabaseKey, seen: DatabaseObservation, re
   const plans = records.plans.filter(({ accidental = [] }) => !accidental.some((id) => accepted.includes(id)));
   const [lastPlan] = plans.flatMap((plan) => planDecision(plan, key, present, records) ?? []);
   return {
-    clusters: [...known(saved), ...keeperRecord(seen, accepted), ...plans.flatMap((plan) => planVerdict(plan, key))],
+    clusters: [...known(saved), ...keeperRecord(seen, accepted), ...plans.flatMap((plan) => planFindings(plan, key))],
     rememberedId: saved.clusterId,
     decisions: [acceptance(seen), lastPlan].filter((decision) => decision !== undefined),
   };
@@ -51,13 +51,16 @@ function acceptance(seen: DatabaseObservation): OperatorDecision | undefined {
   return { clusterId: record.clusterId, atMs: record.acceptedMs, replaces: record.replaces };
 }
 
-/** A plan's finding that a cluster was bootstrapped in place of another one holds at any stage. */
-function planVerdict(plan: PlanRecord, key: DatabaseKey): ClusterEvidence[] {
+/** What a plan has found holds at any stage: the wipe bootstraps, and for a recovery the cluster that it was continuing. */
+function planFindings(plan: PlanRecord, key: DatabaseKey): ClusterEvidence[] {
   const succession = successionIn(plan, key);
-  const rejected = succession?.from.filter((id) => plan.accidental?.includes(id)) ?? [];
-  if (succession === undefined || rejected.length === 0) return [];
+  if (succession === undefined) return [];
+  const { from, to, source } = succession;
+  const rejected = from.filter((id) => plan.accidental?.includes(id));
+  const isContinuing = plan.kind === "recovery" && plan.stage !== "undone";
+  const original = { clusterId: source?.clusterId ?? to, lastMs: isContinuing ? source?.lastWriteMs : undefined };
   return [
-    { clusterId: succession.source?.clusterId ?? succession.to },
+    ...(isContinuing || rejected.length > 0 ? [original] : []),
     ...rejected.map((clusterId) => ({ clusterId, isRejected: true })),
   ];
 }

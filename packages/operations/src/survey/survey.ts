@@ -40,7 +40,9 @@ export type ClusterBackups = {
   readonly isRejected?: boolean | undefined;
   readonly beganWithRows?: boolean | undefined;
   /** The one with the highest log index, of those that were complete before the observation. */
-  readonly furthest?: { readonly path: string; readonly index: number; readonly endMs: number } | undefined;
+  readonly furthest?:
+    | { readonly path: string; readonly index: number; readonly endMs: number; readonly wasRolledBack: boolean }
+    | undefined;
   /** Of the most recent full backup. Undefined if there is only a continuous backup. */
   readonly clientRows: number | undefined;
   readonly totalRows: number | undefined;

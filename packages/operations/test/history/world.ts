@@ -88,6 +88,8 @@ export class World {
   }));
   /** The batches that nobody has decided to do without. */
   readonly wanted: Record<DatabaseKey, Set<Batch>> = { nb: new Set(), sb: new Set() };
+  /** Every time that an operator has chosen to continue with some data. */
+  readonly preferred: { readonly line: Line; readonly atMs: number }[] = [];
   /** The line of every cluster that has existed. */
   readonly lines = new Map<string, Line>();
   readonly #lastPresentMs: Record<DatabaseKey, Map<Line, number>> = { nb: new Map(), sb: new Map() };
@@ -188,6 +190,7 @@ export class World {
 
   /** Records that an operator wants to continue with this data, and can do without all other writes. */
   prefer(key: DatabaseKey, data: Data | undefined): void {
+    if (data !== undefined) this.preferred.push({ line: data.line, atMs: this.nowMs });
     this.wanted[key] = new Set(data?.writes.map(({ batch }) => batch));
   }
 }

@@ -52,7 +52,7 @@ test.each<[string, Fault, Case, string]>([
   ["there is only a nightly backup", allWiped, { backups: spares({ index: LAST }) }, "has-continuous-backup"],
   ["only Northbound is followed", allWiped, { backups: [continuous()[0]!, spares({})[1]!] }, "has-continuous-backup"],
   ["Southbound has no backup at all", allWiped, { backups: continuous().slice(0, 1) }, "plan-is-automatic"],
-  ["the backup is of another cluster", allWiped, { backups: continuous({ cid: NEXT }) }, "has-continuous-backup"],
+  ["the backup is of another cluster", allWiped, { backups: continuous({ cid: NEXT }) }, "no-open-question"],
   ["the backup had stopped", allWiped, { history: seen(LAST + 1) }, "backup-has-last-commit"],
   ["only a poll showed that", allWiped, observing({ commit: { index: LAST + 1, atMs: 0 } }), "backup-has-last-commit"],
   ["the keeper has no saved state", allWiped, { history: undefined }, "backup-has-last-commit"],

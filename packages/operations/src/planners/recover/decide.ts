@@ -94,11 +94,11 @@ function decideEach(site: Site, diagnoses: readonly Diagnosis[], nowMs: number):
   const chosen = diagnoses.map((diagnosis) => ({ diagnosis, outcome: chooseOutcome(diagnosis) }));
   const rebuildsPods = site.platform !== undefined && chosen.some(({ outcome }) => outcome.kind === "rebuild");
   // Northbound comes first, and a wipe that it shows also explains a refilled Southbound.
-  let isNorthboundWiped = false;
+  let northbound: readonly Copy[] = [];
   const checked = chosen.map(({ diagnosis, outcome: own }) => {
     const outcome = rebuildsPods && followsRebuild(diagnosis, own) ? rebuildCluster(diagnosis) : own;
-    const copies = copiesOf(diagnosis, outcome, nowMs, isNorthboundWiped);
-    isNorthboundWiped = copies.leftBehind.some(({ isOnSourceLine }) => !isOnSourceLine);
+    const copies = copiesOf(diagnosis, outcome, nowMs, diagnosis.key === "sb" ? northbound : undefined);
+    northbound = copies.leftBehind;
     return { diagnosis, outcome, copies, unpermitted: unpermittedCopies(copies) };
   });
   return checked.map(({ diagnosis, outcome, copies, unpermitted }) => {

@@ -7,52 +7,93 @@ import { lastIndexOf, type Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 
-/** Returns the copies for an outcome. `isNorthboundWiped`: the plan also leaves another Northbound behind. */
-export function copiesOf(situation: Diagnosis, outcome: Outcome, nowMs: number, isNorthboundWiped: boolean): Copies {
-  const { key, options, leader } = situation;
+/** `index`: the last log index that the plan keeps. */
+type Source = Copies["source"] & { readonly index: number };
+
+/** Returns the copies for an outcome. `northbound`: for Southbound, what the plan leaves behind of Northbound. */
+export function copiesOf(
+  situation: Diagnosis,
+  outcome: Outcome,
+  nowMs: number,
+  northbound: Copies["northbound"],
+): Copies {
+  const { options, leader } = situation;
   const source = sourceOf(situation, outcome);
-  const replaced = [
-    ...("discard" in outcome ? outcome.discard.servers : []),
-    ...(outcome.kind === "rebuild" ? outcome.members : []),
-  ];
-  const inFiles = [...clustersOf([...new Set(replaced)])]
-    .filter(([id]) => id !== source.clusterId)
-    .map(([id, servers]) => copyOf(situation, source.clusterId, id, servers, nowMs));
+  const inFiles = filesLeftBehind(situation, outcome, source, nowMs);
   const inBackups = backupsLeftBehind(situation, outcome, source, nowMs).filter(
     ({ clusterId }) => !inFiles.some((copy) => copy.clusterId === clusterId),
   );
   const leftBehind = [...inFiles, ...inBackups].map((copy) =>
     options.accept?.includes(flagFor(situation, copy)) ? { ...copy, isLossAccepted: true } : copy,
   );
-  const sourceHasLeader = leader !== undefined;
-  const ignoresSize = key === "sb" && (sourceHasLeader || isNorthboundWiped);
-  return { source, sourceHasLeader, ignoresSize, leftBehind };
+  return { source, sourceHasLeader: leader !== undefined, northbound, leftBehind };
 }
 
-/** A plan that keeps the site in service passes over the backups of the choice's rivals. A rebuild also passes over all later ones. */
-function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Copies["source"], nowMs: number): Copy[] {
-  const { key, options, servers, rivals = [] } = situation;
-  if (kind !== "healthy" && kind !== "repair" && kind !== "rebuild") return [];
-  const copies = (options.clusterBackups?.[key] ?? []).flatMap(({ clusterId, lastMs }) => {
-    const isRival = rivals.includes(clusterId) && !clustersOf(servers).has(clusterId);
-    const isLater = kind === "rebuild" && lastMs > (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
-    if (clusterId === source.clusterId || !(isRival || isLater)) return [];
-    return { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed: isRival };
+/** The files of the site's own cluster are compared entry by entry in `guardNewerFile`. */
+function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source, nowMs: number): Copy[] {
+  const replaced = [
+    ...("discard" in outcome ? outcome.discard.servers : []),
+    ...(outcome.kind === "rebuild" ? outcome.members : []),
+  ];
+  return [...clustersOf([...new Set(replaced)])].flatMap(([id, servers]) => {
+    const copy = copyOf(situation, source.clusterId, id, servers, nowMs);
+    if (id !== source.clusterId) return copy;
+    const isAhead = id !== situation.clusterId && servers.some(({ committed }) => committed > source.index);
+    return isAhead ? { ...copy, isDisputed: true } : [];
   });
-  return kind === "rebuild" ? copies : [...copies, ...backupAheadOfLog(situation, nowMs)];
 }
 
-/** Returns the backup that shows a rollback. A machine that has seen the loss itself reports it with more detail. */
-function backupAheadOfLog(situation: Diagnosis, nowMs: number): Copy[] {
-  const { key, database, clusterId = "", servers, options, lostRows } = situation;
-  const backups = options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId);
-  const logIndex = Math.max(0, ...(clustersOf(servers).get(clusterId) ?? []).map(lastIndexOf));
+/**
+ * Every plan that keeps the site in service passes over the backups of the choice's rivals, and the later backups of wipe bootstraps.
+ * A rebuild passes over all later backups.
+ */
+function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Source, nowMs: number): Copy[] {
+  const { key, options, servers, rivals = [], bootstraps = [], lineage, clusterId: own = "" } = situation;
+  if (kind !== "healthy" && kind !== "repair" && kind !== "rebuild") return [];
+  const all = options.clusterBackups?.[key] ?? [];
+  const { lastWriteMs = Number.POSITIVE_INFINITY } = source;
+  // A quiet cluster has no recent write, but its backups and the operator's decisions also show that it has been the site's.
+  const keptMs = Math.max(
+    lastWriteMs,
+    decidedMs(situation),
+    all.find((one) => one.clusterId === own)?.confirmedMs ?? 0,
+  );
+  const copies = all.flatMap(({ clusterId, lastMs, isRejected }) => {
+    if (clusterId === source.clusterId || lineage.wasUndone(clusterId)) return [];
+    const isAbsent = !clustersOf(servers).has(clusterId);
+    const isRival = isAbsent && rivals.includes(clusterId);
+    const isLater =
+      kind === "rebuild"
+        ? lastMs > lastWriteMs
+        : isAbsent && (isRejected === true || bootstraps.includes(clusterId)) && lastMs > keptMs;
+    return isRival || isLater
+      ? { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed: isRival }
+      : [];
+  });
+  return [...copies, ...backupAheadOfSource(situation, kind === "rebuild", source, nowMs)];
+}
+
+function decidedMs({ key, database, clusterId, options: { history, hosts } }: Situation): number {
+  const plans = (hosts?.records ?? []).filter(
+    ({ stage, successions }) =>
+      stage === "done" && successions.some((one) => one.database === key && one.to === clusterId),
+  );
+  return Math.max(history?.databases[database]?.acceptedMs ?? 0, ...plans.map(({ atMs }) => atMs));
+}
+
+/**
+ * Returns the backup that shows a rollback. A machine that has seen the loss itself reports it with more detail. A rebuild takes
+ * the furthest backup that is intact, so there only one that the cluster has since abandoned is left behind.
+ */
+function backupAheadOfSource(situation: Diagnosis, isRebuild: boolean, source: Source, nowMs: number): Copy[] {
+  const { key, database, options, lostRows } = situation;
+  const backups = options.clusterBackups?.[key]?.find(({ clusterId }) => clusterId === source.clusterId);
   const { furthest } = backups ?? {};
-  if (furthest === undefined || lostRows.length > 0) return [];
-  if (!isAheadOfLog(furthest, logIndex, options.history?.databases[database]?.acceptedMs)) return [];
+  if (furthest === undefined || lostRows.length > 0 || (isRebuild && !furthest.wasRolledBack)) return [];
+  if (!isAheadOfLog(furthest, source.index, options.history?.databases[database]?.acceptedMs)) return [];
   const { path, endMs: lastWriteMs } = furthest;
   const clientRows = path === backups?.path ? backups.clientRows : undefined;
-  const copy = copyOf(situation, clusterId, clusterId, [], nowMs);
+  const copy = copyOf(situation, source.clusterId, source.clusterId, [], nowMs);
   return [{ ...copy, path, lastWriteMs, clientRows, isDisputed: true, isLossAccepted: false }];
 }
 
@@ -61,7 +102,7 @@ export function flagFor({ clusterId: own }: Situation, { clusterId, servers }: C
   return servers.length > 0 && clusterId !== own ? "SECOND_CLUSTER" : "NEWER_FILE";
 }
 
-function sourceOf(situation: Situation, outcome: Outcome): Copies["source"] {
+function sourceOf(situation: Situation, outcome: Outcome): Source {
   const { servers, clusterId: own = "" } = situation;
   const chosen = outcome.kind === "rebuild" ? outcome.source : undefined;
   const file = chosen !== undefined && isSavedFile(chosen) ? chosen : undefined;
@@ -69,6 +110,7 @@ function sourceOf(situation: Situation, outcome: Outcome): Copies["source"] {
   const holders = chosen === undefined ? (clustersOf(servers).get(own) ?? []) : [chosen as Server];
   return {
     clusterId,
+    index: file === undefined ? Math.max(0, ...holders.map(lastIndexOf)) : (file.index ?? 0),
     lastWriteMs: file === undefined ? lastWriteOn(holders) : file.takenMs,
     size: sizeOfData(situation, clusterId) ?? sizeOfData(situation, own),
   };

@@ -68,6 +68,8 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const content = count === undefined ? "the rows" : plural(count, "row");
   if (options.accept?.includes("SECOND_CLUSTER") === true)
     return discard("in a second cluster (split brain)", `${content} of ${what}`);
+  if (situation.consented?.includes(clusterId) === true)
+    return discard("in a cluster that an interrupted operation was replacing", `${content} of ${what}`);
   const keep = adviceToKeep(situation, clusterId);
   if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);
   const flags = ["--accept", "second-cluster"];

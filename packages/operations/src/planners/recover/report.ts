@@ -16,7 +16,12 @@ import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
 export function reportOf(diagnosis: Diagnosis, outcome: Outcome): Report {
   const comparison = comparisonOf(diagnosis);
   if (outcome.kind !== "healthy" && outcome.kind !== "not-clustered")
-    return { ...NO_REPORT, comparison, problems: problemsOf(diagnosis, outcome) };
+    return {
+      ...NO_REPORT,
+      comparison,
+      problems: problemsOf(diagnosis, outcome),
+      warnings: outcome.kind === "repair" || outcome.kind === "rebuild" ? unfinishedRestore(diagnosis) : [],
+    };
   return {
     problems: [],
     comparison,

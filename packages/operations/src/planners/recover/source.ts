@@ -3,7 +3,7 @@ import { unfinishedRecords } from "../../plan/record.ts";
 import type { Source } from "../../steps/decision.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { savedFiles } from "../../survey/file-evidence.ts";
-import { isSameAddress, newestFirst } from "../../survey/server.ts";
+import { newestFirst } from "../../survey/server.ts";
 import { type Situation, validUntil } from "../../survey/situation.ts";
 
 export interface Chosen {
@@ -33,9 +33,13 @@ export function chooseSource(situation: Situation): Chosen {
   const family = lineage.upTo(clusterId ?? spares[0]?.cid ?? "");
   const own = family.indexOf(clusterId ?? "");
   const inUse = servers
-    .filter(({ file, flaw }) => flaw === undefined && file?.format === "clustered" && file.clusterId === clusterId)
+    .filter(
+      ({ file, flaw }) => flaw === undefined && file?.format === "clustered" && family.includes(file.clusterId ?? ""),
+    )
     .sort(newestFirst)
-    .map((server): Ranked => ({ source: server, generation: own, ...server.log }));
+    .map(
+      (server): Ranked => ({ source: server, generation: family.indexOf(server.file?.clusterId ?? ""), ...server.log }),
+    );
   // A prepared file ranks only as the data that it was made from, of which it may be the last copy.
   const prepared = (situation.prepared ?? []).filter(
     ({ database, problems }) => database === key && problems.length === 0,
@@ -54,7 +58,7 @@ export function chooseSource(situation: Situation): Chosen {
   const wanted = preparedByRestore(situation, spares);
   if (wanted !== undefined) return { ...wanted, lastIndex: Number.POSITIVE_INFINITY, highestIndex };
   return {
-    source: best?.source ?? lastResort(situation, spares),
+    source: best?.source,
     lastIndex: best?.index ?? 0,
     highestIndex,
   };
@@ -85,12 +89,4 @@ function rank({ lineage }: Situation, family: readonly string[], spare: SourceFa
   return generation >= 0 && isUnused
     ? [{ source: spare, generation, term: undefined, index: origin.source?.index ?? 0 }]
     : [];
-}
-
-/** The members may have lost their records with their disks. A file of a cluster at the site's addresses is better than none. */
-function lastResort({ servers, accidental }: Situation, spares: readonly SourceFacts[]): SourceFacts | undefined {
-  const isOfSite = ({ addresses = [], cid = "" }: SourceFacts): boolean =>
-    !accidental.includes(cid) &&
-    servers.every(({ address }) => addresses.some((other) => isSameAddress(other, address)));
-  return spares.filter(isOfSite).sort((a, b) => b.takenMs - a.takenMs)[0];
 }

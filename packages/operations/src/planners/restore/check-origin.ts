@@ -5,6 +5,7 @@ import type { SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { sharesAddress } from "../../survey/server.ts";
 import type { Findings } from "../findings.ts";
+import { timeText } from "../recover/time-text.ts";
 import { otherClusters, type Restore } from "./decide.ts";
 import { ovnha } from "@ovnha/cluster/internal";
 
@@ -30,6 +31,27 @@ export function checkOtherClusters(restore: Restore, findings: Findings, source:
         command: ovnha("doctor", "--accept", "content-lost"),
       },
     );
+}
+
+/** The flags with which an operator accepts the loss of the members' data. */
+const CONSENTS = ["STILL_ALIVE", "SOURCE_CLUSTER", "SECOND_CLUSTER"] as const;
+
+/**
+ * Refuses to discard another cluster's writes if no other check has asked for the operator's consent. For example, one member is
+ * left of a manually restored cluster. The older backup has the site's data too, but lacks that member's writes.
+ */
+export function checkContested({ facts, options, sources }: Restore, findings: Findings): void {
+  const isAsked = (code: string): boolean => CONSENTS.some((consent) => consent === code);
+  if (options.accept?.some(isAsked) === true || findings.blockers.some(({ code }) => isAsked(code))) return;
+  for (const { database, clusterId, members, lastWriteMs } of facts.contested ?? []) {
+    if (!sources.some((source) => source.database === database)) continue;
+    const when = lastWriteMs === undefined ? "" : `, last written at ${timeText(lastWriteMs)}`;
+    findings.refuse(
+      "SECOND_CLUSTER",
+      `the restore discards ${DATABASE_NAMES[database]} cluster ${clusterId} on ${members.join(", ")}${when}`,
+      { text: "to compare that cluster with the backup, run {command}", command: ovnha("recover", "--dry-run") },
+    );
+  }
 }
 
 /** Refuses a source that the other backups speak against, whichever cluster the members have. */

@@ -9,7 +9,7 @@ import { AWAITED, isAwaited, stageBlockers } from "../northbound-first.ts";
 import { checkBehind } from "./check-behind.ts";
 import { judgeAlive, judgeCluster } from "./check-cluster.ts";
 import { checkContinuous } from "./check-continuous.ts";
-import { checkDoubt, checkNorthbound, checkOrigin, checkOtherClusters } from "./check-origin.ts";
+import { checkContested, checkDoubt, checkNorthbound, checkOrigin, checkOtherClusters } from "./check-origin.ts";
 import { judgeRows } from "./check-rows.ts";
 import { checkSchema } from "./check-schema.ts";
 import { otherClusters, type Restore } from "./decide.ts";
@@ -38,6 +38,7 @@ export function checkRestore(restore: Restore, given: readonly SourceFacts[]): F
     checkDoubt(findings, source);
     if (ordinary.includes(source)) checkOrigin(restore, findings, source);
   }
+  checkContested(restore, findings);
 
   // The site works afterwards.
   checkNorthbound(restore, findings);

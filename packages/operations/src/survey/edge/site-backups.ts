@@ -63,7 +63,12 @@ export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, obs
       confirmedMs: evidence.confirmedMs,
       isRejected: evidence.isRejected,
       beganWithRows: evidence.beganWithRows,
-      furthest: furthest && { path: furthest.path, index: furthest.index ?? 0, endMs: furthest.endMs },
+      furthest: furthest && {
+        path: furthest.path,
+        index: furthest.index ?? 0,
+        endMs: furthest.endMs,
+        wasRolledBack: catalogue.wasRolledBack(furthest),
+      },
       clientRows: rows && clientRows(key, rows),
       totalRows: rows && Object.values(rows).reduce((sum, count) => sum + count, 0),
     };

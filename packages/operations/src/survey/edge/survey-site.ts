@@ -16,6 +16,7 @@ import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
 import { findRelays, withoutRelays } from "../relays.ts";
 import { clustersOf } from "../clusters.ts";
+import { contestedClusters } from "../contested.ts";
 import { memberTimers } from "../election-timer.ts";
 import type { RestoreFacts } from "../facts.ts";
 import { withSharedIdentity } from "../shared-identity.ts";
@@ -134,7 +135,8 @@ function withRestoreFacts(site: Site, survey: Survey): Survey {
   );
   const references = [...(hosts.references ?? []), ...aside];
   const relays = findRelays(site, survey.observation, survey);
-  return { ...survey, hosts: { ...hosts, relays, references, clusterIds, accidental, timers } };
+  const contested = contestedClusters(situations, hosts.sources, survey.observation.endedMs);
+  return { ...survey, hosts: { ...hosts, relays, references, clusterIds, accidental, contested, timers } };
 }
 
 /** The last backup may predate a rebuild whose record was wiped. The planner sees only the records, so it gets that backup's cluster. */

@@ -1,0 +1,34 @@
+/** Applies the permission to the sources of a restore. */
+import { clustersOf } from "./clusters.ts";
+import { type Copy, copyOf, sizeOfData } from "./copies.ts";
+import type { ContestedCluster, SourceFacts } from "./facts.ts";
+import { unpermittedCopies } from "./permission.ts";
+import type { Situation } from "./situation.ts";
+
+/** Returns the unrelated clusters on the members that a source may not replace without the operator's consent. Northbound is first. */
+export function contestedClusters(
+  situations: readonly Situation[],
+  sources: readonly SourceFacts[],
+  nowMs: number,
+): ContestedCluster[] {
+  let earlier: readonly Copy[] = [];
+  return situations.flatMap((situation) => {
+    const { key, servers, lineage, accidental } = situation;
+    const { cid: clusterId, takenMs } = sources.find(({ database }) => database === key) ?? {};
+    if (clusterId === undefined) return [];
+    const leftBehind = [...clustersOf(servers)]
+      .filter(([id]) => !lineage.generations(clusterId).includes(id))
+      .map(([id, own]) => copyOf(situation, clusterId, id, own, nowMs));
+    const source = { clusterId, lastWriteMs: takenMs, size: sizeOfData(situation, clusterId) };
+    const northbound = key === "sb" ? earlier : undefined;
+    earlier = leftBehind;
+    return unpermittedCopies({ source, sourceHasLeader: false, northbound, leftBehind })
+      .filter((copy) => !accidental.includes(copy.clusterId))
+      .map(({ clusterId, servers, lastWriteMs }) => ({
+        database: key,
+        clusterId,
+        members: servers.map(({ name }) => name),
+        lastWriteMs,
+      }));
+  });
+}
