@@ -92,7 +92,8 @@ function choose(
 
 /**
  * An operator's latest decision rules out every cluster that has not been used since. The clusters that it names stay ruled out in
- * spite of later writes, for as long as the plan is unfinished or the chosen cluster has a leader.
+ * spite of later writes, for as long as the plan is unfinished or the chosen cluster has a leader. An unfinished plan has moved the
+ * files away, so it also rules out whatever start scripts have created since.
  *
  * For example, after a restore, the files that it has set aside no longer count. But if the operator moves them back by hand and
  * clients write to them, they count again.
@@ -100,6 +101,7 @@ function choose(
 function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, clusters: readonly Cluster[]): boolean {
   if (decision === undefined || cluster.clusterId === decision.clusterId) return false;
   const { clusterId, atMs, replaces, isUnderWay = false } = decision;
+  if (isUnderWay && !cluster.beganWithRows) return true;
   if (replaces.includes(cluster.clusterId)) {
     const isInForce = isUnderWay || clusters.some((one) => one.clusterId === clusterId && one.hasLeader);
     return isInForce || (cluster.lastMs ?? atMs) <= atMs + CLOCK_MARGIN_MS;

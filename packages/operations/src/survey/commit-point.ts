@@ -22,11 +22,12 @@ export function abandonedPlans({ hosts }: Pick<Evidence, "hosts">, observation: 
     if (stage !== "moved") return true;
     // The record reaches this stage just before the first rename, so only the files show whether that has happened.
     const inPlace = membersWithFormerFiles(record, observation);
-    const isBackInService = inPlace.some(
-      (seen) =>
-        serverRowOf(seen)?.leader === true ||
-        (diskOf(seen)?.file?.lastWriteMs ?? 0) > (updatedMs ?? atMs) + CLOCK_MARGIN_MS,
-    );
+    const isBackInService = inPlace.some((seen) => {
+      const { clusterId = "", lastWriteMs = 0 } = diskOf(seen)?.file ?? {};
+      // A wipe bootstrap restarts by itself, so that is no decision of the operator's.
+      if (record.accidental?.includes(clusterId) === true) return false;
+      return serverRowOf(seen)?.leader === true || lastWriteMs > (updatedMs ?? atMs) + CLOCK_MARGIN_MS;
+    });
     return isBackInService || (inPlace.length > 0 && !hasMovedFile(record, hosts));
   });
 }
@@ -41,21 +42,15 @@ export function isPreparedBy(plans: readonly PlanRecord[], { cid }: SourceFacts)
   return plans.some(({ successions }) => successions.some(({ to, source }) => to === cid && source !== undefined));
 }
 
-/** Returns the members that still have a file of a cluster that the plan was to replace. Wipe bootstraps do not count. */
-function membersWithFormerFiles(
-  { successions, accidental = [] }: PlanRecord,
-  { databases }: Observation,
-): MemberObservation[] {
+/** Returns the members that still have a file of a cluster that the plan was to replace. */
+function membersWithFormerFiles({ successions }: PlanRecord, { databases }: Observation): MemberObservation[] {
   return successions
     .filter(({ source }) => source !== undefined)
     .flatMap(({ database: key, from }) =>
       databases
         .filter(({ database }) => database === DATABASE_NAMES[key])
         .flatMap(({ members }) => members)
-        .filter((seen) => {
-          const { clusterId = "" } = diskOf(seen)?.file ?? {};
-          return from.includes(clusterId) && !accidental.includes(clusterId);
-        }),
+        .filter((seen) => from.includes(diskOf(seen)?.file?.clusterId ?? "")),
     );
 }
 

@@ -23,7 +23,15 @@ type Clock = (moment: Moment) => number;
 type Comparison = Choice & { readonly kept: Copy; readonly left: Copy; readonly clock: Clock };
 
 /** Each of these is a reason to leave a copy behind. */
-const RULES = [isOlderOnSameLine, isSmallWipeBootstrap, isFromEarlierPeriod, wasPlanOverruled, mayPlanHaveCommitted];
+const RULES = [
+  isOlderOnSameLine,
+  isSmallWipeBootstrap,
+  isFromEarlierPeriod,
+  wasOverruled,
+  wasInterlude,
+  wasPlanOverruled,
+  mayPlanHaveCommitted,
+];
 
 /** Returns the wanted batches that a copy has and the kept data lacks. */
 export function missingFrom({ world, key, kept }: Pick<Choice, "world" | "key" | "kept">, { data }: Copy): Batch[] {
@@ -54,10 +62,16 @@ function isOlderOnSameLine({ kept, left, copies, clock }: Comparison): boolean {
 }
 
 /** A start script has bootstrapped the copy in place of the kept data, and it has collected little. */
-function isSmallWipeBootstrap({ world, key, kept, left, discardedNorthbound, clock }: Comparison): boolean {
+function isSmallWipeBootstrap({ world, key, kept, left, copies, discardedNorthbound, clock }: Comparison): boolean {
   const { line, writes } = left.data;
   const isAccepted = world.members.some(({ disk }) => disk[key].identity?.accepted?.clusterId === left.clusterId);
-  if (!line.replaced.includes(kept.data.line) || (isAccepted && left.clusterId !== undefined)) return false;
+  // An operator's restore chooses other data than the bootstrap had replaced, and an old disk that is served again looks like that data.
+  const isChosenSince = world.preferred.some((one) => one.line === kept.data.line && one.atMs >= line.began.trueMs);
+  const isServedAround =
+    clock(kept.data.line.began) < clock(line.began) && lastServedMs(kept, copies, clock) > clock(line.began);
+  const isInPlace =
+    line.replaced.includes(kept.data.line) || (line.replaced.length > 0 && isChosenSince) || isServedAround;
+  if (!isInPlace || (isAccepted && left.clusterId !== undefined)) return false;
   const usedMs = clock(writes.at(-1)!.at) - clock(writes[0]!.at);
   const isSmall = [rowsOf, allRows].some((size) => 3 * size(left.data) <= size(kept.data));
   const isFromSameWipe = discardedNorthbound.some(({ began }) => Math.abs(clock(began) - clock(line.began)) < DAY_MS);
@@ -107,6 +121,19 @@ function isRenameUnknown({ members }: World, { plan, stage }: PlanRecord): boole
 
 function wasWrittenAfter({ data }: Copy, { atMs }: PlanRecord, clock: Clock): boolean {
   return data.writes.some(({ at }) => !(clock(at) <= atMs));
+}
+
+/** An operator has chosen the kept data after the copy's last sign of life. A later change of mind has left no trace. */
+function wasOverruled({ world, kept, left, copies, clock }: Comparison): boolean {
+  const leftMs = lastServedMs(left, copies, clock);
+  const isOtherLine = left.kind !== "in use" && left.data.line !== kept.data.line;
+  return isOtherLine && world.preferred.some(({ line, atMs }) => line === kept.data.line && atMs > leftMs);
+}
+
+/** The kept data was served both before and after the copy, which no member uses. That looks like a wipe that was repaired. */
+function wasInterlude({ kept, left, copies, clock }: Comparison): boolean {
+  const isLater = lastServedMs(kept, copies, clock) > lastServedMs(left, copies, clock);
+  return left.kind !== "in use" && isLater && clock(kept.data.line.began) < clock(left.data.line.began);
 }
 
 /** Returns the last time at which any file shows that the copy's cluster was served. */

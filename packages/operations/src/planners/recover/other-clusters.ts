@@ -48,14 +48,16 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   });
   // Clients store nothing in Southbound that counts, so an old one has no such rows either.
   const isNew = key === "nb" || accidental.includes(clusterId) || options.clusters?.sb?.[clusterId]?.totalRows === 0;
-  if (kind === "empty")
+  const present = clustersOf(servers);
+  const hasOwn = present.has(situation.clusterId ?? "");
+  // Discarding an empty cluster loses nothing, but if it may be a new installation, a backup must not take its place unasked.
+  const mayBeIntended = !hasOwn && situation.rivals?.includes(clusterId) === true;
+  if (kind === "empty" && !mayBeIntended)
     return discard(
       isNew ? "newly bootstrapped empty database" : "in a different cluster, whose data ovn-northd can regenerate",
     );
   if (accidental.includes(clusterId))
     return discard("bootstrapped a new cluster after a disk wipe", strayRows(situation, clusterId));
-  const present = clustersOf(servers);
-  const hasOwn = present.has(situation.clusterId ?? "");
   // A cluster that could still work needs each of its members for that, so they are discarded only together.
   // Without the term of the source, an entry that they have committed cannot be told from one that the source had.
   const isProved = (one: Server): boolean =>
