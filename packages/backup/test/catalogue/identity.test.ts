@@ -178,3 +178,19 @@ test("the backup of an undone restore is chosen only for its own time", () => {
   expect([...catalogue.excluded(undefined).keys()]).toEqual([undone.path]);
   expect(catalogue.excluded(HOUR_MS).size).toBe(0);
 });
+
+test.each([
+  ["before", 110],
+  ["after", 130],
+])("a manual rebuild stays the site's last data if the old files were copied %s its first backup", (_when, seconds) => {
+  const old = backup("old", "row", 0, { currentMs: 100_000 });
+  const emergency = { ...backup("old", "row", seconds * 1_000), kind: "emergency" } as const;
+  const manual = backup("manual", "row", 120_000, { currentMs: 182_000, doubt: "a copy", identity: "unknown" });
+  expect(new SiteCatalogue([old, emergency, manual], { own: ["old"] }, 200_000).lastData([])?.clusterId).toBe("manual");
+});
+
+test("the furthest backup of a cluster is not one that may have been written since the observation", () => {
+  const [finished, current] = [backup("a", "row", 0, { index: 90 }), backup("a", "row", DAY_MS, { index: 95 })];
+  const furthestAt = (ms: number) => new SiteCatalogue([finished, current], {}, ms).furthest("a", ms);
+  expect([furthestAt(DAY_MS + 600_000), furthestAt(2 * DAY_MS)]).toEqual([finished, current]);
+});

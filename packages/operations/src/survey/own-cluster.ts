@@ -23,6 +23,8 @@ export interface Identity {
   readonly isKnown: boolean;
   /** The wipe bootstraps on the members that a plan may discard without a flag. */
   readonly accidental: readonly string[];
+  /** The rule that has chosen the cluster. */
+  readonly rule?: ClusterChoice["rule"] | undefined;
   /** The clusters on the members whose loss an operator has accepted in an earlier plan. */
   readonly consented?: readonly string[] | undefined;
   /** If the choice is a question for the operator: the other clusters that may have the site's data. */
@@ -49,7 +51,7 @@ export function identify(databases: readonly SurveyedDatabase[], nowMs: number):
   return databases.map((database) => {
     const { key, servers } = database;
     const choice = choices[key];
-    const { clusterId, rivals, bootstraps } = choice;
+    const { clusterId, rule, rivals, bootstraps } = choice;
     const discardable = discardableBootstraps(database, choice, key === "sb" ? northbound : undefined, nowMs);
     northbound = discardable;
     const consented = [...clustersOf(servers)].filter(
@@ -61,6 +63,7 @@ export function identify(databases: readonly SurveyedDatabase[], nowMs: number):
       isKnown: isNamed(database, evidence[key], choice),
       accidental: discardable.map((copy) => copy.clusterId),
       consented: consented.map(([id]) => id),
+      rule,
       rivals,
       bootstraps,
     };

@@ -40,8 +40,14 @@ function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy
   if (copy.isOnSourceLine || copy.beganWithRows || copy.isDisputed) return false;
   const isSmall = (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
   const usedMs = (copy.lastWriteMs ?? Number.NaN) - (copy.firstWriteMs ?? Number.NaN);
-  const isSameWipe = ({ isOnSourceLine, firstWriteMs = Number.NaN }: Copy): boolean =>
-    !isOnSourceLine && Math.abs(firstWriteMs - (copy.firstWriteMs ?? Number.NaN)) < DAY_MS;
-  const isRefilled = northbound !== undefined && (sourceHasLeader || northbound.some(isSameWipe));
+  const isRefilled =
+    northbound !== undefined && (sourceHasLeader || northbound.some((other) => isFromSameWipe(other, copy)));
   return (isSmall || isRefilled) && (usedMs < DAY_MS || sourceHasLeader);
+}
+
+/** A file shows when its cluster began, and backups only when they did, so the two kinds are not compared with each other. */
+function isFromSameWipe(northbound: Copy, southbound: Copy): boolean {
+  const isSameKind = (northbound.servers.length === 0) === (southbound.servers.length === 0);
+  const apartMs = Math.abs((northbound.firstWriteMs ?? Number.NaN) - (southbound.firstWriteMs ?? Number.NaN));
+  return !northbound.isOnSourceLine && isSameKind && apartMs < DAY_MS;
 }

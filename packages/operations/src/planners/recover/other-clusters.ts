@@ -101,10 +101,22 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
       ["to keep these rows and discard the expected cluster's data,", keep],
       "To discard these rows instead, add --accept second-cluster",
     ),
-    `the database holds ${content} of ${what}, but the expected cluster is ${situation.clusterId}. ` +
+    `the database holds ${content} of ${what}, but the expected cluster is ${situation.clusterId}${whyExpected(situation)}. ` +
       `Their data cannot be merged${difference}`,
     flags,
   );
+}
+
+const REASONS = {
+  "site-file": ", as the site file says",
+  decision: ", which an operator or an earlier operation has chosen",
+  newest: ", which has taken its place",
+  "before-wipe": ", which was in use before the other one was bootstrapped",
+  question: "",
+};
+
+function whyExpected({ rule = "question" }: Situation): string {
+  return REASONS[rule];
 }
 
 /** Returns how the operator makes another cluster on the members the site's own. */
