@@ -1,8 +1,8 @@
 /**
  * Chooses the cluster that has the site's data. Every command and service gets its answer from here.
  *
- * Row counts play no part, because controllers refill an empty database within seconds. The limits of time only keep a cluster or
- * raise a question. The choice never permits a loss: a separate check decides what a plan may leave behind.
+ * Size plays no part, because controllers refill an empty database within seconds. The choice never permits a loss: a separate check
+ * decides what a plan may leave behind. An unknown time is NaN here, so that every comparison with it fails.
  */
 import { type Cluster, combine, type DatabaseEvidence, isSameLine, type OperatorDecision } from "./evidence.ts";
 
@@ -27,11 +27,11 @@ const SAME_WIPE_MS = 86_400_000;
 export const CLOCK_MARGIN_MS = 600_000;
 
 /**
- * Returns the choice for both databases. A caller that knows only one leaves the other out.
+ * Returns the choice for both databases. If the caller knows nothing about Northbound, Southbound is judged by the same rules.
  *
  * Operators replace Southbound on purpose, because ovn-northd fills it again. So a new Southbound that has replaced every old file
- * counts as a wipe only if Northbound was lost at the same time, or if this machine remembers the old one. For example, Southbound
- * was renewed five days ago, and today two members lose Northbound. The choice for Southbound does not go back to its old backup.
+ * counts as a wipe only if Northbound was lost no more than a day later, or if this machine remembers the old one. For example,
+ * Southbound was renewed five days ago, and today two members lose Northbound. Southbound does not go back to its old backup.
  */
 export function chooseSiteData({ nb, sb }: SiteEvidence, nowMs: number): SiteChoice {
   const north = choose(nb ?? { clusters: [] }, nowMs, () => false);
@@ -51,7 +51,8 @@ function choose(
 ): ClusterChoice {
   const [decision] = decisions.toSorted((a, b) => b.atMs - a.atMs);
   const decided = decision && { clusterId: decision.clusterId, lastMs: decision.atMs, confirmedMs: decision.atMs };
-  const clusters = combine([...evidence, ...(decided ? [decided] : [])], nowMs);
+  const remembered = rememberedId === undefined ? undefined : { clusterId: rememberedId };
+  const clusters = combine([...evidence, ...[decided, remembered].filter((one) => one !== undefined)], nowMs);
   const open = clusters.filter((cluster) => !isRuledOutBy(decision, cluster, clusters));
   const bootstraps = clusters.filter((cluster) =>
     open.some((original) => isWipeBootstrap(cluster, original, clusters, nowMs)),
@@ -70,22 +71,23 @@ function choose(
 
   const candidates = open.filter((cluster) => {
     const others = open.filter((other) => other !== cluster);
-    const isIntruder = bootstraps.includes(cluster) || (isRejected(cluster) && !isEstablished(cluster, nowMs));
+    const isIntruder = bootstraps.includes(cluster) || (staysRejected(cluster) && !isEstablished(cluster, nowMs));
     return !isIntruder || mayBeIntended(cluster, others);
   });
   const survivors = candidates.filter((cluster) => !candidates.some((other) => succeeds(other, cluster, nowMs)));
 
-  // A machine that has known another cluster than the one in service has seen a loss, and only an operator can accept that.
-  const remembered = clusters.find(({ clusterId }) => clusterId === rememberedId);
-  const expectedId = remembered === undefined || open.includes(remembered) ? rememberedId : decision?.clusterId;
+  // If a decision has replaced the cluster that this machine remembers, the machine expects the decided one instead.
+  const expectedId = remembered && (idsOf(open).includes(remembered.clusterId) ? rememberedId : decision?.clusterId);
   const expected = candidates.find(({ clusterId }) => clusterId === expectedId);
-  const unexpected = survivors.filter((cluster) => cluster !== expected && isPresent(cluster));
-  if (expected !== undefined && unexpected.length > 0) return result(expectedId, "question", survivors);
+  // Finding another cluster in service is a loss that only an operator can accept. A successor that is only in backups is none.
+  const isSurprised = survivors.some((cluster) => cluster !== expected && isPresent(cluster));
+  if (expected !== undefined && (isSurprised || (survivors.includes(expected) && survivors.length > 1)))
+    return result(expectedId, "question", survivors);
 
   const [survivor, second] = survivors;
+  // If every cluster was ruled out, as when the only one was rejected, the members still need one to be repaired with.
   if (survivor === undefined) return result(presume(candidates.length > 0 ? candidates : open), "question");
-  if (second !== undefined)
-    return result(expected && survivors.includes(expected) ? expectedId : presume(survivors), "question", survivors);
+  if (second !== undefined) return result(presume(survivors), "question", survivors);
   if (survivor.clusterId === decision?.clusterId) return result(survivor.clusterId, "decision");
   return result(survivor.clusterId, candidates.length < open.length ? "before-wipe" : "newest");
 }
@@ -111,8 +113,9 @@ function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, 
 }
 
 /**
- * A wipe bootstrap began empty, with a new global row, at the addresses of the original and while that was in use. It stops being
- * one when it is confirmed, or when it has served for a week and the original has no leader.
+ * A wipe bootstrap began empty, with a new global row, on the original's members and at most a week after its last use. It stops
+ * being one when it is confirmed, or when it is a week old and the original has no leader. The times do not matter if it is still
+ * empty while a member has the original's rows.
  *
  * For example, two members boot with empty disks, and elect a leader. Their cluster has the latest writes, but the third member's
  * file has the site's data. By contrast, a cluster that began a month after the original's last use is a new installation.
@@ -139,7 +142,7 @@ function isWipeBootstrap(cluster: Cluster, original: Cluster, clusters: readonly
  *
  * - It was confirmed after the earlier one began, as by a backup that was verified beside that one's backups.
  * - It has the same line of data, and began after the earlier one's last use, as after a manual restore.
- * - Clients have gone on writing to it for a week, in which the earlier one was not used.
+ * - It has rows, and has been used for a week in which the earlier one was not.
  *
  * For example, all members return from disk snapshots that predate a rebuild, and clients write to them. The old cluster is then
  * used later than the rebuilt one, but none of the three facts holds. Each has writes that the other lacks, so ovnha asks.
@@ -150,7 +153,7 @@ function succeeds(cluster: Cluster, earlier: Cluster, nowMs: number): boolean {
   const endMs = inUseUntil(earlier, cluster, nowMs);
   if (confirmedMs > (earlier.firstMs ?? Number.NEGATIVE_INFINITY)) return true;
   if (isSameLine(cluster, earlier) && (endMs <= firstMs || cluster.ancestors.includes(earlier.clusterId))) return true;
-  return !isRejected(cluster) && lastMs - Math.max(firstMs, endMs) > YOUNG_MS;
+  return !staysRejected(cluster) && !cluster.isEmpty && lastMs - Math.max(firstMs, endMs) > YOUNG_MS;
 }
 
 /** If two clusters have run side by side, the one that is still on the members has outlasted the other. */
@@ -163,7 +166,7 @@ function isUsedLater(cluster: Cluster, other: Cluster, nowMs: number): boolean {
 
 /**
  * Returns until when a cluster was in use, as seen from another one. A quiet site can go for weeks without a write, so a cluster is
- * in use until now if it is on a member that the other one has never listed. NaN, which fails every comparison, means unknown.
+ * in use until now if it is on a member that the other one has never listed.
  */
 function inUseUntil({ members, lastMs = Number.NaN }: Cluster, other: Cluster, nowMs: number): number {
   return isPresent(other) && members.some((member) => !other.listed.includes(member)) ? nowMs : lastMs;
@@ -181,7 +184,7 @@ function isEstablished(cluster: Cluster, nowMs: number): boolean {
 }
 
 /** A confirmation withdraws a rejection. */
-function isRejected({ isRejected, confirmedMs }: Cluster): boolean {
+function staysRejected({ isRejected, confirmedMs }: Cluster): boolean {
   return isRejected === true && confirmedMs === undefined;
 }
 
@@ -209,7 +212,8 @@ function timeOfLoss(clusters: readonly Cluster[], { clusterId, bootstraps }: Clu
     .filter((cluster) => isPresent(cluster) && bootstraps.includes(cluster.clusterId))
     .flatMap(({ firstMs }) => firstMs ?? []);
   const isLost = own !== undefined && !isPresent(own);
-  return isLost ? Math.min(own.lastMs ?? Number.NEGATIVE_INFINITY, ...times) : Math.min(...times);
+  const endMs = isLost ? (own.lastMs ?? Number.NEGATIVE_INFINITY) : Number.POSITIVE_INFINITY;
+  return Math.min(endMs, ...times);
 }
 
 function idsOf(clusters: readonly Cluster[]): string[] {

@@ -11,7 +11,7 @@ export type ClusterEvidence = {
   readonly beganWithRows?: boolean | undefined;
   /** Its creation, or else the earliest sign of it. */
   readonly firstMs?: number | undefined;
-  /** The latest sign of its use: a client's write, a backup of its running server, or an observation. */
+  /** The latest sign of its use: a client's write, a backup of its running server, or the last observation of a lost cluster. */
   readonly lastMs?: number | undefined;
   /** The members whose database file belongs to it now. */
   readonly members?: readonly string[] | undefined;
@@ -56,14 +56,14 @@ export type Cluster = ClusterEvidence & {
   readonly places: readonly string[];
 };
 
-/** Clocks of healthy hosts differ by less than this, in ms. */
-const CLOCK_SLACK_MS = 3_600_000;
+/** A time that is further in the future than this comes from a wrong clock. In ms. */
+const FUTURE_MAX_MS = 3_600_000;
 
-/** Combines the evidence about each cluster. A time in the future comes from a wrong clock, and counts as the present. */
+/** Combines the evidence about each cluster. Times from a clock that is far ahead are moved back to about the present. */
 export function combine(evidence: readonly ClusterEvidence[], nowMs: number): Cluster[] {
   const timeOf = (pick: typeof Math.min, times: readonly (number | undefined)[]): number | undefined => {
     const known = times.filter((ms) => ms !== undefined);
-    return known.length === 0 ? undefined : Math.min(pick(...known), nowMs + CLOCK_SLACK_MS);
+    return known.length === 0 ? undefined : Math.min(pick(...known), nowMs + FUTURE_MAX_MS);
   };
   return [...new Set(evidence.map(({ clusterId }) => clusterId))].map((clusterId) => {
     const parts = evidence.filter((part) => part.clusterId === clusterId);

@@ -1,4 +1,4 @@
-/** Decides whether a plan may leave data behind without asking. It looks at the copies, and not at the planner's reasons. */
+/** Decides whether a plan may leave data behind without asking. It looks at the copies, whichever cluster was chosen. */
 import type { Copies, Copy } from "./copies.ts";
 
 const DAY_MS = 86_400_000;
@@ -7,9 +7,9 @@ const SMALL_PART = 1 / 3;
 /**
  * Returns the copies that the plan may not leave behind.
  *
- * The planner chooses the site's data partly by age and size, and can be wrong. This check makes such a mistake cost a question
- * instead of the site. For example, an operator restores a dump by hand, and the site works for two days. The planner may take the
- * small new cluster for the result of a disk wipe. But it has the backup's global row and later writes, so the plan is refused.
+ * The choice of the site's data rests on times and records, and can be wrong. This check makes such a mistake cost a question instead
+ * of the site. For example, an operator reinstalls OVN on purpose, and clients use the new cluster for two days. The choice takes it
+ * for the result of a disk wipe. But it has collected writes for too long, so a plan to restore the old backup is refused.
  */
 export function unpermittedCopies(copies: Copies): Copy[] {
   return copies.leftBehind.filter(
@@ -23,15 +23,15 @@ export function unpermittedCopies(copies: Copies): Copy[] {
   );
 }
 
-/** The source continues the copy's data, and is at least as new. */
+/** The source continues the copy's data, and is at least as new. A file that is too damaged to show a time counts as older. */
 function isContainedIn(source: Copies["source"], copy: Copy): boolean {
   if (!copy.isOnSourceLine || copy.isDisputed) return false;
   return (copy.lastWriteMs ?? 0) <= (source.lastWriteMs ?? Number.POSITIVE_INFINITY);
 }
 
 /**
- * The copy began empty, and has collected little. It must have been in use for less than a day, unless the original has kept serving
- * beside it. For example, five stray ports that were written in the hour after a wipe may be discarded, but not the ports of a week.
+ * The copy began empty, and has collected little. It must have been in use for less than a day, unless the original still has a
+ * leader. For example, five stray ports that were written in the hour after a wipe may be discarded, but not the ports of a week.
  *
  * ovn-northd and the chassis refill a new Southbound within seconds. So its size does not count if its original has a leader, or if
  * it comes from the same wipe as a Northbound that is left behind.
@@ -39,7 +39,9 @@ function isContainedIn(source: Copies["source"], copy: Copy): boolean {
 function isSmallWipe({ source, sourceHasLeader, northbound }: Copies, copy: Copy): boolean {
   if (copy.isOnSourceLine || copy.beganWithRows || copy.isDisputed) return false;
   const isSmall = (copy.size ?? Number.POSITIVE_INFINITY) <= (source.size ?? 0) * SMALL_PART;
-  const usedMs = (copy.lastWriteMs ?? Number.NaN) - (copy.firstWriteMs ?? Number.NaN);
+  // Backups do not show when their cluster began. That can have been at any time since the source's last write.
+  const earliestMs = copy.servers.length === 0 ? source.lastWriteMs : undefined;
+  const usedMs = (copy.lastWriteMs ?? Number.NaN) - Math.min(copy.firstWriteMs ?? Number.NaN, earliestMs ?? Infinity);
   const isRefilled =
     northbound !== undefined && (sourceHasLeader || northbound.some((other) => isFromSameWipe(other, copy)));
   return (isSmall || isRefilled) && (usedMs < DAY_MS || sourceHasLeader);

@@ -79,10 +79,12 @@ describe("a backup of a cluster that no member has", () => {
     return plan({ ...survivor, clusterBackups: both([own, other]) }, options);
   }
   const few = { clientRows: 5, totalRows: 5 };
+  const soonAfter = { firstMs: ORIGINAL_MS + HOUR_MS, lastMs: ORIGINAL_MS + HOUR_MS };
 
   test.each([
     ["has the site's data from after a rebuild", { globalRow: "original", ...few }],
     ["was refilled", {}],
+    ["may have been in use for days before its only backup", few],
     ["was in use for days", { ...few, firstMs: -3 * DAY_MS }],
   ])("stops a rebuild from an older file if it %s", (_what, backups) => {
     const { steps, blockers } = planFor(backups);
@@ -94,10 +96,10 @@ describe("a backup of a cluster that no member has", () => {
   test.each([
     ["is older than the file", { firstMs: -40 * DAY_MS, lastMs: -20 * DAY_MS }],
     ["has no rows of clients", { clientRows: 0, firstMs: -3 * DAY_MS }],
-    ["is the small result of a wipe", few],
+    ["is the small result of a wipe", { ...few, ...soonAfter }],
     [
       "is only a short continuous backup of a wiped site",
-      { clientRows: undefined, totalRows: undefined, isRejected: true },
+      { clientRows: undefined, totalRows: undefined, isRejected: true, ...soonAfter },
     ],
   ])("does not stop it if it %s", (_what, backups) => {
     expect(planFor(backups).rebuilt).toHaveLength(2);
