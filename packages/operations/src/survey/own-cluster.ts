@@ -74,8 +74,9 @@ function evidenceOf({ key, seen, servers, lineage, options, abandoned }: Surveye
   const { expected, history, hosts, accepted = [] } = options;
   const present = new Set(clustersOf(servers).keys());
   const known: KnownCluster = history?.databases[DATABASE_NAMES[key]] ?? {};
-  // The files of a present cluster show its last write. That it was seen running says less, because a survey sees that too.
-  const saved = present.has(known.clusterId ?? "") ? { clusterId: known.clusterId, ancestors: known.ancestors } : known;
+  // The survey itself has just seen a cluster with a leader working, so only its files can show when it was last used.
+  const hasLeader = servers.some(({ clusterId, view }) => clusterId === known.clusterId && view.row?.leader === true);
+  const saved = hasLeader ? { clusterId: known.clusterId, ancestors: known.ancestors } : known;
   const recorded = recordedEvidence(key, seen, { saved, plans: hosts?.records ?? [], abandoned, accepted });
   const pinned = expected?.clusterIds?.[DATABASE_NAMES[key]];
   const pinnedId = pinned === undefined ? undefined : lineage.follow(pinned, present);

@@ -138,7 +138,8 @@ function count(images: readonly Image[], hosts: Hosts, past: Past): Pick<Survey,
     rows[id] = hosts.writesIn(image).length + (isOwn ? past.rows : 0);
     // The snapshot of a rebuilt cluster does not show how it began, so the age of its folders counts.
     const began = isOwn && id !== first ? "unknown" : "empty";
-    clusters[id] = { totalRows: rows[id], began, bornMs: isOwn ? -past.ageMs : 0, lastWriteMs: undefined, written: [] };
+    // Clients have written until the schedule began.
+    clusters[id] = { totalRows: rows[id], began, bornMs: isOwn ? -past.ageMs : 0, lastWriteMs: 0, written: [] };
   }
   return { rows: { nb: rows }, clusters: { nb: clusters } };
 }

@@ -1,3 +1,4 @@
+import { EMPTY_DATABASE } from "@ovnha/cluster/core";
 import { describe, expect, it } from "vitest";
 import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
@@ -6,6 +7,7 @@ import type { MemberFacts, NorthdState } from "../../src/survey/facts.ts";
 import { addressOf, CLUSTER, hostsOf, NB, OTHER, observed, SB, State } from "../rehearse/states.ts";
 import {
   site,
+  both,
   DAY_MS,
   NEXT,
   RUNNING,
@@ -64,6 +66,17 @@ describe("a cluster that was born from wiped disks", () => {
     const planned = plan(surveyOf(mounted, { ...more, history: known === undefined ? undefined : remembers(known) }));
     expect([planned.accidental, planned.losses]).toEqual([undefined, []]);
     expect(planned.questions[0]?.code).toBe("SECOND_CLUSTER");
+  });
+
+  it("is recognized on a site without recent writes, if this machine has seen the original working", () => {
+    const { rows, clusters } = rivals();
+    const quiet = both({ ...clusters?.nb, [CLUSTER]: { ...clusters!.nb![CLUSTER]!, lastWriteMs: -40 * DAY_MS } });
+    // m3 had joined the new cluster, until its disk was mounted.
+    const mounted = (state: State) => state.cluster(OTHER, [1, 2, 3]).set(3, new State(3, state.database).members[2]!);
+    const known = { ...EMPTY_DATABASE, clusterId: CLUSTER, content: { cells: 9_000, atMs: -60_000 } };
+    const history = { version: 1, databases: { [NB]: known, [SB]: known } } as const;
+    expect(plan(surveyOf(mounted, { rows, clusters: quiet, history })).rebuilt).toEqual([NB, SB]);
+    expect(plan(surveyOf(mounted, { rows, clusters: quiet })).questions[0]?.code).toBe("SECOND_CLUSTER");
   });
 
   it("is not assumed where the other cluster was backed up after its birth", () => {
