@@ -36,7 +36,7 @@ export { UuidList } from "./take/edge/uuid-list.ts";
 export { readLiveRows } from "./take/edge/live-rows.ts";
 export { type OnRow, RowSession } from "./take/edge/row-session.ts";
 export { findRamFileSystem, ramWarnings } from "./directories/edge/ram.ts";
-export { type ClusterNote, noteAcceptance, writeClusterNotes } from "./store/edge/cluster-notes.ts";
+export { type ClusterNote, noteAcceptance, readClusterNotes, writeClusterNotes } from "./store/edge/cluster-notes.ts";
 export { adoptBackups } from "./offsite/edge/adopt.ts";
 export { type KeyFile, readKeyFile } from "./offsite/edge/key-file.ts";
 export { isProxyVariable, KEY_FILE, KEY_FILE_VARIABLE } from "./offsite/s3-variables.ts";

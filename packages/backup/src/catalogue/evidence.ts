@@ -17,7 +17,7 @@ export function backupEvidence(cluster: BackedUpCluster, all: readonly BackedUpC
     beganWithRows: isRebuilt(cluster),
     firstMs,
     lastMs: lastServedMs,
-    confirmedMs: confirmationOf(cluster, all),
+    ...confirmationOf(cluster, all),
     isRejected: label === "rejected",
   };
 }
@@ -27,26 +27,30 @@ export function isRebuilt({ index = 0 }: BackedUpCluster): boolean {
 }
 
 /** Returns when the backups last showed a cluster to be the site's. Only a plan or the runbook creates a rebuilt cluster. */
-function confirmationOf(cluster: BackedUpCluster, all: readonly BackedUpCluster[]): number | undefined {
-  const { label, firstMs, lastVerifiedMs = firstMs, hasVerified } = cluster;
-  if (label === "rejected") return undefined;
-  const isConfirmed = label === "accepted" || isRebuilt(cluster) || (hasVerified && wasCompared(cluster, all));
-  return isConfirmed ? lastVerifiedMs : undefined;
-}
-
-/**
- * Returns whether the writer that verified a cluster's backups had no earlier data to miss. A writer with an empty directory and no
- * bucket verifies whichever cluster it finds. So after other data, a mark counts only in that data's directory, or a week later.
- */
-function wasCompared(cluster: BackedUpCluster, all: readonly BackedUpCluster[]): boolean {
+function confirmationOf(
+  cluster: BackedUpCluster,
+  all: readonly BackedUpCluster[],
+): Pick<ClusterEvidence, "confirmedMs" | "isOnlyFirst"> {
+  const { label, firstMs, lastVerifiedMs: confirmedMs = firstMs, hasVerified } = cluster;
+  if (label === "rejected") return {};
+  if (label === "accepted" || isRebuilt(cluster)) return { confirmedMs };
   const earlier = all.findLast(
     (other) =>
       other.clusterId !== undefined &&
       other.hasVerified &&
       other.label !== "rejected" &&
-      other.firstMs <= cluster.firstMs &&
+      other.firstMs <= firstMs &&
       !hasSameData(other, cluster),
   );
-  if (earlier === undefined || (cluster.hasVerifiedLocally && earlier.hasVerifiedLocally)) return true;
+  if (!hasVerified || (earlier !== undefined && !wasCompared(cluster, earlier))) return {};
+  return { confirmedMs, isOnlyFirst: earlier === undefined };
+}
+
+/**
+ * Returns whether the writer that verified a cluster's backups cannot have missed the earlier data. A writer with an empty directory
+ * and no bucket verifies whichever cluster it finds. So a mark counts only in that data's directory, beside it, or a week later.
+ */
+function wasCompared(cluster: BackedUpCluster, earlier: BackedUpCluster): boolean {
+  if (cluster.hasVerifiedLocally && earlier.hasVerifiedLocally) return true;
   return cluster.firstMs < earlier.lastSnapshotMs || cluster.lastMs - earlier.lastMs > YOUNG_MS;
 }

@@ -127,7 +127,7 @@ export function chooseAmong(
     return {
       ...stored,
       ...(cluster === running && { members: [SITE], listed: [SITE], lastMs: nowMs }),
-      ...(accepted.includes(cluster.clusterId) && { confirmedMs: nowMs }),
+      ...(accepted.includes(cluster.clusterId) && { confirmedMs: nowMs, isOnlyFirst: false }),
       ...(disowned.includes(cluster.clusterId) && { isRejected: true, confirmedMs: undefined }),
     };
   });

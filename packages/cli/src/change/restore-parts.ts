@@ -1,7 +1,7 @@
 /** What a restore and a replacement share. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { takeBackup } from "@ovnha/backup";
+import { takeBackup, verifyBackup } from "@ovnha/backup";
 import { type Site, tlsOf } from "@ovnha/cluster";
 import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
 import type { FreshBackup, PlanCode } from "@ovnha/operations";
@@ -51,4 +51,19 @@ export function freshBackup(workFolder: string, site: Site): FreshBackup {
     });
     return Object.fromEntries(keys.map((key, index) => [key, backups[index]?.path]));
   };
+}
+
+/**
+ * Backs up the cluster that an undo has put back. Otherwise the undone restore would have the latest backup, and a recovery from a
+ * wipe of all members would choose that one. Returns a warning if the backup has failed.
+ */
+export async function backUpAfterUndo(site: Site, signal: AbortSignal | undefined): Promise<string | undefined> {
+  if (site.backups === undefined) return undefined;
+  try {
+    const { backups } = await takeBackup({ site, signal });
+    for (const { path } of backups) await verifyBackup(path, { record: true, signal });
+    return undefined;
+  } catch (error) {
+    return `the latest backup is still that of the undone restore, because a new one failed: ${(error as Error).message}`;
+  }
 }

@@ -33,7 +33,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { print as printText } from "../terminal/text.ts";
 import { isChartBackup, reachBackups } from "./chart-backups.ts";
 import { carryOut, type ChangeFlags, operate } from "./operate.ts";
-import { acceptedCodes, addStageOptions, freshBackup, type StageFlags } from "./restore-parts.ts";
+import { acceptedCodes, addStageOptions, freshBackup, type StageFlags, backUpAfterUndo } from "./restore-parts.ts";
 import { printProgress } from "./restore-status.ts";
 import { SourcesAt } from "./restore-at.ts";
 import { inputFolder, releaseInput } from "./restore-input.ts";
@@ -302,7 +302,9 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   });
   const isChanged = plan.kind === "restore" && state.closed === (isUndo ? "done" : undefined);
   if (code === EXIT.good && isChanged) await recordClusters(site, plan.databases, terminal);
-  if (code === EXIT.good && isChanged && !isUndo) await uploadFreshBackup(site, terminal);
+  const warning = code === EXIT.good && isChanged && isUndo ? await backUpAfterUndo(site, signal) : undefined;
+  if (warning !== undefined) terminal.err(`warning: ${warning}\n`);
+  if (code === EXIT.good && isChanged) await uploadFreshBackup(site, terminal);
   if (code === EXIT.good && !isUndo) await printNext(terminal, plan, target);
   return code;
 }

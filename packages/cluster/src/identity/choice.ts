@@ -114,7 +114,7 @@ function isRuledOutBy(decision: OperatorDecision | undefined, cluster: Cluster, 
 
 /**
  * A wipe bootstrap began empty, with a new global row, on the original's members and at most a week after its last use. It stops
- * being one when it is confirmed, or when it is a week old and the original has no leader. The times do not matter if it is still
+ * being one when it is approved, or when it is a week old and the original has no leader. The times do not matter if it is still
  * empty while a member has the original's rows.
  *
  * For example, two members boot with empty disks, and elect a leader. Their cluster has the latest writes, but the third member's
@@ -125,7 +125,7 @@ function isWipeBootstrap(cluster: Cluster, original: Cluster, clusters: readonly
     return false;
   const line = lineOf(cluster, clusters);
   const [start = cluster] = line;
-  if (start.beganWithRows || line.some(({ confirmedMs }) => confirmedMs !== undefined)) return false;
+  if (start.beganWithRows || line.some(isApproved)) return false;
   if (cluster.isEmpty && !original.isEmpty && isPresent(original)) return true;
   if (isEstablished({ ...cluster, firstMs: start.firstMs }, nowMs) && !original.hasLeader) return false;
   if (start.isRejected) return true;
@@ -183,9 +183,17 @@ function isEstablished(cluster: Cluster, nowMs: number): boolean {
   return untilMs - (cluster.firstMs ?? Number.NaN) > YOUNG_MS;
 }
 
-/** A confirmation withdraws a rejection. */
-function staysRejected({ isRejected, confirmedMs }: Cluster): boolean {
-  return isRejected === true && confirmedMs === undefined;
+/** An approval withdraws a rejection. */
+function staysRejected(cluster: Cluster): boolean {
+  return cluster.isRejected === true && !isApproved(cluster);
+}
+
+/**
+ * Returns whether a cluster was confirmed in a way that shows it to be no wipe bootstrap. A site's first backup does not, as long as
+ * the cluster's own file can be judged: an operator may well take one after a wipe, before running a recovery.
+ */
+function isApproved(cluster: Cluster): boolean {
+  return cluster.confirmedMs !== undefined && !(cluster.isOnlyFirst && isPresent(cluster));
 }
 
 function isPresent({ members }: Cluster): boolean {
@@ -194,11 +202,13 @@ function isPresent({ members }: Cluster): boolean {
 
 /**
  * Returns the cluster with which ovnha works until a question is answered. On the members, that is the one that lists most of them,
- * then the one with most files. If two are equal, there is none. Among backups alone, it is the latest.
+ * then the one with most files. If two are equal, there is none. Among backups alone, it is the latest confirmed one,
+ * or else the latest.
  */
 function presume(clusters: readonly Cluster[]): string | undefined {
   const present = clusters.filter(isPresent);
-  if (present.length === 0) return clusters.toSorted((a, b) => (b.lastMs ?? 0) - (a.lastMs ?? 0))[0]?.clusterId;
+  const latestFirst = clusters.toSorted((a, b) => (b.lastMs ?? 0) - (a.lastMs ?? 0));
+  if (present.length === 0) return (latestFirst.find(isApproved) ?? latestFirst[0])?.clusterId;
   const compare = (a: Cluster, b: Cluster): number =>
     b.listed.length - a.listed.length || b.members.length - a.members.length;
   const [best, second] = present.toSorted(compare);

@@ -24,6 +24,8 @@ export type ClusterEvidence = {
   readonly isEmpty?: boolean | undefined;
   /** When ovnha last found it to be the site's, as a backup does that is verified beside the earlier ones. */
   readonly confirmedMs?: number | undefined;
+  /** Its only confirmation is that it was backed up before any other cluster, so nothing was there to compare it with. */
+  readonly isOnlyFirst?: boolean | undefined;
   /** ovnha saw it appear in place of the site's cluster, and has recorded that in a backup, a plan or the keeper's record. */
   readonly isRejected?: boolean | undefined;
 };
@@ -84,6 +86,7 @@ export function combine(evidence: readonly ClusterEvidence[], nowMs: number): Cl
       hasLeader: all("hasLeader").includes(true),
       isEmpty: all("isEmpty").includes(true),
       confirmedMs: timeOf(Math.max, all("confirmedMs")),
+      isOnlyFirst: parts.every(({ confirmedMs, isOnlyFirst }) => confirmedMs === undefined || isOnlyFirst === true),
       isRejected: all("isRejected").includes(true),
     };
   });

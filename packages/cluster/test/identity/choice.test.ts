@@ -48,6 +48,28 @@ const HISTORIES: [string, DatabaseEvidence, clusterId: string | undefined, rule:
     "restored",
     "decision",
   ],
+  [
+    "the site's first backup was taken after two members were wiped",
+    {
+      clusters: [
+        { ...original, ...on(["m3"]) },
+        { ...wipe, ...on(["m1", "m2"], ["m1", "m2"]), confirmedMs: 0, isOnlyFirst: true },
+      ],
+    },
+    "original",
+    "before-wipe",
+  ],
+  [
+    "a site that was refilled weeks ago, and never accepted, is wiped again",
+    {
+      clusters: [
+        cluster("original", 60, 22, { confirmedMs: ago(22) }),
+        cluster("refilled", 21, 0.3, { isRejected: true }),
+      ],
+    },
+    "original",
+    "question",
+  ],
   ["all disks were wiped", { clusters: [backedUp, wipe] }, "original", "before-wipe"],
   [
     "this machine first saw the site after the wipe",

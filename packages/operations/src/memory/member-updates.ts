@@ -1,5 +1,15 @@
-/** Decides which identity records are written to the members. `survey/shared-identity.ts` interprets them. */
-import { type DatabaseObservation, diskOf, type IdentityRecords, type KnownCluster } from "@ovnha/cluster/core";
+/** Decides which identity records are written to the members. `survey/recorded-evidence.ts` interprets them. */
+import {
+  type DatabaseObservation,
+  diskOf,
+  EMPTY_DATABASE,
+  type History,
+  type IdentityRecords,
+  type KnownCluster,
+  type MemberObservation,
+  type Observation,
+  serverRowOf,
+} from "@ovnha/cluster/core";
 import {
   type Acceptance,
   acceptanceOf,
@@ -61,4 +71,21 @@ export function newAcceptance(
   const replaces = [...new Set(former)].flatMap((id) => (id === undefined || id === clusterId ? [] : [id]));
   const acceptedMs = Math.max(nowMs, (previous?.acceptedMs ?? 0) + 1);
   return { version: 1, clusterId, acceptedMs, replaces: replaces.slice(0, REPLACED_MAX), content, committed };
+}
+
+/**
+ * Returns a history with each cluster that has a leader, if no member can have another one. Such a cluster can be accepted although
+ * a member is down or wiped, which matters because `recover` does not repair that member until the operator has answered.
+ */
+export function uncontestedClusters({ databases }: Observation): History {
+  const known = databases.flatMap((seen) => {
+    const members = raftMembersOf(seen);
+    const clusterId = members.map(serverRowOf).find((row) => row?.leader === true && row.connected)?.cid;
+    const hasNoOther = (member: MemberObservation): boolean =>
+      clusterIdOf(member) === clusterId || (diskOf(member) !== undefined && diskOf(member)?.file === undefined);
+    return clusterId !== undefined && members.every(hasNoOther)
+      ? [[seen.database, { ...EMPTY_DATABASE, clusterId }]]
+      : [];
+  });
+  return { version: 1, databases: Object.fromEntries(known) };
 }

@@ -52,14 +52,16 @@ function serversToReplace({ steps }: Plan, state: PlanState, { key, servers }: S
 }
 
 /**
- * The operator has agreed to lose what a cluster had when the plan last acted. Later writes are covered for a day, and only if the
- * plan has not stopped any server yet.
+ * The operator has agreed to lose what a cluster had when the plan last acted. Later writes are covered only by a restore's flag,
+ * for a day, and while the restore has not stopped any server. A wipe bootstrap has needed no flag, so it is judged again.
  *
  * For example, a restore is killed after it has stopped the servers, and the operator starts them again. The writes since then
  * were never part of the agreement, so the restore can no longer be resumed.
  */
-function isStillAgreed(record: PlanRecord, { servers }: Copy, nowMs: number): boolean {
-  return !wasWrittenSince(record, servers) || (record.stage === "prepared" && nowMs - record.atMs < CONSENT_MS);
+function isStillAgreed(record: PlanRecord, { clusterId, servers }: Copy, nowMs: number): boolean {
+  const { kind, stage, atMs, accidental = [] } = record;
+  const hasFlag = kind === "restore" && !accidental.includes(clusterId);
+  return !wasWrittenSince(record, servers) || (hasFlag && stage === "prepared" && nowMs - atMs < CONSENT_MS);
 }
 
 function blockerFor({ database }: Situation, { clusterId, servers, lastWriteMs }: Copy): PlanFinding {

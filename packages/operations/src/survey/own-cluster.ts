@@ -96,7 +96,7 @@ function evidenceOf({ key, seen, servers, lineage, options, abandoned }: Surveye
     return {
       ...cluster,
       ancestors: [...ancestors, ...lineage.ancestorsOf(clusterId)],
-      ...(isAccepted && { confirmedMs: Math.max(firstMs, cluster.confirmedMs ?? firstMs) }),
+      ...(isAccepted && { confirmedMs: Math.max(firstMs, cluster.confirmedMs ?? firstMs), isOnlyFirst: false }),
     };
   });
   return { ...recorded, clusters, pinnedId };

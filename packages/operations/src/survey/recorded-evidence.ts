@@ -21,11 +21,32 @@ export function recordedEvidence(key: DatabaseKey, seen: DatabaseObservation, re
   // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.
   const plans = records.plans.filter(({ accidental = [] }) => !accidental.some((id) => accepted.includes(id)));
   const [lastPlan] = plans.flatMap((plan) => planDecision(plan, key, present, records) ?? []);
+  const keeperId = siteRecordOf(seen)?.clusterId;
+  const undos = [saved.clusterId, keeperId].map((id) =>
+    present.includes(id ?? "") ? undefined : undoOf(id, key, plans),
+  );
+  const [, isKeeperOutdated] = undos;
   return {
-    clusters: [...known(saved), ...keeperRecord(seen, accepted), ...plans.flatMap((plan) => planFindings(plan, key))],
+    clusters: [
+      ...known(saved),
+      ...(isKeeperOutdated ? [] : keeperRecord(seen, accepted)),
+      ...plans.flatMap((plan) => planFindings(plan, key)),
+    ],
     rememberedId: saved.clusterId,
-    decisions: [acceptance(seen), lastPlan].filter((decision) => decision !== undefined),
+    decisions: [acceptance(seen), lastPlan, ...undos].filter((decision) => decision !== undefined),
   };
+}
+
+/**
+ * Returns the undo of the plan that has created a cluster, as a decision for the former cluster. It counts only for those who have
+ * followed that plan, such as a keeper that has seen its result. To all others it says nothing, because an undo can put a wipe
+ * bootstrap back.
+ */
+function undoOf(id: string | undefined, key: DatabaseKey, plans: readonly PlanRecord[]): OperatorDecision | undefined {
+  const plan = plans.find((one) => one.stage === "undone" && successionIn(one, key)?.to === id);
+  const { from: [clusterId] = [], source } = (plan && successionIn(plan, key)) ?? {};
+  if (plan === undefined || id === undefined || clusterId === undefined || source === undefined) return undefined;
+  return { clusterId, atMs: plan.updatedMs ?? plan.atMs, replaces: [id] };
 }
 
 function known(cluster: KnownCluster): ClusterEvidence[] {

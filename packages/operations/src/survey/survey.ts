@@ -36,6 +36,8 @@ export type ClusterBackups = {
   readonly servedMs?: number | undefined;
   /** When a backup last found it to be the site's cluster. */
   readonly confirmedMs?: number | undefined;
+  /** It was confirmed only because no other cluster had been backed up before. */
+  readonly isOnlyFirst?: boolean | undefined;
   /** Its backups record that it has appeared in place of the site's cluster. */
   readonly isRejected?: boolean | undefined;
   readonly beganWithRows?: boolean | undefined;

@@ -8,7 +8,7 @@ import { rehearseInSurvey } from "../../src/site.ts";
 import { contestedClusters } from "../../src/survey/contested.ts";
 import { situationsOf } from "../../src/survey/situation.ts";
 import type { Survey } from "../../src/survey/survey.ts";
-import { CLUSTER, OTHER, type State } from "../rehearse/states.ts";
+import { CLUSTER, NB, OTHER, SB, type State } from "../rehearse/states.ts";
 import { withLastWrites } from "./last-writes.ts";
 import { DAY_MS, plan, rivals, site, spares, surveyOf } from "./surveys.ts";
 
@@ -50,6 +50,18 @@ describe("a resumed restore", () => {
     expect(await refusalsOf(restore, "convert.sb", writtenAt(HOUR_MS))).toEqual([]);
     expect(await refusalsOf(restore, "convert.sb", writtenAt(2 * DAY_MS))).toHaveLength(2);
   });
+});
+
+test("a resumed restore does not discard an empty cluster that a controller has refilled meanwhile", async () => {
+  const wiped = (rows: number) =>
+    withLastWrites(
+      surveyOf((state) => state.cluster(OTHER, [1, 2, 3]), rivals(rows, { lastWriteMs: HOUR_MS })),
+      { [OTHER]: HOUR_MS },
+    );
+  const known = { clusterIds: { [NB]: CLUSTER, [SB]: CLUSTER }, accidental: [OTHER] };
+  const restore = planRestore(site, { ...wiped(0).hosts, ...known, sources: spares({}) });
+  expect(await refusalsOf(restore, "convert.sb", wiped(20))).toEqual([]);
+  expect(await refusalsOf(restore, "convert.sb", wiped(800))).toEqual([expect.stringContaining("OVN_Northbound")]);
 });
 
 test("a resumed recovery does not discard a wipe bootstrap that a controller has refilled meanwhile", async () => {

@@ -7,7 +7,7 @@ import {
   type Observation,
 } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
-import { newAcceptance, siteRecordUpdates } from "../../src/memory/member-updates.ts";
+import { newAcceptance, siteRecordUpdates, uncontestedClusters } from "../../src/memory/member-updates.ts";
 import type { Acceptance, SiteRecord } from "../../src/survey/identity-records.ts";
 import { withSharedIdentity } from "../../src/survey/shared-identity.ts";
 import { aside, NEXT, plan, record, remembers, rivals, surveyOf } from "../recovery/surveys.ts";
@@ -112,6 +112,25 @@ describe("recover", () => {
     expect(blockers[0]?.remedy).toContain("ovnha doctor --accept content-lost");
     expect(blockers.flatMap(({ flags = [] }) => flags)).toEqual([]);
   });
+});
+
+test("a machine or keeper that has followed a restore also follows its undo", () => {
+  const plans = [record("undone", { kind: "restore", atMs: 200 })];
+  const midway: SiteRecord = { version: 1, clusterId: NEXT, others: [CLUSTER], content: size(150) };
+  const known = (saved: KnownCluster, identity: IdentityRecords) =>
+    withSharedIdentity(historyOf(saved), withRecords(new State(), identity), plans).databases[NB]?.clusterId;
+  expect([known(midway, {}), known(midway, { site: midway }), known({}, { site: midway })]).toEqual([
+    CLUSTER,
+    CLUSTER,
+    CLUSTER,
+  ]);
+});
+
+test("a cluster can be accepted while a member is wiped or down, but not while one may have another cluster", () => {
+  const accepted = (state: State) => uncontestedClusters(observed(state)).databases[NB]?.clusterId;
+  expect([new State().with("wiped", 3), new State().with("dead", 3)].map(accepted)).toEqual([CLUSTER, CLUSTER]);
+  const contested = [new State().with("unreachable", 3), new State().cluster(OTHER, [3]).with("dead", 3)];
+  expect([...contested, new State().with("wiped", 2, 3)].map(accepted)).toEqual([undefined, undefined, undefined]);
 });
 
 test("a restore is followed even if its record lacks the known cluster, unless it is older than that cluster", () => {

@@ -18,7 +18,7 @@ import { followClusters } from "../../survey/edge/records.ts";
 import { acceptanceOf } from "../../survey/identity-records.ts";
 import type { DrillRecord } from "../drill-record.ts";
 import { decisionSchema, drillsSchema, knownSchema, type LastDecision } from "../formats.ts";
-import { newAcceptance } from "../member-updates.ts";
+import { newAcceptance, uncontestedClusters } from "../member-updates.ts";
 import { publishAcceptance } from "./publish.ts";
 import { readState, stateFolder, writeState } from "./state-files.ts";
 import { findRelays, markRelays, trackSite } from "../../survey/relays.ts";
@@ -110,7 +110,11 @@ export class SiteMemory {
   ): Promise<string[]> {
     const extras = isLocal ? (["memory"] as const) : (["memory", "disk"] as const);
     const observation = await observe(this.#site, { databases, extras, fileBytesMax: 0, signal });
-    const { history } = track(undefined, markRelays(observation, findRelays(this.#site, observation, {})));
+    const marked = markRelays(observation, findRelays(this.#site, observation, {}));
+    const isAgreed = Object.values(track(undefined, marked).history.databases).every(({ clusterId }) => clusterId);
+    // Only the files show whether a member that is down has another cluster.
+    const withFiles = isAgreed || isLocal ? undefined : await observe(this.#site, { databases, extras, signal });
+    const { history } = track(withFiles && uncontestedClusters(withFiles), marked);
     const failures: string[] = [];
     const unshared: string[] = [];
     for (const seen of observation.databases) {

@@ -129,7 +129,10 @@ export function adviceToKeep(situation: Situation, clusterId: string): Advice {
       command: ovnha("restore", "FILE"),
     };
   return clustersOf(servers).has(own)
-    ? { text: `set expected.clusterIds.${database} to ${clusterId} in the site file`, needs: "site-file" }
+    ? {
+        text: `set expected.clusterIds.${database} to ${clusterId} in the site file, and add --accept second-cluster`,
+        needs: "site-file",
+      }
     : { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") };
 }
 

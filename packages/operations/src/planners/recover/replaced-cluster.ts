@@ -89,13 +89,16 @@ function adviceToRestore(backup: SourceFacts | undefined): Sentences {
 }
 
 /** Only a working cluster can be accepted. The file of any other one has to be restored. */
-function adviceToAccept({ database, options, servers }: Situation, { name, file }: Server, id: string): Advice {
+function adviceToAccept({ database, options, servers }: Situation, { name }: Server, id: string): Advice {
   if (options.expected?.clusterIds?.[database] !== undefined)
     return { text: `set expected.clusterIds.${database} to ${id} in the site file`, needs: "site-file" };
   const own = servers.filter(({ clusterId }) => clusterId === id);
   return own.length >= majorityOf(Math.max(...own.map(({ listed }) => listed.length)))
     ? { text: "run {command}", command: ovnha("doctor", "--accept", "content-lost") }
-    : { text: `copy ${file?.path} from ${name} to this machine and run {command}`, command: ovnha("restore", "FILE") };
+    : {
+        text: `copy the database files from ${name} to this machine, and name them all in {command}`,
+        command: ovnha("restore", "FILE", "--accept", "second-cluster"),
+      };
 }
 
 function isRecordedBootstrap({ options, bootstraps = [] }: Situation, id: string): boolean {

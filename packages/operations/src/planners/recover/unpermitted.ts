@@ -37,35 +37,51 @@ export function askAboutCopy(situation: Situation, { source }: Copies, copy: Cop
           command: ovnha("doctor", "--accept", "content-lost"),
         }
       : `To lose it instead, add ${flags.join(" ")}`;
+  const kept =
+    isBackup && clusterId === source.clusterId
+      ? "That cluster was rolled back, as by a return to disk snapshots, and now has its data"
+      : `The site would continue with the data of cluster ${source.clusterId.slice(0, 8)} instead,`;
+  const isCovered = key === "sb" && isBackup && partnerOf(copy, others) !== undefined;
   return {
     code,
     text:
       `${place} has ${rows}${examples}${asOf(lastWriteMs)}. ` +
-      `The site would continue with the data of cluster ${source.clusterId.slice(0, 8)}${asOf(source.lastWriteMs)} instead` +
+      `${kept}${asOf(source.lastWriteMs)}` +
       onlyIn({ "the backup": unique?.inBackup, "that cluster": unique?.inCluster }),
     ...advised(
-      joinSentences(
-        [`to keep the data of that ${isBackup ? "backup" : "cluster"},`, adviceForCopy(situation, copy, others)],
-        lose,
-      ),
+      isCovered
+        ? "either answer for Northbound covers Southbound too"
+        : joinSentences(
+            [`to keep the data of that ${isBackup ? "backup" : "cluster"},`, adviceForCopy(situation, copy, others)],
+            lose,
+          ),
     ),
     flags,
   };
 }
 
 function adviceForCopy(situation: Situation, copy: Copy, others: readonly Copy[]): Advice {
-  const { key, leader, clusterId: own } = situation;
-  const { clusterId, servers, path = "FILE", lastWriteMs = Number.NaN } = copy;
+  const { key, leader, options, clusterId: own } = situation;
+  const { clusterId, servers, path = "FILE" } = copy;
   if (flagFor(situation, copy) === "SECOND_CLUSTER") return adviceToKeep(situation, clusterId);
   if (servers.length > 0)
     return {
       text: `copy ${servers[0]?.file?.path} to this machine and run {command}`,
       command: ovnha("restore", "FILE"),
     };
-  const partner = others.find((other) => Math.abs((other.lastWriteMs ?? Number.NaN) - lastWriteMs) < PAIR_MS)?.path;
-  const paths = (key === "nb" ? [path, partner] : [partner, path]).filter((one) => one !== undefined);
-  const risks = [...(leader === undefined ? [] : ["still-alive"]), ...(clusterId === own ? [] : ["source-cluster"])];
+  const paths = [path, partnerOf(copy, others)?.path].filter((one) => one !== undefined);
+  const isConfirmed =
+    options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId)?.confirmedMs !== undefined;
+  const risks = [
+    ...(leader === undefined ? [] : ["still-alive"]),
+    ...(clusterId === own ? [] : ["source-cluster"]),
+    ...(isConfirmed ? [] : ["source-unverified"]),
+  ];
   return { text: "run {command}", command: ovnha("restore", ...paths, ...risks.flatMap((risk) => ["--accept", risk])) };
+}
+
+function partnerOf({ lastWriteMs = Number.NaN }: Copy, others: readonly Copy[]): Copy | undefined {
+  return others.find((other) => Math.abs((other.lastWriteMs ?? Number.NaN) - lastWriteMs) < PAIR_MS);
 }
 
 /** The planner may have explained these copies by a disk wipe. The evidence does not support that, so the report must not say so. */

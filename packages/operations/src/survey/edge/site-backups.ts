@@ -1,5 +1,12 @@
 /** Reads the catalogue of a site's backups. Every operation that looks for a backup starts here. */
-import { backupDirectoryOf, type BackupStore, directoryStore, readStores, SiteCatalogue } from "@ovnha/backup/internal";
+import {
+  backupDirectoryOf,
+  type BackupStore,
+  directoryStore,
+  readClusterNotes,
+  readStores,
+  SiteCatalogue,
+} from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
@@ -17,6 +24,12 @@ export type SearchedSite = Site & {
 /** Returns the directories in which a site's backups are looked for. */
 export function backupDirectories({ backups, configuredBackups, bucket }: SearchedSite): string[] {
   return [...new Set([configuredBackups, backups, bucket?.directory])].filter((directory) => directory !== undefined);
+}
+
+/** Returns the clusters whose acceptance is noted in the backup directory. The members lose theirs when their disks are replaced. */
+export async function acceptedInBackups({ backups, configuredBackups }: SearchedSite): Promise<string[]> {
+  const notes = await readClusterNotes(configuredBackups ?? backups);
+  return notes.flatMap(({ clusterId, isAccepted }) => (isAccepted === true ? clusterId : []));
 }
 
 /**
@@ -61,6 +74,7 @@ export function clusterBackupsIn(catalogue: SiteCatalogue, key: DatabaseKey, obs
       lastMs,
       servedMs: evidence.lastMs,
       confirmedMs: evidence.confirmedMs,
+      isOnlyFirst: evidence.isOnlyFirst,
       isRejected: evidence.isRejected,
       beganWithRows: evidence.beganWithRows,
       furthest: furthest && {

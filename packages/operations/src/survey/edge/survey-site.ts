@@ -28,6 +28,7 @@ import { globalRowIn, readNorthd } from "./northd.ts";
 import { type Places, placesOf } from "./places.ts";
 import { callServer } from "./servers.ts";
 import { withIdentifiedSources } from "./identify-sources.ts";
+import { acceptedInBackups } from "./site-backups.ts";
 import { SiteFiles } from "./site-files.ts";
 
 export interface SiteSurveyOptions extends Omit<SurveyOptions, "runners" | "databases"> {
@@ -51,7 +52,7 @@ const INTERVAL_MS = 1_000;
 
 /** Surveys a site. A host that cannot be reached is a fact, not an error. */
 export async function surveySite(site: Site, options: SiteSurveyOptions = {}): Promise<Survey> {
-  const { signal, accepted, samplesFor, sources = [] } = options;
+  const { signal, samplesFor, sources = [] } = options;
   const databases =
     options.databases ?? (sources.length > 0 ? sources.map(({ database }) => database) : databasesOf(site));
   const places = placesOf(site, undefined, signal);
@@ -74,6 +75,7 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   asked.catch(() => {});
   const ifSure = async (observation: Observation, number: number): Promise<Survey | undefined> => {
     const hosts = number > SAMPLES_LEAST ? await withNorthdAgain(places, await asked) : await asked;
+    const accepted = [...(options.accepted ?? []), ...(await acceptedInBackups(site))];
     history = withSharedIdentity(history, observation, hosts.records, accepted);
     const survey = await withNorthdPast(places, await files.add({ observation, history, hosts, accepted }));
     return number >= (samplesFor?.(survey) ?? 1)
