@@ -54,7 +54,7 @@ export class Reporter {
   /** Reports a decision, unless it repeats one of the same outage. A server in a crash loop alternates between a few faults. */
   decision(decision: KeeperDecision): void {
     const { state, text } = decision;
-    const isRepeat = this.#remember(topicOf(decision));
+    const isRepeat = this.#remember(this.#topicOf(decision));
     if (!isRepeat || state === "acting") this.#options.onEvent?.({ event: state, text, decision, isRepeat });
   }
 
@@ -76,7 +76,7 @@ export class Reporter {
   /** Forgets what was reported, because the databases are healthy. The current decision is still not reported twice in a row. */
   endOutage(current: KeeperDecision): void {
     this.#wiped.clear();
-    this.#reported = this.#reported.slice(-1).filter((topic) => topic === topicOf(current));
+    this.#reported = this.#reported.slice(-1).filter((topic) => topic === this.#topicOf(current));
   }
 
   /**
@@ -96,15 +96,19 @@ export class Reporter {
     );
   }
 
+  /**
+   * The text of a refusal names members and counts that change from round to round, so its code identifies it. Advice from before
+   * the loss of a quorum is out of date afterwards, even if the code is the same.
+   */
+  #topicOf({ state, code, text, nextCommand }: KeeperDecision): string {
+    const isOutage = state === "needs-person" && this.lacksQuorum;
+    return [state, state === "stopped" ? text : (code ?? text), nextCommand, isOutage].join(" ");
+  }
+
   /** Returns whether the topic was reported before. */
   #remember(topic: string): boolean {
     if (this.#reported.includes(topic)) return true;
     this.#reported = [...this.#reported, topic].slice(-REPORTED_MAX);
     return false;
   }
-}
-
-/** The text of a refusal names members and counts that change from round to round, so its code identifies it. */
-function topicOf({ state, code, text, nextCommand }: KeeperDecision): string {
-  return [state, state === "stopped" ? text : (code ?? text), nextCommand].join(" ");
 }

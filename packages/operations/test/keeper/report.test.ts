@@ -24,6 +24,21 @@ test("a crash loop reports each reason once, and the next outage reports it agai
   expect(events).toEqual([...outage, ...outage]);
 });
 
+test("a question for the operator is reported again when the quorum is lost, and only once", () => {
+  const texts: string[] = [];
+  const reporter = new Reporter({ onEvent: ({ decision }) => decision && texts.push(decision.text) });
+  for (const [text, hasQuorum] of [
+    ["one old disk", true],
+    ["two wiped", false],
+    ["back", true],
+    ["again", false],
+  ] as const) {
+    reporter.quorum("OVN_Northbound", hasQuorum, false);
+    reporter.decision({ state: "needs-person", code: "no-open-question", text });
+  }
+  expect(texts).toEqual(["one old disk", "two wiped"]);
+});
+
 test.each<[string, (state: State) => State, boolean | undefined]>([
   ["one server is stopped", (state) => state.with("dead", 3), true],
   ["all servers are stopped", (state) => state.with("dead", 1, 2, 3), false],
