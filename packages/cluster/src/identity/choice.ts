@@ -30,14 +30,15 @@ export const CLOCK_MARGIN_MS = 600_000;
  * Returns the choice for both databases. If the caller knows nothing about Northbound, Southbound is judged by the same rules.
  *
  * Operators replace Southbound on purpose, because ovn-northd fills it again. So a new Southbound that has replaced every old file
- * counts as a wipe only if Northbound was lost no more than a day later, or if this machine remembers the old one. For example,
+ * counts as a wipe only if Northbound was lost no more than a day later, or if saved state or a decision names the old one. For example,
  * Southbound was renewed five days ago, and today two members lose Northbound. Southbound does not go back to its old backup.
  */
 export function chooseSiteData({ nb, sb }: SiteEvidence, nowMs: number): SiteChoice {
   const north = choose(nb ?? { clusters: [] }, nowMs, () => false);
   const lostMs = nb === undefined ? Number.NEGATIVE_INFINITY : timeOfLoss(combine(nb.clusters, nowMs), north);
+  const recordedIds = [sb?.rememberedId, ...(sb?.decisions ?? []).map(({ clusterId }) => clusterId)];
   const south = choose(sb ?? { clusters: [] }, nowMs, (cluster, others) => {
-    const isAlone = isPresent(cluster) && !others.some((one) => isPresent(one) || one.clusterId === sb?.rememberedId);
+    const isAlone = isPresent(cluster) && !others.some((one) => isPresent(one) || recordedIds.includes(one.clusterId));
     return isAlone && (cluster.firstMs ?? nowMs) < lostMs - SAME_WIPE_MS;
   });
   return { nb: north, sb: south };
@@ -132,8 +133,7 @@ function isWipeBootstrap(cluster: Cluster, original: Cluster, clusters: readonly
 
   const { firstMs = Number.NaN } = start;
   const [origin = original] = lineOf(original, clusters);
-  // A line that came from a file is older than its first cluster.
-  const isOriginalOlder = origin.beganWithRows === true || (origin.firstMs ?? Number.NEGATIVE_INFINITY) < firstMs;
+  const isOriginalOlder = (origin.firstMs ?? Number.NEGATIVE_INFINITY) < firstMs;
   return isOriginalOlder && firstMs <= inUseUntil(original, cluster, nowMs) + YOUNG_MS;
 }
 

@@ -133,12 +133,20 @@ export function hasRecordedConsent(database: Database, id: string, servers: read
     // The first stage of a restore leaves such a Southbound running on purpose.
     if (isUnfinished && awaitsResync === true) return true;
     const isCommitted = isUnfinished && ["moved", "placed"].includes(stage) && !abandoned.includes(record);
-    return !wasWrittenSince(record, servers) && (isCommitted || Math.abs(nowMs - atMs) < CONSENT_MS);
+    // A wipe bootstrap restarts by itself, but any other cluster that works again has been put back into service.
+    const isBack = isCommitted && !accidental.includes(id) && hasLeader(servers);
+    const wasBackedUp = servers.length === 0 && (backupsOf(database, id)?.servedMs ?? 0) > (record.updatedMs ?? atMs);
+    if (isBack || wasBackedUp || wasWrittenSince(record, servers)) return false;
+    return isCommitted || Math.abs(nowMs - atMs) < CONSENT_MS;
   });
 }
 
 /** Returns whether clients have written to a cluster after a plan last acted. For a stopped one, that may be a difference of clocks. */
 export function wasWrittenSince({ atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
-  const marginMs = servers.some(({ view }) => view.row?.leader === true) ? 0 : CLOCK_MARGIN_MS;
+  const marginMs = hasLeader(servers) ? 0 : CLOCK_MARGIN_MS;
   return (lastWriteOn(servers) ?? updatedMs) > updatedMs + marginMs;
+}
+
+export function hasLeader(servers: readonly Server[]): boolean {
+  return servers.some(({ view }) => view.row?.leader === true);
 }

@@ -8,7 +8,7 @@ import {
 } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
 import { clustersOf } from "./clusters.ts";
-import { type Copy, copyOf, hasRecordedConsent, sizeOfData } from "./copies.ts";
+import { type Copy, copyOf, hasLeader, hasRecordedConsent, sizeOfData } from "./copies.ts";
 import { fileEvidence, savedFiles } from "./file-evidence.ts";
 import type { Lineage } from "./lineage.ts";
 import { unpermittedCopies } from "./permission.ts";
@@ -75,8 +75,8 @@ function evidenceOf({ key, seen, servers, lineage, options, abandoned }: Surveye
   const present = new Set(clustersOf(servers).keys());
   const known: KnownCluster = history?.databases[DATABASE_NAMES[key]] ?? {};
   // The survey itself has just seen a cluster with a leader working, so only its files can show when it was last used.
-  const hasLeader = servers.some(({ clusterId, view }) => clusterId === known.clusterId && view.row?.leader === true);
-  const saved = hasLeader ? { clusterId: known.clusterId, ancestors: known.ancestors } : known;
+  const isWorking = hasLeader(servers.filter(({ clusterId }) => clusterId === known.clusterId));
+  const saved = isWorking ? { clusterId: known.clusterId, ancestors: known.ancestors } : known;
   const recorded = recordedEvidence(key, seen, { saved, plans: hosts?.records ?? [], abandoned, accepted });
   const pinned = expected?.clusterIds?.[DATABASE_NAMES[key]];
   const pinnedId = pinned === undefined ? undefined : lineage.follow(pinned, present);
@@ -114,7 +114,7 @@ function discardableBootstraps(
   const leftBehind = [...present]
     .filter(([id]) => bootstraps.includes(id))
     .map(([id, own]) => copyOf(database, clusterId, id, own, nowMs));
-  const sourceHasLeader = present.get(clusterId)?.some(({ view }) => view.row?.leader === true) === true;
+  const sourceHasLeader = hasLeader(present.get(clusterId) ?? []);
   const source = { clusterId, lastWriteMs: undefined, size: sizeOfData(database, clusterId) };
   const kept = unpermittedCopies({ source, sourceHasLeader, northbound, leftBehind });
   return leftBehind.filter((copy) => !kept.includes(copy));

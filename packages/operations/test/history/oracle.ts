@@ -65,12 +65,15 @@ function isOlderOnSameLine({ kept, left, copies, clock }: Comparison): boolean {
 function isSmallWipeBootstrap({ world, key, kept, left, copies, discardedNorthbound, clock }: Comparison): boolean {
   const { line, writes } = left.data;
   const isAccepted = world.members.some(({ disk }) => disk[key].identity?.accepted?.clusterId === left.clusterId);
-  // An operator's restore chooses other data than the bootstrap had replaced, and an old disk that is served again looks like that data.
+  // An operator's restore chooses other data than the bootstrap had replaced, and an old disk that has returned looks like that data.
   const isChosenSince = world.preferred.some((one) => one.line === kept.data.line && one.atMs >= line.began.trueMs);
   const isServedAround =
     clock(kept.data.line.began) < clock(line.began) && lastServedMs(kept, copies, clock) > clock(line.began);
+  const isOlderSurvivor = kept.kind === "in use" && clock(kept.data.line.began) < clock(line.began);
   const isInPlace =
-    line.replaced.includes(kept.data.line) || (line.replaced.length > 0 && isChosenSince) || isServedAround;
+    line.replaced.includes(kept.data.line) ||
+    (line.replaced.length > 0 && (isChosenSince || isOlderSurvivor)) ||
+    isServedAround;
   if (!isInPlace || (isAccepted && left.clusterId !== undefined)) return false;
   const usedMs = clock(writes.at(-1)!.at) - clock(writes[0]!.at);
   const isSmall = [rowsOf, allRows].some((size) => 3 * size(left.data) <= size(kept.data));
