@@ -133,8 +133,9 @@ export function hasRecordedConsent(database: Database, id: string, servers: read
     // The first stage of a restore leaves such a Southbound running on purpose.
     if (isUnfinished && awaitsResync === true) return true;
     const isCommitted = isUnfinished && ["moved", "placed"].includes(stage) && !abandoned.includes(record);
-    // A wipe bootstrap restarts by itself, but any other cluster that works again has been put back into service.
-    const isBack = isCommitted && !accidental.includes(id) && hasLeader(servers);
+    // A wipe bootstrap restarts by itself. Any other cluster was put back if it works again, or has files after all were moved.
+    const hasReturned = hasLeader(servers) || (stage === "placed" && servers.length > 0);
+    const isBack = isCommitted && !accidental.includes(id) && hasReturned;
     const wasBackedUp = servers.length === 0 && (backupsOf(database, id)?.servedMs ?? 0) > (record.updatedMs ?? atMs);
     if (isBack || wasBackedUp || wasWrittenSince(record, servers)) return false;
     return isCommitted || Math.abs(nowMs - atMs) < CONSENT_MS;

@@ -66,7 +66,8 @@ export function revert(world: World, isUndo: boolean): DatabaseKey[] {
     }
     if (isUndo) storeRecord(member, { ...record, stage: "undone", updatedMs: world.nowMs, accidental: undefined });
   }
-  return keys;
+  // An undo takes back the whole plan, also for a database whose files it had not moved yet.
+  return isUndo ? record.successions.map(({ database }) => database) : keys;
 }
 
 function writeRecord(world: World, plan: Plan, stage: PlanRecord["stage"]): void {

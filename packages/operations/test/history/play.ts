@@ -270,6 +270,8 @@ class Player {
       const batches = this.world.files(key).flatMap(({ data }) => data.writes.map(({ batch }) => batch));
       this.world.wanted[key] = new Set(batches);
       this.#current[key] = this.world.files(key)[0]?.data;
+      for (const { data } of this.world.files(key))
+        this.world.preferred.push({ line: data.line, atMs: this.world.nowMs });
     }
     return keys.length > 0;
   }

@@ -57,9 +57,9 @@ function withBackup(remedy: Sentences, backup: SourceFacts | undefined): Sentenc
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
 export function unfinishedRestore({ key, options, abandoned = [] }: Situation): PlanFinding[] {
-  const [last] = (options.hosts?.records ?? []).filter(({ successions }) =>
-    successions.some((one) => one.database === key),
-  );
+  const last = (options.hosts?.records ?? [])
+    .filter((record) => record.kind === "restore" || !abandoned.includes(record))
+    .find(({ successions }) => successions.some((one) => one.database === key));
   if (last === undefined || last.stage === "undone" || !isAbandonedRestore(last, abandoned)) return [];
   const name = last.successions.find(({ database }) => database === key)?.source?.name;
   const remedy = { text: "if you still want that data, repeat {command}", command: ovnha("restore", "FILE") };
