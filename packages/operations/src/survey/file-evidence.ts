@@ -1,5 +1,5 @@
 /** Collects what files say about each cluster: those in use on the members, those that plans have set aside, and the backups. */
-import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { type ClusterEvidence, REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import { clustersOf, isOneWorkload } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";
@@ -15,11 +15,13 @@ export function savedFiles(key: DatabaseKey, { setAside = [], backups = [] }: Ev
 /** Returns the evidence in the files that a survey has read. */
 export function fileEvidence(key: DatabaseKey, servers: readonly Server[], evidence: Evidence): ClusterEvidence[] {
   const summaries = evidence.clusterBackups?.[key] ?? [];
-  const former = formerAddresses(key, evidence);
+  const rememberedId = evidence.history?.databases[DATABASE_NAMES[key]]?.clusterId;
   const inUse = [...clustersOf(servers)]
     .filter(([id]) => !id.startsWith(STANDALONE))
     .map(([id, own]) => {
       const listed = own.flatMap((server) => server.listed.map(({ address }) => address));
+      // The addresses in the history are those of the cluster that it remembers.
+      const former = formerAddresses(key, id === rememberedId ? evidence : { ...evidence, history: undefined });
       return {
         ...clusterInUse(id, own, key, evidence),
         listed: membersAt(listed, servers),
@@ -36,11 +38,12 @@ export function fileEvidence(key: DatabaseKey, servers: readonly Server[], evide
     const times = isSummarized ? {} : { firstMs: startMs, lastMs: takenMs };
     return [{ clusterId, places, ...times }, origin(clusterId, key, evidence)];
   });
-  return [
-    ...inUse,
-    ...saved,
-    ...summaries.map(({ lastMs, servedMs = lastMs, ...rest }) => ({ ...rest, lastMs: servedMs })),
-  ];
+  const backedUp = summaries.map(({ lastMs, servedMs = lastMs, ...rest }) => ({ ...rest, lastMs: servedMs }));
+  // A first backup can be much later than the cluster's creation. Where its file does not show that, it stays unknown.
+  const ageless = inUse.filter(({ firstMs }) => firstMs === undefined).map(({ clusterId }) => clusterId);
+  return [...inUse, ...saved, ...backedUp].map((cluster) =>
+    ageless.includes(cluster.clusterId) ? { ...cluster, firstMs: undefined } : cluster,
+  );
 }
 
 function clusterInUse(id: string, own: readonly Server[], key: DatabaseKey, evidence: Evidence): ClusterEvidence {
@@ -51,6 +54,8 @@ function clusterInUse(id: string, own: readonly Server[], key: DatabaseKey, evid
   return {
     ...origin(id, key, evidence),
     ...(isRebuilt && { beganWithRows: true, confirmedMs: bornMs }),
+    // The age of a compacted file is that of its lock file, which is too late if the directory was copied.
+    firstMs: bornMs === undefined ? undefined : Math.min(bornMs, ...writes),
     lastMs: writes.length === 0 ? bornMs : Math.max(...writes),
     members: own.map(({ name }) => name),
     hasLeader: own.some(({ view }) => view.row?.leader === true),

@@ -4,6 +4,7 @@ import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
 import { recordOf } from "../../src/plan/record.ts";
 import type { MemberFacts, NorthdState } from "../../src/survey/facts.ts";
+import type { ClusterBackups } from "../../src/survey/survey.ts";
 import { addressOf, CLUSTER, hostsOf, NB, OTHER, observed, SB, State } from "../rehearse/states.ts";
 import {
   site,
@@ -77,6 +78,13 @@ describe("a cluster that was born from wiped disks", () => {
     const history = { version: 1, databases: { [NB]: known, [SB]: known } } as const;
     expect(plan(surveyOf(mounted, { rows, clusters: quiet, history })).rebuilt).toEqual([NB, SB]);
     expect(plan(surveyOf(mounted, { rows, clusters: quiet })).questions[0]?.code).toBe("SECOND_CLUSTER");
+  });
+
+  it("is recognized after the original's first backup, if the original's file does not show its age", () => {
+    const copied = { clusterId: CLUSTER, path: "/b/emergency.db", firstMs: 10_000, lastMs: 10_000 } as ClusterBackups;
+    const mounted = (state: State) => state.cluster(OTHER, [1, 2, 3]).set(3, new State(3, state.database).members[2]!);
+    const survey = surveyOf(mounted, { ...rivals(), clusterBackups: both([copied]), history: remembers(CLUSTER) });
+    expect(plan(survey)).toMatchObject({ rebuilt: [NB, SB], clusterIds: { [NB]: CLUSTER } });
   });
 
   it("is not assumed where the other cluster was backed up after its birth", () => {
