@@ -75,8 +75,8 @@ export function identifyRunning(
   if (accepted.includes(cluster.clusterId) || cluster.label === "accepted") return because("accepted");
   // A standalone file from before the site was clustered says nothing about a wipe.
   const others = clusters.filter(({ clusterId }) => clusterId !== undefined && clusterId !== cluster.clusterId);
-  const { chosen, rivals, bootstraps } = chooseAmong(others, records, nowMs, cluster);
-  const original = chosen === cluster ? rivals.findLast((rival) => !hasSameData(rival, cluster)) : chosen;
+  const { chosen, alternatives, bootstraps } = chooseAmong(others, records, nowMs, cluster);
+  const original = chosen === cluster ? alternatives.findLast((other) => !hasSameData(other, cluster)) : chosen;
 
   if (disowned.includes(cluster.clusterId))
     return because(original !== undefined && hasSameData(cluster, original) ? "copy" : "disowned", original);
@@ -110,7 +110,7 @@ export function identifyBackup(
 
 export type BackupChoice = {
   readonly chosen: BackedUpCluster | undefined;
-  readonly rivals: readonly BackedUpCluster[];
+  readonly alternatives: readonly BackedUpCluster[];
   readonly bootstraps: readonly BackedUpCluster[];
 };
 
@@ -132,10 +132,10 @@ export function chooseAmong(
     };
   });
   // The rule for Southbound needs both databases, so a single one is judged like Northbound.
-  const { clusterId, rivals, bootstraps } = chooseSiteData({ nb: { clusters: evidence } }, nowMs).nb;
+  const { clusterId, alternatives, bootstraps } = chooseSiteData({ nb: { clusters: evidence } }, nowMs).nb;
   const among = (ids: readonly (string | undefined)[]): BackedUpCluster[] =>
     all.filter((cluster) => ids.includes(cluster.clusterId ?? NO_CLUSTER));
-  return { chosen: among([clusterId])[0], rivals: among(rivals), bootstraps: among(bootstraps) };
+  return { chosen: among([clusterId])[0], alternatives: among(alternatives), bootstraps: among(bootstraps) };
 }
 
 /** The backups of other addresses are left out of the choice, so one name can stand for all members. */

@@ -278,8 +278,8 @@ export class SiteCatalogue {
 
   /** The last cluster that had the site's data, judging by the backups. Until a question is answered, a confirmed one counts. */
   get #last(): BackedUpCluster | undefined {
-    const { chosen, rivals } = this.#choice;
-    const trusted = [...rivals, ...(chosen ? [chosen] : [])].filter(({ label }) => label !== "rejected");
+    const { chosen, alternatives } = this.#choice;
+    const trusted = [...alternatives, ...(chosen ? [chosen] : [])].filter(({ label }) => label !== "rejected");
     return trusted.findLast(({ hasVerified }) => hasVerified) ?? trusted.at(-1);
   }
 

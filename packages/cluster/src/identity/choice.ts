@@ -11,7 +11,7 @@ export type ClusterChoice = {
   readonly clusterId: string | undefined;
   readonly rule: "site-file" | "decision" | "newest" | "before-wipe" | "question";
   /** With a question: the other clusters that may have the site's data. */
-  readonly rivals: readonly string[];
+  readonly alternatives: readonly string[];
   /** The other clusters that start scripts have created on wiped disks. */
   readonly bootstraps: readonly string[];
 };
@@ -61,11 +61,11 @@ function choose(
   const result = (
     clusterId: string | undefined,
     rule: ClusterChoice["rule"],
-    rivals: readonly Cluster[] = [],
+    alternatives: readonly Cluster[] = [],
   ): ClusterChoice => ({
     clusterId,
     rule,
-    rivals: idsOf(rivals).filter((id) => id !== clusterId),
+    alternatives: idsOf(alternatives).filter((id) => id !== clusterId),
     bootstraps: idsOf(bootstraps).filter((id) => id !== clusterId),
   });
   if (pinnedId !== undefined) return result(pinnedId, "site-file");
@@ -81,8 +81,8 @@ function choose(
   const expectedId = remembered && (idsOf(open).includes(remembered.clusterId) ? rememberedId : decision?.clusterId);
   const expected = candidates.find(({ clusterId }) => clusterId === expectedId);
   // Finding another cluster in service is a loss that only an operator can accept. A successor that is only in backups is none.
-  const isSurprised = survivors.some((cluster) => cluster !== expected && isPresent(cluster));
-  if (expected !== undefined && (isSurprised || (survivors.includes(expected) && survivors.length > 1)))
+  const findsOther = survivors.some((cluster) => cluster !== expected && isPresent(cluster));
+  if (expected !== undefined && (findsOther || (survivors.includes(expected) && survivors.length > 1)))
     return result(expectedId, "question", survivors);
 
   const [survivor, second] = survivors;

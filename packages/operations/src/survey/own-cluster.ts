@@ -28,7 +28,7 @@ export interface Identity {
   /** The clusters on the members whose loss an operator has accepted in an earlier plan. */
   readonly consented?: readonly string[] | undefined;
   /** If the choice is a question for the operator: the other clusters that may have the site's data. */
-  readonly rivals?: readonly string[] | undefined;
+  readonly alternatives?: readonly string[] | undefined;
   /** All clusters that start scripts have created on wiped disks, however large they have grown. */
   readonly bootstraps?: readonly string[] | undefined;
 }
@@ -51,7 +51,7 @@ export function identify(databases: readonly SurveyedDatabase[], nowMs: number):
   return databases.map((database) => {
     const { key, servers } = database;
     const choice = choices[key];
-    const { clusterId, rule, rivals, bootstraps } = choice;
+    const { clusterId, rule, alternatives, bootstraps } = choice;
     const discardable = discardableBootstraps(database, choice, key === "sb" ? northbound : undefined, nowMs);
     northbound = discardable;
     const consented = [...clustersOf(servers)].filter(
@@ -64,7 +64,7 @@ export function identify(databases: readonly SurveyedDatabase[], nowMs: number):
       accidental: discardable.map((copy) => copy.clusterId),
       consented: consented.map(([id]) => id),
       rule,
-      rivals,
+      alternatives,
       bootstraps,
     };
   });

@@ -6,10 +6,10 @@ import type { RowSample } from "../../survey/survey.ts";
 import { timeText } from "./time-text.ts";
 
 /** Returns a table of the clusters, if there are several with known rows. The site's own is first. */
-export function comparisonOf({ key, servers, clusterId, rivals = [], options }: Situation): string[] {
+export function comparisonOf({ key, servers, clusterId, alternatives = [], options }: Situation): string[] {
   const present = clustersOf(servers);
   const known = options.clusters?.[key] ?? {};
-  const ids = [...new Set([clusterId ?? [], ...present.keys(), rivals.filter((id) => id in known)].flat())];
+  const ids = [...new Set([clusterId ?? [], ...present.keys(), alternatives.filter((id) => id in known)].flat())];
   if (ids.length < 2 || ids.every((id) => known[id] === undefined)) return [];
   // The year matters only if the times differ in it, as they do after a boot with a wrong clock.
   const times = ids.flatMap((id) => [known[id]?.bornMs, known[id]?.lastWriteMs]).filter((ms) => ms !== undefined);

@@ -44,11 +44,11 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source,
 }
 
 /**
- * Every plan that keeps the site in service passes over the backups of the choice's rivals, and the later backups of wipe bootstraps.
+ * Every plan that keeps the site in service passes over the backups of clusters that the choice could not rule out, and the later backups of wipe bootstraps.
  * A rebuild passes over all later backups.
  */
 function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Source, nowMs: number): Copy[] {
-  const { key, options, servers, rivals = [], bootstraps = [], lineage, clusterId: own = "" } = situation;
+  const { key, options, servers, alternatives = [], bootstraps = [], lineage, clusterId: own = "" } = situation;
   if (kind !== "healthy" && kind !== "repair" && kind !== "rebuild") return [];
   const all = options.clusterBackups?.[key] ?? [];
   const { lastWriteMs = Number.POSITIVE_INFINITY } = source;
@@ -61,13 +61,13 @@ function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Sour
   const copies = all.flatMap(({ clusterId, lastMs, isRejected }) => {
     if (clusterId === source.clusterId || lineage.wasUndone(clusterId)) return [];
     const isAbsent = !clustersOf(servers).has(clusterId);
-    const isRival = isAbsent && rivals.includes(clusterId);
+    const isAlternative = isAbsent && alternatives.includes(clusterId);
     const isLater =
       kind === "rebuild"
         ? lastMs > lastWriteMs
         : isAbsent && (isRejected === true || bootstraps.includes(clusterId)) && lastMs > keptMs;
-    return isRival || isLater
-      ? { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed: isRival }
+    return isAlternative || isLater
+      ? { ...copyOf(situation, source.clusterId, clusterId, [], nowMs), isDisputed: isAlternative }
       : [];
   });
   return [...copies, ...backupAheadOfSource(situation, kind === "rebuild", source, nowMs)];

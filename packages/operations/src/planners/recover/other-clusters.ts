@@ -51,7 +51,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const present = clustersOf(servers);
   const hasOwn = present.has(situation.clusterId ?? "");
   // Discarding an empty cluster loses nothing, but if it may be a new installation, a backup must not take its place unasked.
-  const mayBeIntended = !hasOwn && situation.rivals?.includes(clusterId) === true;
+  const mayBeIntended = !hasOwn && situation.alternatives?.includes(clusterId) === true;
   if (kind === "empty" && !mayBeIntended)
     return discard(
       isNew ? "newly bootstrapped empty database" : "in a different cluster, whose data ovn-northd can regenerate",
