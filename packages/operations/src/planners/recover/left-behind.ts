@@ -44,8 +44,8 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source,
 }
 
 /**
- * Every plan that keeps the site in service passes over the backups of clusters that the choice could not rule out, and the later backups of wipe bootstraps.
- * A rebuild passes over all later backups.
+ * Every plan that keeps the site in service passes over the backups of clusters that the choice could not rule out, and the later
+ * backups of wipe bootstraps. A rebuild passes over all later backups.
  */
 function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Source, nowMs: number): Copy[] {
   const { key, options, servers, alternatives = [], bootstraps = [], lineage, clusterId: own = "" } = situation;
