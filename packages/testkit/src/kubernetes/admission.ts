@@ -27,6 +27,7 @@ const POD_SECURITY = "pod-security.kubernetes.io/enforce";
 
 export const ADMISSION: Trial = {
   about: "two masters are wiped, and a dead webhook, Pod Security and a quota in turn reject the pods of a repair",
+  holdsRefill: true,
   // The variant only lets this trial share a lab with the leader checker's trials.
   variants: ["v1.15.10"],
   async act(lab, oracle) {

@@ -12,6 +12,7 @@ const NETWORK_STEPS = ["where /etc/cni/net.d is empty", "ovn-northd updates", "a
 
 export const ALL_WIPED: Trial = {
   about: "all masters are wiped; recover on a new machine refuses the empty cluster, and restore brings the rows back",
+  holdsRefill: true,
   async install(lab) {
     await fetchPackage(lab);
     await addVolume(lab, NODE, BACKUPS, "20Gi");

@@ -14,6 +14,7 @@ const INSTALL = ["install", "ovnha", "deploy/chart", "--set", `image=${IMAGE}`];
 
 export const BARE_METAL: Trial = {
   about: "the chart installs without a storage class; after all masters are wiped, new machines find its backups",
+  holdsRefill: true,
   variants: ["tls"],
   async install(lab) {
     await fetchPackage(lab);

@@ -62,6 +62,7 @@ async function reportNetwork(lab: KubernetesLab, works: boolean): Promise<void> 
 function trialOf(story: string, outage: Outage): Trial {
   return {
     about: `the chart's keeper heals this alone, and helm uninstall leaves OVN working: ${story}`,
+    holdsRefill: true,
     async install(lab) {
       await fetchPackage(lab);
       await addVolume(lab, NODE, BACKUPS, "20Gi");

@@ -48,6 +48,7 @@ export async function emptyCniFolders(lab: KubernetesLab): Promise<void> {
 export async function foundingStory(lab: KubernetesLab): Promise<void> {
   await powerCut(lab, ["master1", "master2"]);
   await lab.moreWrites(2, "other");
+  if (!(await lab.pods.isRefillHeld())) await lab.pods.untilOn(lab.server("master1", "nb"));
   await lab.until(
     "an agent to register in the accidental cluster",
     async () => (await lab.server("master1", "sb").select("Chassis", ["name"])).length > 0,

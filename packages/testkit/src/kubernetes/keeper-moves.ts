@@ -22,11 +22,13 @@ type Outage = (lab: KubernetesLab, keeper: KeeperPod, boot: () => Promise<void>)
 export const KEEPER_MOVES: Readonly<Record<string, Trial>> = {
   "keeper-moves": {
     about: "all masters are wiped, and ovnha's pod moves to an unused node; the keeper restores from the bucket",
+    holdsRefill: true,
     install,
     act: (lab, oracle) => mustHeal(lab, oracle, (_lab, _keeper, boot) => boot()),
   },
   "keeper-moves-offline": {
     about: "as keeper-moves, but the bucket is unreachable; the keeper alerts, and restores when the bucket returns",
+    holdsRefill: true,
     install,
     act: (lab, oracle) => mustHeal(lab, oracle, mustAlertWithoutBucket),
   },

@@ -20,6 +20,7 @@ const LOSS_MS = 1_000;
 
 export const KEEPER_RESTORES: Trial = {
   about: "clients write, all three masters are wiped, and the chart's keeper restores from the continuous backup",
+  holdsRefill: true,
   install,
   async act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);
@@ -35,6 +36,7 @@ export const KEEPER_RESTORES: Trial = {
 
 export const KEEPER_REBOOTS_FIRST: Trial = {
   about: "the keeper's master is wiped first, and the others commit more; the keeper restores and reports the loss",
+  holdsRefill: true,
   install,
   async act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);

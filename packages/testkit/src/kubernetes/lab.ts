@@ -10,11 +10,13 @@ import type { S3Server } from "../s3.ts";
 import { startBucket } from "../lab/bucket.ts";
 import { waitFor } from "../wait-for.ts";
 import { Api, isReady, NAMESPACE } from "./api.ts";
+import { addHandmadeRows } from "./handmade.ts";
 import { hosted, hostedName } from "./hosted.ts";
 import { LAB, Machine, startHub } from "./machine.ts";
 import { MANAGER, underOperator } from "./managed.ts";
 import { CNI_FOLDER, kubeOvn, type Manifest, manifest } from "./manifests.ts";
 import { Operator } from "./operator.ts";
+import { Pods } from "./pods.ts";
 import { whyNoKubernetes } from "./programs.ts";
 import { PodServer } from "./server.ts";
 import { CONTROL_PLANE, type Settings, settingsOf, type Variant } from "./variants.ts";
@@ -29,7 +31,9 @@ export type KubernetesOptions = {
   readonly onLine?: ((line: string) => void) | undefined;
 };
 
-const SWITCHES = 12;
+/** Most rows of a Kube-OVN site belong to the controller, which recreates them in an empty cluster. */
+const PODS = 180;
+const SWITCHES = 3;
 const ELECTION_TIMER_MS = 5_000;
 /** On a busy machine, a start takes several times as long as on an idle one. */
 const PATIENCE_MS = 420_000;
@@ -41,6 +45,7 @@ export class KubernetesLab implements AsyncDisposable {
   readonly operator: Operator;
   readonly colleague: Operator;
   readonly api: Api;
+  readonly pods: Pods = new Pods(this);
   /** Where the nodes have the database files. */
   hostFolder: string;
   readonly #hub: Hub;
@@ -177,6 +182,13 @@ export class KubernetesLab implements AsyncDisposable {
       .flatMap((line) => (line.endsWith(` ${by}`) ? line.split(" ", 1) : []));
   }
 
+  /** Returns a line for each empty cluster that a start script has bootstrapped, such as "master1: nb at 12:00:00". */
+  bootstraps(): string[] {
+    return [...this.#removed, ...this.nodes].flatMap((node) =>
+      (textOf(node.path("var/log/ovn/bootstraps")).match(/.+/g) ?? []).map((line) => `${node.name}: ${line}`),
+    );
+  }
+
   /** Waits until the controller has more acknowledgements. */
   async moreWrites(count = 1, by: "site" | "other" = "site"): Promise<void> {
     const wanted = this.acknowledged(by).length + count;
@@ -213,18 +225,26 @@ export class KubernetesLab implements AsyncDisposable {
     await this.until("the API server", async () => (await this.api.list("serviceaccounts")) !== undefined);
     this.note("the API server answers");
     await Promise.all(this.nodes.map((node) => node.powerOn()));
-    const objects = await this.#objects();
-    await this.#writeFiles(objects);
+    await this.#writeFiles(await this.#objects());
     await this.until("the nodes", async () => (await this.api.list("nodes")).length === this.nodes.length);
     const [key, value] = this.settings.masterLabel;
     const labels = Object.entries({ [CONTROL_PLANE]: "", [key]: value }).map((pair) => pair.join("="));
     await this.kubectl("label", "nodes", "--all", ...labels);
-    if (this.settings.isHosted) await this.apply(hosted(objects, this.nodes, this.hostFolder));
-    else await this.apply(this.settings.hasOperator ? await underOperator(this, objects) : objects);
-    this.note("the nodes run, and the manifests are applied");
+    await this.pods.reset("app", PODS);
+    await this.installKubeOvn();
     await this.until("all nodes and pods to be Ready", async () => (await this.notReady()).length === 0);
+    await addHandmadeRows(this.server("master1", "nb"));
+    for (const server of this.servers("sb")) await this.pods.untilOn(server);
     await this.moreWrites();
     this.note("Kube-OVN is ready");
+  }
+
+  /** Applies Kube-OVN's objects, and does not wait for its pods. */
+  async installKubeOvn(): Promise<void> {
+    const objects = await this.#objects();
+    if (this.settings.isHosted) await this.apply(hosted(objects, this.nodes, this.hostFolder));
+    else await this.apply(this.settings.hasOperator ? await underOperator(this, objects) : objects);
+    this.note("Kube-OVN's manifests are applied");
   }
 
   /** Returns a sentence for each node that is on and not Ready, and for each workload with too few Ready pods on such nodes. */

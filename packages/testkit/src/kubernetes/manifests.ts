@@ -2,7 +2,7 @@
 import { type Item, NAMESPACE, type Words } from "./api.ts";
 import type { Settings } from "./variants.ts";
 
-export const IMAGE = "lab.invalid/kubeovn/kube-ovn:v1.14.0";
+export const IMAGE = "lab.invalid/kubeovn/kube-ovn:v1.17.0";
 export const CNI_FOLDER = "/etc/cni/net.d";
 const USER = 65534;
 
@@ -161,10 +161,10 @@ function workloads(settings: Settings, { list, count }: Masters): Workload[] {
         ...(settings.deletesFiles && { LAB_DELETES_FILES: "true" }),
       },
       container: {
-        ...(settings.deletesFiles && { image: IMAGE.replace(":v1.14.0", ":v1.15.10") }),
+        ...(settings.deletesFiles && { image: IMAGE.replace(":v1.17.0", ":v1.15.10") }),
         command: ["bash", "/kube-ovn/start-db.sh"],
         readinessProbe: probe,
-        livenessProbe: { ...probe, initialDelaySeconds: 30, failureThreshold: 5 },
+        livenessProbe: { ...probe, initialDelaySeconds: 30, failureThreshold: 10 },
       },
       pod: { tolerations: tolerating("NoSchedule", "NoExecute") },
     },
@@ -255,7 +255,8 @@ export function kubeOvn(settings: Settings, masters: Masters): Manifest[] {
   const ports = { nb: 6641, sb: 6642, northd: 6643 };
   return [
     ...rights("ovn-ovs", [{ apiGroups: [""], resources: ["pods"], verbs: ["get", "list", "patch"] }]),
-    ...["ovn", "kube-ovn-app", "kube-ovn-cni"].map((name) => manifest("v1", "ServiceAccount", name)),
+    ...rights("ovn", [{ apiGroups: [""], resources: ["configmaps"], verbs: ["get"] }]),
+    ...["kube-ovn-app", "kube-ovn-cni"].map((name) => manifest("v1", "ServiceAccount", name)),
     ...Object.entries(ports).map(([name, port]) =>
       manifest("v1", "Service", `ovn-${name}`, {
         spec: {

@@ -15,6 +15,7 @@ const INSTALL = ["install", "ovnha", "deploy/chart", `--set=image=${IMAGE},hostP
 
 export const OFFSITE: Trial = {
   about: "clients write, all masters and the chart's volumes are wiped, and a new machine recovers from the bucket",
+  holdsRefill: true,
   async install(lab) {
     await fetchPackage(lab);
     await mustRefuseRam(lab);

@@ -5,6 +5,7 @@ import { configurationOf, recordsBelow, rowsOn } from "../lab/oracle/evidence.ts
 import { DATABASES, KEYS, type Key } from "../lab/server.ts";
 import { waitFor } from "../wait-for.ts";
 import { agentsOn, flowsOn } from "./agents.ts";
+import { handmadeRowsOn } from "./handmade.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { PodServer } from "./server.ts";
 import { shapeOf } from "./shape.ts";
@@ -26,7 +27,8 @@ const POD_SWITCH = /^Logical_Switch .*"ovn-default"/;
 const UNBOUND_NODE_PORT = /^Port_Binding .*"node-master.*\["set",\[\]\]\]$/;
 
 async function stableRowsOn(server: PodServer): Promise<string[]> {
-  return (await rowsOn(server)).filter((row) => !POD_SWITCH.test(row) && !UNBOUND_NODE_PORT.test(row));
+  const rows = (await rowsOn(server)).filter((row) => !POD_SWITCH.test(row) && !UNBOUND_NODE_PORT.test(row));
+  return server.key === "nb" ? [...(await handmadeRowsOn(server)), ...rows] : rows;
 }
 
 export class Oracle {
@@ -38,6 +40,8 @@ export class Oracle {
   readonly #flows: readonly string[];
   readonly #forgiven = new Set<string>();
   #agents: readonly string[] = [];
+  /** What empty clusters had done before this oracle started. */
+  readonly #earlier: { readonly bootstraps: readonly string[]; readonly writes: readonly string[] };
 
   constructor(
     lab: KubernetesLab,
@@ -51,6 +55,7 @@ export class Oracle {
     this.#bindings = bindings;
     this.#shape = shape;
     this.#flows = flows;
+    this.#earlier = { bootstraps: lab.bootstraps(), writes: lab.acknowledged("other") };
   }
 
   /** Call it after the damage. From now on no agent may restart, and a write that any file still has may not be lost. */
@@ -79,6 +84,15 @@ export class Oracle {
   /** These acknowledged writes may be lost, because the operator has asked for an older state. */
   forgive(writes: readonly string[]): void {
     for (const name of writes) this.#forgiven.add(name);
+  }
+
+  /** Returns the evidence that an empty cluster has served since the oracle started. `judge` does not include it. */
+  emptyClusters(): string[] {
+    const writes = without(this.#lab.acknowledged("other"), this.#earlier.writes);
+    return [
+      ...about("a start script has bootstrapped a cluster", without(this.#lab.bootstraps(), this.#earlier.bootstraps)),
+      ...(writes.length > 0 ? [`a cluster without the site's data has acknowledged ${writes.length} writes`] : []),
+    ];
   }
 
   /** Returns what keeps the nodes that are on from full health, after a wait for it. A healthy site gives an empty list. */
@@ -120,6 +134,7 @@ export class Oracle {
         ...about(server.title, erasure),
         ...about(`${server.title} lacks rows`, without(this.#rows[server.key], await stableRowsOn(server))),
         ...about(`${server.title} lacks acknowledged writes`, lost),
+        ...about(`${server.title} lacks the ports of pods`, await this.#lab.pods.missingOn(server)),
         ...about(`${server.title} lacks members`, without(on, configured)),
         ...about(
           `${server.title} has members too many`,

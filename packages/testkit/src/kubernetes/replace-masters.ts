@@ -19,6 +19,7 @@ export const CHECK: readonly string[] = ["protect", "--check", "--namespace", NA
 
 export const REPLACE_MASTERS: Trial = {
   about: "clients write, all masters and ovnha's node are replaced as the manual says, and then all are wiped",
+  holdsRefill: true,
   async install(lab) {
     await installKubeOvnChart(lab);
     await installOvnha(lab);
@@ -51,6 +52,7 @@ export const REPLACE_MASTERS: Trial = {
 export const NEW_FIRST_MASTER: Trial = {
   about:
     "an upgrade without a quorum lets a new master bootstrap a cluster; the keeper contains it, and recover repairs",
+  holdsRefill: true,
   async install(lab) {
     await installKubeOvnChart(lab);
     await installContainment(lab);

@@ -17,6 +17,7 @@ const ROUNDS_AFTER_ALERT = 3;
 
 export const RESCUE: Trial = {
   about: "the masters are wiped one after another; the chart's keeper saves the last file, and restore uses that copy",
+  holdsRefill: true,
   install: async (lab) => void (await installChart(lab)),
   act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);

@@ -21,6 +21,7 @@ const REPAIR = [...OBSERVE, JOBS, rule("", ["pods"], ["create", "delete"])];
 
 export const RIGHTS: Trial = {
   about: "three roles lack a right, and ovnha names it; the documented rights then repair the founding story",
+  holdsRefill: true,
   async act(lab, oracle) {
     await lab.operator.must("backup", "take", "--into", "backups");
     await lab.kubectl("create", "role", USER, "--verb=list", "--resource=pods");

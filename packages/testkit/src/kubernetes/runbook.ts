@@ -9,6 +9,7 @@ const SHOWN = 160;
 
 export const RUNBOOK: Trial = {
   about: "the founding story is healed by typing the commands that ovnha runbook prints, one after the other",
+  holdsRefill: true,
   damage: foundingStory,
   async act(lab) {
     const { output } = await lab.operator.ovnha(["runbook"]);

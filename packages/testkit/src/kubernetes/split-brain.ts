@@ -26,6 +26,7 @@ function countInLogs(lab: KubernetesLab, file: string, pattern: RegExp): number 
 export const KEEPER_FENCES: Trial = {
   about:
     "master1 is wiped and bootstraps empty clusters behind a partition; the keeper fences Southbound, and repairs it",
+  holdsRefill: true,
   install: async (lab) => void (await installChart(lab)),
   async damage(lab) {
     await new KeeperPod(lab, NODE).signal("STOP");

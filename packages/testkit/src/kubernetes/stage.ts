@@ -33,6 +33,7 @@ export class Stage implements AsyncDisposable {
     this.#lab ??= await startKubernetes({ ...this.#options, variants });
     const lab = this.#lab;
     for (const operator of [lab.operator, lab.colleague]) operator.forget();
+    await lab.pods.holdRefill(trial.holdsRefill ?? false);
     await trial.install?.(lab);
     const oracle = await startOracle(lab);
     await trial.damage?.(lab);

@@ -6,6 +6,8 @@ import type { Variant } from "./variants.ts";
 export type Trial = {
   readonly about: string;
   readonly variants?: readonly Variant[];
+  /** The controller creates no ports for pods, so an empty cluster stays small enough for ovnha to discard it without a flag. */
+  readonly holdsRefill?: boolean;
   /** Changes the healthy site before the oracle records it. No other trial uses the lab afterwards. */
   readonly install?: (lab: KubernetesLab) => Promise<void>;
   readonly damage?: (lab: KubernetesLab) => Promise<void>;

@@ -46,8 +46,14 @@ const AWAY_LIMIT_S = 3_600;
 export const TRIALS: Readonly<Record<string, Trial>> = {
   founding: {
     about:
-      "a power cut wipes master1 and master2, the clients write to their new cluster, and the CNI folders are empty",
+      "a power cut wipes master1 and master2, the controller refills their new cluster, and the CNI folders are empty",
     damage: foundingStory,
+    async act(lab) {
+      const { code, output } = await lab.operator.ovnha(RECOVER);
+      mustShow(`${code} ${output}`, /^1 .*Nothing was changed.*ovnha recover --accept second-cluster/);
+      await lab.pods.create("outage", 10);
+      await lab.operator.must(...RECOVER, "--accept", "second-cluster");
+    },
   },
   healthy: { about: "nothing is wrong, and recover changes nothing" },
   counts: {
@@ -126,6 +132,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   },
   "node-off": {
     about: "after a power cut master1 is wiped and master2 stays off; later it returns with its old files",
+    holdsRefill: true,
     async damage(lab) {
       await powerCut(lab, ["master1"], ["master2"]);
       await lab.kubectl("wait", "node/master2", "--for=condition=Ready=Unknown", "--timeout=200s");
@@ -180,6 +187,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       `killed-${number}`,
       {
         about: `the operator's machine dies in quarter ${number} of the founding story's plan, and a colleague finishes it`,
+        holdsRefill: true,
         damage: foundingStory,
         act: (lab) => killAndFinish(lab, number),
       },
@@ -218,6 +226,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
         name,
         {
           about: `a backup, and then the founding story, with ${VARIANTS[name].about}`,
+          holdsRefill: true,
           variants: [name],
           async damage(lab) {
             await backUp(lab);

@@ -3,7 +3,6 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { pidOf } from "../../src/kubernetes/agents.ts";
 import { canKubernetes, type KubernetesLab, startKubernetes, startOracle } from "../../src/kubernetes.ts";
-import { recordOf } from "../../src/lab/content.ts";
 import { textOf } from "../../src/processes.ts";
 
 /** Without any patience, the oracle would also complain of a healthy ovn-northd. */
@@ -72,8 +71,19 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
     await tellAll("resume");
   });
 
+  test("the controller creates the port of a new pod, recreates it, and deletes it with the pod", async () => {
+    const server = lab.server("master1", "nb");
+    const [name = ""] = await lab.pods.create("short-lived", 1);
+    await removePort(name);
+    await lab.pods.untilOn(server);
+    await lab.pods.delete([name]);
+    await lab.until("the port to go", async () => (await server.select("Logical_Switch_Port", [], name)).length === 0);
+    await lab.moreWrites(2);
+  });
+
   test.each<[string, () => unknown, RegExp]>([
     ["a lost row", () => remove("DHCP_Options", "cidr", "10.0.1.0/24"), /lacks rows: DHCP_Options/],
+    ["a lost handmade row", () => remove("Address_Set", "name", "handmade_1"), /lacks rows: Address_Set/],
     [
       "a lost write",
       async () => {
@@ -90,6 +100,11 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
           .server("master1", "sb")
           .transact([{ op: "delete", table: "Port_Binding", where: [["logical_port", "==", "home-port2"]] }]),
       /bindings were erased, such as Port_Binding home-port2; 1 are back with new UUIDs/,
+    ],
+    [
+      "a pod without a port",
+      () => lab.pods.holdRefill(true).then(() => lab.pods.create("waiting", 1)),
+      /lacks the ports of pods: waiting-1/,
     ],
     [
       "a label",
@@ -125,6 +140,8 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
     ],
     ["an empty CNI folder", () => lab.emptyCniFolder("master3"), /gone or changed: CNI file/],
   ])("the oracle notices %s", async (_title, harm, complaint) => {
+    await lab.pods.holdRefill(false);
+    await lab.pods.untilOn(lab.server("master1", "sb"));
     const oracle = await startOracle(lab);
     oracle.before();
     await harm();
@@ -132,16 +149,14 @@ describe.skipIf(!canKubernetes())("the Kubernetes lab", () => {
     await lab.until(`a complaint like ${complaint}`, async () => complaint.test(await judge()));
   });
 
-  test("a join file in a wiped folder keeps the server from starting", async () => {
+  test("a header file in a wiped directory keeps the server from starting", async () => {
     const node = lab.node("master3");
     await lab.wipe(node.name);
     const header = {
+      cluster_id: (await lab.server("master1", "nb").row())?.cid,
       server_id: "00000000-0000-4000-8000-000000000003",
-      name: "OVN_Northbound",
-      local_address: "tcp:[10.77.0.13]:6643",
-      remote_addresses: ["tcp:[10.77.0.11]:6643"],
     };
-    writeFileSync(node.path(`${lab.hostFolder}/ovnnb_db.db`), recordOf(header));
+    writeFileSync(node.path(`${lab.hostFolder}/ovnnb_db.hdr`), JSON.stringify(header));
     await node.powerOn();
     const log = (): Promise<string> => node.run("cat", "/var/log/ovn/ovsdb-server-nb.log");
     await lab.until("the server to fail", async () => /ovnnb_local_config\.db: open failed/.test(await log()));

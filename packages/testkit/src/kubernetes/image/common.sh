@@ -23,11 +23,17 @@ flag() {
 
 control() { ovn-appctl --timeout=10 --target="/var/run/ovn/ovn$1_db.ctl" "${@:2}"; }
 
+# server_column KEY ADDRESS COLUMN [SECONDS]: a server's reply about its database's row in _Server.
+server_column() {
+  local ask="{\"op\":\"select\",\"table\":\"Database\",\"columns\":[\"$3\"],\"where\":[[\"name\",\"==\",\"${schema[$1]}\"]]}"
+  ovsdb-client --timeout="${4:-10}" "${keys[@]}" query "$(remotes "$2" "${client_port[$1]}")" "[\"_Server\",$ask]"
+}
+
 # leader_among KEY ADDRESSES [SECONDS]: the first address with a server that leads.
 leader_among() {
-  local address ask="{\"op\":\"select\",\"table\":\"Database\",\"columns\":[\"leader\"],\"where\":[[\"name\",\"==\",\"${schema[$1]}\"]]}"
+  local address
   for address in ${2//,/ }; do
-    if [[ $(ovsdb-client --timeout=${3:-10} "${keys[@]}" query "$(remotes "$address" "${client_port[$1]}")" "[\"_Server\",$ask]") == *true* ]]; then
+    if [[ $(server_column "$1" "$address" leader "${3:-10}") == *true* ]]; then
       echo "$address"
       return
     fi
