@@ -3,6 +3,7 @@ import { KEYS } from "../lab/server.ts";
 import { AGENTS, agentsOn } from "./agents.ts";
 import { isReady } from "./api.ts";
 import type { KubernetesLab } from "./lab.ts";
+import type { Machine } from "./machine.ts";
 
 /** Cuts the power of all nodes, wipes some, and boots all that are not in `stayOff`. Returns when their servers answer. */
 export async function powerCut(
@@ -18,6 +19,12 @@ export async function powerCut(
   for (const node of back)
     for (const key of KEYS) await lab.until(`${key} on ${node.name} to answer`, () => lab.server(node.name, key).row());
   lab.note("the nodes have booted, and their servers answer");
+}
+
+/** Boots nodes, and returns when their agents run. Their database servers may never start. */
+export async function boot(lab: KubernetesLab, nodes: readonly Machine[] = lab.nodes): Promise<void> {
+  await Promise.all(nodes.map((node) => node.powerOn()));
+  await lab.until("the agents", () => nodes.every((node) => agentsOn(node).length === AGENTS.length));
 }
 
 /** Wipes one node while the others go on, and boots it. */

@@ -7,7 +7,7 @@ import { cutPowerDuringWrites, mustHaveWrites, type PowerCut, timedWrite } from 
 import { AGENTS, agentsOn } from "./agents.ts";
 import { NAMESPACE } from "./api.ts";
 import { mustLackNothing } from "./audit.ts";
-import { firstBackupRemoved, NODE, TIDY_MS } from "./chart.ts";
+import { NODE, TIDY_MS } from "./chart.ts";
 import { KeeperPod } from "./keeper-pod.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Oracle } from "./oracle.ts";
@@ -21,7 +21,7 @@ const LOSS_MS = 1_000;
 export const KEEPER_RESTORES: Trial = {
   about: "clients write, all three masters are wiped, and the chart's keeper restores from the continuous backup",
   holdsRefill: true,
-  install,
+  install: installAsInGuide,
   async act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);
     await lab.withoutApi(() => mustFollow(lab));
@@ -37,7 +37,7 @@ export const KEEPER_RESTORES: Trial = {
 export const KEEPER_REBOOTS_FIRST: Trial = {
   about: "the keeper's master is wiped first, and the others commit more; the keeper restores and reports the loss",
   holdsRefill: true,
-  install,
+  install: installAsInGuide,
   async act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);
     const ports = lab.acknowledged();
@@ -59,12 +59,6 @@ export const KEEPER_REBOOTS_FIRST: Trial = {
     );
   },
 };
-
-async function install(lab: KubernetesLab): Promise<void> {
-  await installAsInGuide(lab);
-  await new KeeperPod(lab, NODE).says(/^idle/);
-  await firstBackupRemoved(lab);
-}
 
 /** Wipes all masters during writes, and throws unless the keeper heals the site. */
 export async function loseAllMasters(lab: KubernetesLab, oracle: Oracle, keeper: KeeperPod): Promise<void> {

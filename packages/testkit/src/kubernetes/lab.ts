@@ -247,6 +247,15 @@ export class KubernetesLab implements AsyncDisposable {
     this.note("Kube-OVN's manifests are applied");
   }
 
+  /** Deletes Kube-OVN's workloads, and then empties the database directory of every node. */
+  async uninstallKubeOvn(): Promise<void> {
+    const workloads = (await this.#objects()).filter(({ apiVersion }) => apiVersion === "apps/v1");
+    const names = workloads.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+    await this.kubectl("delete", ...names, "--cascade=foreground");
+    for (const node of this.nodes) empty(node.path(this.hostFolder));
+    this.note("Kube-OVN is removed, and its database directories are empty");
+  }
+
   /** Returns a sentence for each node that is on and not Ready, and for each workload with too few Ready pods on such nodes. */
   async notReady(): Promise<string[]> {
     const [nodes = [], pods = [], ...workloads] = await Promise.all(

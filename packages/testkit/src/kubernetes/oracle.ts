@@ -34,10 +34,12 @@ async function stableRowsOn(server: PodServer): Promise<string[]> {
 export class Oracle {
   readonly #lab: KubernetesLab;
   #rows: Readonly<Record<Key, readonly string[]>>;
-  readonly #bindings: Bindings;
+  #bindings: Bindings;
   #shape: readonly string[];
   /** Every node has the same kinds of flows. */
-  readonly #flows: readonly string[];
+  #flows: readonly string[];
+  /** The cluster whose acknowledged writes are required. */
+  #writer: "site" | "other" = "site";
   readonly #forgiven = new Set<string>();
   #agents: readonly string[] = [];
   /** What empty clusters had done before this oracle started. */
@@ -71,6 +73,18 @@ export class Oracle {
   /** Call it after masters were replaced. It accepts the present nodes, workloads and agents, but no lost data, stray pod or Job. */
   async acceptUpgrade(): Promise<void> {
     this.#shape = (await shapeOf(this.#lab)).filter((fact) => !/^(pod|jobs) /.test(fact));
+    this.#agents = this.#runningAgents();
+  }
+
+  /** Call it when a new cluster has replaced the site's data for good. Its present rows and all its writes are then required. */
+  async acceptNewCluster(): Promise<void> {
+    const name = this.#lab.nodes.at(-1)?.name ?? "";
+    // The agents may still be registering, so Southbound's other rows and the flows are not recorded.
+    this.#rows = { nb: await stableRowsOn(this.#lab.server(name, "nb")), sb: [] };
+    this.#flows = [];
+    this.#bindings = await bindingsOn(this.#lab.server(name, "sb"));
+    this.#writer = "other";
+    this.forgive(this.#earlier.writes);
     this.#agents = this.#runningAgents();
   }
 
@@ -114,7 +128,7 @@ export class Oracle {
   }
 
   async #databases(): Promise<string[]> {
-    const acknowledged = without(this.#lab.acknowledged(), this.#forgiven);
+    const acknowledged = without(this.#lab.acknowledged(this.#writer), this.#forgiven);
     const ofServer = async (server: PodServer): Promise<string[]> => {
       if (!(await server.row())?.connected) return [`${server.title} is not connected to a cluster`];
       const ports = server.key === "nb" ? await server.select("Logical_Switch_Port", ["name"]) : undefined;

@@ -15,12 +15,14 @@ import { HELD, mustShow } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
+import { NEW_CLUSTER } from "./new-cluster.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
 import { KEEPER_MOVES } from "./keeper-moves.ts";
 import { KEEPER_REBOOTS_FIRST, KEEPER_RESTORES } from "./keeper-restores.ts";
 import { OFFSITE } from "./offsite.ts";
 import { NEW_FIRST_MASTER, REPLACE_MASTERS } from "./replace-masters.ts";
+import { REFILL } from "./refill.ts";
 import { RESCUE } from "./rescue.ts";
 import { RESTORE_COPY } from "./restore-copy.ts";
 import { RIGHTS } from "./rights.ts";
@@ -210,6 +212,8 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   "keeper-restores": KEEPER_RESTORES,
   "keeper-reboots-first": KEEPER_REBOOTS_FIRST,
   ...KEEPER_MOVES,
+  ...REFILL,
+  ...NEW_CLUSTER,
   "replace-masters": REPLACE_MASTERS,
   "new-first-master": NEW_FIRST_MASTER,
   offsite: OFFSITE,

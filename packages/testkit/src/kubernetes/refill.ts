@@ -1,0 +1,91 @@
+/** Trials in which all masters are wiped under the guide's installation. The disk guard must leave the controller nothing to refill. */
+import assert from "node:assert/strict";
+import { cutPowerDuringWrites, mustHaveWrites, type PowerCut } from "../lab/timed-writes.ts";
+import { mustLackNothing } from "./audit.ts";
+import { NODE, TIDY_MS } from "./chart.ts";
+import { boot } from "./damage.ts";
+import { installAsInGuide } from "./guide.ts";
+import { KeeperPod } from "./keeper-pod.ts";
+import type { KubernetesLab } from "./lab.ts";
+import type { Oracle } from "./oracle.ts";
+import type { Trial } from "./trial.ts";
+
+/** Only the writes of this last period before the power cut may be lost. */
+const LOSS_MS = 1_000;
+const OUTAGE_PODS = 10;
+const VERDICT = /^(done: .*(restore|rebuild)|refused|failed|stopped|needs-person)/;
+
+/** Wipes all masters during writes. It may leave some of them off. */
+type Wipe = (lab: KubernetesLab) => Promise<PowerCut>;
+
+export const REFILL: Readonly<Record<string, Trial>> = {
+  "refill-in-turn": trialOf("one after another", (lab, oracle) => mustHeal(lab, oracle, wipeInTurn)),
+  "refill-at-once": trialOf("at once", (lab, oracle) => mustHeal(lab, oracle, wipeAtOnce)),
+  "refill-twice": trialOf("twice in a day", async (lab, oracle) => {
+    for (const _outage of ["first", "second"]) {
+      // A refill that wins the race would hide whether the keeper is willing to restore a second time.
+      await lab.pods.holdRefill(true);
+      await mustHeal(lab, oracle, wipeAtOnce);
+    }
+  }),
+};
+
+function trialOf(how: string, outages: (lab: KubernetesLab, oracle: Oracle) => Promise<void>): Trial {
+  return {
+    about: `all masters are wiped ${how}; the guide's installation heals the site, and no empty cluster ever serves`,
+    install: installAsInGuide,
+    async act(lab, oracle) {
+      const failure = await outages(lab, oracle).then(
+        () => [],
+        (error: Error) => [error.message.split("\n", 1)[0]],
+      );
+      lab.note(new KeeperPod(lab, NODE).log);
+      const complaints = [...failure, ...oracle.emptyClusters()];
+      assert.deepEqual(complaints, [], complaints.join("; "));
+      mustLackNothing(lab);
+    },
+  };
+}
+
+async function wipeAtOnce(lab: KubernetesLab): Promise<PowerCut> {
+  const cut = await cutPowerDuringWrites(lab.server(NODE, "nb"), lab.nodes, LOSS_MS);
+  for (const { name } of lab.nodes) await lab.wipe(name);
+  return cut;
+}
+
+/** A rolling reboot that does not wait for the databases. No master boots while a leader could give it the data back. */
+async function wipeInTurn(lab: KubernetesLab): Promise<PowerCut> {
+  const survivor = lab.server("master3", "nb");
+  const cut = await cutPowerDuringWrites(survivor, [lab.node("master1")], LOSS_MS);
+  await lab.wipe("master1");
+  await lab.moreWrites();
+  await lab.wipe("master2");
+  await lab.until("the quorum to be lost", async () => (await survivor.row())?.connected === false);
+  await boot(lab, [lab.node("master1")]);
+  await lab.wipe("master3");
+  await boot(lab, [lab.node("master2")]);
+  return cut;
+}
+
+/** Throws unless the keeper brings back the site's rows, and the pods that were created during the outage get their ports. */
+async function mustHeal(lab: KubernetesLab, oracle: Oracle, wipe: Wipe): Promise<void> {
+  const keeper = new KeeperPod(lab, NODE);
+  const ports = lab.acknowledged();
+  const cut = await wipe(lab);
+  const wipedMs = Date.now();
+  await lab.pods.create(`outage-${wipedMs}`, OUTAGE_PODS);
+  await boot(lab);
+  lab.note(`all masters are wiped and have booted, and ${OUTAGE_PODS} new pods need ports`);
+  oracle.before();
+
+  await keeper.says(new RegExp(`^acting: .*restore|${VERDICT.source}`), wipedMs);
+  await lab.pods.holdRefill(false);
+  const verdict = await keeper.says(VERDICT, wipedMs);
+  assert.equal(verdict.name, "done", `the keeper has not healed the site, but says "${verdict.name}: ${verdict.text}"`);
+  lab.note(await mustHaveWrites(lab.server(NODE, "nb"), cut, ports));
+
+  const complaints = await oracle.judge(TIDY_MS);
+  assert.deepEqual(complaints, [], complaints.join("; "));
+  await keeper.says(/^idle/, verdict.atMs);
+  await keeper.says(/^backed-up/, verdict.atMs);
+}
