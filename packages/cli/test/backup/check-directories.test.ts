@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CheckedDirectories } from "@ovnha/backup";
-import { createStandalone } from "@ovnha/dbfile";
+import { createCluster, createStandalone } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, describe, expect, test } from "vitest";
 import { linesOf, PATCH } from "../deploy/files.ts";
@@ -78,6 +78,18 @@ describe("check-dirs", () => {
     lose("nb");
     expect((await unit("sb")).code).toBe(0);
     expect(await unit("nb")).toMatchObject({ code: 1, out: expect.stringContaining("REFUSED WIPED") });
+  });
+
+  test("the check of a repaired database saves the other one's IDs again", async () => {
+    const { check, here, identity } = await member("without-ids");
+    await check("ovnha-check-dirs.service");
+    const [nb, sb] = JSON.parse(readFileSync(identity, "utf8")).files;
+    rmSync(sb.path);
+    const schema = { ...SCHEMA, name: "OVN_Southbound" };
+    await createCluster({ path: sb.path, schema, localAddress: "tcp:127.0.0.1:6644" });
+    await run("backup", "check-dirs", "--profile", "debian", "--db", "nb", "--remember", ...here);
+    const { files } = JSON.parse(readFileSync(identity, "utf8"));
+    expect(files).toMatchObject([{ path: nb.path }, { path: sb.path, sid: expect.any(String) }]);
   });
 
   test("the one check for two units refuses the loss of one file", async () => {

@@ -1,5 +1,5 @@
 /** Steps that change files of the members. */
-import { baseName, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import { baseName, folderOf } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { type Action, type Check, type Step, step } from "../plan/step.ts";
 import { asideFolder, asideName, hashOf } from "../plan/places.ts";
@@ -104,44 +104,6 @@ export function moveStep(
       ),
     },
   });
-}
-
-/**
- * Moves away what a host remembers of its member. The restored servers have new ids, which the check before a start
- * (`check-dirs --remember`) would refuse. No step where nothing is remembered.
- * One plan can rebuild a database and let a member join the other. The check writes the file again between them, so each of
- * the two steps needs a `suffix` of its own.
- */
-export function forgetSteps(context: PlanContext, members: readonly SiteMember[], suffix = ""): Step[] {
-  const remembered = members.flatMap(({ name }) => {
-    const facts = context.members.find((member) => member.name === name);
-    const path = facts?.reachable === true ? facts.identity : undefined;
-    return path === undefined ? [] : [{ at: name, path }];
-  });
-  if (remembered.length === 0) return [];
-  const old = (path: string): string => `${path}.before-${context.id}${suffix}`;
-  const newer = (path: string): string => `${path}.of-${context.id}${suffix}`;
-  return [
-    step({
-      id: "forget",
-      phase: "move away",
-      isDestructive: true,
-      title:
-        `Reset the disk guard's saved server IDs on ${remembered.map(({ at }) => at).join(", ")} (the next ` +
-        "`ovnha backup check-dirs --remember` saves the new IDs)",
-      do: remembered.map(({ at, path }) => ({ kind: "move", at, from: path, to: old(path) })),
-      undo: {
-        kind: "actions",
-        title: "Restore the disk guard's saved server IDs",
-        before: [],
-        // Once the old file is back, a repetition must not move it away.
-        actions: remembered.flatMap(({ at, path }): Action[] => [
-          { kind: "move", at, from: path, to: newer(path), onlyIf: old(path) },
-          { kind: "move", at, from: old(path), to: path },
-        ]),
-      },
-    }),
-  ];
 }
 
 /** Gives the new files their names. `effectOf`: what a new file is. `left`: members whose start script makes the file. */

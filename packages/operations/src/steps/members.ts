@@ -7,8 +7,8 @@ import { alsoDown, serviceActions, serviceEffects } from "../plan/site.ts";
 import { type Action, type Check, observed, type Step, step } from "../plan/step.ts";
 import { removeIdStep } from "./remove-id.ts";
 import { memberFile } from "./new-files.ts";
-import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
-import { guardSteps } from "./guard.ts";
+import { moveStep, placeStep, stageStep } from "./files.ts";
+import { forgetSteps, liftSteps } from "./guard.ts";
 import { control, controlEffects, placed, type PlanContext, type Target, targetText, unlocked } from "./context.ts";
 import { hasRoom, stopStep } from "./servers.ts";
 import { isLeaving, type Listed, type Server } from "../survey/server.ts";
@@ -204,6 +204,7 @@ export function rejoinSteps(
   );
   const own = context.site.members.filter((member) => member.name === name);
   const keys = parts.map(({ key }) => key);
+  const suffix = "-join";
   return [
     step({
       id: `join.${name}`,
@@ -221,14 +222,14 @@ export function rejoinSteps(
       parts,
       parts.flatMap(({ decision, server }) => stillDispensable(decision, server)),
     ),
-    ...forgetSteps(context, own, "-join"),
-    ...guardSteps(context, own, keys),
+    ...forgetSteps(context, own, { suffix }),
     placeStep(context, `place.${name}`, parts, ({ decision }) => ({
       type: "join",
       database: decision.database,
       member: name,
       through: others(decision).map((voter) => voter.name),
     })),
+    ...liftSteps(context, own, keys, { suffix }),
     step({
       id: `start.${name}`,
       phase: "start",

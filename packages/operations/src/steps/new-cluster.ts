@@ -19,8 +19,8 @@ import {
   wasRunning,
 } from "./context.ts";
 import { diskNeeds } from "./disk-needs.ts";
-import { forgetSteps, moveStep, placeStep, stageStep } from "./files.ts";
-import { guardSteps } from "./guard.ts";
+import { moveStep, placeStep, stageStep } from "./files.ts";
+import { forgetSteps, liftSteps } from "./guard.ts";
 import { memberFile, type NewCluster, prepareSteps, standaloneFile } from "./new-files.ts";
 import { loadedStep } from "./proof.ts";
 import { hasRoom, preflightStep, stopStep } from "./servers.ts";
@@ -73,9 +73,9 @@ export function newClusterSteps(context: PlanContext, hosts: RestoreFacts, excha
     ...(freezes ? [patient(freezeStep(context, lost))] : []),
     patient(stopAllStep(context, all, [...lost, ...beforeStop])),
     moveStep(context, "move", all, [...lost, ...beforeMove]),
-    ...forgetSteps(context, site.members),
-    ...guardSteps(context, site.members, databases),
+    ...forgetSteps(context, site.members, { mayBeStandalone: !isFinished }),
     placeStep<Target>(context, "place", files, (target) => fileEffect(context, target, clusters), left),
+    ...liftSteps(context, site.members, databases, { left }),
     { ...startAllStep(context, withFile, exchange.resetsOnUndo === true), before: files.map(placed) },
     ...created.map((key) => loadedStep(key, serversOf(withFile, key), rowsIn(standaloneFile(context, key)))),
     ...(freezes ? [thawStep(context)] : []),

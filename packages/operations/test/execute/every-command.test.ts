@@ -21,6 +21,7 @@ import type { Runners } from "../../src/survey/edge/places.ts";
 import { fakeRunner, makeWorld, type World } from "../support/fake-host.ts";
 import { makeMember } from "../support/scene.ts";
 
+const SAVED = '{"sid":"old","path":"db"}';
 const SCHEMA = {
   name: "OVN_Northbound",
   version: "1.0.0",
@@ -74,7 +75,7 @@ describe.each<Kind>(["each", "together"])(
         if (index === 0) await createCluster({ path, schema: SCHEMA, localAddress: address(0), rows: [ROW] });
         else await joinCluster({ path, name: SCHEMA.name, localAddress: address(index), remotes: [address(0)] });
       }
-      writeFileSync(join(template, "identity.json"), "who it was");
+      writeFileSync(join(template, "identity.json"), SAVED);
       const { world } = await scene();
       const site = describeSite();
       const path = file(NAMES[0]);
@@ -164,7 +165,7 @@ describe.each<Kind>(["each", "together"])(
       expect(content.tables.get("T")?.json(ROW.uuid), what).toEqual(ROW.columns);
       expect([world.running.size, world.isFrozen], what).toEqual([3, false]);
       // The host has forgotten its old servers, and says who they were.
-      expect([existsSync(identity), text(`${identity}.before-${ID}`)], what).toEqual([false, "who it was"]);
+      expect([text(identity), text(`${identity}.before-${ID}`)], what).toEqual(['{"path":"db"}', SAVED]);
     }
 
     let idsBefore: string | undefined;
@@ -206,7 +207,7 @@ describe.each<Kind>(["each", "together"])(
         await cutOff(now, after, false);
         await cutOff(now, after % 37, true);
         // A server that was started on the new file may have been remembered by then.
-        if (after % 2 === 0 && !existsSync(identity)) writeFileSync(identity, "who it would be");
+        if (after % 2 === 0 && text(identity) !== SAVED) writeFileSync(identity, "who it would be");
         const undone = await carryOut("lose writes");
         expect(undone, `command ${after}: ${"reason" in undone ? undone.reason : ""}`).toMatchObject({
           outcome: "undone",

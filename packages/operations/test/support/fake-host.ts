@@ -2,6 +2,7 @@
  * A host for tests: the operations of host-script.ts on real files and without a process, an ovsdb-server that serves what its
  * file says, and a plug that can be pulled before any command and before any operation of a script.
  */
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -160,6 +161,8 @@ async function answer(world: World, [program = "", ...args]: readonly string[]):
     case "true":
       return ok();
     case "sh":
+      // The scripts for the disk guard's identity file only touch files, so they really run.
+      if (args[3]?.endsWith("/identity.json")) return ok(execFileSync("sh", args, { encoding: "utf8" }));
       if (args[1]?.startsWith("stat -f")) return ok("ef53:4096:2000000:1000000:1000000\n");
       // The survey asks for missing programs, and for ovn-northd.
       return ok(args[1]?.includes("ovn-northd.pid") ? "pid none\n" : "");

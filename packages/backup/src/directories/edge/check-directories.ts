@@ -124,10 +124,13 @@ export async function checkMember(
   if (identity === undefined || options.remember !== true || !isAllowed) return { ...verdict, remembered: false };
   const path = resolve(identity);
   const files = facts.files.filter((_, index) => learned.some((key) => key === keys[index]));
-  // A repair forgets both databases, and only the check of the repaired one runs again. So it also learns the other one.
-  for (const { file } of placesFor(member.serves.filter((key) => !keys.includes(key))).layouts)
-    if (facts.remembered?.files.some((known) => known.path === file) !== true)
-      files.push(await inspectFile(inspector, file, mounts));
+  // A repair removes the IDs of both databases, and only the check of the repaired one runs again. So it also learns the other one.
+  for (const { file } of placesFor(member.serves.filter((key) => !keys.includes(key))).layouts) {
+    const known = facts.remembered?.files.find((entry) => entry.path === file);
+    if (known?.sid !== undefined) continue;
+    const other = await inspectFile(inspector, file, mounts);
+    if (other.state === "present" && (known === undefined || known.database === other.file.database)) files.push(other);
+  }
   try {
     await inTurn(path, async () =>
       writeRemembered(path, renew(files, await readRemembered(inspector, path), isReplaced)),

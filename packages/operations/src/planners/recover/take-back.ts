@@ -19,6 +19,7 @@ import {
   unlocked,
 } from "../../steps/context.ts";
 import { moveStep } from "../../steps/files.ts";
+import { forgetSteps } from "../../steps/guard.ts";
 import { controlAll, freezeStep, staleAfterUndo, stopAllStep, thawStep } from "../../steps/new-cluster.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { isSameAddress } from "../../survey/server.ts";
@@ -59,6 +60,8 @@ function planForMembers(site: Site, survey: Survey, record: PlanRecord, losesWri
     ...(freezes ? [freezeStep(context, [])] : []),
     stopAllStep(context, changed, []),
     moveStep(context, "move", changed),
+    // The plan may have converted a standalone database.
+    ...forgetSteps(context, [...new Set(returned.map(({ member }) => member))], { mayBeStandalone: true }),
     returnStep(returned, (target) => folderOf(oldFile(target) ?? "")),
   ];
   // A member may have failed to store the last stage.
