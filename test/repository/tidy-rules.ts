@@ -48,7 +48,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 /** Packages whose folders are layers: each imports only from those before it. */
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
   backup: [
-    ...["store", "catalogue", "offsite", "identify", "remote", "host", "directories"],
+    ...["store", "catalogue", "http", "offsite", "identify", "remote", "host", "directories"],
     ...["take", "verify", "archive", "follow", "tool", "rebuild", "rehearse", "checked"],
   ],
   cluster: [

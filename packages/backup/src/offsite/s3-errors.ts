@@ -1,6 +1,6 @@
 /** Explains why an S3 request failed. A server's own text is never repeated, because it can contain the keys. */
 import { BackupError, type BackupErrorCode } from "../error.ts";
-import type { ProxySettings } from "./s3-proxy.ts";
+import type { ProxySettings } from "../http/proxy.ts";
 import { ADDRESSING_STYLE, type S3Settings } from "./s3-settings.ts";
 import { textOf } from "./s3-xml.ts";
 
@@ -102,7 +102,10 @@ export function changedObjectError(settings: S3Settings): BackupError {
 
 function explainConnection(origin: string, systemCode: string): readonly [reason: string, remedy: string] {
   if (CERTIFICATE_CODES.test(systemCode))
-    return [`the certificate of ${origin} is not trusted`, "check it, and set AWS_CA_BUNDLE for a private CA"];
+    return [
+      `the certificate of ${origin} is not trusted`,
+      "check it, and add a private CA to the host's trust store or to AWS_CA_BUNDLE",
+    ];
   if (systemCode === "ENOTFOUND" || systemCode === "EAI_AGAIN")
     return [
       `the name in ${origin} does not resolve`,
@@ -115,11 +118,6 @@ function explainConnection(origin: string, systemCode: string): readonly [reason
     ];
   const reason = systemCode === "ETIMEDOUT" ? `${origin} does not respond` : `the connection to ${origin} failed`;
   return [reason, "check AWS_ENDPOINT_URL, the S3 server and the firewall, and HTTPS_PROXY if you need a proxy"];
-}
-
-/** Returns a proxy's own reply as the error of a connection, because the request has not reached the server. */
-export function proxyRefusal(status: number): Error {
-  return Object.assign(new Error("the proxy refused the request"), { code: `HTTP ${status}` });
 }
 
 function explainProxy(

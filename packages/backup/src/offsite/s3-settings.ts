@@ -1,12 +1,14 @@
 /** Reads the endpoint and the keys from the usual AWS_* variables. No error repeats the value of a variable. */
 import { BackupError } from "../error.ts";
+import { type ProxyClient, type ProxySettings, proxySettings } from "../http/proxy.ts";
 import { type BucketAddress, parseBucketAddress } from "./address.ts";
-import { type ProxySettings, proxySettings } from "./s3-proxy.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** AWS's own tools have this setting only in their profile files, so it has no AWS_* name. */
 export const ADDRESSING_STYLE = "OVNHA_S3_ADDRESSING_STYLE";
+
+export const BUCKET_PROXY: ProxyClient = { prefix: "OVNHA_S3_", name: "the off-site copy" };
 
 export type S3Settings = BucketAddress & {
   /** The URL of the bucket, without a trailing slash. */
@@ -51,7 +53,7 @@ export function s3Settings(text: string, env: Variables, keyFile?: string): S3Se
   const usualStyle = endpoint === undefined && /^[a-z0-9-]+$/.test(bucket.name) ? "virtual" : "path";
   const url = bucketUrl(server, bucket.name, read(ADDRESSING_STYLE) ?? usualStyle, invalid);
   const caPath = env["AWS_CA_BUNDLE"] || undefined;
-  return { ...bucket, url, region: region ?? "us-east-1", keys, caPath, proxy: proxySettings(url, env) };
+  return { ...bucket, url, region: region ?? "us-east-1", keys, caPath, proxy: proxySettings(url, env, BUCKET_PROXY) };
 }
 
 function amazonEndpoint(region: string | undefined): string | undefined {

@@ -1,6 +1,5 @@
 /** Parses the key file, which has the variables of the off-site copy, and combines it with the environment. */
-import { BUCKET_ONLY } from "./s3-proxy.ts";
-import type { Variables } from "./s3-settings.ts";
+import { BUCKET_PROXY, type Variables } from "./s3-settings.ts";
 
 /** The key file of the units that `protect` installs. */
 export const KEY_FILE = "/etc/ovnha/offsite.env";
@@ -41,7 +40,7 @@ export function choosesStore(env: Variables): boolean {
 /** Returns a key file's variables, whose proxy takes precedence over the general one. */
 function asBucketVariables(file: Variables): Variables {
   const entries = Object.entries(file).map(([name, value]) => [
-    isProxyVariable(name) ? BUCKET_ONLY + name : name,
+    isProxyVariable(name) ? BUCKET_PROXY.prefix + name : name,
     value,
   ]);
   return Object.fromEntries(entries);

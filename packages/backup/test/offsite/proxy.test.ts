@@ -1,19 +1,16 @@
 /** Requests through a mock proxy on the loopback interface. */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer, request as forward, type IncomingMessage, type RequestListener, type Server } from "node:http";
-import { type AddressInfo, connect } from "node:net";
-import { pipeline } from "node:stream";
+import type { RequestListener } from "node:http";
 import { inspect } from "node:util";
 import { temporaryFolder } from "@ovnha/testkit";
+import { startProxy } from "@ovnha/testkit/http-proxy";
 import { makePki, type Pki } from "@ovnha/testkit/pki";
-import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { listBucket, openBucket } from "../../src/index.ts";
-import { isExcluded } from "../../src/offsite/edge/no-proxy.ts";
+import { isExcluded } from "../../src/http/edge/no-proxy.ts";
 import { s3Settings } from "../../src/offsite/s3-settings.ts";
 import { ADDRESS, EMPTY, KEYS, serve } from "./mock-server.ts";
-
-type MockProxy = { readonly server: Server; readonly env: Record<string, string>; readonly seen: IncomingMessage[] };
 
 let pki: Pki;
 beforeAll(async () => {
@@ -29,30 +26,6 @@ async function startStore(
 ): Promise<Record<string, string>> {
   if (scheme === "http") return serve(listener);
   return { ...(await serve(listener, { key: readFileSync(key), cert: readFileSync(cert) })), AWS_CA_BUNDLE: ca };
-}
-
-async function startProxy(behavior: "works" | "refuses" | "hangs"): Promise<MockProxy> {
-  const seen: IncomingMessage[] = [];
-  const server = createServer((request, reply) => {
-    seen.push(request);
-    if (behavior === "refuses") reply.writeHead(407).end();
-    if (behavior !== "works") return;
-    request.pipe(forward(request.url ?? "", { method: request.method }, (answer) => answer.pipe(reply)));
-  });
-  server.on("connect", (request, socket) => {
-    seen.push(request);
-    if (behavior === "refuses") socket.end("HTTP/1.1 407 Refused\r\n\r\n");
-    if (behavior !== "works") return;
-    socket.write("HTTP/1.1 200 OK\r\n\r\n");
-    pipeline(socket, connect(Number(request.url?.split(":")[1]), "127.0.0.1"), socket, () => {});
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => {
-    server.close();
-    for (const { socket } of seen) socket.destroy();
-  });
-  const url = `http://user:hidden%40word@127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { server, seen, env: { HTTPS_PROXY: url, HTTP_PROXY: url } };
 }
 
 describe.each(["http", "https"])("an %s endpoint", (scheme) => {
@@ -94,6 +67,19 @@ describe.each(["http", "https"])("an %s endpoint", (scheme) => {
     expect(error).toMatchObject({ code: "IO", message: expect.stringMatching(text) });
     expect(inspect([error, bucket], { depth: 10 })).not.toContain("hidden");
   });
+});
+
+test("the host's CAs are trusted, also through a proxy, unless AWS_CA_BUNDLE replaces them", async () => {
+  const proxy = await startProxy("works");
+  const env = { ...(await startStore("https")), AWS_CA_BUNDLE: undefined, SSL_CERT_FILE: pki.server.ca };
+  await listBucket(openBucket(ADDRESS, { env }));
+  const bucket = openBucket(ADDRESS, { env: { ...env, ...proxy.env } });
+  await bucket.put("key", () => [Buffer.from("data")]);
+  await listBucket(bucket);
+  // Only the first request tries the CAs of Node.js.
+  expect(proxy.seen).toHaveLength(2);
+  const replaced = openBucket(ADDRESS, { env: { ...env, AWS_CA_BUNDLE: pki.stranger.ca } });
+  await expect(listBucket(replaced)).rejects.toThrow("not trusted");
 });
 
 test("the certificate must match the endpoint, also through a proxy", async () => {

@@ -87,7 +87,7 @@ test("a signal cancels a request", async () => {
   await expect(listBucket(bucket, { signal: stop.signal })).rejects.toMatchObject({ code: "ABORTED" });
 });
 
-test("a private CA is trusted only with AWS_CA_BUNDLE", async () => {
+test("a private CA that the host does not know is trusted only with AWS_CA_BUNDLE", async () => {
   const { key, cert, ca } = (await makePki(temporaryFolder())).server;
   const env = await serve((_, reply) => reply.end(EMPTY), { key: readFileSync(key), cert: readFileSync(cert) });
   const trusting = openBucket(ADDRESS, { env: { ...env, AWS_CA_BUNDLE: ca } });

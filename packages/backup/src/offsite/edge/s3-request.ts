@@ -4,21 +4,14 @@ import { readFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { BackupError } from "../../error.ts";
+import { prepareRequest, type Route, type Routes } from "../../http/edge/routes.ts";
+import { proxyRefusal } from "../../http/proxy.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { ObjectBody } from "../bucket.ts";
-import {
-  type Action,
-  connectionError,
-  type Refusal,
-  refusalError,
-  proxyRefusal,
-  isTemporary,
-  systemCodeOf,
-} from "../s3-errors.ts";
+import { type Action, connectionError, type Refusal, refusalError, isTemporary, systemCodeOf } from "../s3-errors.ts";
 import type { S3Settings } from "../s3-settings.ts";
 import { textOf } from "../s3-xml.ts";
 import { firstBytes, writePieces } from "./pieces.ts";
-import { prepareRequest, type Route, type Routes } from "./s3-route.ts";
 
 export type Connection = S3Settings & {
   readonly routes: Routes;

@@ -1,13 +1,13 @@
 /** A bucket in Amazon S3 or a compatible store. */
+import { Routes } from "../../http/edge/routes.ts";
 import { type Bucket, type ListedObject, type ObjectBody, tooManyObjects } from "../bucket.ts";
-import { refusalError } from "../s3-errors.ts";
+import { refusalError, systemCodeOf } from "../s3-errors.ts";
 import { s3Settings } from "../s3-settings.ts";
 import { deletionXml, elementsOf, textOf } from "../s3-xml.ts";
 import { getObject } from "./s3-download.ts";
 import { type Connection, type S3Request, sendRequest } from "./s3-request.ts";
 import { KEY_FILE } from "../s3-variables.ts";
 import { bucketVariables } from "./key-file.ts";
-import { Routes } from "./s3-route.ts";
 
 export type BucketOptions = {
   /** The AWS_* variables. Default: `process.env`. */
@@ -25,7 +25,8 @@ const DELETION_KEYS_MAX = 1_000;
 /**
  * Returns the bucket at `s3://BUCKET/PREFIX`, without contacting it. It reads `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`,
  * `AWS_SESSION_TOKEN`, `AWS_REGION` or `AWS_DEFAULT_REGION`, `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, and `AWS_CA_BUNDLE`.
- * It also reads `OVNHA_S3_ADDRESSING_STYLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
+ * It also reads `OVNHA_S3_ADDRESSING_STYLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Without `AWS_CA_BUNDLE`, it trusts the
+ * CAs of Node.js and those of the host, or of `SSL_CERT_FILE`.
  * The address is the site's `offsite`, without `/continuous` or a file name.
  *
  * If `OVNHA_S3_KEY_FILE` names a file, the variables come from there. If `process.env` is used and has neither keys nor an
@@ -41,9 +42,10 @@ export function openBucket(address: string, options: BucketOptions = {}): Bucket
   const { env: variables, keyFile } = bucketVariables(env, env === process.env ? KEY_FILE : undefined);
   // The keys stay in this closure, so that printing the bucket does not show them.
   const settings = s3Settings(address, variables, keyFile);
+  const trust = settings.caPath === undefined ? { bundle: variables["SSL_CERT_FILE"] } : undefined;
   const connection = {
     ...settings,
-    routes: new Routes(settings),
+    routes: new Routes({ url: settings.url, proxy: settings.proxy, trust }, systemCodeOf),
     timeoutMs,
     listingTimeoutMs: options.timeoutMs ?? LISTING_TIMEOUT_MS,
   };

@@ -2,7 +2,7 @@
 import type { ClientRequest } from "node:http";
 import type { Socket } from "node:net";
 import { HttpsProxyAgent } from "https-proxy-agent";
-import { proxyRefusal } from "../s3-errors.ts";
+import { proxyRefusal } from "../proxy.ts";
 
 /** Node.js does not pass a request's own `signal` to its agent. */
 type TunnelOptions = Parameters<HttpsProxyAgent<string>["connect"]>[1] & { readonly tunnelSignal?: AbortSignal };

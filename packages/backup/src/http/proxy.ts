@@ -10,28 +10,34 @@ export type ProxySettings = {
   readonly noProxy: string;
 };
 
-/** With this prefix, a proxy variable applies only to the bucket, and not to kubectl or other child processes. */
-export const BUCKET_ONLY = "OVNHA_S3_";
+/** A client with proxy variables of its own. With their prefix, kubectl and other child processes ignore them. */
+export type ProxyClient = { readonly prefix: string; readonly name: string };
 
 /**
  * Returns the proxy for a URL's scheme. A general variable that ovnha cannot use is ignored, because it may be meant for other tools.
- * @throws BackupError `ARGUMENT` if the bucket's own variable is invalid
+ * @throws BackupError `ARGUMENT` if the client's own variable is invalid
  */
 export function proxySettings(
   url: string,
   env: Readonly<Record<string, string | undefined>>,
+  client: ProxyClient,
 ): ProxySettings | undefined {
   const read = (name: string, prefix: string = ""): string | undefined =>
     env[prefix + name.toLowerCase()]?.trim() || env[prefix + name]?.trim() || undefined;
   const variable = url.startsWith("https:") ? "HTTPS_PROXY" : "HTTP_PROXY";
-  const own = read(variable, BUCKET_ONLY);
+  const own = read(variable, client.prefix);
   const text = own ?? read(variable);
   const proxy = text === undefined ? undefined : parseProxy(text);
   if (own !== undefined && proxy === undefined)
-    throw new BackupError("ARGUMENT", `${variable} of the off-site copy is not a valid proxy URL`, {
+    throw new BackupError("ARGUMENT", `${variable} of ${client.name} is not a valid proxy URL`, {
       remedy: "use http://[USER:PASSWORD@]HOST:PORT, and percent-encode special characters in the password",
     });
-  return proxy && { ...proxy, variable, noProxy: read("NO_PROXY", BUCKET_ONLY) ?? read("NO_PROXY") ?? "" };
+  return proxy && { ...proxy, variable, noProxy: read("NO_PROXY", client.prefix) ?? read("NO_PROXY") ?? "" };
+}
+
+/** Returns a proxy's own reply as the error of a connection, because the request has not reached the server. */
+export function proxyRefusal(status: number): Error {
+  return Object.assign(new Error("the proxy refused the request"), { code: `HTTP ${status}` });
 }
 
 function parseProxy(text: string): Pick<ProxySettings, "origin" | "headers"> | undefined {
