@@ -111,6 +111,26 @@ spec:
               value: "1"
             - name: OVNHA_PRIVATE_VOLUME
               value: /var/lib/ovnha
+            - name: OVNHA_ALERT_CA_BUNDLE
+              value: /var/run/alerts/ca.crt
+            - name: OVNHA_ALERT_HTTPS_PROXY
+              valueFrom:
+                secretKeyRef:
+                  key: HTTPS_PROXY
+                  name: ovnha-alerts
+                  optional: true
+            - name: OVNHA_ALERT_HTTP_PROXY
+              valueFrom:
+                secretKeyRef:
+                  key: HTTP_PROXY
+                  name: ovnha-alerts
+                  optional: true
+            - name: OVNHA_ALERT_NO_PROXY
+              valueFrom:
+                secretKeyRef:
+                  key: NO_PROXY
+                  name: ovnha-alerts
+                  optional: true
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -119,6 +139,7 @@ spec:
             - { name: site, mountPath: /etc/ovnha, readOnly: true }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
+            - { name: alerts, mountPath: /var/run/alerts, readOnly: true }
             # In an outage, the keeper saves an emergency backup here.
             - { name: backups, mountPath: /var/backups/ovn }
             - { name: state, mountPath: /var/lib/ovnha }
@@ -183,6 +204,7 @@ spec:
         # Mode 288 is 0440: only the pod's group can read the keys.
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true, defaultMode: 288 } }
+        - { name: alerts, secret: { secretName: ovnha-alerts, optional: true, items: [{ key: ca.crt, path: ca.crt }] } }
         - { name: backups, persistentVolumeClaim: { claimName: "ovn-backups" } }
         - { name: state, emptyDir: { sizeLimit: 10Gi } }
         - { name: scratch, emptyDir: { sizeLimit: 4Gi } }

@@ -1,5 +1,5 @@
 /** Tells an Alertmanager what is wrong now, through version 2 of its API. The names are those of the shipped Prometheus rules. */
-import { post } from "./post.ts";
+import type { Receiver } from "./receiver.ts";
 
 /** Alertmanager ends an alert that is not sent again. A rebuild can keep the keeper from that for some minutes. */
 const LIFE_MS = 15 * 60_000;
@@ -16,6 +16,7 @@ type Labels = { readonly alertname: keyof typeof ALERTS; readonly database?: str
 type Alert = { readonly labels: Labels; readonly summary: string; readonly startsAt: Date; readonly endedAt?: Date };
 
 export class Alertmanager {
+  readonly #receiver: Receiver;
   readonly #onFailure: (text: string) => void;
   /** Those that fire, and those whose end Alertmanager has not heard yet. */
   readonly #alerts = new Map<string, Alert>();
@@ -24,7 +25,8 @@ export class Alertmanager {
   #sending: Promise<void> | undefined;
   #isDue = false;
 
-  constructor(onFailure: (text: string) => void) {
+  constructor(receiver: Receiver, onFailure: (text: string) => void) {
+    this.#receiver = receiver;
     this.#onFailure = onFailure;
   }
 
@@ -40,19 +42,19 @@ export class Alertmanager {
 
   /** Sends all alerts again, as Prometheus does. `site` tells the alerts of two sites apart. Never rejects. */
   flush(url: string | undefined, site: string): Promise<void> {
+    this.#receiver.use(url && alertsUrl(url));
     if (url === undefined) return Promise.resolve();
     this.#isDue = true;
     this.#site = this.#alerts.size === 0 ? site : (this.#site ?? site);
-    this.#sending ??= this.#send(url, this.#site).finally(() => {
+    this.#sending ??= this.#send(this.#site).finally(() => {
       this.#sending = undefined;
     });
     return this.#sending;
   }
 
-  async #send(url: string, site: string): Promise<void> {
-    const target = new URL(url);
-    target.pathname = target.pathname.replace(/(\/api\/v2\/alerts)?\/*$/, "/api/v2/alerts");
-    while (this.#isDue && this.#alerts.size > 0) {
+  async #send(site: string): Promise<void> {
+    // After a failure, even an empty list is sent, to learn when Alertmanager can be reached again.
+    while (this.#isDue && (this.#alerts.size > 0 || this.#receiver.failure !== undefined)) {
       this.#isDue = false;
       const sent = [...this.#alerts];
       const body = sent.map(([, { labels, summary, startsAt, endedAt }]) => ({
@@ -61,10 +63,16 @@ export class Alertmanager {
         startsAt,
         endsAt: endedAt ?? new Date(Date.now() + LIFE_MS),
       }));
-      const failure = await post(target, body, "alertmanager");
+      const failure = await this.#receiver.post(body);
       if (failure !== undefined) return this.#onFailure(failure.text);
       for (const [name, alert] of sent)
         if (alert.endedAt && this.#alerts.get(name) === alert) this.#alerts.delete(name);
     }
   }
+}
+
+function alertsUrl(url: string): string {
+  const target = new URL(url);
+  target.pathname = target.pathname.replace(/(\/api\/v2\/alerts)?\/*$/, "/api/v2/alerts");
+  return target.href;
 }

@@ -52,20 +52,28 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
 async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void> {
   const { signal } = terminal;
   let site = first;
-  const log = new KeeperLog(flags, terminal);
   const memory = memoryOf(site, terminal);
+  let saved = await memory.lastDecision();
+  const log = new KeeperLog(flags, terminal, saved?.failedDeliveries);
   const source = siteSourceOf(first, flags, terminal, (problem) => {
     if (problem.source === "kubernetes") log.event({ event: "warning", text: problem.text }, site);
   });
   let isIdle = true;
   let fileProblem: string | undefined;
   let podRejection: string | undefined;
-  let saved = await memory.lastDecision();
   const protection = new ProtectionWatch(saved?.lostProtection ?? [], performance.now());
   const save = async (decision: NonNullable<typeof saved>): Promise<void> => {
     const setAside = await keeper.setAsideWrites();
     log.setAside(setAside);
-    saved = { ...decision, setAside, podRejection, lostProtection: protection.lost, version: VERSION };
+    const { failedDeliveries } = log;
+    saved = {
+      ...decision,
+      setAside,
+      podRejection,
+      failedDeliveries,
+      lostProtection: protection.lost,
+      version: VERSION,
+    };
     await memory
       .recordDecision(saved)
       .catch((error: Error) =>

@@ -13,13 +13,14 @@ import { withAdvice } from "./advice.ts";
 import { Alertmanager } from "./alertmanager.ts";
 import { lossWarning, ownCluster, type PostedEvent, sendToKubernetes, wipeWarning } from "./kubernetes-events.ts";
 import { Outbox } from "./outbox.ts";
-import { post } from "./post.ts";
 import type { ProtectionEvent } from "./protection.ts";
+import { type FailedDelivery, Receiver } from "./receiver.ts";
 
 type LogFlags = SiteFlags & { readonly json?: boolean };
 
 /** A lasting error is printed again after this time, in ms. */
 const REPEAT_MS = 600_000;
+const MISSED_EVENTS = "earlier deliveries to this webhook have failed. The keeper's log has all events";
 
 export class KeeperLog {
   readonly #onDeliveryFailure = (text: string): void => {
@@ -30,7 +31,8 @@ export class KeeperLog {
     // The text of a failure can contain the Event's random name.
     if (this.#isNewError("Kubernetes Events")) this.line("warning", text);
   });
-  readonly #alertmanager = new Alertmanager(this.#onDeliveryFailure);
+  readonly #receivers: { readonly webhook: Receiver; readonly alertmanager: Receiver };
+  readonly #alertmanager: Alertmanager;
   readonly #flags: LogFlags;
   readonly #terminal: Terminal;
   readonly #errors = new Map<string, number>();
@@ -43,9 +45,20 @@ export class KeeperLog {
   /** The webhook has heard of a problem, so it gets the next `idle` too. */
   #hasPostedProblem = false;
 
-  constructor(flags: LogFlags, terminal: Terminal) {
+  /** `failed` has the failed deliveries that the previous keeper process has saved. */
+  constructor(flags: LogFlags, terminal: Terminal, failed: readonly FailedDelivery[] = []) {
     this.#flags = flags;
     this.#terminal = terminal;
+    this.#receivers = {
+      webhook: new Receiver("webhook", terminal.environment, failed),
+      alertmanager: new Receiver("alertmanager", terminal.environment, failed),
+    };
+    this.#alertmanager = new Alertmanager(this.#receivers.alertmanager, this.#onDeliveryFailure);
+  }
+
+  /** One entry for each receiver whose last delivery has failed. */
+  get failedDeliveries(): FailedDelivery[] {
+    return Object.values(this.#receivers).flatMap(({ failure }) => failure ?? []);
   }
 
   /** Prints an event, and posts it unless it is routine. */
@@ -135,11 +148,13 @@ export class KeeperLog {
 
   async flush(site: Site): Promise<void> {
     const { keeper, members } = site;
-    const webhook = keeper?.webhook === undefined ? undefined : new URL(keeper.webhook);
+    const { webhook } = this.#receivers;
+    // The next event may be weeks away, so this one shows whether a restart or a new URL has helped.
+    if (webhook.use(keeper?.webhook)) this.#addToWebhook("warning", MISSED_EVENTS);
     const cluster = ownCluster(site, this.#terminal.environment);
     const names = members.map(({ name }) => name).sort();
     await Promise.all([
-      this.#webhook.flush(async (event) => webhook && post(webhook, event, "webhook")),
+      this.#webhook.flush((event) => webhook.post(event)),
       this.#kubernetes.flush(async (event) => cluster && sendToKubernetes(cluster, event)),
       this.#alertmanager.flush(keeper?.alertmanager, names.join(",")),
     ]);
@@ -157,6 +172,10 @@ export class KeeperLog {
   #enqueue(event: string, text: string): void {
     const at = new Date().toISOString();
     this.#kubernetes.add({ at, event, text });
+    this.#addToWebhook(event, text, at);
+  }
+
+  #addToWebhook(event: string, text: string, at: string = new Date().toISOString()): void {
     this.#webhook.add({ at, event, text: `ovnha keep, ${event}: ${text}` });
   }
 

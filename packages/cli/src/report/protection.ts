@@ -61,6 +61,8 @@ function labelsOf(parts: readonly ProtectionPart[]): string {
 }
 
 function headline({ state, parts, backups, repair, warnings = [] }: ProtectionCheck): string {
+  if (state === "protected" && warnings.some(({ code }) => code === "alerts-undelivered"))
+    return "Protected, but the keeper's alerts are not being delivered";
   if (state === "protected" && warnings.some(({ code }) => code === "backups-on-member"))
     return "Protected: everything works, but the only backups are on a member";
   if (state === "protected") return "Protected: everything that was set up is working";

@@ -147,7 +147,7 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
       new Set(["keeper", "continuous-backup", "take", "rotate"]),
     );
     for (const source of withKeys.flatMap(({ env }) => env).flatMap(({ valueFrom }) => valueFrom ?? []))
-      expect(source.secretKeyRef).toMatchObject({ name: "ovnha-offsite", optional: true });
+      expect(source.secretKeyRef).toMatchObject({ name: expect.stringMatching(/^ovnha-(offsite|alerts)$/), optional: true });
     for (const { env } of containers.filter(({ name }) => name === "find-site"))
       expect(parse(env[0].value)).toEqual({ offsite: "s3://ovn/site", retention: { days: 7 } });
     for (const { env } of withKeys) {
@@ -160,6 +160,16 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
     for (const { hostNetwork, dnsPolicy } of pods) expect([hostNetwork, dnsPolicy]).toEqual([true, undefined]);
     const { metadata } = objects.find(({ kind }) => kind === "Deployment");
     expect(metadata.annotations).toEqual({ "ovnha.io/offsite": "s3://ovn/site" });
+  });
+
+  test("the keeper's alerts get an optional proxy and CA, which kubectl ignores", () => {
+    const { containers, volumes } = objectsOf(render([])).find(({ kind }) => kind === "Deployment").spec.template.spec;
+    const { env, volumeMounts } = containers.find(({ name }: { name: string }) => name === "keeper");
+    const secretKeyRef = { name: "ovnha-alerts", key: "HTTPS_PROXY", optional: true };
+    expect(env).toContainEqual({ name: "OVNHA_ALERT_HTTPS_PROXY", valueFrom: { secretKeyRef } });
+    expect(env).toContainEqual({ name: "OVNHA_ALERT_CA_BUNDLE", value: "/var/run/alerts/ca.crt" });
+    expect(volumeMounts).toContainEqual({ name: "alerts", mountPath: "/var/run/alerts", readOnly: true });
+    expect(volumes).toContainEqual({ name: "alerts", secret: expect.objectContaining({ optional: true }) });
   });
 
   test("a failing bucket does not make the nightly job take more backups", () => {

@@ -8,7 +8,8 @@ import { waitFor } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { Alertmanager } from "../../src/keep/alertmanager.ts";
 import { Outbox } from "../../src/keep/outbox.ts";
-import { post } from "../../src/keep/post.ts";
+import { postTo } from "../../src/keep/post.ts";
+import { Receiver } from "../../src/keep/receiver.ts";
 
 const PROGRAM = "prometheus-alertmanager";
 
@@ -38,7 +39,12 @@ test.skipIf(spawnSync(PROGRAM, ["--version"]).status !== 0)("an alert fires unti
     return alerts.map(({ labels }) => `${labels["alertname"]} ${labels["database"]} ${labels["site"]}`).sort();
   };
   const failures: string[] = [];
-  const alerts = new Alertmanager((text) => failures.push(text));
+  const receiver = new Receiver("alertmanager", {}, [{ receiver: "alertmanager", sinceMs: 0, text: "earlier" }]);
+  const alerts = new Alertmanager(receiver, (text) => failures.push(text));
+  // An earlier failure ends even while no alert fires.
+  await alerts.flush(url, "m1,m2");
+  expect(receiver.failure).toBeUndefined();
+
   for (const database of ["nb", "sb"]) alerts.set({ alertname: "OvnClusterNoQuorum", database }, "no quorum");
   await alerts.flush(url, "m1,m2");
   expect(await firing()).toEqual(["OvnClusterNoQuorum nb m1,m2", "OvnClusterNoQuorum sb m1,m2"]);
@@ -49,7 +55,7 @@ test.skipIf(spawnSync(PROGRAM, ["--version"]).status !== 0)("an alert fires unti
   expect(failures).toEqual([]);
 
   // Alertmanager never accepts an event of the webhook, so that is dropped after one try.
-  const send = (event: object) => post(new URL(`${url}/api/v2/alerts`), event, "webhook");
+  const send = postTo(`${url}/api/v2/alerts`, "webhook", {});
   const webhook = new Outbox<object>((text) => failures.push(text));
   webhook.add({ event: "idle" });
   await webhook.flush(send);

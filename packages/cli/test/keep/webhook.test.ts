@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { Outbox } from "../../src/keep/outbox.ts";
-import { post } from "../../src/keep/post.ts";
+import { postTo } from "../../src/keep/post.ts";
 
 test("events wait for a receiver that is down, the newest 20 arrive in order, and no secret is printed", async () => {
   let status = 503;
@@ -18,7 +18,7 @@ test("events wait for a receiver that is down, the newest 20 arrive in order, an
   await once(server, "listening");
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const failures: string[] = [];
-  const send = (event: object) => post(new URL(`http://me:secret@${host}/secret`), event, "webhook");
+  const send = postTo(`http://me:secret@${host}/secret`, "webhook", {});
   const webhook = new Outbox<object>((failure) => failures.push(failure));
 
   for (let number = 0; number < 25; number++) webhook.add({ number });

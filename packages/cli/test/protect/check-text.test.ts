@@ -17,6 +17,11 @@ test("the headline says if the only backups are on a member", () => {
   expect(text).toContain("Warnings:\n  Add a bucket.\n");
 });
 
+test("the headline says if alerts are not delivered", () => {
+  const text = checkText({ ...PROTECTED, warnings: [{ code: "alerts-undelivered", text: "Check the URL." }] });
+  expect(text).toMatch(/^Protected, but .*alerts are not being delivered\.\n/);
+});
+
 test("the daily restore limit is shown with its end and a remedy", () => {
   const repair = { wouldRestore: false, reasons: ["limit"], isBlocked: true, blockedForMs: 5 * 3_600_000 };
   const text = checkText({ ...PROTECTED, state: "unprotected", repair });

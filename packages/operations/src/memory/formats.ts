@@ -107,6 +107,10 @@ export interface LastDecision {
   readonly lostProtection?: readonly string[] | undefined;
   /** The text of the notice `pods-rejected`. The keeper stays idle with it for as long as the databases are healthy. */
   readonly podRejection?: string | undefined;
+  /** The receivers whose last delivery has failed. `sinceMs` is the time of the first failure in a row, and `text` has no secret. */
+  readonly failedDeliveries?:
+    | readonly { readonly receiver: "webhook" | "alertmanager"; readonly sinceMs: number; readonly text: string }[]
+    | undefined;
   readonly hasExited?: boolean | undefined;
   /** The keeper's ovnha version. Versions before 0.5.0 do not record it. */
   readonly version?: string | undefined;
@@ -129,6 +133,9 @@ export const decisionSchema: z.ZodType<LastDecision> = z.object({
   setAside: z.array(setAsideSchema).optional(),
   lostProtection: z.array(z.string()).optional(),
   podRejection: z.string().optional(),
+  failedDeliveries: z
+    .array(z.object({ receiver: z.enum(["webhook", "alertmanager"]), sinceMs: z.number(), text: z.string() }))
+    .optional(),
   hasExited: z.boolean().optional(),
   version: z.string().optional(),
 });

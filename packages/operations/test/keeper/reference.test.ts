@@ -96,7 +96,7 @@ The keeper logs each state and reason once per outage. It also logs these events
 | \`refused\` | An action stopped before it changed a server or a file, or was undone. It will be retried. |
 | \`failed\` | An action stopped after a change. A server may be left stopped. |
 | \`protection-lost\`, \`protection-restored\` | A [service that protects the site](../operate/monitoring.md#check-the-protection) has stopped working, or works again. |
-| \`warning\` | The backup directory or the keeper's state directory is in RAM, so a reboot erases it. |
+| \`warning\` | The backup directory or the keeper's state directory is in RAM, so a reboot erases it. The webhook also gets this event after [failed deliveries](../operate/monitoring.md#failed-deliveries). |
 | \`error\` | The keeper itself has a problem, such as an unwritable directory, or a backup of its own that has failed. |
 
 \`keeper.webhook\` receives the keeper's events and every [state](../operate/keeper.md#states) except \`waiting\`. Retries of an action do not

@@ -187,12 +187,18 @@ test("the daily restore limit has an end, unless something else blocks the keepe
   expect(evaluate({ facts, installation: { denial: "no" } }).repair.blockedForMs).toBeUndefined();
 });
 
+function failedDelivery(receiver: "webhook" | "alertmanager"): Partial<LastDecision> {
+  return { failedDeliveries: [{ receiver, sinceMs: ago(60), text: "cannot send" }] };
+}
+
 const LOCAL_SITE = parseSite(
   "members: [{ name: m1, address: 192.0.2.1 }]\nbackups: /b\nkeeper: { webhook: 'https://hooks.invalid' }",
   "site.yaml",
 );
 
 test.each<[string[], Change]>([
+  [["alerts-undelivered"], { files: { site: LOCAL_SITE }, decision: failedDelivery("webhook") }],
+  [[], { files: { site: LOCAL_SITE }, decision: failedDelivery("alertmanager") }],
   [[], { files: { site: LOCAL_SITE } }],
   [["backups-on-member"], { files: { site: LOCAL_SITE }, installation: { isOnMember: true } }],
   [["no-alerts"], { installation: { isOnMember: true } }],

@@ -76,6 +76,7 @@ spec:
       {{- end }}
       {{- $keeperEnv := concat $observerEnv (include "ovnha.followEnv" . | fromYamlArray) }}
       {{- $keeperEnv = append $keeperEnv (dict "name" "OVNHA_PRIVATE_VOLUME" "value" "/var/lib/ovnha") }}
+      {{- $keeperEnv = concat $keeperEnv (include "ovnha.alertEnv" . | fromYamlArray) }}
       containers:
         - name: keeper
           # Each round runs kubectl several times for each member.
@@ -94,6 +95,7 @@ spec:
             - { name: site, mountPath: /etc/ovnha{{ if .Values.siteConfigMap }}, readOnly: true{{ end }} }
             - { name: tls, mountPath: /var/run/tls, readOnly: true }
             - { name: ssh, mountPath: /home/node/.ssh, readOnly: true }
+            - { name: alerts, mountPath: /var/run/alerts, readOnly: true }
             # In an outage, the keeper saves an emergency backup here.
             - { name: backups, mountPath: /var/backups/ovn }
             - { name: state, mountPath: /var/lib/ovnha }
@@ -137,6 +139,7 @@ spec:
         # Mode 288 is 0440: only the pod's group can read the keys.
         - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }
         - { name: ssh, secret: { secretName: ovnha-ssh, optional: true, defaultMode: 288 } }
+        {{- include "ovnha.alertVolume" . | nindent 8 }}
         {{- include "ovnha.backupVolume" . | nindent 8 }}
         {{- include "ovnha.stateVolume" . | nindent 8 }}
         - { name: scratch, emptyDir: { sizeLimit: 4Gi } }

@@ -47,7 +47,10 @@ export type ProtectionCheck = {
   readonly repair: RepairOutlook;
   /** Weaknesses that do not change the state. The codes are stable. */
   readonly warnings?:
-    | readonly { readonly code: "backups-on-member" | "no-alerts" | "older-version"; readonly text: string }[]
+    | readonly {
+        readonly code: "backups-on-member" | "no-alerts" | "alerts-undelivered" | "older-version";
+        readonly text: string;
+      }[]
     | undefined;
   /** The result of `findUnprotected`, which also suggests protection that was never set up. */
   readonly unprotected: readonly Unprotected[];

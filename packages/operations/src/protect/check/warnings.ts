@@ -1,5 +1,6 @@
 /** Finds the weaknesses of a protection that works as it was set up. They do not change the state. */
 import { VERSION } from "@ovnha/backup/core";
+import { formatDuration } from "@ovnha/cluster/core";
 import type { Installation } from "./facts.ts";
 import type { ProtectionCheck } from "./types.ts";
 
@@ -14,17 +15,25 @@ export function locationWarnings(holders: readonly Installation[]): Warnings {
   return [{ code: "backups-on-member", text }];
 }
 
-/** Warns of a keeper that has no receiver for its alerts, or an older version than this check. */
+/** Warns of a keeper that has no receiver for its alerts, cannot reach one, or has an older version than this check. */
 export function keeperWarnings({ host, files }: Installation): Warnings {
   if (files instanceof Error || files.decision === undefined) return [];
   const { webhook, alertmanager } = files.site.keeper ?? {};
-  const { version, hasExited } = files.decision;
+  const { version, hasExited, failedDeliveries = [] } = files.decision;
   const warnings: Warnings[number][] = [];
   if (webhook === undefined && alertmanager === undefined)
     warnings.push({
       code: "no-alerts",
       text: `The keeper on ${host} sends no alerts. Set keeper.webhook or keeper.alertmanager, unless Prometheus alerts on the exporter's metrics.`,
     });
+  for (const { receiver, sinceMs, text } of failedDeliveries) {
+    if (files.site.keeper?.[receiver] === undefined) continue;
+    const age = formatDuration(Math.max(0, files.nowMs - sinceMs));
+    warnings.push({
+      code: "alerts-undelivered",
+      text: `Deliveries on ${host} began to fail ${age} ago: the keeper ${text}.`,
+    });
+  }
   if (hasExited !== true && (version === undefined || version.localeCompare(VERSION, "en", { numeric: true }) < 0))
     warnings.push({
       code: "older-version",
