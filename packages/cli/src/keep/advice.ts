@@ -3,9 +3,10 @@ import { hostname } from "node:os";
 import type { Site } from "@ovnha/cluster";
 import type { KeeperEvent } from "@ovnha/operations/watch";
 import type { PlanFinding } from "@ovnha/operations";
+import type { KeeperDecision } from "@ovnha/operations/core";
 import { adviceOf, advised, ovnha, renderAdvice, withFullStop } from "@ovnha/cluster/internal";
 import type { Advice } from "@ovnha/cluster/core";
-import { renderCommand, renderRemedy } from "../report/advice.ts";
+import { completeCommands, renderCommand, renderRemedy } from "../report/advice.ts";
 import type { SiteFlags } from "../site/options.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { withRemedy } from "@ovnha/ovsdb/internal";
@@ -17,22 +18,39 @@ export interface AdviceContext {
   readonly environment: Terminal["environment"];
 }
 
+/** With these codes, the backups may be another installation's, so the operator must not be sent to restore them. */
+const OTHER_INSTALLATION: readonly (string | undefined)[] = ["not-reinstalled"];
+
 /** Returns the text of an event, followed by what the operator should do, if anything. */
-export function withAdvice({ event, text, decision }: KeeperEvent, context: AdviceContext): string {
+export function withAdvice({ event, text: reported, decision }: KeeperEvent, context: AdviceContext): string {
+  const text = completeCommands(reported, operatorFlags(context));
   const sentence = text.endsWith(".") ? text : `${text}.`;
   if (event === "failed")
     return `${sentence} A database server may still be stopped. Run ${whereAndWhat("recover", context)}`;
-  if (decision?.nextCommand !== undefined) {
-    const command = whereAndWhat(decision.nextCommand, context, decision.backups);
-    // An alert has room for one task. The command lists the others.
-    const [task] = decision.tasks ?? [];
-    if (task === undefined) return `${sentence} Run ${command}`;
-    return `${sentence} A recovery needs manual action first: ${taskText(task, decision.isTaskInText === true, context)} Then run ${command}`;
-  }
+  if (decision?.nextCommand !== undefined) return `${sentence} ${nextSteps(decision, decision.nextCommand, context)}`;
   if (decision?.state !== "proposing") return text;
   const command = decision.right === "remove-retired" ? "doctor" : "recover";
   const byOperator = decision.right === "hand-over" ? "" : `, or run ${whereAndWhat(command, context)}`;
   return `${sentence} The keeper is not allowed to do this. Add ${decision.right} to keeper.may in the site file${byOperator}`;
+}
+
+function nextSteps(decision: KeeperDecision, name: string, context: AdviceContext): string {
+  if (OTHER_INSTALLATION.includes(decision.code)) return `For the details, run ${whereAndWhat("doctor", context)}`;
+  const command = commandFor(name, context, decision.backups);
+  // An alert has room for one task. The command lists the others.
+  const [task] = decision.tasks ?? [];
+  if (task === undefined) return `Run ${placeOf(context)}: ${command}`;
+  const steps = taskText(task, decision.isTaskInText === true, context);
+  // The last command of an alert is the one that gets copied, so it must not contradict the task's own commands.
+  return adviceOf(task).some(settlesData)
+    ? `\`${command}\` needs manual action first: ${steps} Run the commands ${placeOf(context)}.`
+    : `A recovery needs manual action first: ${steps} Then run ${placeOf(context)}: ${command}`;
+}
+
+/** Returns whether advice replaces a plain recovery, because its command restores data or accepts a loss. */
+function settlesData({ command, needs }: Advice): boolean {
+  if (command === undefined || needs === "no-backup") return false;
+  return command.name === "recover" || command.name === "restore" || command.args.includes("--accept");
 }
 
 /** Replaces the procedure for an operator without a backup, which is too long for an alert. */
@@ -47,13 +65,20 @@ function taskText(task: PlanFinding, isDescribed: boolean, context: AdviceContex
   return isDescribed ? remedy : withRemedy({ text: task.text, remedy });
 }
 
+function whereAndWhat(name: string, context: AdviceContext): string {
+  return `${placeOf(context)}: ${commandFor(name, context)}`;
+}
+
 /** Alerts are read on other machines, so the advice names the machine that has the site file and the backups. */
-function whereAndWhat(name: string, context: AdviceContext, backups?: string): string {
-  const flags = operatorFlags(context);
+function placeOf({ site, environment }: AdviceContext): string {
   // The service account of the keeper's pod may lack the permissions for a repair.
-  if (ownCluster(context.site, context.environment) !== undefined)
-    return `on your own machine: ${renderCommand(ovnha(name), flags)}`;
-  return `on host ${hostname()}: ${renderCommand({ name, args: backups === undefined ? [] : [backups] }, flags)}`;
+  return ownCluster(site, environment) === undefined ? `on host ${hostname()}` : "on your own machine";
+}
+
+/** The operator's own machine does not have the backup directory of the keeper's pod. */
+function commandFor(name: string, context: AdviceContext, backups?: string): string {
+  const isOnHost = ownCluster(context.site, context.environment) === undefined;
+  return renderCommand({ name, args: isOnHost && backups !== undefined ? [backups] : [] }, operatorFlags(context));
 }
 
 /** Returns the options with which an operator selects the keeper's site. */

@@ -2,6 +2,7 @@
 import { siteOfRemotes } from "@ovnha/cluster";
 import type { KeeperDecision } from "@ovnha/operations/core";
 import { expect, it } from "vitest";
+import type { Advice } from "@ovnha/cluster/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { withAdvice } from "../../src/keep/advice.ts";
 
@@ -20,6 +21,30 @@ it.each([
   const alert = withAdvice({ event: "needs-person", text, decision }, context);
   expect(alert.match(/PROBLEM|REFILL/g)).toEqual(["PROBLEM"]);
   expect(alert.match(/ovnha [^`]+/g)).toEqual(
-    ["restore FILE", "doctor", "recover"].map((words) => `ovnha ${words} --site a.yaml`),
+    ["recover", "restore FILE", "doctor"].map((words) => `ovnha ${words} --site a.yaml`),
   );
+});
+
+function commandsIn(decision: KeeperDecision): string[] {
+  const alert = withAdvice({ event: "needs-person", text: decision.text, decision }, context);
+  return [...alert.matchAll(/ovnha ([^`]+) --site a\.yaml/g)].map(([, words = ""]) => words);
+}
+
+it.each<[Advice["command"], string]>([
+  [ovnha("doctor", "--accept", "content-lost"), "doctor --accept content-lost"],
+  [ovnha("recover", "--accept", "second-cluster"), "recover --accept second-cluster"],
+  [ovnha("restore", "FILE"), "restore FILE"],
+  [ovnha("doctor"), "recover"],
+  [ovnha("join"), "recover"],
+])("after the advice %j, the last command of an alert is %s", (command, last) => {
+  const tasks = [{ code: "SECOND_CLUSTER", text: "", ...advised({ text: "run {command}", command }) }] as const;
+  expect(commandsIn({ state: "needs-person", text: "", nextCommand: "recover", tasks }).at(-1)).toBe(last);
+});
+
+it("an alert about a reinstalled site does not advise restoring the earlier installation", () => {
+  const text = "To keep the new cluster, run `ovnha doctor --accept content-lost`";
+  expect(commandsIn({ state: "needs-person", code: "not-reinstalled", text, nextCommand: "recover" })).toEqual([
+    "doctor --accept content-lost",
+    "doctor",
+  ]);
 });
