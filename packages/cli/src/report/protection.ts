@@ -99,8 +99,20 @@ function repairText({ repair: { wouldRestore, reasons, blockedForMs } }: Protect
   return `${outlook}\n  That limit ends in ${duration(blockedForMs)}. In an outage before then, run \`ovnha recover\`.`;
 }
 
-function historyText({ backups, parts }: ProtectionCheck): string {
-  if (typeof backups === "string") return backups;
+/** Describes the backups that are left when they cannot be attributed to every running database. */
+function storedHistoryText({ backups, storedBackups = [], parts }: ProtectionCheck): string {
+  const lines = storedBackups.map(
+    ({ database, host, historyMs, ageMs }) =>
+      `\n  ${database} on ${visibleLine(host)}: from ${duration(historyMs)} to ${duration(ageMs)} ago`,
+  );
+  if (lines.length > 0) return `verified backups exist, but may not be of the running clusters:${lines.join("")}`;
+  if (backups !== "none") return "unknown";
+  return usesOffsite(parts) ? "no local backups. The off-site copy may have some" : "none";
+}
+
+function historyText(check: ProtectionCheck): string {
+  const { backups, parts } = check;
+  if (typeof backups === "string") return storedHistoryText(check);
   const { historyMs, pointInTimeMs } = backups;
   const moments = pointInTimeMs === undefined ? "" : `, and cover every moment of the last ${duration(pointInTimeMs)}`;
   const reach = `go back ${duration(historyMs)}${moments}`;

@@ -22,6 +22,17 @@ test("the headline says if alerts are not delivered", () => {
   expect(text).toMatch(/^Protected, but .*alerts are not being delivered\.\n/);
 });
 
+test("the history is none only if no backup is left", () => {
+  const replaced = { ...PROTECTED, state: "unprotected", backups: "none" } as const;
+  const storedBackups = [{ host: "m1", database: "OVN_Northbound", historyMs: 50_000, ageMs: 20_000 }];
+  expect(checkText(replaced)).toContain("History: none.\n");
+  expect(checkText({ ...replaced, storedBackups })).toMatch(
+    /History: .*\n {2}OVN_Northbound on m1: from 50 s to 20 s ago/,
+  );
+  const parts = [{ name: "offsite", state: "failing", text: "" }] as const;
+  expect(checkText({ ...replaced, parts })).toContain("History: no local backups. The off-site copy may have some.\n");
+});
+
 test("the daily restore limit is shown with its end and a remedy", () => {
   const repair = { wouldRestore: false, reasons: ["limit"], isBlocked: true, blockedForMs: 5 * 3_600_000 };
   const text = checkText({ ...PROTECTED, state: "unprotected", repair });

@@ -97,6 +97,16 @@ test("the figures come from the running cluster's backups, and a gap ends the po
   expect(evaluate({ stream: FOREIGN }).backups).toMatchObject({ lossMs: 900_000, pointInTimeMs: undefined });
 });
 
+test.each<[string, Partial<CheckFacts>]>([
+  ["none", { clusters: [{ database, clusterId: "c" }] }],
+  ["unknown", { clusters: UNREAD }],
+])("the stored backups are reported if those of the running clusters are %s", (backups, facts) => {
+  const storedBackups = [{ host: "h", database, historyMs: 900_000, ageMs: 2_000 }];
+  expect(evaluate({ facts })).toMatchObject({ backups, storedBackups });
+  const doubted = { ...FOREIGN, trust: "doubtful", startMs: ago(1), endMs: ago(1) } as const;
+  expect(evaluate({ facts, periodic: doubted }).storedBackups).toMatchObject([{ historyMs: 600_000, ageMs: 2_000 }]);
+});
+
 test("a manual backup alone is no protection", () => {
   const { state, parts } = evaluate({ stream: FOREIGN, decision: null, installation: { services: {} } });
   expect([state, parts.find(({ name }) => name === "backups")?.state]).toEqual(["unknown", "not-found"]);

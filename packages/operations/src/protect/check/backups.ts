@@ -66,6 +66,23 @@ export function evaluateBackups(
   return { statuses, summary: summarize(installation, databases, nowMs, isCurrent) };
 }
 
+/** Returns the times that each database's backups reach. The backups alone decide which of them have the site's data. */
+export function storedBackupsOf({ host, files }: Installation): NonNullable<ProtectionCheck["storedBackups"]> {
+  if (files instanceof Error || files.catalogue === undefined || files.catalogue instanceof Error) return [];
+  const { entries, nowMs } = files.catalogue;
+  return [...new Set(entries.map(({ database }) => database))].sort().flatMap((database) => {
+    const stored = entries.filter((entry) => entry.database === database);
+    const reach = backupReachOf(new SiteCatalogue(stored, {}, nowMs).good());
+    if (reach === undefined) return [];
+    return {
+      host,
+      database,
+      historyMs: Math.max(0, nowMs - reach.oldestMs),
+      ageMs: Math.max(0, nowMs - reach.newestMs),
+    };
+  });
+}
+
 function withoutEvidence(
   { files, services }: Installation,
   reason: string,

@@ -1,6 +1,6 @@
 /** Turns what the check has read into its answer. */
 import { type Observation, serverRowOf } from "@ovnha/cluster/core";
-import { evaluateBackups } from "./backups.ts";
+import { evaluateBackups, storedBackupsOf } from "./backups.ts";
 import { type CheckFacts, type Installation, type RunningCluster, type Statuses, worstOf } from "./facts.ts";
 import { keeperStatus, repairOutlook } from "./keeper.ts";
 import { admissionFault } from "./kubernetes.ts";
@@ -52,7 +52,8 @@ export function evaluateProtection(facts: CheckFacts): Answer {
   const found = { parts, backups: bestBackups(evaluated, isComplete), repair: bestRepair(evaluated, isComplete) };
   const holders = facts.installations.filter((_installation, at) => typeof evaluated[at]?.backups === "object");
   const warnings = [...locationWarnings(holders), ...facts.installations.flatMap(keeperWarnings)];
-  return { state: stateOf(found), ...found, warnings };
+  const stored = typeof found.backups === "string" && { storedBackups: facts.installations.flatMap(storedBackupsOf) };
+  return { state: stateOf(found), ...found, ...stored, warnings };
 }
 
 function evaluateInstallation(installation: Installation, { clusters, actions, doubts }: CheckFacts): Evaluated {

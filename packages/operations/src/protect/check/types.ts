@@ -44,6 +44,18 @@ export type ProtectionCheck = {
   readonly parts: readonly ProtectionPart[];
   /** `none`: a database has no backup of its running cluster. */
   readonly backups: BackupSummary | "none" | "unknown";
+  /**
+   * Set if `backups` is `none` or `unknown`: the site's verified backups in each backup directory, such as those of a cluster that
+   * a wipe has replaced. They reach from `historyMs` to `ageMs` before now.
+   */
+  readonly storedBackups?:
+    | readonly {
+        readonly host: string;
+        readonly database: string;
+        readonly historyMs: number;
+        readonly ageMs: number;
+      }[]
+    | undefined;
   readonly repair: RepairOutlook;
   /** Weaknesses that do not change the state. The codes are stable. */
   readonly warnings?:
