@@ -62,6 +62,11 @@ describe("a second cluster with a quorum", () => {
     );
   });
 
+  test("has the same number of rows in the table and in the question", () => {
+    const { comparison, questions } = planFor(9, { totalRows: 1_572, began: "with rows" });
+    expect([comparison?.join(), questions[0]?.text]).toEqual(Array(2).fill(expect.stringContaining(" 1572 ")));
+  });
+
   test("is discarded at any age if no client has written to it", () => {
     expect(planFor(0, { bornMs: -9 * DAY_MS }).rebuilt).toHaveLength(2);
   });

@@ -57,6 +57,17 @@ describe("a cluster that was born from wiped disks", () => {
     expect(planned.questions[0]?.flags).toEqual(["--accept", "second-cluster"]);
   });
 
+  it("has the same number of rows in the table, the question and the losses", () => {
+    const survey = surveyOf(
+      (state) => state.cluster(OTHER, [1, 2]),
+      rivals(9, { totalRows: 1_572, began: "with rows" }),
+    );
+    const { comparison = [], losses } = plan(survey, { accept: ["SECOND_CLUSTER"] });
+    const texts = [comparison.at(-1), plan(survey).questions[0]?.text, losses.join()];
+    expect(texts).toEqual(Array(3).fill(expect.stringContaining(" 1572 ")));
+    expect(losses.join()).not.toContain(" 9 rows of");
+  });
+
   it.each([CLUSTER, OTHER, undefined])("does not replace a young site that it has outgrown (known: %s)", (known) => {
     const young = { totalRows: 40, bornMs: -60_000, began: "empty", lastWriteMs: 0, written: [] } as const;
     const rows = { [CLUSTER]: 40, [OTHER]: 900 };

@@ -1,4 +1,5 @@
 /** Shows both sides of a question: the clusters with their sizes and last writes, and the rows that only one side has. */
+import { plural } from "../../plan/plural.ts";
 import { clustersOf } from "../../survey/clusters.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
@@ -27,6 +28,12 @@ export function comparisonOf({ key, servers, clusterId, alternatives = [], optio
   const table = [["cluster", "rows", "created (UTC)", "last write", "members"], ...lines];
   const widths = [0, 1, 2, 3].map((column) => Math.max(...table.map((line) => line[column]?.length ?? 0)));
   return table.map((line) => line.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  "));
+}
+
+/** Returns a cluster's size as the table shows it, such as `9 rows`. Undefined if it is not known. */
+export function rowsText({ key, options }: Situation, id: string): string | undefined {
+  const rows = options.clusters?.[key]?.[id]?.totalRows ?? options.rows?.[key]?.[id];
+  return rows === undefined ? undefined : plural(rows, "row");
 }
 
 /** Returns a sentence for each side that was compared, to be appended to a question. */

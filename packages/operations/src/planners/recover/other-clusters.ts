@@ -1,11 +1,10 @@
 /** Members that have another cluster than the site's own: when it is discarded, and what the operator must decide otherwise. */
 import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { Advice } from "@ovnha/cluster/core";
-import { plural } from "../../plan/plural.ts";
 import { clustersOf, judgeOther } from "../../survey/clusters.ts";
 import { type Server, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
-import { onlyIn } from "./comparison.ts";
+import { onlyIn, rowsText } from "./comparison.ts";
 import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";
 import { askAboutReplacement, hasSetAsideFile } from "./replaced-cluster.ts";
 
@@ -14,7 +13,6 @@ const NAMED_MAX = 8;
 
 export function repairOfOutsider(situation: Situation, server: Server, clusterId: string): MemberRepair {
   const { servers, options, key, accidental, lineage } = situation;
-  const rows = options.rows?.[key] ?? {};
   const kind = judgeOther(server, situation);
   const isStandalone = clusterId.startsWith(STANDALONE);
   const what = isStandalone ? "a standalone database" : `cluster ${clusterId}`;
@@ -66,8 +64,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
     kind === "ended" ? isCarriedOver(situation, server) : hasOwn && present.get(clusterId)?.every(isProved) === true;
   if (isSuperseded) return { ...discard("database file predates a cluster rebuild"), discards: "superseded" };
   // Even a single file of a cluster that has ended can have the newest rows: what this machine remembers may be out of date.
-  const count = rows[clusterId];
-  const content = count === undefined ? "the rows" : plural(count, "row");
+  const content = rowsText(situation, clusterId) ?? "the rows";
   if (options.accept?.includes("SECOND_CLUSTER") === true)
     return discard("in a second cluster (split brain)", `${content} of ${what}`);
   if (situation.consented?.includes(clusterId) === true)

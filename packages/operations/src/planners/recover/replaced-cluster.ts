@@ -1,13 +1,12 @@
 /** Advice for a site whose members all have another cluster than its own: after a wipe, a refill or a manual restore. */
 import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import { type Advice, majorityOf } from "@ovnha/cluster/core";
-import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import type { Server } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import { withoutBackup } from "../neutron.ts";
-import { onlyIn } from "./comparison.ts";
+import { onlyIn, rowsText } from "./comparison.ts";
 import { asBackup } from "./continuous.ts";
 import { ask, type MemberRepair } from "./repair.ts";
 import { chooseSource } from "./source.ts";
@@ -29,8 +28,7 @@ export function hasSetAsideFile({ key, clusterId, options: { setAside = [], host
  */
 export function askAboutReplacement(situation: Situation, server: Server, id: string): MemberRepair {
   const { key, options, clusterId: own = "" } = situation;
-  const rows = options.rows?.[key]?.[id];
-  const content = `${rows === undefined ? "the rows" : plural(rows, "row")} of cluster ${id}`;
+  const content = `${rowsText(situation, id) ?? "the rows"} of cluster ${id}`;
   const unique = key === "nb" ? options.uniqueRows : undefined;
   const difference = onlyIn({ "this cluster": unique?.inCluster, "the original cluster's backup": unique?.inBackup });
   const detail = `the database holds ${content}, and no member has a file of the original cluster ${own} any more${difference}`;

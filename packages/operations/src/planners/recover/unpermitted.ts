@@ -6,7 +6,7 @@ import type { Question } from "../../steps/decision.ts";
 import { namesOf } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";
 import type { Copies, Copy } from "../../survey/copies.ts";
-import { onlyIn } from "./comparison.ts";
+import { onlyIn, rowsText } from "./comparison.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { flagFor } from "./left-behind.ts";
 import { adviceToKeep } from "./other-clusters.ts";
@@ -20,10 +20,12 @@ const PAIR_MS = 3_600_000;
 /** Returns the question, with both sides and the command for each answer. `others` are the other database's backups in question. */
 export function askAboutCopy(situation: Situation, { source }: Copies, copy: Copy, others: readonly Copy[]): Question {
   const { key, options, leader } = situation;
-  const { clusterId, servers, path = "FILE", clientRows, lastWriteMs } = copy;
+  const { clusterId, servers, path = "FILE", lastWriteMs } = copy;
   const isBackup = servers.length === 0;
   const names = (options.clusters?.[key]?.[clusterId]?.written ?? []).slice(-NAMED_MAX);
-  const rows = clientRows === undefined ? "data" : plural(clientRows, "row");
+  const { totalRows } = options.clusterBackups?.[key]?.find((one) => one.clusterId === clusterId) ?? {};
+  const backedUp = totalRows === undefined ? undefined : plural(totalRows, "row");
+  const rows = (isBackup ? backedUp : rowsText(situation, clusterId)) ?? "data";
   const examples = isBackup || names.length === 0 ? "" : ` (such as ${names.join(", ")})`;
   const place = isBackup ? `the backup ${path}` : `cluster ${clusterId.slice(0, 8)} on ${namesOf(servers)}`;
   const unique = options.uniqueRows?.backup === path ? options.uniqueRows : undefined;
