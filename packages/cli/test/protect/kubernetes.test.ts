@@ -14,6 +14,7 @@ afterAll(() => removeFolder(folder));
 const KUBECTL = `#!/bin/sh
 cd '${folder}'
 case "$*" in
+*" exec "*"for name in keeper"*) [ -s service-files ] && cat service-files ;;
 *" exec "*) echo 'error dialing backend' >&2; exit 1 ;;
 *status.allowed*) cat >/dev/null; [ ! -s denied ] || echo false ;;
 *" create "*) cat >>created; echo >>created; [ ! -s denied ] ;;
@@ -39,7 +40,7 @@ const deny = (): void => writeFileSync(join(folder, "denied"), "yes");
 describe.sequential("on Kubernetes", { timeout: 60_000 }, () => {
   beforeEach(() => {
     writeFileSync(join(folder, "kubectl"), KUBECTL, { mode: 0o700 });
-    for (const name of ["denied", "created"]) writeFileSync(join(folder, name), "");
+    for (const name of ["denied", "created", "service-files"]) writeFileSync(join(folder, name), "");
     const pinned = { nodeSelectorTerms: [{ matchFields: [{ values: ["w1"] }] }] };
     const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: pinned } };
     put("deployment", {
@@ -68,6 +69,18 @@ describe.sequential("on Kubernetes", { timeout: 60_000 }, () => {
     change();
     const { parts } = await checkProtection(site, { observation, quick: true });
     expect(parts).toContainEqual({ name, state, text: expect.stringContaining(text) });
+  });
+
+  test("a failed delivery in the pod's saved state is a warning", async () => {
+    const failedDeliveries = [{ receiver: "webhook", sinceMs: 0, text: "cannot send" }];
+    const decision = { atMs: 0, state: "idle", text: "", actionsToday: 0, actionsPerDay: 6, failedDeliveries };
+    const siteText = `${site.text}keeper: { webhook: "https://hooks.invalid/secret" }`;
+    writeFileSync(
+      join(folder, "service-files"),
+      [siteText, JSON.stringify(decision), "", "", "", "/", "", "1"].join("\0"),
+    );
+    const { warnings } = await checkProtection(site, { observation, quick: true });
+    expect(warnings).toContainEqual({ code: "alerts-undelivered", text: expect.stringMatching(/w1.*cannot send/) });
   });
 
   async function report(
