@@ -25,6 +25,10 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # After exit code 1, the backup exists. A retry would store and upload another one, which could displace an older one.
+      podFailurePolicy:
+        rules:
+          - { action: FailJob, onExitCodes: { containerName: take, operator: In, values: [1] } }
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -53,7 +57,7 @@ spec:
                 - topologyKey: kubernetes.io/hostname
                   labelSelector:
                     matchLabels: { app: ovnha }
-          # The containers run one after the other; rotation begins when a new backup is whole, and only then.
+          # Rotation begins only after a new backup has passed verification.
           initContainers:
             - name: take
               args: [backup, take, --gzip, --accept, ic-failed]

@@ -37,6 +37,10 @@ const HELP = `
   not-uploaded  exit with 0 even if the upload to the "offsite" bucket fails
   ic-failed     exit with 0 even if an interconnection database's backup fails`;
 
+const SHARED_PREFIX = `If another site uses the same bucket prefix, do not recover from it:
+  set "offsite" to a prefix of this site's own, and accept the cluster.
+`;
+
 const RISKS = ["rows-lost", "disconnected", "uncommitted", "not-uploaded", "ic-failed"];
 const HEAD = ["backup", "rows", "size", "took", "from", "checked"] as const;
 
@@ -136,8 +140,10 @@ async function take(flags: TakeFlags, terminal: Terminal): Promise<number> {
     printJson(terminal, { set: taken.id, backups, skipped: taken.skipped, warnings, problems, offsite });
   } else {
     printTaken(terminal, { ...taken, warnings }, flags, reports);
-    if (offsite !== undefined && offsite.error === undefined)
+    if (offsite !== undefined && offsite.error === undefined) {
+      if (taken.backups.some(isDoubtful)) terminal.err(SHARED_PREFIX);
       print(terminal, `Uploaded ${count(offsite.uploaded.length, "backup")} to ${offsite.address}.\n`);
+    }
   }
   const isBucketExcused = offsite?.error !== undefined && accept.includes("not-uploaded");
   const failed = reports.filter((report) => !report.ok && !(isBucketExcused && isOnlyUnconfirmed(report)));

@@ -147,7 +147,10 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
       new Set(["keeper", "continuous-backup", "take", "rotate"]),
     );
     for (const source of withKeys.flatMap(({ env }) => env).flatMap(({ valueFrom }) => valueFrom ?? []))
-      expect(source.secretKeyRef).toMatchObject({ name: expect.stringMatching(/^ovnha-(offsite|alerts)$/), optional: true });
+      expect(source.secretKeyRef).toMatchObject({
+        name: expect.stringMatching(/^ovnha-(offsite|alerts)$/),
+        optional: true,
+      });
     for (const { env } of containers.filter(({ name }) => name === "find-site"))
       expect(parse(env[0].value)).toEqual({ offsite: "s3://ovn/site", retention: { days: 7 } });
     for (const { env } of withKeys) {
@@ -175,7 +178,20 @@ describe.skipIf(!HAS_HELM)("with Helm", { timeout: 60_000 }, () => {
   test("a failing bucket does not make the nightly job take more backups", () => {
     const { spec } = objectsOf(render(["offsite=s3://ovn"])).find(({ kind }) => kind === "CronJob").spec.jobTemplate;
     const onExitCodes = { containerName: spec.template.spec.containers[0].name, operator: "In", values: [1] };
-    expect(spec.podFailurePolicy.rules).toEqual([{ action: "FailJob", onExitCodes }]);
+    expect(spec.podFailurePolicy.rules).toContainEqual({ action: "FailJob", onExitCodes });
+  });
+
+  test("a backup that is written but doubted is not repeated, and Helm prints the reason", () => {
+    const objects = objectsOf(render(["offsite=s3://ovn"]));
+    const [first, nightly] = ["Job", "CronJob"].map((name) => objects.find(({ kind }) => kind === name));
+    const onExitCodes = { containerName: "take", operator: "In", values: [1] };
+    for (const { spec } of [first, nightly.spec.jobTemplate])
+      expect(spec.podFailurePolicy.rules).toContainEqual({ action: "FailJob", onExitCodes });
+    // Helm does not print the logs of init containers.
+    expect(first.metadata.annotations["helm.sh/hook-output-log-policy"]).toBe("hook-failed");
+    expect(first.spec.template.spec.containers).toMatchObject([{ name: "take" }]);
+    checkSchema(first);
+    checkSchema(objectsOf(render(["siteConfigMap=own"])).find(({ kind }) => kind === "Job"));
   });
 
   test("only the first backup fails because of its upload, an interconnection database or a volume in RAM", () => {

@@ -130,11 +130,13 @@ volumeMounts:
 {{- define "ovnha.backupJob" -}}
 {{- $requiresDisk := and .isFirst (not .Values.acceptInRam) -}}
 backoffLimit: 2
-{{- if .Values.offsite }}
-# If only the bucket has failed, a retry would take another backup, which could displace an older one.
+# After exit code 1, the backup exists. A retry would store and upload another one, which could displace an older one.
 podFailurePolicy:
-  rules: [{ action: FailJob, onExitCodes: { containerName: rotate, operator: In, values: [1] } }]
-{{- end }}
+  rules:
+    - { action: FailJob, onExitCodes: { containerName: take, operator: In, values: [1] } }
+    {{- if and .Values.offsite (not .isFirst) }}
+    - { action: FailJob, onExitCodes: { containerName: rotate, operator: In, values: [1] } }
+    {{- end }}
 activeDeadlineSeconds: 3600
 template:
   spec:
@@ -156,8 +158,10 @@ template:
             labelSelector:
               matchLabels: { app: ovnha }
       {{- end }}
-    # The containers run one after the other; rotation begins when a new backup is whole, and only then.
+    # Rotation begins only after a new backup has passed verification.
+    {{- if or (not .isFirst) (include "ovnha.backupDirectory" .) (not .Values.siteConfigMap) }}
     initContainers:
+    {{- end }}
       {{- if include "ovnha.backupDirectory" . }}
       {{- include "ovnha.setOwner" (dict "Values" .Values "Chart" .Chart "volumes" (list "backups")) | nindent 6 }}
       {{- end }}
@@ -165,9 +169,16 @@ template:
       {{- include "ovnha.findSite" . | nindent 6 }}
           - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
       {{- end }}
+    {{- if .isFirst }}
+    # Helm prints the logs of a failed hook, but not those of its init containers.
+    containers:
+      - name: take
+        command: [sh, -ec, 'ovnha backup take --gzip; exec ovnha backup rotate --keep "$1" --yes', take, {{ quote .Values.backups.keep }}]
+    {{- else }}
       - name: take
         {{- /* Older images reject ic-failed, and only a custom site file can list interconnection databases. */}}
-        args: [backup, take, --gzip{{ if and .Values.siteConfigMap (not .isFirst) }}, --accept, ic-failed{{ end }}{{ if and .Values.offsite (not .isFirst) }}, --accept, not-uploaded{{ end }}{{ if and (.Values.hostPath).anyNode (not .isFirst) }}, --adopt{{ end }}]
+        args: [backup, take, --gzip{{ if .Values.siteConfigMap }}, --accept, ic-failed{{ end }}{{ if .Values.offsite }}, --accept, not-uploaded{{ end }}{{ if (.Values.hostPath).anyNode }}, --adopt{{ end }}]
+    {{- end }}
         # This container has no service account token, so it must not fall back to kubectl exec.
         {{- $env := list (dict "name" "OVNHA_NO_TUNNEL" "value" "1") }}
         {{- if $requiresDisk }}
@@ -185,11 +196,13 @@ template:
           {{- if $requiresDisk }}
           - { name: state, mountPath: /volumes/state, readOnly: true }
           {{- end }}
+    {{- if not .isFirst }}
     containers:
       - name: rotate
         args: [backup, rotate, --keep, {{ quote .Values.backups.keep }}, --yes]
         {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "usesBucket" true) | nindent 8 }}
         volumeMounts: *mounts
+    {{- end }}
     volumes:
       {{- include "ovnha.siteVolume" . | nindent 6 }}
       - { name: tls, secret: { secretName: kube-ovn-tls, optional: true, defaultMode: 288 } }

@@ -36,7 +36,10 @@ kind: Job
 metadata:
   name: ovnha-first-backup
   namespace: {{ quote .Release.Namespace }}
-  annotations: { helm.sh/hook: post-install, helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded" }
+  annotations:
+    helm.sh/hook: post-install
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   # Helm leaves a Job that has failed, so that its log can be read.
   ttlSecondsAfterFinished: 86400
