@@ -26,6 +26,9 @@ const POD_SWITCH = /^Logical_Switch .*"ovn-default"/;
 /** A node that is added later binds its port. */
 const UNBOUND_NODE_PORT = /^Port_Binding .*"node-master.*\["set",\[\]\]\]$/;
 
+/** The keeper reads the disks through these for as long as its alert lasts. */
+const DISK_READER = /^(jobs|pod) ovnha-files-/;
+
 async function stableRowsOn(server: PodServer): Promise<string[]> {
   const rows = (await rowsOn(server)).filter((row) => !POD_SWITCH.test(row) && !UNBOUND_NODE_PORT.test(row));
   return server.key === "nb" ? [...(await handmadeRowsOn(server)), ...rows] : rows;
@@ -192,7 +195,8 @@ export class Oracle {
   }
 
   async #kubernetes(): Promise<string[]> {
-    const shape = await shapeOf(this.#lab);
+    const isAlerting = this.#writer === "other";
+    const shape = (await shapeOf(this.#lab)).filter((fact) => !(isAlerting && DISK_READER.test(fact)));
     const restores = this.#lab.nodes.filter((node) => textOf(node.path("var/log/kube-ovn/restores")) !== "");
     return [
       ...(await this.#lab.notReady()),
