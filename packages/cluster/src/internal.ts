@@ -49,6 +49,7 @@ export { askChassis } from "./observe/surroundings/edge/chassis.ts";
 export { readContested } from "./observe/surroundings/edge/claims.ts";
 export { readRewrittenRows, readTableSizes } from "./observe/surroundings/edge/growth.ts";
 export { askLimits, askServer } from "./observe/surroundings/edge/limits.ts";
+export { readStoppedNorthd } from "./observe/surroundings/edge/northd-container.ts";
 export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundings/edge/northd.ts";
 export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";
 export { askGlobalRows, askReading, countDatapaths, readGlobalRowId } from "./observe/surroundings/edge/translation.ts";

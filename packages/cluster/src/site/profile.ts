@@ -152,6 +152,8 @@ export interface LayoutProfile {
   readonly northd?: boolean | undefined;
   /** Undefined if the platform has no way to start and stop the ovn-northd of one member. */
   readonly northdCommands?: NorthdCommands | undefined;
+  /** The container of an ovn-northd that cannot be queried, and its systemd unit. They show whether it is stopped. */
+  readonly northdContainer?: { readonly name: string; readonly unit: string } | undefined;
   readonly proof?: NetworkProof | undefined;
   readonly directories: readonly DirectoryRule[];
   /** A sentence that is printed wherever an operator has to stop, start or restart a server by hand. */

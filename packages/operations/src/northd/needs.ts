@@ -38,9 +38,9 @@ export function pausedBy({ instances }: NorthdSituation, plans: readonly Pick<Pl
   return instances.filter((instance) => plans.some(({ plan }) => plan === instance.pausedBy?.plan));
 }
 
-/** Returns the services that may have gone down in the outage without ovnha seeing that. Starting a running service does nothing. */
+/** Returns the services without a control socket that may have gone down in the outage. Starting a running service does nothing. */
 function unobservable(instances: readonly Instance[]): Instance[] {
-  return instances.filter(({ folder, state }) => folder === undefined && state === "unknown");
+  return instances.filter(({ folder, state }) => folder === undefined && (state === "unknown" || state === "stopped"));
 }
 
 /** Returns what a restore wants. `isWhole`: both databases work afterwards, so it ends the pauses of earlier plans. */
@@ -87,7 +87,8 @@ export function recoveryNeeds(
     instances.filter(({ state }) => states.includes(state));
   const excluded = (notices ?? []).flatMap(({ excludes = [] }) => excludes);
   const running = inState("active", "standby", "silent", "cut off");
-  const runs = running.length > 0;
+  // A service without a control socket is seen only when it is stopped.
+  const runs = running.length > 0 || inState("unknown").some(({ folder }) => folder === undefined);
   const unfinished = unfinishedRecords(hosts.records ?? []);
   // Even a plan that has ended may have left an instance paused. On a site that no plan has touched, an operator did it.
   const paused = hosts.records?.length || !runs ? inState("paused") : [];
@@ -133,7 +134,7 @@ export function recoveryNeeds(
   const isOnlyNorthd = !isUndone && notices?.every(({ code }) => code !== "northd-stale") === true;
   const reset = owedReset ?? (isStale ? { members, runs: resetClients, isOnlyNorthd } : undefined);
   return {
-    start: [...stopped, ...(discardOf(north).servers.length > 0 ? unobservable(instances) : [])],
+    start: [...new Set([...stopped, ...(discardOf(north).servers.length > 0 ? unobservable(instances) : [])])],
     resume: paused,
     deferred,
     reset,

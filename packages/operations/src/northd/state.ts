@@ -82,9 +82,9 @@ export function instancesOf(site: Site, { members, northd, northdCaches, records
     const exists = folder === undefined ? member.northd !== undefined : northd?.[name] !== undefined;
     if (!exists || !members.some((host) => host.name === name && host.reachable)) return [];
     const record = pausingRecords(records).find((one) => hasPaused(one, name));
-    // Without a control socket, only an open record shows a pause.
+    // Without a control socket, a pause stops the service, and only an open record tells it from another stop.
     const recorded = record !== undefined && openRecords(records).includes(record) ? "paused" : "unknown";
-    const state = northd?.[name] ?? recorded;
+    const state = folder === undefined && recorded === "paused" ? recorded : (northd?.[name] ?? recorded);
     return [
       { name, member, folder, state, cache: northdCaches?.[name], pausedBy: state === "paused" ? record : undefined },
     ];

@@ -19,6 +19,35 @@ const startedBy = ({ steps }: Plan): string[] =>
   );
 const interrupted = record("placed", { isPaused: true });
 
+describe("an ovn-northd whose container is seen to be stopped", () => {
+  const all = { m1: "stopped", m2: "stopped", m3: "stopped" } as const;
+  const started = (northd: Partial<typeof all>, change = (state: State): State => state): string[] => {
+    const { steps } = planRecovery(site, surveyOf(change, { hosts: { northd } }));
+    const actions = steps.filter(({ id }) => id === "start-northd").flatMap((step) => step.do);
+    return [...new Set(actions.flatMap((action) => (action.kind === "run" ? action.at : [])))];
+  };
+
+  it("is started if none runs, or together with its member's servers", () => {
+    expect(started(all)).toEqual(["m1", "m2", "m3"]);
+    expect(started({ m3: "stopped" })).toEqual([]);
+    expect(started({ m2: "stopped", m3: "stopped" }, (state) => state.with("dead", 3))).toEqual(["m3"]);
+  });
+
+  it("stays stopped while a silent member may serve another Northbound", () => {
+    const survey = surveyOf((state) => state.with("unreachable", 3), {
+      hosts: { northd: { m1: "stopped", m2: "stopped" }, northboundProbes: { m3: "other" } },
+    });
+    expect(acts(planRecovery(site, survey))).not.toContain("start-northd");
+  });
+
+  it("still counts as paused if an interrupted plan has stopped it", () => {
+    const survey = surveyOf((state) => state.cluster(NEXT, [1, 2, 3]), {
+      hosts: { records: [interrupted], northd: all },
+    });
+    expect(startedBy(planRecovery(site, survey))).toEqual(["m1", "m2", "m3"]);
+  });
+});
+
 describe("an ovn-northd that cannot be asked", () => {
   it("is started by the next recovery if an interrupted plan has stopped it, and only then", () => {
     expect(startedBy(planRecovery(site, surveyWith(interrupted)))).toEqual(["m1", "m2", "m3"]);

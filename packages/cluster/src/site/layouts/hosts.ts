@@ -241,6 +241,7 @@ export const KOLLA: LayoutProfile = {
   }),
   northd: false,
   northdCommands: { start: [unit("start", "ovn_northd")], stop: [unit("stop", "ovn_northd")] },
+  northdContainer: { name: "ovn_northd", unit: "kolla-ovn_northd-container.service" },
   clients: [
     { who: "ovn-northd", command: unit("restart", "ovn_northd"), note: "on every controller", at: "members" },
     {

@@ -1,21 +1,23 @@
 /** What a survey shows of ovn-northd. */
 import type { MemberClients, ServiceReading } from "@ovnha/cluster/core";
-import { globalRowOf, readClients } from "@ovnha/cluster/internal";
+import { globalRowOf, readClients, readStoppedNorthd } from "@ovnha/cluster/internal";
 import type { Json } from "@ovnha/ovsdb";
 import { z } from "zod";
 import type { NorthdState } from "../facts.ts";
 import type { Places } from "./places.ts";
 
-/** Returns the state of the instance on each of these members. Members without a known control socket are left out. */
+/** Returns the state of the instance on each of these members. One without a known control socket is left out, unless it is stopped. */
 export async function readNorthd(
   { site, tools }: Places,
   names: readonly string[],
 ): Promise<Record<string, NorthdState>> {
-  const all = site.members.map((member) => {
-    const host = names.includes(member.name) ? tools(member.name) : undefined;
-    return readClients(site, member, host?.runner, host?.signal);
+  const all = site.members.map(async (member): Promise<[string, NorthdState][]> => {
+    const { runner, signal } = names.includes(member.name) ? tools(member.name) : {};
+    if ((await readStoppedNorthd(site, member, runner, signal)) !== undefined) return [[member.name, "stopped"]];
+    const clients = await readClients(site, member, runner, signal);
+    return clients === undefined ? [] : [[member.name, stateOf(clients)]];
   });
-  return Object.fromEntries((await Promise.all(all)).flatMap((one) => (one ? [[one.member, stateOf(one)]] : [])));
+  return Object.fromEntries((await Promise.all(all)).flat());
 }
 
 function stateOf({ state, cutOff }: MemberClients): NorthdState {

@@ -87,6 +87,34 @@ async function stopRelays(lab: Lab): Promise<void> {
   for (const host of lab.members) await host.run("systemctl", "start", unitOf(RELAY));
 }
 
+/** Stops these units on all members, as `kolla-ansible stop` does. */
+async function stopEverywhere({ members }: Lab, ...units: readonly string[]): Promise<void> {
+  await Promise.all(members.map((host) => host.run("systemctl", "stop", ...units)));
+}
+
+async function expectNorthdEverywhere({ members }: Lab): Promise<void> {
+  for (const host of members) await host.run("systemctl", "is-active", unitOf("ovn_northd"));
+}
+
+/** A short stop, as in Kolla's upgrade, is no fault. A longer one is, and the printed advice ends it. */
+async function loseNorthd(lab: Lab): Promise<void> {
+  const { operator } = lab;
+  await operator.must("backup", "take");
+  const doctor = async (): Promise<string> => {
+    const { code, output } = await operator.ovnha(["doctor"]);
+    return `${code} ${output}`;
+  };
+  await lab.member("m1").run("systemctl", "stop", unitOf("ovn_northd"));
+  assert.match(await operator.must(...RECOVER), /Nothing to recover/, "recover starts a standby");
+  await stopEverywhere(lab, unitOf("ovn_northd"));
+  assert.doesNotMatch(await doctor(), /northd-down/, "doctor reports a short stop");
+  const isReported = async (): Promise<boolean> => /^2 .*critical northd-down.*ovnha recover/s.test(await doctor());
+  await waitFor(isReported, { what: "doctor to report northd-down", deadlineMs: 180_000, pauseMs: () => 10_000 });
+  await operator.must(...RECOVER);
+  await expectNorthdEverywhere(lab);
+  await operator.must("doctor");
+}
+
 export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
   ...Object.fromEntries([1, 2, 3].flatMap((count) => [losing(count, "wiped"), losing(count, "reinstalled")])),
   "kolla-protected": {
@@ -113,6 +141,20 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       lab.operator.siteText += "keeper: { may: [start, contain, rebuild], evidenceSeconds: 10 }\n";
       await expectHealing(lab, lab.operator, /done: .*rebuild.* idle/s);
       await lab.operator.must("doctor");
+    },
+  },
+  "kolla-northd": {
+    about: "doctor reports that no ovn-northd runs; after Kolla's stop, the keeper starts it with the databases",
+    ...ON_KOLLA,
+    async damage(lab) {
+      await loseNorthd(lab);
+      await lab.operator.must("protect", "--yes");
+      await stopEverywhere(lab, ...UNITS.filter((name) => name !== unitOf(RELAY)));
+    },
+    async act(lab) {
+      lab.operator.siteText += "keeper: { may: [start], evidenceSeconds: 5 }\n";
+      await expectHealing(lab, lab.operator, /done: .*start ovn-northd.* idle/s);
+      await expectNorthdEverywhere(lab);
     },
   },
   "kolla-routine": {

@@ -5,10 +5,14 @@ import { type Observation, serverRowOf } from "../../types.ts";
 import { globalRowOf, hasOtherOrigin } from "../global-row.ts";
 import type { DatapathCounts, MemberClients, ServiceReading } from "../types.ts";
 import { readClients } from "./northd.ts";
+import { readStoppedNorthd } from "./northd-container.ts";
 import { type Asked, askRows, type Reach, type Select } from "./questions.ts";
 
 /** A question that failed after this time, in ms, shows a host that keeps commands waiting. */
 const WAY_MS = 5_000;
+
+/** Kolla's upgrade stops and recreates the ovn-northd containers of all members at once. A shorter stop is not reported, in ms. */
+const RECREATION_MS = 60_000;
 
 /** Begins one reading. `before`: as in {@link askRows}. */
 export function askReading(reach: Reach, before?: Observation): Asked<ServiceReading> {
@@ -77,7 +81,12 @@ async function askClients({ site, targets, signal }: Reach, before: Observation 
     // A host that has just kept the observation waiting would do so again.
     const isLost = target.runner !== undefined && status?.ok === false && status.tookMs >= WAY_MS;
     const runner = isLost || target.control === undefined ? undefined : (target.runner ?? localRunner());
-    return { member: member.name, read: readClients(site, member, runner, signal) };
+    const read = async (): Promise<MemberClients | undefined> => {
+      const stopped = await readStoppedNorthd(site, member, runner, signal);
+      if (stopped === undefined || stopped.forMs < RECREATION_MS) return readClients(site, member, runner, signal);
+      return { member: member.name, state: "stopped", cutOff: [], absentSinceMs: stopped.sinceMs };
+    };
+    return { member: member.name, read: read() };
   });
   const all = await Promise.all(asked.map(({ read }) => read));
   if (all.every((clients) => clients === undefined)) return [];
