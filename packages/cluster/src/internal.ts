@@ -70,6 +70,7 @@ export { REJECTION_REMEDY } from "./notices/kubernetes.ts";
 export {
   centralPodRejection,
   kubeOvnClusterOf,
+  readIsSelfManaged,
   readLeaderChecker,
   readMasterObstacles,
   readObstacles,

@@ -180,6 +180,7 @@ const FAULTS: readonly [string, Partial<NoticeFacts>][] = [
     "warning leader-checker-unsafe",
     { kubernetes: { leaderChecker: { version: "v1.16.0", fixedIn: "v1.16.2", serversMin: 3 } } },
   ],
+  ["info self-managed", { kubernetes: { isSelfManaged: true } }],
   ["info webhook-fail-closed", { kubernetes: { webhooks: ["pods.policy.invalid"] } }],
   ["info master-replacement", { kubernetes: { masters: { ...MASTERS, labelled: [1, 2, 3, 4].map(masterNode) } } }],
   [

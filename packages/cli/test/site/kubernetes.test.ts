@@ -2,6 +2,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Observation, parseSite, type Site, siteHere } from "@ovnha/cluster";
+import type { Plan } from "@ovnha/operations";
+import { kubeOvnBlocker } from "@ovnha/operations/site";
 import { findUnprotected } from "@ovnha/operations/watch";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
@@ -73,6 +75,21 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     expect(await findUnprotected(site)).toMatchObject([{ code: "no-chart" }]);
     writeFileSync(inside("failure"), "Forbidden");
     expect(await findUnprotected(site)).toEqual([]);
+  });
+
+  it("a Kube-OVN that manages its own membership is examined, and never changed", async () => {
+    install({ dynamicPeers: "false" });
+    expect((await init()).text).not.toContain("DYNAMIC_PEERS");
+    install({ dynamicPeers: "true" });
+    const site = await init();
+    expect(site.members.map(({ name }) => name)).toEqual(["ovn-central-0", "ovn-central-1", "ovn-central-2"]);
+    expect((await ovnha("doctor", "--samples", "1")).out).toContain("self-managed");
+    const { code, out, err } = await ovnha("recover", "--yes");
+    expect([code, out + err]).toEqual([1, expect.stringContaining("DYNAMIC_PEERS")]);
+    const step = { effects: [{ type: "kick" }] };
+    const blocker = await kubeOvnBlocker({ kind: "kick", steps: [step] } as unknown as Plan, site);
+    expect(blocker?.code).toBe("SELF_MANAGED");
+    expect(calls().filter((call) => / (apply|delete|label|scale|patch) |create (?!.*status.allowed)/.test(call))).toEqual([]);
   });
 
   it("status names the members in the order of NODE_IPS, with a crashed, a pending and no pod", async () => {

@@ -2,6 +2,8 @@
 export interface Setup {
   readonly namespace?: string;
   readonly addresses?: string;
+  /** With "true", ovn-central is a StatefulSet without NODE_IPS. */
+  readonly dynamicPeers?: "true" | "false";
   readonly image?: string;
   readonly hostFolder?: string;
   readonly isTls?: boolean;
@@ -28,7 +30,8 @@ export function workloadsOf(setup: Setup = {}): object[] {
         securityContext: { runAsUser: setup.user ?? 65534 },
         env: [
           { name: "ENABLE_SSL", value: String(setup.isTls === true) },
-          { name: "NODE_IPS", value: addresses },
+          ...(setup.dynamicPeers === undefined ? [] : [{ name: "DYNAMIC_PEERS", value: setup.dynamicPeers }]),
+          ...(setup.dynamicPeers === "true" ? [] : [{ name: "NODE_IPS", value: addresses }]),
           { name: "POD_IP", valueFrom: {} },
         ],
         volumeMounts: [
@@ -50,7 +53,7 @@ export function workloadsOf(setup: Setup = {}): object[] {
     volumes: [{ name: "cni", hostPath: { path: "/etc/cni/net.d" } }],
   };
   return [
-    workload("Deployment", "ovn-central", 3, central, setup.metadata),
+    workload(setup.dynamicPeers === "true" ? "StatefulSet" : "Deployment", "ovn-central", 3, central, setup.metadata),
     workload("Deployment", "kube-ovn-controller", controller?.replicas ?? 3, {
       containers: [{ name: "main", args: controller?.args }],
     }),

@@ -47,6 +47,19 @@ export const KUBERNETES_NOTICES: readonly NoticeDefinition[] = [
     },
   },
   {
+    code: "self-managed",
+    severity: "info",
+    title: "Kube-OVN manages its own membership, so ovnha does not repair it",
+    explanation:
+      "With DYNAMIC_PEERS=true, ovn-central removes silent members and rebuilds the cluster by itself. Two tools that repair one cluster could each keep different data, so ovnha only examines it, backs it up and alerts.",
+    remedy: "If a fault persists, read the logs of the ovn-central pods.",
+    command: ["kubectl", "get", "pods", "--all-namespaces", "--selector=app=ovn-central"],
+    check: ({ kubernetes }) =>
+      kubernetes?.isSelfManaged === true
+        ? { text: "ovn-central manages its own membership (DYNAMIC_PEERS), so ovnha does not repair it." }
+        : undefined,
+  },
+  {
     code: "webhook-fail-closed",
     severity: "info",
     title: "an admission webhook could block a repair",

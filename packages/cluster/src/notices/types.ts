@@ -22,6 +22,7 @@ type NoticeCode =
   | "identity-unknown"
   | "pods-rejected"
   | "leader-checker-unsafe"
+  | "self-managed"
   | "webhook-fail-closed"
   | "master-replacement"
   | "client-addresses-stale"

@@ -129,6 +129,8 @@ export interface UnsafeLeaderChecker {
 
 /** What in a Kube-OVN cluster can obstruct a repair. */
 export interface RepairObstacles {
+  /** ovn-central removes members and rebuilds the cluster by itself (`DYNAMIC_PEERS`). */
+  readonly isSelfManaged?: boolean | undefined;
   readonly leaderChecker?: UnsafeLeaderChecker | undefined;
   /** The API server's answer, if it rejects the pods that a repair needs. */
   readonly podRejection?: string | undefined;

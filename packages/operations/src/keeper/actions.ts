@@ -33,6 +33,7 @@ import {
   notReinstalled,
 } from "./preconditions/restore.ts";
 import { leaderCheckerSafe, oneCluster } from "./preconditions/retired.ts";
+import { notSelfManaged } from "./preconditions/self-managed.ts";
 import { ONCE_A_DAY, type RetryPolicy, UNTIL_DONE } from "./retry.ts";
 import type { ActionName } from "./types.ts";
 
@@ -73,7 +74,12 @@ export interface ActionRule {
 }
 
 /** The preconditions that every action has. */
-export const ALWAYS: readonly Precondition<unknown>[] = [podsAdmitted, knownClusterKept, identityConfirmed];
+export const ALWAYS: readonly Precondition<unknown>[] = [
+  notSelfManaged,
+  podsAdmitted,
+  knownClusterKept,
+  identityConfirmed,
+];
 
 const IMMEDIATE = {
   evidenceSecondsMax: 0,

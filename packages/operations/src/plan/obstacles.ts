@@ -10,6 +10,25 @@ import {
 } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "./plan.ts";
 
+/**
+ * The refusal for a Kube-OVN that removes members and rebuilds its cluster by itself. It does not know ovnha's operation lock.
+ *
+ * For example, ovnha stops the members for a rebuild. The controller in a pod that is still running finds no leader, and rebuilds
+ * the cluster from its own file. The site then has two new clusters.
+ */
+export const SELF_MANAGED: PlanFinding = {
+  code: "SELF_MANAGED",
+  text: "ovn-central manages its own membership (DYNAMIC_PEERS), and a repair by ovnha would conflict with it",
+  remedy:
+    "let ovn-central repair the cluster, and read its logs if the fault persists. " +
+    "To repair with ovnha, first redeploy ovn-central with NODE_IPS instead of DYNAMIC_PEERS",
+};
+
+/** Returns the refusal for a self-managed Kube-OVN, or undefined for any other site. */
+export function selfManaged({ platform }: Site): PlanFinding | undefined {
+  return platform?.isSelfManaged === true ? SELF_MANAGED : undefined;
+}
+
 /** Returns the refusal for a site whose API server rejects the pods of a repair, or undefined if it admits them. */
 export function podsRejected({ platform }: Site): PlanFinding | undefined {
   if (platform?.podRejection === undefined) return undefined;

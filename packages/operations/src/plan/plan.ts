@@ -125,6 +125,7 @@ export type PlanCode =
   | "CANNOT_COME_BACK"
   | "LEADER_CHECKER"
   | "PODS_REJECTED"
+  | "SELF_MANAGED"
   // What to know before it is done.
   | "ID_FROM_LOG"
   | "NO_TOLERANCE"

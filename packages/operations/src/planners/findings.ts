@@ -4,7 +4,7 @@ import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluste
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
-import { podsRejected } from "../plan/obstacles.ts";
+import { podsRejected, selfManaged } from "../plan/obstacles.ts";
 import { plural } from "../plan/plural.ts";
 import { isInDatabasePod, noFilesRemedy } from "../plan/site.ts";
 import type { Target } from "../steps/context.ts";
@@ -74,7 +74,7 @@ export class Findings {
 /** Where no plan may exchange files, returns the fields that leave only this refusal: no other hint could lead anywhere. */
 export function refusalOfPlatform(site: Site): Partial<RestorePlan> {
   const { profile } = site;
-  const rejected = podsRejected(site);
+  const rejected = selfManaged(site) ?? podsRejected(site);
   if (rejected === undefined && profile.pods?.onlyRestarts !== true) return {};
   const text =
     "this operation must stop servers and replace their database files, which ovnha cannot do on this platform";

@@ -2,7 +2,7 @@
 import type { Observation, Site } from "@ovnha/cluster/core";
 import type { UnsafeLeaderChecker } from "@ovnha/cluster/internal";
 import type { StepEffect } from "../plan/effect.ts";
-import { podsRejected, tooFewServers } from "../plan/obstacles.ts";
+import { podsRejected, selfManaged, tooFewServers } from "../plan/obstacles.ts";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import { remainingEffects } from "./begun.ts";
 import { newestFirst } from "./files.ts";
@@ -14,9 +14,15 @@ type EffectType = StepEffect["type"];
 const NEEDS_PODS: readonly EffectType[] = ["start", "stop", "restart", "take file", "return file", "join", "create"];
 const MAY_SHRINK: readonly EffectType[] = ["kick", "leave", "create"];
 
-/** Returns a blocker if these effects need new pods, and the API server rejects those. */
+/** Returns a blocker if these effects conflict with a self-managed Kube-OVN, or need new pods that the API server rejects. */
 export function admissionBlocker(site: Site, effects: readonly StepEffect[]): PlanFinding | undefined {
-  return effects.some(({ type }) => NEEDS_PODS.includes(type)) ? podsRejected(site) : undefined;
+  const conflict = effects.some(needsOwnership) ? selfManaged(site) : undefined;
+  return conflict ?? (effects.some(({ type }) => NEEDS_PODS.includes(type)) ? podsRejected(site) : undefined);
+}
+
+/** Returns whether an effect changes the membership or the files, or keeps a member down. A restart only deletes a pod. */
+export function needsOwnership({ type }: StepEffect): boolean {
+  return type !== "restart" && [...NEEDS_PODS, ...MAY_SHRINK].includes(type);
 }
 
 /** Returns whether an effect can leave a cluster with fewer servers. */

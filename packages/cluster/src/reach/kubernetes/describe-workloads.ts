@@ -52,10 +52,11 @@ function nodeMembers(workloads: Workloads, nodes: ReadonlyMap<string, string>): 
 }
 
 /** The addresses begin with the name of the pod. The servers add the domain of the cluster, so their Raft addresses are unknown. */
-function podMembers({ central, addresses }: Workloads): MemberFile[] {
-  return (addresses.length === 0 ? [`${central.name}-0`] : addresses).map((host) => ({
-    name: host.replace(/\..*/, ""),
-  }));
+function podMembers({ central, addresses, isSelfManaged }: Workloads): MemberFile[] {
+  const length = isSelfManaged === true ? Math.max(1, central.replicas) : 1;
+  const pods = Array.from({ length }, (_, ordinal) => `${central.name}-${ordinal}`);
+  const hosts = addresses.length === 0 || isSelfManaged === true ? pods : addresses;
+  return hosts.map((host) => ({ name: host.replace(/\..*/, "") }));
 }
 
 function schemeOf({ tls }: Workloads): string {
@@ -94,7 +95,7 @@ function layoutOf({ hostFolder, cni, pinger, joinGateway }: Workloads): SiteFile
   };
 }
 
-function factsOf({ central, hostFolder, user, tls, cni }: Workloads): string[] {
+function factsOf({ central, hostFolder, user, tls, cni, isSelfManaged }: Workloads): string[] {
   const { kind, name, replicas, managedBy, podSpec } = central;
   const terms = podSpec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   const affinity = terms.map(({ matchExpressions = [] }) =>
@@ -105,6 +106,7 @@ function factsOf({ central, hostFolder, user, tls, cni }: Workloads): string[] {
   const files = hostFolder === undefined ? "on volumes" : `in ${hostFolder} on the nodes`;
   return [
     `The ${kind} ${name} has ${replicas} ${replicas === 1 ? "replica" : "replicas"}${managedBy === undefined ? "" : `, and is managed by ${managedBy}`}.`,
+    ...(isSelfManaged === true ? ["It manages its own membership (DYNAMIC_PEERS), so ovnha does not repair it."] : []),
     ...(selectors.length === 0 ? [] : [`It selects nodes by ${selectors.join(", ")}.`]),
     `The database files are ${files}, and are owned by user ${user.user}.`,
     ...(tls === undefined

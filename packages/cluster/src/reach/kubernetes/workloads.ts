@@ -91,8 +91,10 @@ export interface Workloads {
   readonly central: Workload;
   readonly controller?: Workload | undefined;
   readonly monitor?: Workload | undefined;
-  /** `NODE_IPS`, in order: the first one creates a cluster. Empty if the one server is not clustered. */
+  /** `NODE_IPS`, in order: the first one creates a cluster. Empty if the one server is not clustered, or with `isSelfManaged`. */
   readonly addresses: readonly string[];
+  /** With `DYNAMIC_PEERS=true`, a controller in each pod finds the peers, removes members and rebuilds the cluster. */
+  readonly isSelfManaged?: boolean | undefined;
   /** The workloads that have `OVN_DB_IPS`. Without it, a client connects through a Service. */
   readonly clients?: readonly DatabaseClient[] | undefined;
   readonly ports: Readonly<Record<DatabaseKey, { readonly client: number; readonly raft: number }>>;
@@ -221,6 +223,7 @@ export function parseWorkloads(objects: readonly unknown[]): Workloads | undefin
     controller: controller && workloadOf(controller),
     monitor: monitor && workloadOf(monitor),
     addresses: addressesIn(variableOf(main, "NODE_IPS")),
+    ...(variableOf(main, "DYNAMIC_PEERS") === "true" ? { isSelfManaged: true } : {}),
     clients: parsed.data.map(clientOf).filter(({ addresses }) => addresses.length > 0),
     ports: {
       nb: { client: port("NB_PORT", 6641), raft: port("NB_CLUSTER_PORT", 6643) },

@@ -1,6 +1,6 @@
 /** The fourth stage of a recovery: the rules by which the state of one database delays the repair of the other. */
 import type { DatabaseKey, Site } from "@ovnha/cluster/core";
-import { podsRejected } from "../../plan/obstacles.ts";
+import { podsRejected, selfManaged } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import {
   changesOf,
@@ -107,6 +107,16 @@ export function unlessPodsRejected(site: Site, decisions: Decision[]): Decision[
   const problems = ["a repair is needed, but the Kubernetes API server rejects ovnha's helper pods"];
   const outcome: Outcome = { kind: "undecided", questions: [rejected] };
   return decisions.map((decision) => ({ ...decision, unverified: [], outcome, report: { ...NO_REPORT, problems } }));
+}
+
+/** Keeps the diagnosis of a Kube-OVN that manages its own membership, and replaces every repair with the refusal. */
+export function unlessSelfManaged(site: Site, decisions: Decision[]): Decision[] {
+  const refusal = selfManaged(site);
+  if (refusal === undefined) return decisions;
+  const outcome: Outcome = { kind: "undecided", questions: [refusal] };
+  return decisions.map((decision) =>
+    needsPods(decision) || decision.report.problems.length > 0 ? { ...decision, unverified: [], outcome } : decision,
+  );
 }
 
 /** Stale server IDs are removed through the running servers, so that repair alone needs no pod. */

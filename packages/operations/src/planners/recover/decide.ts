@@ -8,7 +8,7 @@ import { unverifiedServers } from "../../survey/northbounds.ts";
 import { isHeard, isInconsistent, situationsOf } from "../../survey/situation.ts";
 import type { Evidence } from "../../survey/survey.ts";
 import type { StageOptions } from "../northbound-first.ts";
-import { orderDatabases, unlessPodsRejected } from "./between-databases.ts";
+import { orderDatabases, unlessPodsRejected, unlessSelfManaged } from "./between-databases.ts";
 import { copiesOf } from "./left-behind.ts";
 import { diagnose, type Diagnosis, isUnclustered, isUnidentified, refuse } from "./diagnosis.ts";
 import { keepCluster, runningVoters } from "./keep-cluster.ts";
@@ -38,7 +38,7 @@ export function decide(
   const separate = decideEach(site, diagnoses, observation.endedMs);
   // 4. Apply the rules between the databases.
   const ordered = orderDatabases(separate, evidence, only);
-  return unlessPodsRejected(site, fitPods(site, ordered));
+  return unlessSelfManaged(site, unlessPodsRejected(site, fitPods(site, ordered)));
 }
 
 /** Returns the outcome for one database on its own. The first condition that holds decides. */

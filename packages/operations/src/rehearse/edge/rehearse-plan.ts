@@ -22,7 +22,8 @@ export interface RehearsePlanOptions extends RehearsalOptions {
  * plan with `rehearsal`, and with the blocker `REHEARSAL` if it can lose a quorum, an acknowledged write or a member that doing
  * nothing would keep, or let ovn-northd erase Southbound. A plan that is refused already, or that changes no server, is returned as it is.
  *
- * For a site from `withWorkloads`, the blockers `PODS_REJECTED` and `LEADER_CHECKER` replace all others, because no flag overrides them.
+ * For a site from `withWorkloads`, the blockers `SELF_MANAGED`, `PODS_REJECTED` and `LEADER_CHECKER` replace all others, because no
+ * flag overrides them.
  */
 export async function rehearsePlan<P extends Plan>(
   plan: P,

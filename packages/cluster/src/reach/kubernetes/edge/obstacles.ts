@@ -27,6 +27,7 @@ export async function readObstacles(site: Site, signal?: AbortSignal): Promise<R
     // A read-only account would otherwise cause denied attempts to create privileged pods, which audits flag.
     if ((await missingRights(at, TO_CREATE_PODS)).length > 0) return undefined;
     const workloads = await reading;
+    if (workloads?.isSelfManaged === true) return undefined;
     return workloads && rejectionOf(at, repairObjects(site, workloads.central), signal);
   };
   const [ofMasters, podRejection, webhooks] = await Promise.all([
@@ -50,8 +51,16 @@ async function mastersAndChecker(
   const [workloads, pods] = await Promise.all([reading, centralPods(at, signal)]);
   return {
     leaderChecker: unsafeLeaderChecker([...pods, { spec: workloads?.central.podSpec }]),
+    ...(workloads?.isSelfManaged === true ? { isSelfManaged: true } : {}),
     masters: workloads && (await readMasters(at, workloads, pods, signal)),
   };
+}
+
+/** Returns whether the site is a Kube-OVN that manages its own membership. False if its workloads cannot be read. */
+export async function readIsSelfManaged(site: Site, signal?: AbortSignal): Promise<boolean> {
+  if (site.platform !== undefined) return site.platform.isSelfManaged === true;
+  const at = kubeOvnClusterOf(site);
+  return at !== undefined && (await readWorkloads(at, signal).catch(skipUnreadable))?.isSelfManaged === true;
 }
 
 /** Returns the site's leader checker if it deletes database files. @throws RunnerError if the pods cannot be listed. */

@@ -3,7 +3,7 @@ import { RunnerError } from "@ovnha/runner";
 import { z } from "zod";
 import { runnerOf } from "../../edge/runners.ts";
 import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
-import type { RepairObstacles, Site } from "../../../site/site.ts";
+import type { PlatformState, RepairObstacles, Site } from "../../../site/site.ts";
 import { repairObjects } from "../admission.ts";
 import { FREEZE, HOLD } from "../holds.ts";
 import { unsafeLeaderChecker } from "../leader-checker.ts";
@@ -24,6 +24,16 @@ export interface WorkloadOptions {
   readonly onNote?: ((text: string) => void) | undefined;
 }
 
+/** No plan may change such a site, so it gets no file pods and no commands. */
+const SELF_MANAGED: PlatformState = {
+  isSelfManaged: true,
+  held: [],
+  isFrozen: false,
+  unlabelled: [],
+  scaleUp: [],
+  scaleUpController: [],
+};
+
 const placed = z.object({
   metadata: z.object({ labels: z.object({ app: z.string().optional() }).optional() }).optional(),
   spec: z.object({ nodeName: z.string().optional() }).optional(),
@@ -35,6 +45,8 @@ const placed = z.object({
  * ends. Of another StatefulSet, they only read the files of pods that do not run.
  *
  * If the API server rejects these pods, `platform.podRejection` has its answer, and files are read through the database pods.
+ *
+ * A Kube-OVN that manages its own membership gets only `platform.isSelfManaged`.
  *
  * Any other site is returned as it is, and so is one whose workloads cannot be read.
  *
@@ -64,6 +76,7 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
     kubectlGet(at, ["pods", `--selector=app in (ovn-central,${HOLD},${FREEZE})`], signal),
     missingRights(at, site.members.some(({ host }) => host.kind === "pod") ? TO_REPAIR : []),
   ]);
+  if (workloads?.isSelfManaged === true) return { ...site, platform: SELF_MANAGED };
   const { namespace = "" } = at;
   if (missing.length > 0) onNote?.(`${lackText(missing, namespace)}. Before a repair, ${roleText(missing, namespace)}`);
   const pods = listed.map((item): PlacedPod => {
