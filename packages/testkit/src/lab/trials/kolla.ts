@@ -153,7 +153,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async act(lab) {
       lab.operator.siteText += "keeper: { may: [start], evidenceSeconds: 5 }\n";
-      await expectHealing(lab, lab.operator, /done: .*start ovn-northd.* idle/s);
+      await expectHealing(lab, lab.operator, /Start ovn-northd on .*done: .* idle/s);
       await expectNorthdEverywhere(lab);
     },
   },
