@@ -67,11 +67,18 @@ function uuidOf(value: Json | undefined): string | undefined {
   return kind === "uuid" && typeof uuid === "string" && uuid !== NO_UUID ? uuid : undefined;
 }
 
-/** Asks a server for its own row of a database (`_Server`), in a session that is open. Returns undefined if it does not serve it. */
+/**
+ * Asks a server for its own row of a database (`_Server`), in a session that is open. Returns undefined if it does not serve it.
+ *
+ * Only a second answer without the row counts. A server fills `_Server` at the end of its main loop's first iteration, and can
+ * answer one request in that iteration.
+ */
 export async function selectServer(
   session: RawSession,
   database: string,
   timeoutMs: number,
 ): Promise<ServerRow | undefined> {
-  return readServerAnswer(await session.call("transact", serverQuestion(database), { timeoutMs }));
+  const ask = async (): Promise<ServerRow | undefined> =>
+    readServerAnswer(await session.call("transact", serverQuestion(database), { timeoutMs }));
+  return (await ask()) ?? (await ask());
 }

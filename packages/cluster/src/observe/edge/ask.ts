@@ -125,9 +125,12 @@ export function remoteThere({ runner, inside, remotes }: Target): string | undef
   return runner === undefined ? undefined : (inside ?? remotes.find((remote) => remote.startsWith("unix:")));
 }
 
-/** Asks for the row of `_Server`. */
-export function askServer(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
-  return askTransaction(target, serverQuestion(target.database), readServerAnswer, options);
+/** Asks for the row of `_Server`. Like `selectServer`, it asks again if the row is missing, because the server may be starting. */
+export async function askServer(target: Target, options: AskOptions): Promise<Answer<ServerRow | undefined>> {
+  const ask = (): Promise<Answer<ServerRow | undefined>> =>
+    askTransaction(target, serverQuestion(target.database), readServerAnswer, options);
+  const first = await ask();
+  return first.ok && first.value === undefined ? ask() : first;
 }
 
 /** Sends a transaction that changes nothing, from this machine or where the runner runs. */

@@ -78,12 +78,14 @@ async function askAt(
 }
 
 /**
- * Returns what the server reports about itself. Undefined: it does not serve the database.
+ * Returns what the server reports about itself. Undefined: it does not serve the database. Like `selectServer`, it asks again if
+ * the row is missing, because the server may be starting.
  * @throws PlanError, ClusterError, or the runner's error, if it does not answer.
  */
 export async function askServer(tools: Host, server: AskedServer, tls?: TlsSource): Promise<ServerFacts | undefined> {
-  const answer = await callServer(tools, server, ["query", serverQuestion(server.databaseName)], tls);
-  const row = readServerAnswer(answer);
+  const ask = async (): Promise<ServerRow | undefined> =>
+    readServerAnswer(await callServer(tools, server, ["query", serverQuestion(server.databaseName)], tls));
+  const row = (await ask()) ?? (await ask());
   return row && serverFacts(row);
 }
 
