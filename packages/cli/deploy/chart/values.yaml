@@ -80,6 +80,11 @@ state:
   size: 10Gi
   storageClass: ""
 
+# Keeps a master with a wiped disk from creating empty databases, which kube-ovn-controller would refill before they can be restored.
+# Enabling it patches the Deployment ovn-central, which restarts the members one at a time.
+diskGuard:
+  enabled: false
+
 # Makes "kubectl drain" of an ovn-central node wait until a database member can be stopped safely.
 gate:
   enabled: false

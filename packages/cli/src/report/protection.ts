@@ -92,7 +92,12 @@ function lossText({ backups, parts }: ProtectionCheck): string {
   return `${loss}\n  That requires the backups on ${backups.host}, a member, to survive. ${otherwise}.`;
 }
 
-function repairText({ repair: { wouldRestore, reasons, blockedForMs } }: ProtectionCheck): string {
+function repairText({ repair: { wouldRestore, isUnguarded, reasons, blockedForMs }, parts }: ProtectionCheck): string {
+  if (wouldRestore === true && isUnguarded === true) {
+    const hasChart = parts.some(({ name }) => name === "gate");
+    const remedy = hasChart ? "Set the chart's diskGuard.enabled to true" : "Install the disk guards";
+    return `The keeper would restore the site by itself, unless a controller refills an empty cluster first. ${remedy} to prevent that.`;
+  }
   if (wouldRestore === true) return "The keeper would restore the site by itself.";
   const outlook = `The keeper ${wouldRestore === false ? "would" : "might"} not restore the site: ${reasons.join("; ")}.`;
   if (blockedForMs === undefined) return outlook;

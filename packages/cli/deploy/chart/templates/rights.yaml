@@ -12,11 +12,12 @@ rules:
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
   # The last lines of a database container that is down say why it is. No admission policy can limit this to those pods.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
-  # The keeper reports its actions and alerts as Events, and checks that the backup schedule and the gate still exist.
+  # The keeper reports its actions and alerts as Events, and checks that the backup schedule, the gate and the disk guard still exist.
   - { apiGroups: [""], resources: [events], verbs: [create] }
   - { apiGroups: [apps], resources: [deployments], resourceNames: [ovnha, ovnha-gate], verbs: [get] }
   - { apiGroups: [batch], resources: [cronjobs], resourceNames: [ovnha-backup], verbs: [get] }
   - { apiGroups: [policy], resources: [poddisruptionbudgets], resourceNames: [ovnha-gate], verbs: [get] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [ovnha-disk-guard, ovnha-disk-guard-record], verbs: [get] }
   {{- include "ovnha.workloads" . | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

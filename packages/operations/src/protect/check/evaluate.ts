@@ -49,7 +49,10 @@ export function evaluateProtection(facts: CheckFacts): Answer {
     return { name, ...(status ?? { state: "not-set-up", text: "" }) };
   });
   const isComplete = facts.others.keeper === undefined;
-  const found = { parts, backups: bestBackups(evaluated, isComplete), repair: bestRepair(evaluated, isComplete) };
+  const guards = facts.others["disk-guards"]?.state ?? "not-set-up";
+  const isUnguarded = guards === "not-set-up" || guards === "failing";
+  const repair = { ...bestRepair(evaluated, isComplete), ...(isUnguarded && { isUnguarded }) };
+  const found = { parts, backups: bestBackups(evaluated, isComplete), repair };
   const holders = facts.installations.filter((_installation, at) => typeof evaluated[at]?.backups === "object");
   const warnings = [...locationWarnings(holders), ...facts.installations.flatMap(keeperWarnings)];
   const stored = typeof found.backups === "string" && { storedBackups: facts.installations.flatMap(storedBackupsOf) };

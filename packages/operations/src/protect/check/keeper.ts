@@ -54,7 +54,7 @@ export function repairOutlook(
     ...(lacksStream ? ["it needs a working continuous backup"] : []),
     ...(wasRolledBack ? ["the cluster has lost committed log entries before"] : []),
     ...obstacles,
-    ...(waitMs === undefined ? [] : ["it has used its one rebuild or restore in 24 hours"]),
+    ...(waitMs === undefined ? [] : ["a rebuild or restore has failed in the last 24 hours"]),
   ];
   const mayRecover = mayDo(site, "rebuild", "restore");
   const hasObstacle = (mayRecover && obstacles.length > 0) || (mayDo(site, "restore") && lacksStream);

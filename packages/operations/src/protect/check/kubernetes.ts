@@ -3,6 +3,7 @@ import { z } from "zod";
 import { failing, type Installation, type Status, unknown, working } from "./facts.ts";
 
 const containers = z.array(z.object({ name: z.string(), args: z.array(z.string()).default([]) })).default([]);
+const volumes = z.array(z.object({ name: z.string() })).default([]);
 const containerState = z.object({
   running: z.unknown().optional(),
   waiting: z.object({ reason: z.string().optional() }).optional(),
@@ -26,6 +27,8 @@ export type Pod = {
   readonly node: string | undefined;
   readonly isReady: boolean;
   readonly containers: readonly Container[];
+  /** The names of its volumes. */
+  readonly volumes: readonly string[];
   /** Those of the init containers come first. */
   readonly statuses: readonly ContainerStatus[];
 };
@@ -37,7 +40,7 @@ const podSchema = z.object({
     labels: z.object({ app: z.string() }),
     deletionTimestamp: z.never().optional(),
   }),
-  spec: z.object({ nodeName: z.string().optional(), containers }),
+  spec: z.object({ nodeName: z.string().optional(), containers, volumes }),
   status: z.object({
     phase: z.enum(["Pending", "Running", "Unknown"]),
     conditions,
@@ -79,6 +82,7 @@ export function parsePods(objects: readonly unknown[]): Pod[] {
     node: spec.nodeName,
     isReady: isReady(status),
     containers: spec.containers,
+    volumes: spec.volumes.map(({ name }) => name),
     statuses: [...status.initContainerStatuses, ...status.containerStatuses],
   }));
 }
@@ -142,15 +146,4 @@ export function gateStatus(
   return pod?.isReady
     ? working("open")
     : failing(`The gate blocks all drains. The events of the pod ${pod?.name} say why.`);
-}
-
-/** Returns the status of the init container that check-dirs.patch.yaml adds to the database pods. */
-export function podGuardStatus(pods: readonly Pod[], members: number): Status | undefined {
-  const guards = pods.flatMap(({ statuses }) => statuses.filter(({ name }) => name === "check-dirs"));
-  if (guards.length === 0) return undefined;
-  const passed = guards.filter(({ state }) => state.terminated?.exitCode === 0).length;
-  if (passed >= members) return working(`in ${passed} pods`);
-  return failing(
-    `The check-dirs container has passed in only ${passed} of ${members} ovn-central pods. Read its logs.`,
-  );
 }

@@ -30,11 +30,13 @@ export type BackupSummary = {
 export type RepairOutlook = {
   /** Undefined if that is not known. */
   readonly wouldRestore?: boolean | undefined;
+  /** A disk guard is missing, so a controller can refill an empty cluster first. The keeper then alerts instead of restoring. */
+  readonly isUnguarded?: boolean | undefined;
   /** Why it would not, or what could not be read. */
   readonly reasons: readonly string[];
   /** `keeper.may` allows a rebuild or a restore, but the keeper could not run it now. */
   readonly isBlocked: boolean;
-  /** Set if it is blocked only by the limit of one rebuild or restore in 24 hours: the time until that ends. */
+  /** Set if it is blocked only because a rebuild or restore has failed in the last 24 hours: the time until that ends. */
   readonly blockedForMs?: number | undefined;
 };
 

@@ -4,7 +4,8 @@ import { localRunner } from "@ovnha/runner";
 import { mayDo } from "../../../keeper/limits.ts";
 import { type FoundServices, type Installation, type Status, servicesNotFound } from "../facts.ts";
 import { containerStatus, gateStatus, nodeFault, type Pod, parsePods, pinnedNode } from "../kubernetes.ts";
-import { podGuardStatus, scheduleStatus } from "../kubernetes.ts";
+import { scheduleStatus } from "../kubernetes.ts";
+import { GUARD_OBJECTS, podGuardStatus } from "../pod-guard.ts";
 import { readThisMachine, type Search } from "./on-hosts.ts";
 import { cannotRead, DEFAULT_SITE_FILE, READ_MS, readServiceFiles } from "./service-files.ts";
 import { findStorageInRam, type ServiceHost, scrapeExporter, servicePaths } from "./service-files.ts";
@@ -22,12 +23,13 @@ export async function findOnKubernetes(search: Search, survey: ChartSurvey): Pro
   const local = async (isHere: boolean): Promise<Installation[]> => (isHere ? [await readThisMachine(search)] : []);
   if (isAbsent) return { installations: await local(hasDecided || site.backups !== undefined), others: {} };
 
-  const [pods, objects] = await Promise.all([
+  const [pods, objects, configMaps] = await Promise.all([
     kubectlGet(at, ["pods", "--selector=app in (ovnha,ovnha-gate,ovn-central)"], signal).then(
       parsePods,
       cannotRead("the pods"),
     ),
     kubectlGet(at, [...OBJECTS, "--ignore-not-found"], signal).catch(cannotRead("the backup schedule and the gate")),
+    kubectlGet(at, [...GUARD_OBJECTS, "--ignore-not-found"], signal).catch(cannotRead("the disk guard's ConfigMaps")),
   ]);
   const notFound = async ({ message }: Error): Promise<FoundServices> => {
     const others = servicesNotFound(message);
@@ -44,7 +46,7 @@ export async function findOnKubernetes(search: Search, survey: ChartSurvey): Pro
   const members = site.members.length;
   return {
     installations: [chart, ...(await local(hasDecided && !isInPod(search)))],
-    others: { gate: gateStatus(objects, pods, members), "disk-guards": podGuardStatus(pods, members) },
+    others: { gate: gateStatus(objects, pods, members), "disk-guards": podGuardStatus(pods, configMaps, members) },
   };
 }
 

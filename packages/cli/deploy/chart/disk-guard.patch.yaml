@@ -1,0 +1,16 @@
+# The chart's change to the Deployment ovn-central. It does nothing while the ConfigMap ovnha-disk-guard is missing.
+spec:
+  template:
+    spec:
+      containers:
+        - name: ovn-central
+          env:
+            - { name: BASH_ENV, value: /opt/ovnha-disk-guard/disk-guard.sh }
+          volumeMounts:
+            - { name: ovnha-disk-guard, mountPath: /opt/ovnha-disk-guard, readOnly: true }
+      volumes:
+        - name: ovnha-disk-guard
+          projected:
+            sources:
+              - configMap: { name: ovnha-disk-guard, optional: true }
+              - configMap: { name: ovnha-disk-guard-record, optional: true }

@@ -1,0 +1,89 @@
+{{- if (.Values.diskGuard).enabled }}
+# ovn-central mounts this as an optional volume, so the guard ends with the release.
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: ovnha-disk-guard, namespace: {{ quote .Release.Namespace }} }
+data:
+  disk-guard.sh: {{ .Files.Get "disk-guard.sh" | toJson }}
+---
+# These permissions exist only while the Job below runs.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ovnha-disk-guard
+  namespace: {{ quote .Release.Namespace }}
+  annotations: {{ include "ovnha.guardRightsHook" . }}
+rules:
+  - { apiGroups: [apps], resources: [deployments], resourceNames: [ovn-central], verbs: [get, list, watch, patch] }
+  - { apiGroups: [""], resources: [configmaps], verbs: [create] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [ovnha-disk-guard-record], verbs: [delete] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ovnha-disk-guard
+  namespace: {{ quote .Release.Namespace }}
+  annotations: {{ include "ovnha.guardRightsHook" . }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha-disk-guard }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
+---
+# The gate checks the pods on the node that restarted last.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: ovnha-disk-guard
+  annotations: {{ include "ovnha.guardRightsHook" . }}
+rules:
+  - { apiGroups: [""], resources: [pods], verbs: [list] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: ovnha-disk-guard
+  annotations: {{ include "ovnha.guardRightsHook" . }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-disk-guard }
+subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
+---
+# It restarts the members one at a time, so it runs after the first backup.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: ovnha-disk-guard
+  namespace: {{ quote .Release.Namespace }}
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-weight: "2"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 1200
+  # Helm leaves a Job that has failed, so that its log can be read.
+  ttlSecondsAfterFinished: 86400
+  template:
+    spec:
+      restartPolicy: Never
+      serviceAccountName: ovnha
+      {{- include "ovnha.pod" . | nindent 6 }}
+      {{- include "ovnha.tolerations" . | nindent 6 }}
+      {{- if include "ovnha.node" . }}
+      affinity:
+        {{- include "ovnha.nodeAffinity" . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: install
+          command:
+            - sh
+            - -c
+            - {{ .Files.Get "install-disk-guard.sh" | toJson }}
+            - install-disk-guard
+            - {{ quote .Release.Namespace }}
+            - {{ .Files.Get "disk-guard.patch.yaml" | toJson }}
+          {{- $env := list (dict "name" "XDG_STATE_HOME" "value" "/tmp/state") }}
+          {{- include "ovnha.container" (dict "Values" .Values "Chart" .Chart "env" $env) | nindent 10 }}
+          volumeMounts: [{ name: scratch, mountPath: /tmp }]
+      volumes: [{ name: scratch, emptyDir: { sizeLimit: 1Gi } }]
+{{- end }}
+
+{{- define "ovnha.guardRightsHook" -}}
+{ helm.sh/hook: "post-install,post-upgrade", helm.sh/hook-weight: "1", helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded,hook-failed" }
+{{- end }}

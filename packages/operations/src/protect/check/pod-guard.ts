@@ -1,0 +1,46 @@
+/** Whether the ovn-central pods have a disk guard: that of the chart, or the init container of check-dirs.patch.yaml. */
+import { z } from "zod";
+import { failing, type Status, unknown, working } from "./facts.ts";
+import type { Pod } from "./kubernetes.ts";
+
+const GUARD = "ovnha-disk-guard";
+const RECORD = "ovnha-disk-guard-record";
+const REINSTALL = "Run `helm upgrade` for ovnha to install it again.";
+
+/** What `kubectl get` is asked for. */
+export const GUARD_OBJECTS: readonly string[] = [`configmap/${GUARD}`, `configmap/${RECORD}`];
+
+const configMapSchema = z.object({ metadata: z.object({ name: z.string() }) });
+
+/** Returns undefined if no guard is set up. `configMaps` are those of {@link GUARD_OBJECTS} that exist. */
+export function podGuardStatus(
+  pods: readonly Pod[],
+  configMaps: readonly unknown[] | Error,
+  members: number,
+): Status | undefined {
+  const central = pods.filter(({ app }) => app === "ovn-central");
+  return chartGuardStatus(central, configMaps) ?? initContainerStatus(central, members);
+}
+
+/** The patch stays after the guard is turned off, and does nothing then. */
+function chartGuardStatus(pods: readonly Pod[], configMaps: readonly unknown[] | Error): Status | undefined {
+  const patched = pods.filter(({ volumes }) => volumes.includes(GUARD)).length;
+  if (configMaps instanceof Error) return patched === 0 ? undefined : unknown(configMaps.message);
+  const names = configMaps.map((object) => configMapSchema.safeParse(object).data?.metadata.name);
+  if (!names.includes(GUARD)) return undefined;
+  if (patched === 0 || patched < pods.length)
+    return failing(`Only ${patched} of ${pods.length} ovn-central pods have the disk guard. ${REINSTALL}`);
+  if (!names.includes(RECORD))
+    return failing(`The ConfigMap ${RECORD} is missing, so the disk guard blocks nothing. ${REINSTALL}`);
+  return working(`in ${patched} pods`);
+}
+
+function initContainerStatus(pods: readonly Pod[], members: number): Status | undefined {
+  const guards = pods.flatMap(({ statuses }) => statuses.filter(({ name }) => name === "check-dirs"));
+  if (guards.length === 0) return undefined;
+  const passed = guards.filter(({ state }) => state.terminated?.exitCode === 0).length;
+  if (passed >= members) return working(`in ${passed} pods`);
+  return failing(
+    `The check-dirs container has passed in only ${passed} of ${members} ovn-central pods. Read its logs.`,
+  );
+}
