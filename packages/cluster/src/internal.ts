@@ -74,7 +74,9 @@ export {
   readLeaderChecker,
   readMasterObstacles,
   readObstacles,
+  readWorkloadUid,
 } from "./reach/kubernetes/edge/obstacles.ts";
+export { DISK_GUARD, DISK_GUARD_OBJECTS, DISK_GUARD_RECORD } from "./reach/kubernetes/disk-guard.ts";
 export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
 export { signHolds } from "./reach/kubernetes/holds.ts";
 export { KEEPER_RIGHTS } from "./site/keeper.ts";

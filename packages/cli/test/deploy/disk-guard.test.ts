@@ -12,8 +12,8 @@ const JOINS = "127.0.0.2,127.0.0.3,127.0.0.1";
 const columns = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`column${index}`, { type: "string" }]));
 const SCHEMA = { name: "OVN_Northbound", version: "1.0.0", tables: { T: { columns } } };
 
-const tool = (...args) => execFileSync("ovsdb-tool", args, { stdio: "ignore" });
-const FILES = {
+const tool = (...args: string[]) => execFileSync("ovsdb-tool", args, { stdio: "ignore" });
+const FILES: Record<string, (path: string, schema: string) => unknown> = {
   missing: () => {},
   empty: (path) => writeFileSync(path, ""),
   corrupt: (path) => writeFileSync(path, "x".repeat(9_000)),
@@ -22,12 +22,14 @@ const FILES = {
   joining: (path) => tool("join-cluster", path, SCHEMA.name, "tcp:127.0.0.1:1", "tcp:127.0.0.2:1"),
 };
 
-async function start({ nb = "missing", sb = nb, isRecorded = true, script = "start-db.sh", env = {} }) {
+type Master = { nb?: string; sb?: string; isRecorded?: boolean; script?: string; env?: object };
+
+async function start({ nb = "missing", sb = nb, isRecorded = true, script = "start-db.sh", env = {} }: Master) {
   const folder = temporaryFolder();
   const schema = join(folder, "schema");
   writeFileSync(schema, JSON.stringify(SCHEMA));
-  FILES[nb](join(folder, "ovnnb_db.db"), schema);
-  FILES[sb](join(folder, "ovnsb_db.db"), schema);
+  FILES[nb]!(join(folder, "ovnnb_db.db"), schema);
+  FILES[sb]!(join(folder, "ovnsb_db.db"), schema);
   copyFileSync(join(DEPLOY, "chart/disk-guard.sh"), join(folder, "disk-guard.sh"));
   if (isRecorded) writeFileSync(join(folder, "initialized"), "");
   writeFileSync(join(folder, script), 'set -eu; echo "started with $(printenv NODE_IPS)"');
@@ -40,7 +42,7 @@ async function start({ nb = "missing", sb = nb, isRecorded = true, script = "sta
   onTestFinished(() => void child.kill());
   let log = "";
   child.stdout.on("data", (data) => (log += data));
-  const until = (pattern) => waitFor(() => pattern.exec(log)?.[0], { what: `${pattern} in the log` });
+  const until = (pattern: RegExp) => waitFor(() => pattern.exec(log)?.[0], { what: `${pattern} in the log` });
   return { child, folder, port, log: () => log, outcome: () => until(/BLOCKED|started with.*\n/), until };
 }
 
@@ -99,5 +101,5 @@ test("the installation checks for the variable that the patch sets", () => {
   const [script, patch] = ["install-disk-guard.sh", "disk-guard.patch.yaml"].map((name) =>
     readFileSync(join(DEPLOY, "chart", name), "utf8"),
   );
-  expect(patch).toContain(`value: ${/^guard=(.*)/m.exec(script)?.[1]} }`);
+  expect(patch).toContain(`value: ${/^guard=(.*)/m.exec(script!)?.[1]} }`);
 });

@@ -154,6 +154,10 @@ export interface PlatformState extends Omit<RepairObstacles, "webhooks"> {
   readonly startObstacles?: Readonly<Record<string, "no-label" | "no-replica">> | undefined;
   /** When the workload of the databases was created, in ms since 1970. */
   readonly installedMs?: number | undefined;
+  /** The UID of that workload, which changes with a reinstallation. */
+  readonly workloadUid?: string | undefined;
+  /** The chart's disk guard keeps wiped members from bootstrapping a cluster. */
+  readonly hasDiskGuard?: boolean | undefined;
   /** Gives the workload of the databases its replicas back. Empty if it has them. */
   readonly scaleUp: readonly Command[];
   /** The same for the controller. */

@@ -5,8 +5,8 @@ import { askServer } from "../../src/observe/edge/ask.ts";
 import { selectServer } from "../../src/observe/server-row.ts";
 
 const ROW = { name: "Lab", model: "standalone", connected: true, leader: true };
-const answer = (...rows) => [{ rows }, { rows: [] }];
-const sessionOf = (...answers) => ({ call: async () => answers.shift() });
+const answer = (...rows: object[]) => [{ rows }, { rows: [] }];
+const sessionOf = (...answers: unknown[]) => ({ call: async () => answers.shift() }) as never;
 
 test("only a second answer without the row shows that the server lacks the database", async () => {
   expect(await selectServer(sessionOf(answer(), answer(ROW)), "Lab", 1_000)).toMatchObject(ROW);
@@ -17,5 +17,5 @@ test("an observation asks again too", async () => {
   const answers = [answer(), answer(ROW)];
   const run = async () => ({ exitCode: 0, stdout: JSON.stringify(answers.shift()), stderr: "" });
   const target = { database: "Lab", remotes: ["unix:/db.sock"], runner: { name: "m1", run } };
-  expect(await askServer(target, { timeoutMs: 1_000 })).toMatchObject({ ok: true, value: ROW });
+  expect(await askServer(target as never, { timeoutMs: 1_000 })).toMatchObject({ ok: true, value: ROW });
 });

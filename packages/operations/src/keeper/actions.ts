@@ -8,8 +8,14 @@ import {
   votersHaveLastCommit,
 } from "./preconditions/absent-hosts.ts";
 import { knownClusterKept, noMaintenance, planIsAutomatic, podsAdmitted } from "./preconditions/common.ts";
-import { noInterruptedRebuild, northdNotPaused, stopsOtherNorthbound } from "./preconditions/containment.ts";
+import {
+  noInterruptedRebuild,
+  noUnfinishedPlan,
+  northdNotPaused,
+  stopsOtherNorthbound,
+} from "./preconditions/containment.ts";
 import { identityConfirmed } from "./preconditions/identity.ts";
+import { sameInstallation } from "./preconditions/installation.ts";
 import type { Precondition } from "./preconditions/precondition.ts";
 import {
   filesIntact,
@@ -34,7 +40,7 @@ import {
 } from "./preconditions/restore.ts";
 import { leaderCheckerSafe, oneCluster } from "./preconditions/retired.ts";
 import { notSelfManaged } from "./preconditions/self-managed.ts";
-import { ONCE_A_DAY, type RetryPolicy, UNTIL_DONE } from "./retry.ts";
+import { ONCE_A_DAY, ONCE_PER_FAULT, type RetryPolicy, UNTIL_DONE } from "./retry.ts";
 import type { ActionName } from "./types.ts";
 
 export interface ActionRule {
@@ -102,7 +108,13 @@ const REPAIR = {
   needsHosts: true,
 } as const;
 
-const NEW_CLUSTER = { ...REPAIR, ledgerKey: KEYS.rebuild, replacesCluster: true, mayLeavePause: true } as const;
+const NEW_CLUSTER = {
+  ...REPAIR,
+  retry: ONCE_PER_FAULT,
+  ledgerKey: KEYS.rebuild,
+  replacesCluster: true,
+  mayLeavePause: true,
+} as const;
 
 const MEMBERSHIP_CHANGE = [...ALWAYS, membersVisible, ...REPAIRABLE, planIsAutomatic, noMaintenance, noSideEffect];
 
@@ -110,13 +122,37 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   contain: {
     ...IMMEDIATE,
     description:
-      "Stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. Northbound is stopped first, so [ovn-northd needs no pause](../design/northd.md).",
+      "Stops [a cluster that wiped members have bootstrapped](../operate/recovery.md#resolve-a-split-brain), if it has at most a third of the original cluster's rows. The database files stay in place. Northbound is stopped first, so [ovn-northd needs no pause](../design/northd.md). If no member has the original data, the keeper does this only if its `restore` can follow.",
     allowedBy: ["contain"],
-    preconditions: [...ALWAYS, liveMembersVisible, noInterruptedRebuild, stopsOtherNorthbound, planIsAutomatic],
+    preconditions: [
+      ...ALWAYS,
+      sameInstallation,
+      liveMembersVisible,
+      noInterruptedRebuild,
+      stopsOtherNorthbound,
+      planIsAutomatic,
+    ],
     ledgerKey: KEYS.contain,
     dailyLimit: "counted",
     mayLeavePause: true,
     danger: "a newly bootstrapped cluster is accepting writes",
+  },
+  hold: {
+    ...IMMEDIATE,
+    description:
+      "On Kubernetes without the disk guard, keeps the pods of wiped members from starting while the keeper waits for the evidence of a `rebuild` or `restore` that can follow.",
+    allowedBy: ["contain"],
+    preconditions: [...ALWAYS, noInterruptedRebuild],
+    ledgerKey: KEYS.hold,
+  },
+  release: {
+    ...IMMEDIATE,
+    description:
+      "Lets the members that the keeper has stopped or held start again, if no member has the original data and its `restore` cannot follow after all. They then serve a new cluster, unless the disk guard blocks them.",
+    allowedBy: ["contain", "restore"],
+    preconditions: [...ALWAYS, membersVisible, noInterruptedRebuild, noUnfinishedPlan, planIsAutomatic],
+    ledgerKey: KEYS.release,
+    evidenceSecondsMax: 30,
   },
   resume: {
     ...IMMEDIATE,
@@ -145,6 +181,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
     allowedBy: ["rebuild"],
     preconditions: [
       ...ALWAYS,
+      sameInstallation,
       membersVisible,
       planIsAutomatic,
       noOperatorPlan,
@@ -163,10 +200,11 @@ export const ACTIONS: Readonly<Record<ActionName, ActionRule>> = {
   restore: {
     ...NEW_CLUSTER,
     description:
-      "Creates a new cluster from the continuous backup, when no member has the data any more. It runs the plan of `ovnha recover`, and shares its daily attempt with `rebuild`.",
+      "Creates a new cluster from the continuous backup, when no member has the data any more. It runs the plan of `ovnha recover`, and shares its attempts with `rebuild`.",
     allowedBy: ["restore"],
     preconditions: [
       ...ALWAYS,
+      sameInstallation,
       membersVisible,
       planIsAutomatic,
       noOperatorPlan,

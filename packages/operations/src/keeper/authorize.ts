@@ -9,7 +9,7 @@ import { countActionsToday } from "./past-actions.ts";
 import { unreadServers } from "./preconditions/absent-hosts.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { BACKOFF, backoffOf } from "./retry.ts";
-import type { Candidate, KeeperDecision, Refusal } from "./types.ts";
+import type { ActionName, Candidate, KeeperDecision, Refusal } from "./types.ts";
 
 /** Returns the first precondition that the candidate fails. */
 export function checkPreconditions(context: KeeperContext, candidate: Candidate): Refusal | undefined {
@@ -64,6 +64,14 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
 
   if (!isDue) return wait(`the last attempt did not succeed, and the keeper will retry after a delay: ${title}`);
   return { state: "acting", right, action, key, plan, losses, text: title };
+}
+
+/** Returns whether the limits leave room for an action, after `before` others that count toward `actionsPerDay`. */
+export function isWithinLimits({ site, attempts }: KeeperContext, action: ActionName, before: number): boolean {
+  const { ledgerKey, retry } = ACTIONS[action];
+  if (retry.isExhausted(ledgerKey, attempts) || backoffOf(ledgerKey, attempts).failures >= BACKOFF.alertAfter)
+    return false;
+  return countActionsToday(attempts) + before < limitsOf(site).actionsPerDay;
 }
 
 /** Returns the alert for an action that has failed this many times in a row, or undefined if that is too few. */

@@ -7,6 +7,7 @@ import { type Decision, hasQuestion, isInDoubt, isRebuilt } from "../steps/decis
 import { ALWAYS } from "./actions.ts";
 import type { KeeperContext } from "./context.ts";
 import { membersVisible } from "./preconditions/absent-hosts.ts";
+import { isReinstalled, sameInstallation } from "./preconditions/installation.ts";
 import { firstViolation } from "./preconditions/precondition.ts";
 import { REPAIRABLE } from "./preconditions/repair.ts";
 import type { KeeperDecision, KeeperFacts, Refusal } from "./types.ts";
@@ -25,6 +26,8 @@ export function findProblem(context: KeeperContext, refusal: Refusal | undefined
       other ?? { code: "master-replacement", text: `${step.text} ${step.remedy}`, ...reason, nextCommand: "doctor" }
     );
   }
+  const reinstallation = firstViolation([sameInstallation], context, undefined);
+  if (reinstallation !== undefined) return { ...reinstallation, ...adviceFor(context) };
   const problem = describeProblem(context, refusal);
   const cause = connectionCause(context.facts.verdict?.databases.flatMap(({ findings }) => findings) ?? []);
   if (problem === undefined || cause === undefined) return problem;
@@ -64,11 +67,10 @@ function repeatsSymptom({ recovery }: KeeperContext, { text }: Refusal, symptoms
 }
 
 /** Returns the command for the operator, and what the recovery planner needs before it would accept that command. */
-export function adviceFor({
-  site,
-  recovery,
-  facts,
-}: KeeperContext): Pick<Problem, "nextCommand" | "backups" | "tasks"> {
+export function adviceFor(context: KeeperContext): Pick<Problem, "nextCommand" | "backups" | "tasks"> {
+  // A recovery would bring back the earlier installation.
+  if (isReinstalled(context)) return { nextCommand: "doctor" };
+  const { site, recovery, facts } = context;
   const { actions, questions } = summarize(recovery);
   // A keeper that may not survey the hosts has questions that the operator's own survey would answer.
   const isRefused = facts.hosts.members.length > 0 && actions.length === 0 && questions.length > 0;

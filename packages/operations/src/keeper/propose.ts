@@ -4,12 +4,14 @@ import { planRecovery } from "../planners/recover/plan.ts";
 import { clientOutagesOf, summarize } from "../planners/recover/summary.ts";
 import { type Decision, isRebuilt } from "../steps/decision.ts";
 import { ACTIONS } from "./actions.ts";
-import { checkPreconditions } from "./authorize.ts";
-import { proposeContainment } from "./containment.ts";
+import { checkPreconditions, isWithinLimits } from "./authorize.ts";
+import { proposeContainment, runningDiscarded } from "./containment.ts";
 import type { KeeperContext } from "./context.ts";
+import { proposeHold, proposeRelease } from "./holds.ts";
 import { proposeClosingRecords, proposeResume } from "./leftovers.ts";
 import { mayDo } from "./limits.ts";
 import { lostEntries } from "./last-commit.ts";
+import { endangersOriginal } from "./originals.ts";
 import { proposeRetiredRemovals } from "./remove-retired.ts";
 import { repairParts } from "./repair-parts.ts";
 import { proposeHandOvers, proposeRepair } from "./repair-plans.ts";
@@ -18,8 +20,7 @@ import { reliesOnBucket } from "./without-state.ts";
 
 /** Returns the actions that the site needs, the most urgent first. */
 export function propose(context: KeeperContext): Candidate[] {
-  const containment = proposeContainment(context).filter(() => mayContain(context));
-  const urgent = [...containment, ...proposeResume(context), ...proposeClosingRecords(context)];
+  const urgent = [...proposeStopOrRelease(context), ...proposeResume(context), ...proposeClosingRecords(context)];
   // Where these are not allowed, the operator hears of the complete repair instead.
   const allowed = urgent.filter(({ action }) => mayDo(context.site, ...ACTIONS[action].allowedBy));
   const repairs = context.replacement?.isOnlyFault === true ? [] : proposeRecovery(context);
@@ -46,9 +47,37 @@ export function isPossible(context: KeeperContext, action: ActionName): boolean 
   );
 }
 
-/** A cluster that only the bucket speaks against may be a reinstallation, so it is stopped only if a restore can follow. */
-function mayContain(context: KeeperContext): boolean {
-  return !context.containment.some((decision) => reliesOnBucket(decision, context)) || isPossible(context, "restore");
+/**
+ * Proposes to stop or hold wiped members, or to release them.
+ *
+ * The keeper never leaves a site with less than it found. It stops a new cluster if that protects data on a member, and otherwise
+ * only while its restore can follow. For example, all disks are wiped, and the continuous backup is too old for an automatic
+ * restore. The new cluster then keeps running, so that the controller can refill it. A cluster that only the bucket speaks against
+ * may be a reinstallation, so it too is stopped only if a restore can follow.
+ */
+function proposeStopOrRelease(context: KeeperContext): Candidate[] {
+  const containment = proposeContainment(context);
+  if (containment.length > 0) {
+    const stopped = context.containment.filter((decision) => runningDiscarded(decision).length > 0);
+    const isProtection =
+      stopped.some((decision) => endangersOriginal(decision, context)) &&
+      !context.containment.some((decision) => reliesOnBucket(decision, context));
+    // The containment itself counts toward the daily limit.
+    if (isProtection || canFollow(context, 1)) return containment;
+  }
+  const [hold, release] = [proposeHold(context), proposeRelease(context)];
+  if (hold.length + release.length === 0) return [];
+  return canFollow(context, containment.length) ? hold : release;
+}
+
+/** Returns whether the keeper will rebuild or restore once it has its evidence. `before`: the counted actions that come first. */
+function canFollow(context: KeeperContext, before: number): boolean {
+  return proposeRecovery(context).some(
+    (candidate) =>
+      ACTIONS[candidate.action].replacesCluster === true &&
+      checkPreconditions(context, candidate) === undefined &&
+      isWithinLimits(context, candidate.action, before),
+  );
 }
 
 /** Proposes the unchanged plan of `ovnha recover`. */

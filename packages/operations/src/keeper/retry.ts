@@ -1,6 +1,6 @@
 /** When the keeper may repeat an action. */
 import type { Plan } from "../plan/plan.ts";
-import { attemptsToday, isInterrupted } from "./attempts.ts";
+import { attemptsSinceSuccess, attemptsToday, isInterrupted } from "./attempts.ts";
 import type { PastAction } from "./types.ts";
 
 export interface RetryPolicy {
@@ -19,6 +19,12 @@ export const ONCE_A_DAY: RetryPolicy = {
     attemptsToday(key, actions).some(({ outcome }) => outcome !== "refused") && !isInterrupted(key, actions),
 };
 
+/** A new cluster is verified before it counts as a success, so a later need for another one is a new fault, such as a second wipe. */
+export const ONCE_PER_FAULT: RetryPolicy = {
+  rule: "one attempt for each fault, and a second if the first was interrupted; none for 24 hours after a failure",
+  isExhausted: (key, actions) => ONCE_A_DAY.isExhausted(key, attemptsSinceSuccess(key, actions)),
+};
+
 export const UNTIL_DONE: RetryPolicy = {
   rule: `until it succeeds, with at most ${SUCCESSES_MAX} successes in 24 hours`,
   isExhausted: (key, actions) =>
@@ -33,10 +39,8 @@ export function backoffOf(
   key: string,
   actions: readonly PastAction[],
 ): { readonly failures: number; readonly isDue: boolean } {
-  const attempts = attemptsToday(key, actions);
-  const successMs = Math.min(...attempts.filter(({ outcome }) => outcome === "done").map(({ ageMs }) => ageMs));
-  const ages = attempts
-    .filter(({ outcome, ageMs }) => outcome !== "begun" && ageMs < successMs)
+  const ages = attemptsSinceSuccess(key, actions)
+    .filter(({ outcome }) => outcome !== "begun")
     .map(({ ageMs }) => ageMs);
   const pauseMs = Math.min(BACKOFF.mostMs, BACKOFF.firstMs * 2 ** (ages.length - 1));
   return { failures: ages.length, isDue: Math.min(...ages) >= pauseMs };

@@ -37,6 +37,8 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly doubts?: readonly ClusterDoubt[] | undefined;
   /** The keeper began without state, and has not confirmed a cluster since. */
   readonly isNew?: boolean | undefined;
+  /** The UID that the database workload had when the keeper last saw the original clusters working. */
+  readonly workloadUid?: string | undefined;
   /** A reading of the Kube-OVN masters that is newer than the one in `site.platform`. */
   readonly kubernetes?: RepairObstacles | undefined;
   /** From `examine`. The keeper is not idle while this verdict or one of the `notices` is critical. */
@@ -83,6 +85,8 @@ export type KeeperResult = {
 
 export type ActionName =
   | "contain"
+  | "hold"
+  | "release"
   | "resume"
   | "close-records"
   | "rebuild"

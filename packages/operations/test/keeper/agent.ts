@@ -48,7 +48,7 @@ type Memory = {
   history?: History;
   volumes: Volumes;
   observed: ObservedClusters;
-  rebuilt?: readonly [id: string, entry: LedgerEntry];
+  rebuilt?: readonly (readonly [id: string, entry: LedgerEntry])[];
 };
 type Acting = Extract<KeeperDecision, { readonly plan: unknown }>;
 
@@ -159,11 +159,11 @@ class SimulatedKeeper {
   }
 
   #ledger(observation: Observation): PastAction[] {
-    const { rebuilt } = this.#memory;
+    const { rebuilt = [] } = this.#memory;
     const copies = reachableIn(observation).flatMap((name) => [...this.#witness.hosts.folder(name).ledger]);
     const entries = new Map<string, LedgerEntry>();
     for (const [id, entry] of copies) if ((entries.get(id)?.outcome ?? "begun") === "begun") entries.set(id, entry);
-    if (rebuilt !== undefined && !entries.has(rebuilt[0])) entries.set(...rebuilt);
+    for (const [id, entry] of rebuilt) if (!entries.has(id)) entries.set(id, entry);
     return [...entries].map(([id, { key, outcome, atMs }]) => ({
       id,
       key,
@@ -198,7 +198,8 @@ class SimulatedKeeper {
     const outcome = yield* execution.run(replacesCluster, waitsForHosts);
     witness.acting = undefined;
     const entry = record(execution.seen, outcome);
-    if (replacesCluster && outcome !== "refused") this.#memory.rebuilt = [plan.id, entry];
+    if (replacesCluster && outcome !== "refused")
+      this.#memory.rebuilt = [...(this.#memory.rebuilt ?? []), [plan.id, entry]];
     if (outcome === "done" && action === "rebuild") witness.deeds.add("rebuilt");
     if (outcome === "done" && action === "restore") witness.deeds.add("restored");
     if (outcome === "done" && action === "contain") witness.deeds.add("contained");

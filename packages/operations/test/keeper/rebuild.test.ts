@@ -132,9 +132,11 @@ describe("rebuild", () => {
     expect(last(twoWiped, { actions }).state).toBe("acting");
   });
 
-  test("happens once a day", () => {
-    expect(last(twoWiped, { actions: [did("rebuild")] }).state).toBe("stopped");
-    expect(last(twoWiped, { actions: [{ ...did("rebuild"), ageMs: 86_400_001 }] }).state).toBe("acting");
+  test("repairs each new wipe within the daily limit, but waits for a day after a failure", () => {
+    expect(last(twoWiped, { actions: [did("rebuild")] }).state).toBe("acting");
+    expect(last(twoWiped, { actions: [did("rebuild")], limits: { actionsPerDay: 1 } }).code).toBe("daily-limit");
+    expect(last(twoWiped, { actions: [did("rebuild", "failed")] }).code).toBe("already-tried");
+    expect(last(twoWiped, { actions: [{ ...did("rebuild", "failed"), ageMs: 86_400_001 }] }).state).toBe("acting");
   });
 
   test("finishes its own interrupted plan from the file that was moved, once", () => {

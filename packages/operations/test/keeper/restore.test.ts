@@ -27,6 +27,7 @@ const decide = (fault: Fault, given: Case = {}) =>
 
 test.each<[string, Fault, Case]>([
   ["all members are empty", allWiped, {}],
+  ["they are wiped again after today's restore", allWiped, { actions: [did("rebuild")] }],
   ["they run a new cluster", bootstrapped, rivals()],
   [
     "that cluster was stopped",
@@ -66,7 +67,7 @@ test.each<[string, Fault, Case, string]>([
   ["the saved state has no addresses", allWiped, observing({ addresses: undefined }), "all-members-in-site"],
   ["an unknown server was connected", allWiped, observing({ unknownServers: ["abcd"] }), "no-unknown-server"],
   ["the new cluster is large", bootstrapped, rivals(600), "no-open-question"],
-  ["it has restored today", allWiped, { actions: [did("rebuild")] }, "already-tried"],
+  ["a restore has failed today", allWiped, { actions: [did("rebuild", "failed")] }, "already-tried"],
 ])("does not restore if %s", (_about, fault, given, code) => {
   expect(decide(fault, given).code).toBe(code);
 });

@@ -58,6 +58,7 @@ export type Case = More &
       | "cleanedUp"
       | "doubts"
       | "isNew"
+      | "workloadUid"
     >
   > & {
     may?: readonly KeeperRight[];
@@ -81,6 +82,7 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     cleanedUp,
     doubts,
     isNew,
+    workloadUid,
     settings,
     ...more
   } = given;
@@ -101,6 +103,7 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
       cleanedUp,
       doubts,
       isNew,
+      workloadUid,
     };
     const next = decideKeeper(
       { ...site, ...settings, keeper: { may, evidenceSeconds: 60, ...limits } },

@@ -156,8 +156,8 @@ test.each<[string, Change, string, string, boolean | undefined]>([
   ["rejected helper pods", { decision: { podRejection: "Denied." } }, "unprotected", "keeper", false],
   ["the daily limit", { decision: { actionsToday: 6 } }, "unprotected", "", false],
   [
-    "a rebuild today",
-    { facts: { actions: [{ key: "rebuild", outcome: "done", ageMs: 1 }] } },
+    "a failed rebuild today",
+    { facts: { actions: [{ key: "rebuild", outcome: "failed", ageMs: 1 }] } },
     "unprotected",
     "",
     false,
@@ -191,8 +191,8 @@ test("a full disk is named as the cause of a stalled continuous backup", () => {
   expect(textWith(2 ** 30)).toContain("Check the log");
 });
 
-test("the daily restore limit has an end, unless something else blocks the keeper too", () => {
-  const facts = { actions: [{ key: "rebuild", outcome: "done", ageMs: 3_600_000 }] } as const;
+test("the pause after a failed restore has an end, unless something else blocks the keeper too", () => {
+  const facts = { actions: [{ key: "rebuild", outcome: "failed", ageMs: 3_600_000 }] } as const;
   expect(evaluate({ facts }).repair.blockedForMs).toBe(23 * 3_600_000);
   expect(evaluate({ facts, installation: { denial: "no" } }).repair.blockedForMs).toBeUndefined();
 });

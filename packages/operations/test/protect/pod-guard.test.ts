@@ -5,7 +5,7 @@ import { podGuardStatus } from "../../src/protect/check/pod-guard.ts";
 const GUARD = { metadata: { name: "ovnha-disk-guard" } };
 const RECORD = { metadata: { name: "ovnha-disk-guard-record" } };
 
-function pods(patched) {
+function pods(patched: number) {
   return parsePods(
     [0, 1, 2].map((index) => ({
       metadata: { name: `ovn-central-${index}`, labels: { app: "ovn-central" } },

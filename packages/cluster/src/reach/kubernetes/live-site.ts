@@ -168,6 +168,7 @@ export function liveSite(
       startObstacles,
       masters,
       installedMs: central.createdMs,
+      workloadUid: central.uid,
       scaleUp,
       scaleUpController,
     },

@@ -6,7 +6,7 @@ import { mayDo } from "../limits.ts";
 import { replacedCluster } from "../past-actions.ts";
 import type { KeeperFacts } from "../types.ts";
 import { type Entry, readLedger } from "./ledger.ts";
-import type { SavedState } from "./saved-state.ts";
+import { pastRebuilds, type SavedState } from "./saved-state.ts";
 
 export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "halfDone" | "cleanedUp"> & {
   readonly actions: readonly Entry[];
@@ -14,22 +14,24 @@ export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "half
 
 /** Reads the ledger and the operation lock from the members. */
 export async function readActivity(site: Site, state: SavedState): Promise<Activity> {
-  const [{ entries }, locks, { rebuilt, cleanedUp }] = await Promise.all([
-    readLedger(site),
-    operationsUnderWay(site),
-    state.read(),
-  ]);
-  // A wipe can delete every copy of the ledger, and must not allow a second rebuild on the same day.
-  const forgotten: Entry[] =
-    rebuilt === undefined || entries.some(({ id }) => id === rebuilt.id)
-      ? []
-      : [{ id: rebuilt.id, key: KEYS.rebuild, outcome: "done", ageMs: Math.abs(Date.now() - rebuilt.atMs) }];
+  const [{ entries }, locks, saved] = await Promise.all([readLedger(site), operationsUnderWay(site), state.read()]);
+  // A wipe can delete every copy of the ledger, and the daily limits must still apply.
+  const forgotten = pastRebuilds(saved)
+    .filter((past) => !entries.some(({ id }) => id === past.id))
+    .map(
+      ({ id, atMs, hasFailed }): Entry => ({
+        id,
+        key: KEYS.rebuild,
+        outcome: hasFailed === true ? "failed" : "done",
+        ageMs: Math.abs(Date.now() - atMs),
+      }),
+    );
   const rebuilds = mayDo(site, "rebuild", "restore") ? entries.filter(replacedCluster) : [];
   const own = locks.filter((lock) => lock.state === "unfinished" && rebuilds.some(({ id }) => id === lock.plan));
   const other = locks.find((lock) => !own.includes(lock));
   return {
     actions: [...entries, ...forgotten],
-    cleanedUp,
+    cleanedUp: saved.cleanedUp,
     otherOperation: other?.text,
     isGateHeld: other?.state === "holding",
     halfDone: own.flatMap(({ plan }) => plan ?? []),

@@ -2,7 +2,7 @@
 import { writeClusterNotes } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, diskOf, type History, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
-import { kubeOvnClusterOf, pollClientPorts, readMasterObstacles } from "@ovnha/cluster/internal";
+import { kubeOvnClusterOf, pollClientPorts, readMasterObstacles, readWorkloadUid } from "@ovnha/cluster/internal";
 import { forwarded } from "../../arguments.ts";
 import type { Examination } from "../../examine/edge/examination.ts";
 import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
@@ -69,17 +69,20 @@ export class KeeperExaminer {
   async examine(site: Site, workFolder: string | undefined): Promise<Facts> {
     const { signal, stateFolder } = this.#options;
     const databases = databasesOf(site);
-    const [sample, hosts, activity] = await Promise.all([
+    const [sample, hosts, activity, presentUid] = await Promise.all([
       observe(site, { databases, extras: FULL_EXTRAS, previous: this.#previous, signal }),
       workFolder === undefined ? undefined : surveyHosts(site, { databases, workFolder, hostsOnly: true, signal }),
       readActivity(site, this.#state),
+      site.platform?.workloadUid ?? readWorkloadUid(site, signal),
     ]);
     // Row counts are out of date once files have been moved, as by another keeper, or the members have changed.
     if (this.#previous === undefined || fileClusters(sample) !== fileClusters(this.#previous)) this.#files = undefined;
     const { before, history, verdict, notices } = await this.#identify(site, sample);
     this.#history = history;
     this.#previous = sample;
-    const { volumes, observed } = await this.#state.update((state) => ({
+    const isWorking = situationsOf(site, sample, { history }).every(({ leader }) => leader !== undefined);
+    const { volumes, observed, workloadUid } = await this.#state.update((state) => ({
+      workloadUid: (isWorking ? presentUid : undefined) ?? state.workloadUid,
       setAside: state.setAside.flatMap((writes) => followMove(site, writes, hosts)),
       volumes: learnVolumes(state.volumes, sample, history),
       observed: learnClusters(state.observed, sample, history),
@@ -96,6 +99,7 @@ export class KeeperExaminer {
       hosts,
       volumes,
       observed,
+      workloadUid,
       kubernetes,
       ...activity,
       ...this.#doubts,
@@ -130,7 +134,7 @@ export class KeeperExaminer {
       ? surveySite(searched, { ...options, hostsOnly: true })
       : surveyForRepair(searched, options));
     this.#files = undefined;
-    const { volumes, observed } = await this.#state.update((state) =>
+    const { volumes, observed, workloadUid } = await this.#state.update((state) =>
       history === undefined ? {} : { observed: learnClusters(state.observed, survey.observation, history) },
     );
     // A deleted Node may have registered again during the survey.
@@ -138,7 +142,7 @@ export class KeeperExaminer {
       readActivity(site, this.#state),
       this.#readMasters(site, survey),
     ]);
-    return { ...survey, ...activity, ...this.#doubts, volumes, observed, kubernetes };
+    return { ...survey, ...activity, ...this.#doubts, volumes, observed, workloadUid, kubernetes };
   }
 
   async #readMasters(site: Site, facts: Pick<Facts, "observation" | "history">): Promise<Facts["kubernetes"]> {

@@ -12,13 +12,14 @@ import { removeRecord } from "../../survey/edge/records.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { ACTIONS } from "../actions.ts";
+import { DAY_MS } from "../attempts.ts";
 import { rebuiltCluster } from "../observed-clusters.ts";
 import { hasChangedCluster } from "../outcome.ts";
 import type { ActingDecision, KeeperResult } from "../types.ts";
 import { countSetAside } from "./count-set-aside.ts";
 import type { Facts } from "./examine.ts";
 import { type Entry, readLedger, writeLedger } from "./ledger.ts";
-import type { SavedState } from "./saved-state.ts";
+import { pastRebuilds, type SavedState } from "./saved-state.ts";
 
 export interface Execution {
   readonly site: Site;
@@ -124,9 +125,10 @@ async function recordRebuild(state: SavedState, { id, createdMs, steps }: Plan, 
       ({ cid, finished }) =>
         [cid, rebuiltCluster(finished?.index ?? 1, Date.now(), finished && Object.values(finished.servers))] as const,
     );
-  await state.update(({ observed }) => ({
-    rebuilt: { id, atMs: createdMs },
-    observed: { ...observed, ...Object.fromEntries(created) },
+  await state.update((saved) => ({
+    rebuilt: { id, atMs: createdMs, hasFailed: !isVerified },
+    rebuiltBefore: pastRebuilds(saved).filter(({ atMs }) => createdMs - atMs < DAY_MS),
+    observed: { ...saved.observed, ...Object.fromEntries(created) },
   }));
 }
 

@@ -19,10 +19,24 @@ export interface CheckedCopy extends RescuedCopy {
   readonly result: "verified" | "smaller" | "damaged";
 }
 
+/** A rebuild or restore of this keeper. */
+export interface PastRebuild {
+  /** The ID of its plan. */
+  readonly id: string;
+  /** When it began, in ms since 1970. */
+  readonly atMs: number;
+  /** Earlier releases did not store this. */
+  readonly hasFailed?: boolean | undefined;
+}
+
 export interface KeeperState {
   readonly volumes: Volumes;
-  /** The plan ID and the start time, in ms since 1970, of this keeper's last rebuild. */
-  readonly rebuilt?: { readonly id: string; readonly atMs: number } | undefined;
+  /** This keeper's last rebuild or restore. */
+  readonly rebuilt?: PastRebuild | undefined;
+  /** Those of the 24 hours before it. */
+  readonly rebuiltBefore?: readonly PastRebuild[] | undefined;
+  /** See `KeeperFacts.workloadUid`. */
+  readonly workloadUid?: string | undefined;
   /** This keeper began without state, and has not yet seen the site's own clusters working. */
   readonly isNew?: true | undefined;
   readonly observed: ObservedClusters;
@@ -59,12 +73,15 @@ const observedCluster = z.object({
   memberServers: z.array(z.string()),
   unknownServers: z.array(z.string()),
 });
+const pastRebuild = z.object({ id: z.string(), atMs: z.number(), hasFailed: z.boolean().optional() });
 const rescuedCopy = z.object({ clusterId: z.string(), index: z.number(), path: z.string() });
 const checkedCopy = rescuedCopy.extend({ database: z.string(), result: z.enum(["verified", "smaller", "damaged"]) });
 export const keeperStateSchema: z.ZodType<KeeperState> = z.object({
   version: z.literal(1),
   volumes: z.record(z.string(), volume),
-  rebuilt: z.object({ id: z.string(), atMs: z.number() }).optional(),
+  rebuilt: pastRebuild.optional(),
+  rebuiltBefore: z.array(pastRebuild).optional(),
+  workloadUid: z.string().optional(),
   isNew: z.literal(true).optional(),
   observed: z.record(z.string(), observedCluster).default({}),
   rescued: z.record(z.string(), rescuedCopy).default({}),
@@ -72,6 +89,11 @@ export const keeperStateSchema: z.ZodType<KeeperState> = z.object({
   cleanedUp: z.array(z.string()).default([]),
   setAside: z.array(setAsideSchema).default([]),
 });
+
+/** Returns this keeper's rebuilds and restores, the oldest first. */
+export function pastRebuilds({ rebuiltBefore = [], rebuilt }: KeeperState): PastRebuild[] {
+  return rebuilt === undefined ? [] : [...rebuiltBefore, rebuilt];
+}
 
 export class SavedState {
   readonly #folder: string | undefined;

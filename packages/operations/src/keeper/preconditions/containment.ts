@@ -1,6 +1,6 @@
 /** Preconditions for stopping a newly bootstrapped cluster, and for resuming ovn-northd afterwards. */
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
-import { pausingRecords } from "../../plan/record.ts";
+import { pausingRecords, unfinishedRecords } from "../../plan/record.ts";
 import { instancesOf } from "../../northd/state.ts";
 import { runningDiscarded } from "../containment.ts";
 import { serverEffects } from "./common.ts";
@@ -11,6 +11,15 @@ export const noInterruptedRebuild: Precondition<unknown> = {
   rule: "No rebuild is unfinished. A rebuild stops the other cluster and resumes ovn-northd by itself.",
   violations: ({ interruptedRebuilds }) =>
     interruptedRebuilds.map((id) => `the interrupted rebuild ${id} must be finished first`),
+};
+
+export const noUnfinishedPlan: Precondition<unknown> = {
+  code: "no-unfinished-plan",
+  rule: "No operator's recovery or restore is unfinished. It may have stopped the members itself, and set their files aside.",
+  violations: ({ facts }) =>
+    unfinishedRecords(facts.hosts.records ?? [])
+      .filter(({ kind }) => kind !== "keeper")
+      .map(({ plan }) => `operation ${plan} is unfinished`),
 };
 
 export const stopsOtherNorthbound: Precondition = {

@@ -1,18 +1,14 @@
 /** Whether the ovn-central pods have a disk guard: that of the chart, or the init container of check-dirs.patch.yaml. */
+import { DISK_GUARD, DISK_GUARD_RECORD } from "@ovnha/cluster/internal";
 import { z } from "zod";
 import { failing, type Status, unknown, working } from "./facts.ts";
 import type { Pod } from "./kubernetes.ts";
 
-const GUARD = "ovnha-disk-guard";
-const RECORD = "ovnha-disk-guard-record";
 const REINSTALL = "Run `helm upgrade` for ovnha to install it again.";
-
-/** What `kubectl get` is asked for. */
-export const GUARD_OBJECTS: readonly string[] = [`configmap/${GUARD}`, `configmap/${RECORD}`];
 
 const configMapSchema = z.object({ metadata: z.object({ name: z.string() }) });
 
-/** Returns undefined if no guard is set up. `configMaps` are those of {@link GUARD_OBJECTS} that exist. */
+/** Returns undefined if no guard is set up. `configMaps` are those of the guard's ConfigMaps that exist. */
 export function podGuardStatus(
   pods: readonly Pod[],
   configMaps: readonly unknown[] | Error,
@@ -24,14 +20,14 @@ export function podGuardStatus(
 
 /** The patch stays after the guard is turned off, and does nothing then. */
 function chartGuardStatus(pods: readonly Pod[], configMaps: readonly unknown[] | Error): Status | undefined {
-  const patched = pods.filter(({ volumes }) => volumes.includes(GUARD)).length;
+  const patched = pods.filter(({ volumes }) => volumes.includes(DISK_GUARD)).length;
   if (configMaps instanceof Error) return patched === 0 ? undefined : unknown(configMaps.message);
   const names = configMaps.map((object) => configMapSchema.safeParse(object).data?.metadata.name);
-  if (!names.includes(GUARD)) return undefined;
+  if (!names.includes(DISK_GUARD)) return undefined;
   if (patched === 0 || patched < pods.length)
     return failing(`Only ${patched} of ${pods.length} ovn-central pods have the disk guard. ${REINSTALL}`);
-  if (!names.includes(RECORD))
-    return failing(`The ConfigMap ${RECORD} is missing, so the disk guard blocks nothing. ${REINSTALL}`);
+  if (!names.includes(DISK_GUARD_RECORD))
+    return failing(`The ConfigMap ${DISK_GUARD_RECORD} is missing, so the disk guard blocks nothing. ${REINSTALL}`);
   return working(`in ${patched} pods`);
 }
 

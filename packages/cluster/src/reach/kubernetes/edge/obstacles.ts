@@ -18,6 +18,12 @@ export function kubeOvnClusterOf(site: Site): Cluster | undefined {
   return [KUBE_OVN.name, KUBE_OVN_HCP.name].includes(site.profile.name) ? clusterOf(site) : undefined;
 }
 
+/** Returns the UID of Kube-OVN's database workload. Undefined for any other site, and if the workload cannot be read. */
+export async function readWorkloadUid(site: Site, signal?: AbortSignal): Promise<string | undefined> {
+  const at = kubeOvnClusterOf(site);
+  return at && (await readWorkloads(at, signal).catch(skipUnreadable))?.central.uid;
+}
+
 /** Reads all obstacles, with about nine kubectl processes. It creates nothing. */
 export async function readObstacles(site: Site, signal?: AbortSignal): Promise<RepairObstacles> {
   const at = kubeOvnClusterOf(site);

@@ -5,14 +5,16 @@ import { runnerOf } from "../../edge/runners.ts";
 import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
 import type { PlatformState, RepairObstacles, Site } from "../../../site/site.ts";
 import { repairObjects } from "../admission.ts";
+import { DISK_GUARD, DISK_GUARD_OBJECTS } from "../disk-guard.ts";
 import { FREEZE, HOLD } from "../holds.ts";
 import { unsafeLeaderChecker } from "../leader-checker.ts";
 import { clusterOf, liveSite, type PlacedPod } from "../live-site.ts";
 import type { Cluster } from "../own-pods.ts";
 import { lackText, roleText, TO_REPAIR } from "../rights.ts";
+import type { Workload } from "../workloads.ts";
 import { rejectionOf } from "./dry-run.ts";
 import { hasFileJobs } from "./file-pod-runner.ts";
-import { kubectlGet } from "./kubectl-get.ts";
+import { kubectlGet, skipUnreadable } from "./kubectl-get.ts";
 import { missingRights } from "./missing-rights.ts";
 import { hostedSite, withFilesOfStoppedPods } from "./on-volumes.ts";
 import { readMasters } from "./read-masters.ts";
@@ -96,15 +98,26 @@ async function fitted(site: Site, at: Cluster, { signal, onNote }: WorkloadOptio
     onNote?.(
       `${workloads.controller.name} is scaled to 0. ovnha will scale it back up only if it has a record of scaling it down`,
     );
-  const live = liveSite(site, at, workloads, pods, await readMasters(at, workloads, listed, signal));
+  const [masters, hasDiskGuard] = await Promise.all([
+    readMasters(at, workloads, listed, signal),
+    readDiskGuard(at, workloads.central, signal),
+  ]);
+  const live = liveSite(site, at, workloads, pods, masters);
   let podRejection = await dryRun(live, hasFileJobs());
   // A quota may have room for the first pod only.
   if (podRejection === undefined && !(await startFilePods(live, signal))) podRejection = await dryRun(live);
-  return withObstacles(live, { leaderChecker, podRejection });
+  return withObstacles(live, { leaderChecker, podRejection, ...(hasDiskGuard && { hasDiskGuard }) });
+}
+
+/** Returns whether the chart's disk guard is known to work. */
+async function readDiskGuard(at: Cluster, { podSpec }: Workload, signal: AbortSignal | undefined): Promise<boolean> {
+  if (podSpec.volumes?.some(({ name }) => name === DISK_GUARD) !== true) return false;
+  const found = await kubectlGet(at, [...DISK_GUARD_OBJECTS, "--ignore-not-found"], signal).catch(skipUnreadable);
+  return found?.length === DISK_GUARD_OBJECTS.length;
 }
 
 /** Records the obstacles in the site, and removes rejected file pods so that no command waits for them. */
-function withObstacles(site: Site, obstacles: RepairObstacles): Site {
+function withObstacles(site: Site, obstacles: Partial<PlatformState>): Site {
   if (site.platform === undefined) return site;
   const members = site.members.map((member) =>
     obstacles.podRejection !== undefined && member.host.kind === "pod"

@@ -1,11 +1,18 @@
 /** Finds the services of the Helm chart, from outside the cluster or from the keeper's own container. It creates no pod. */
-import { KEEPER_PATHS, kubectlGet, type PodSpec, parseChartDeployment, runnerOf } from "@ovnha/cluster/internal";
+import {
+  DISK_GUARD_OBJECTS,
+  KEEPER_PATHS,
+  kubectlGet,
+  type PodSpec,
+  parseChartDeployment,
+  runnerOf,
+} from "@ovnha/cluster/internal";
 import { localRunner } from "@ovnha/runner";
 import { mayDo } from "../../../keeper/limits.ts";
 import { type FoundServices, type Installation, type Status, servicesNotFound } from "../facts.ts";
 import { containerStatus, gateStatus, nodeFault, type Pod, parsePods, pinnedNode } from "../kubernetes.ts";
 import { scheduleStatus } from "../kubernetes.ts";
-import { GUARD_OBJECTS, podGuardStatus } from "../pod-guard.ts";
+import { podGuardStatus } from "../pod-guard.ts";
 import { readThisMachine, type Search } from "./on-hosts.ts";
 import { cannotRead, DEFAULT_SITE_FILE, READ_MS, readServiceFiles } from "./service-files.ts";
 import { findStorageInRam, type ServiceHost, scrapeExporter, servicePaths } from "./service-files.ts";
@@ -29,7 +36,9 @@ export async function findOnKubernetes(search: Search, survey: ChartSurvey): Pro
       cannotRead("the pods"),
     ),
     kubectlGet(at, [...OBJECTS, "--ignore-not-found"], signal).catch(cannotRead("the backup schedule and the gate")),
-    kubectlGet(at, [...GUARD_OBJECTS, "--ignore-not-found"], signal).catch(cannotRead("the disk guard's ConfigMaps")),
+    kubectlGet(at, [...DISK_GUARD_OBJECTS, "--ignore-not-found"], signal).catch(
+      cannotRead("the disk guard's ConfigMaps"),
+    ),
   ]);
   const notFound = async ({ message }: Error): Promise<FoundServices> => {
     const others = servicesNotFound(message);

@@ -1,0 +1,25 @@
+/** Keeps the keeper from undoing an operator's reinstallation. */
+import type { KeeperContext } from "../context.ts";
+import type { Precondition } from "./precondition.ts";
+
+/**
+ * Returns whether the database workload was created anew since the keeper last saw the original clusters working.
+ *
+ * On the disks, a reinstallation looks like a wipe. For example, an operator runs Kube-OVN's cleanup script, and installs it again.
+ * Only the Deployment's new UID shows that the empty cluster is intended.
+ */
+export function isReinstalled({ site, facts, recovery }: KeeperContext): boolean {
+  const [known, present] = [facts.workloadUid, site.platform?.workloadUid];
+  return known !== undefined && present !== undefined && known !== present && !recovery.every(({ works }) => works);
+}
+
+export const sameInstallation: Precondition<unknown> = {
+  code: "same-installation",
+  rule: "On Kubernetes, the database workload has the same UID as when the keeper last saw the original clusters working. Another UID shows that an operator has reinstalled OVN.",
+  violations: (context) =>
+    isReinstalled(context)
+      ? [
+          "OVN was reinstalled, so the keeper changes nothing. To keep the new cluster, run `ovnha doctor --accept content-lost`",
+        ]
+      : [],
+};
