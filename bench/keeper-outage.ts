@@ -1,11 +1,15 @@
 /** How long a small site on hosts cannot write after a power cut has wiped its members, if only the keeper acts. */
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { waitFor } from "@ovnha/testkit";
 import { type Lab, startLab } from "@ovnha/testkit/lab";
 import { seconds } from "./support/rounds.ts";
 import { type Row, verdict } from "./support/table.ts";
 
-const EVIDENCE_SECONDS = Number(process.env["EVIDENCE"] ?? 20);
+/** The installation guide's settings: first those for Kubernetes, whose waiting time sets the bar, and then those for hosts. */
+const [ON_KUBERNETES, ON_HOSTS] = [
+  ...readFileSync(new URL("../docs/operate/install.md", import.meta.url), "utf8").matchAll(/^keeper:\n(?: .*\n)+/gm),
+].map(([text]) => text) as [string, string];
+const EVIDENCE_SECONDS = Number(/evidenceSeconds: (\d+)/.exec(ON_KUBERNETES)?.[1]);
 /** With all three, the keeper restores the continuous backup. With two, it can rebuild from the third. */
 const WIPED = Number(process.env["WIPED"] ?? 3);
 const OVERHEAD_MS_MAX = 45_000;
@@ -14,7 +18,7 @@ const WAIT = { deadlineMs: 1_000 * EVIDENCE_SECONDS + 360_000, pauseMs: () => 25
 export async function run(): Promise<Row[]> {
   await using lab = await startLab({ onLine: console.error });
   await lab.operator.meet(lab.member("m1"));
-  lab.operator.siteText += `keeper: { may: [contain, rebuild, restore], evidenceSeconds: ${EVIDENCE_SECONDS} }\n`;
+  lab.operator.siteText += ON_HOSTS;
   await lab.operator.must("protect", "--continuous", "--yes");
   await waitFor(async () => (await keeperLog(lab)).includes("idle:"), { what: "the keeper to be idle", ...WAIT });
   await lab.moreWrites(3);
@@ -22,7 +26,7 @@ export async function run(): Promise<Row[]> {
   const limitMs = 1_000 * EVIDENCE_SECONDS + OVERHEAD_MS_MAX;
   return [
     {
-      promise: `keeper: from the last boot to the next write, ${WIPED} of 3 members wiped, evidenceSeconds ${EVIDENCE_SECONDS}`,
+      promise: `keeper: from the last boot to the next write, ${WIPED} of 3 members wiped, with the guide's settings`,
       rival: "",
       ours: seconds(outageMs),
       theirs: "",
