@@ -44,3 +44,5 @@ kube rollout status deployment ovn-central --timeout 15m
 [ "$(variable BASH_ENV)" = "$guard" ] ||
   refuse "An operator has reverted the change to ovn-central. Add disk-guard.patch.yaml to its configuration."
 echo "The disk guard is installed."
+# A pod is ready before its servers have caught up, and a check that follows Helm should find them settled.
+ovnha gate --namespace "$namespace" --no-reboot --wait --limit 1m || true

@@ -1,0 +1,85 @@
+/** A trial of the chart's disk guard on a site that lives on: upgrades, an API outage, one wiped master, and ovnha's removal. */
+import assert from "node:assert/strict";
+import { KEYS } from "../lab/server.ts";
+import { pidOf } from "./agents.ts";
+import { helm, NODE, TIDY_MS } from "./chart.ts";
+import { boot, reinstall } from "./damage.ts";
+import { installAsInGuide, upgradeAsInGuide } from "./guide.ts";
+import { KeeperPod } from "./keeper-pod.ts";
+import { installKubeOvnChart } from "./kube-ovn-chart.ts";
+import type { KubernetesLab } from "./lab.ts";
+import type { Oracle } from "./oracle.ts";
+import { CHECK } from "./replace-masters.ts";
+import type { Trial } from "./trial.ts";
+
+const START_SCRIPT = /^bash\0\/kube-ovn\/start-db\.sh/;
+
+export const DISK_GUARD: Trial = {
+  about: "the disk guard survives upgrades, lets a wiped master join, and blocks nothing once ovnha is uninstalled",
+  async install(lab) {
+    await installKubeOvnChart(lab);
+    await installAsInGuide(lab);
+  },
+  async act(lab, oracle) {
+    await mustSurviveUpgrades(lab);
+    await mustRestartWithoutApi(lab);
+    await mustLetFirstMasterJoin(lab, oracle);
+    await mustEndWithRelease(lab, oracle);
+  },
+};
+
+async function mustSurviveUpgrades(lab: KubernetesLab): Promise<void> {
+  const template = (): Promise<string> =>
+    lab.kubectl("get", "deployment/ovn-central", "--output=jsonpath={.spec.template}");
+  const patched = await template();
+  await helm(lab, "upgrade", "kube-ovn", "kubeovn/kube-ovn");
+  await helm(lab, "upgrade", "kube-ovn", "kubeovn/kube-ovn", "--server-side=false");
+  await lab.installKubeOvn();
+  await upgradeAsInGuide(lab);
+  assert.equal(await template(), patched, "an upgrade has changed ovn-central");
+  await lab.operator.must(...CHECK);
+}
+
+async function mustRestartWithoutApi(lab: KubernetesLab): Promise<void> {
+  const node = lab.node("master2");
+  const before = pidOf(node, START_SCRIPT);
+  await lab.withoutApi(async () => {
+    await node.run("sh", "-c", `kill -KILL ${before}`);
+    await lab.until("the container to restart", () => (pidOf(node, START_SCRIPT) ?? before) !== before);
+    for (const key of KEYS)
+      await lab.until(`${key} to connect`, async () => (await lab.server(node.name, key).row())?.connected);
+  });
+}
+
+async function mustLetFirstMasterJoin(lab: KubernetesLab, oracle: Oracle): Promise<void> {
+  const keeper = new KeeperPod(lab, NODE);
+  await reinstall(lab, "master1");
+  const bootedMs = Date.now();
+  await boot(lab);
+  oracle.before();
+  const done = await keeper.says(/^done: .*remove/, bootedMs);
+  await keeper.says(/^idle/, done.atMs);
+  const complaints = [...(await oracle.judge(TIDY_MS)), ...oracle.emptyClusters()];
+  assert.deepEqual(complaints, [], complaints.join("; "));
+}
+
+async function mustEndWithRelease(lab: KubernetesLab, oracle: Oracle): Promise<void> {
+  await lab.kubectl("scale", "deployment/ovnha", "--replicas=0");
+  await lab.kubectl("wait", "--for=delete", "pod", "--selector=app=ovnha");
+  await Promise.all(lab.nodes.map(({ name }) => lab.wipe(name)));
+  await boot(lab);
+  await lab.until("all masters to say that they are blocked", async () => {
+    const log = await lab.kubectl("logs", "--selector=app=ovn-central").catch(() => "");
+    return log.match(/BLOCKED[\s\S]*?ovnha recover --namespace kube-system/g)?.length === lab.nodes.length;
+  });
+  assert.deepEqual(oracle.emptyClusters(), []);
+
+  await helm(lab, "uninstall", "ovnha");
+  await lab.until("a new cluster to serve every pod's port", async () => {
+    const servers = KEYS.flatMap((key) => lab.servers(key));
+    const missing = await Promise.all(servers.map((each) => lab.pods.missingOn(each))).catch(() => undefined);
+    return missing?.flat().length === 0;
+  });
+  await oracle.acceptNewCluster();
+  await oracle.acceptUpgrade();
+}
