@@ -19,7 +19,7 @@ export interface AdviceContext {
 }
 
 /** With these codes, the backups may be another installation's, so the operator must not be sent to restore them. */
-const OTHER_INSTALLATION: readonly (string | undefined)[] = ["not-reinstalled"];
+const OTHER_INSTALLATION: readonly (string | undefined)[] = ["not-reinstalled", "same-installation"];
 
 /** Returns the text of an event, followed by what the operator should do, if anything. */
 export function withAdvice({ event, text: reported, decision }: KeeperEvent, context: AdviceContext): string {

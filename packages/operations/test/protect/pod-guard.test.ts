@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parsePods } from "../../src/protect/check/kubernetes.ts";
-import { podGuardStatus } from "../../src/protect/check/pod-guard.ts";
+import { mayBeInstalling, podGuardStatus } from "../../src/protect/check/pod-guard.ts";
 
 const GUARD = { metadata: { name: "ovnha-disk-guard" } };
 const RECORD = { metadata: { name: "ovnha-disk-guard-record" } };
@@ -26,4 +26,11 @@ test.each([
   ["cannot be read, and is in no pod", 0, new Error("forbidden"), undefined],
 ])("the status of a guard that %s", (_about, patched, configMaps, state) => {
   expect(podGuardStatus(pods(patched), configMaps, 3)?.state).toBe(state);
+});
+
+test("a guard counts as being installed only in the first minutes of its script", () => {
+  const created = (object: typeof GUARD) => [{ metadata: { ...object.metadata, creationTimestamp: "1970-01-01T00:00:00Z" } }];
+  expect(mayBeInstalling(created(GUARD), 60_000)).toBe(true);
+  expect(mayBeInstalling(created(GUARD), 3_600_000)).toBe(false);
+  expect(mayBeInstalling(created(RECORD), 60_000)).toBe(false);
 });

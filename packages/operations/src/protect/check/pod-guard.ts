@@ -6,7 +6,18 @@ import type { Pod } from "./kubernetes.ts";
 
 const REINSTALL = "Run `helm upgrade` for ovnha to install it again.";
 
-const configMapSchema = z.object({ metadata: z.object({ name: z.string() }) });
+/** The time limit of the Job that installs the guard, in ms. */
+const INSTALLATION_MS = 20 * 60_000;
+
+const configMapSchema = z.object({ metadata: z.object({ name: z.string(), creationTimestamp: z.string().optional() }) });
+
+/** Returns whether Helm may still be installing the guard. The keeper starts first, and must not alert about that. */
+export function mayBeInstalling(configMaps: readonly unknown[] | Error, nowMs: number): boolean {
+  return (configMaps instanceof Error ? [] : configMaps).some((object) => {
+    const { name, creationTimestamp = "" } = configMapSchema.safeParse(object).data?.metadata ?? {};
+    return name === DISK_GUARD && nowMs - Date.parse(creationTimestamp) < INSTALLATION_MS;
+  });
+}
 
 /** Returns undefined if no guard is set up. `configMaps` are those of the guard's ConfigMaps that exist. */
 export function podGuardStatus(

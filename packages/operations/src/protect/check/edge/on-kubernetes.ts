@@ -9,10 +9,10 @@ import {
 } from "@ovnha/cluster/internal";
 import { localRunner } from "@ovnha/runner";
 import { mayDo } from "../../../keeper/limits.ts";
-import { type FoundServices, type Installation, type Status, servicesNotFound } from "../facts.ts";
+import { type FoundServices, type Installation, type Status, servicesNotFound, unknown } from "../facts.ts";
 import { containerStatus, gateStatus, nodeFault, type Pod, parsePods, pinnedNode } from "../kubernetes.ts";
 import { scheduleStatus } from "../kubernetes.ts";
-import { podGuardStatus } from "../pod-guard.ts";
+import { mayBeInstalling, podGuardStatus } from "../pod-guard.ts";
 import { readThisMachine, type Search } from "./on-hosts.ts";
 import { cannotRead, DEFAULT_SITE_FILE, READ_MS, readServiceFiles } from "./service-files.ts";
 import { findStorageInRam, type ServiceHost, scrapeExporter, servicePaths } from "./service-files.ts";
@@ -53,9 +53,11 @@ export async function findOnKubernetes(search: Search, survey: ChartSurvey): Pro
   if (pod === undefined && deployments instanceof Error) return notFound(deployments);
   const chart = await readChart(search, survey, pod, scheduleStatus(objects));
   const members = site.members.length;
+  const guards = podGuardStatus(pods, configMaps, members);
+  const isEarly = search.isQuick && guards?.state === "failing" && mayBeInstalling(configMaps, Date.now());
   return {
     installations: [chart, ...(await local(hasDecided && !isInPod(search)))],
-    others: { gate: gateStatus(objects, pods, members), "disk-guards": podGuardStatus(pods, configMaps, members) },
+    others: { gate: gateStatus(objects, pods, members), "disk-guards": isEarly ? unknown(guards.text) : guards },
   };
 }
 
