@@ -58,8 +58,8 @@ ovnha_guard() {
   local own=${DB_CLUSTER_ADDR:-${POD_IP-}} all
   IFS=$', \t' read -r -a all <<<"${NODE_IPS-}"
   for address in "${all[@]}"; do [[ $address == "$own" ]] || ovnha_others+=("$address"); done
-  # Without NODE_IPS there is no cluster, and the start script refuses a node that is not listed.
-  ((${#ovnha_others[@]} < ${#all[@]})) || return 0
+  # The start script refuses a node that NODE_IPS does not list. With DYNAMIC_PEERS, Kube-OVN has its own recovery.
+  [[ ${#ovnha_others[@]} -lt ${#all[@]} && ${DYNAMIC_PEERS-} != true ]] || return 0
 
   if ovnha_must_wait; then
     ovnha_explain "BLOCKED, because this master has no database files."

@@ -16,7 +16,8 @@ hook=$(variable BASH_ENV)
 # An upgrade must not depend on the health of the databases, because it may be meant to allow their repair.
 [ "$recorded" != "$uid" ] || [ "$hook" != "$guard" ] || exec echo "The disk guard is already installed."
 
-[ -n "$(variable NODE_IPS)" ] || refuse "It supports only an ovn-central that has the variable NODE_IPS."
+[ -n "$(variable NODE_IPS)" ] && [ "$(variable DYNAMIC_PEERS)" != true ] ||
+  refuse "It supports only an ovn-central whose members are listed in NODE_IPS."
 [ -z "$hook" ] || [ "$hook" = "$guard" ] || refuse "ovn-central already has another BASH_ENV. Remove that variable."
 [ "$(central .spec.strategy.rollingUpdate.maxUnavailable)" = 1 ] ||
   refuse "A rollout must restart one member at a time. Set the maxUnavailable of ovn-central to 1."

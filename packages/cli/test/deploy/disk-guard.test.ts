@@ -53,6 +53,7 @@ describe.skipIf(realOvs() === "skip")("with Open vSwitch", () => {
     ["has a file that an operator is restoring", { nb: "standalone", sb: "missing" }, NODE_IPS],
     ["runs a probe", { script: "ovn-healthcheck.sh" }, NODE_IPS],
     ["is not in NODE_IPS", { env: { POD_IP: "127.0.0.9" } }, NODE_IPS],
+    ["manages its own membership", { env: { DYNAMIC_PEERS: "true" } }, NODE_IPS],
     ["has no cluster", { env: { NODE_IPS: "" } }, ""],
     ["is not the first, and has one file", { sb: "clustered", env: { POD_IP: "127.0.0.2" } }, NODE_IPS],
     ["is the first, and has only Southbound", { sb: "clustered" }, JOINS],

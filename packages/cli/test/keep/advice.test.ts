@@ -41,9 +41,9 @@ it.each<[Advice["command"], string]>([
   expect(commandsIn({ state: "needs-person", text: "", nextCommand: "recover", tasks }).at(-1)).toBe(last);
 });
 
-it("an alert about a reinstalled site does not advise restoring the earlier installation", () => {
+it.each(["not-reinstalled", "same-installation"])("%s does not advise restoring the earlier installation", (code) => {
   const text = "To keep the new cluster, run `ovnha doctor --accept content-lost`";
-  expect(commandsIn({ state: "needs-person", code: "not-reinstalled", text, nextCommand: "recover" })).toEqual([
+  expect(commandsIn({ state: "needs-person", code, text, nextCommand: "recover" })).toEqual([
     "doctor --accept content-lost",
     "doctor",
   ]);

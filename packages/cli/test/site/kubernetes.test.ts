@@ -89,7 +89,9 @@ describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
     const step = { effects: [{ type: "kick" }] };
     const blocker = await kubeOvnBlocker({ kind: "kick", steps: [step] } as unknown as Plan, site);
     expect(blocker?.code).toBe("SELF_MANAGED");
-    expect(calls().filter((call) => / (apply|delete|label|scale|patch) |create (?!.*status.allowed)/.test(call))).toEqual([]);
+    expect(
+      calls().filter((call) => / (apply|delete|label|scale|patch) |create (?!.*status.allowed)/.test(call)),
+    ).toEqual([]);
   });
 
   it("status names the members in the order of NODE_IPS, with a crashed, a pending and no pod", async () => {

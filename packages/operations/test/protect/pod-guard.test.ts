@@ -29,7 +29,9 @@ test.each([
 });
 
 test("a guard counts as being installed only in the first minutes of its script", () => {
-  const created = (object: typeof GUARD) => [{ metadata: { ...object.metadata, creationTimestamp: "1970-01-01T00:00:00Z" } }];
+  const created = (object: typeof GUARD) => [
+    { metadata: { ...object.metadata, creationTimestamp: "1970-01-01T00:00:00Z" } },
+  ];
   expect(mayBeInstalling(created(GUARD), 60_000)).toBe(true);
   expect(mayBeInstalling(created(GUARD), 3_600_000)).toBe(false);
   expect(mayBeInstalling(created(RECORD), 60_000)).toBe(false);

@@ -7,9 +7,11 @@ import { AGENTS, agentsOn } from "./agents.ts";
 import { NAMESPACE } from "./api.ts";
 import { mustLackNothing } from "./audit.ts";
 import { TIDY_MS } from "./chart.ts";
+import { temporaryPodsRemoved } from "./guide.ts";
 import { KeeperPod } from "./keeper-pod.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Oracle } from "./oracle.ts";
+import { OUTAGE_PODS } from "./refill.ts";
 import { CHECK, installOnAnyNode, nodeOf } from "./replace-masters.ts";
 import type { Trial } from "./trial.ts";
 
@@ -32,10 +34,24 @@ export const KEEPER_MOVES: Readonly<Record<string, Trial>> = {
     install,
     act: (lab, oracle) => mustHeal(lab, oracle, mustAlertWithoutBucket),
   },
+  "refill-moves": {
+    about: "as keeper-moves, but with the disk guard and a controller that refills; no empty cluster ever serves",
+    async install(lab) {
+      await install(lab, "diskGuard.enabled=true");
+      await temporaryPodsRemoved(lab);
+    },
+    async act(lab, oracle) {
+      await mustHeal(lab, oracle, async (_lab, _keeper, boot) => {
+        await lab.pods.create("outage", OUTAGE_PODS);
+        await boot();
+      });
+      assert.deepEqual(oracle.emptyClusters(), []);
+    },
+  },
 };
 
-async function install(lab: KubernetesLab): Promise<void> {
-  await installOnAnyNode(lab);
+async function install(lab: KubernetesLab, ...values: readonly string[]): Promise<void> {
+  await installOnAnyNode(lab, ...values);
   await lab.until("the first installation to be protected", async () => (await lab.operator.ovnha(CHECK)).code === 0);
   lab.colleague.variables = assignments((await lab.startBucket()).env);
 }

@@ -2,12 +2,14 @@
 import assert from "node:assert/strict";
 import { KEYS } from "../lab/server.ts";
 import { Hopeless } from "../wait-for.ts";
+import { NAMESPACE } from "./api.ts";
 import { keeperState, NODE } from "./chart.ts";
 import { boot } from "./damage.ts";
-import { installAsInGuide, installWithoutGuard } from "./guide.ts";
+import { installAsInGuide, installWithoutGuard, temporaryPodsRemoved, upgradeAsInGuide } from "./guide.ts";
 import { KeeperPod } from "./keeper-pod.ts";
 import type { KubernetesLab } from "./lab.ts";
 import type { Oracle } from "./oracle.ts";
+import { CHECK } from "./replace-masters.ts";
 import type { Trial } from "./trial.ts";
 
 /** Twice the guide's `evidenceSeconds`, so the keeper has had the chance to act. */
@@ -42,11 +44,21 @@ export const NEW_CLUSTER: Readonly<Record<string, Trial>> = {
       await lab.installKubeOvn();
       await untilInUse(lab, oracle, sinceMs);
       await mustOnlyAlert(lab, sinceMs);
-      // The new ovn-central lacks the disk guard's patch.
+      await mustProtectAgain(lab);
       await oracle.acceptUpgrade();
     },
   },
 };
+
+/** Runs the commands of the guide's section on a reinstallation. */
+async function mustProtectAgain(lab: KubernetesLab): Promise<void> {
+  const record = await lab.kubectl("get", "configmap/ovnha-disk-guard-record", "--ignore-not-found");
+  assert.equal(record, "", "the disk guard's record has outlived ovn-central");
+  await lab.operator.ovnha(["doctor", "--accept", "content-lost", "--namespace", NAMESPACE]);
+  await upgradeAsInGuide(lab);
+  await lab.until("the new installation to be protected", async () => (await lab.operator.ovnha(CHECK)).code === 0);
+  await temporaryPodsRemoved(lab);
+}
 
 /** Waits until all members serve the ports of all pods. From then on, the oracle requires the new cluster's rows and writes. */
 async function untilInUse(lab: KubernetesLab, oracle: Oracle, sinceMs: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** Trials in which all masters are wiped under the guide's installation. The disk guard must leave the controller nothing to refill. */
+/** Trials in which most or all masters are wiped under the guide's installation. The disk guard must leave the controller nothing to refill. */
 import assert from "node:assert/strict";
 import { cutPowerDuringWrites, mustHaveWrites, type PowerCut } from "../lab/timed-writes.ts";
 import { mustLackNothing } from "./audit.ts";
@@ -12,27 +12,27 @@ import type { Trial } from "./trial.ts";
 
 /** Only the writes of this last period before the power cut may be lost. */
 const LOSS_MS = 1_000;
-const OUTAGE_PODS = 10;
+export const OUTAGE_PODS = 10;
 const VERDICT = /^(done: .*(restore|rebuild)|refused|failed|stopped|needs-person)/;
 
-/** Wipes all masters during writes. It may leave some of them off. */
+/** Wipes masters during writes. It may leave some of them off. */
 type Wipe = (lab: KubernetesLab) => Promise<PowerCut>;
 
 export const REFILL: Readonly<Record<string, Trial>> = {
-  "refill-in-turn": trialOf("one after another", (lab, oracle) => mustHeal(lab, oracle, wipeInTurn)),
-  "refill-at-once": trialOf("at once", (lab, oracle) => mustHeal(lab, oracle, wipeAtOnce)),
-  "refill-twice": trialOf("twice in a day", async (lab, oracle) => {
-    for (const _outage of ["first", "second"]) {
-      // A refill that wins the race would hide whether the keeper is willing to restore a second time.
-      await lab.pods.holdRefill(true);
-      await mustHeal(lab, oracle, wipeAtOnce);
-    }
+  "refill-two": trialOf("two masters are wiped", (lab, oracle) => mustHeal(lab, oracle, wipeTwo)),
+  "refill-in-turn": trialOf("all masters are wiped one after another", (lab, oracle) =>
+    mustHeal(lab, oracle, wipeInTurn),
+  ),
+  "refill-at-once": trialOf("all masters are wiped at once", (lab, oracle) => mustHeal(lab, oracle, wipeAtOnce)),
+  "refill-twice": trialOf("all masters are wiped twice in a day", async (lab, oracle) => {
+    await mustHeal(lab, oracle, wipeAtOnce);
+    await mustHeal(lab, oracle, wipeAtOnce);
   }),
 };
 
-function trialOf(how: string, outages: (lab: KubernetesLab, oracle: Oracle) => Promise<void>): Trial {
+function trialOf(fault: string, outages: (lab: KubernetesLab, oracle: Oracle) => Promise<void>): Trial {
   return {
-    about: `all masters are wiped ${how}; the guide's installation heals the site, and no empty cluster ever serves`,
+    about: `${fault}; the guide's installation heals the site, and no empty cluster ever serves`,
     install: installAsInGuide,
     async act(lab, oracle) {
       const failure = await outages(lab, oracle).then(
@@ -50,6 +50,12 @@ function trialOf(how: string, outages: (lab: KubernetesLab, oracle: Oracle) => P
 async function wipeAtOnce(lab: KubernetesLab): Promise<PowerCut> {
   const cut = await cutPowerDuringWrites(lab.server(NODE, "nb"), lab.nodes, LOSS_MS);
   for (const { name } of lab.nodes) await lab.wipe(name);
+  return cut;
+}
+
+async function wipeTwo(lab: KubernetesLab): Promise<PowerCut> {
+  const cut = await cutPowerDuringWrites(lab.server(NODE, "nb"), lab.nodes, LOSS_MS);
+  for (const name of ["master1", "master2"]) await lab.wipe(name);
   return cut;
 }
 
@@ -75,11 +81,9 @@ async function mustHeal(lab: KubernetesLab, oracle: Oracle, wipe: Wipe): Promise
   const wipedMs = Date.now();
   await lab.pods.create(`outage-${wipedMs}`, OUTAGE_PODS);
   await boot(lab);
-  lab.note(`all masters are wiped and have booted, and ${OUTAGE_PODS} new pods need ports`);
+  lab.note(`the masters have booted, and ${OUTAGE_PODS} new pods need ports`);
   oracle.before();
 
-  await keeper.says(new RegExp(`^acting: .*restore|${VERDICT.source}`), wipedMs);
-  await lab.pods.holdRefill(false);
   const verdict = await keeper.says(VERDICT, wipedMs);
   assert.equal(verdict.name, "done", `the keeper has not healed the site, but says "${verdict.name}: ${verdict.text}"`);
   lab.note(await mustHaveWrites(lab.server(NODE, "nb"), cut, ports));

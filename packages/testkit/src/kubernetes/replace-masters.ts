@@ -39,13 +39,7 @@ export const REPLACE_MASTERS: Trial = {
 
     const keeper = new KeeperPod(lab, await nodeOf(lab, "ovnha"));
     await loseAllMasters(lab, oracle, keeper).finally(() => lab.note(keeper.log));
-    // The keeper restores only once a day, so the check must fail although every part works again.
-    await lab.until("every part of the protection to work", async () => {
-      const { output } = await lab.operator.ovnha([...CHECK, "--json"]);
-      // Progress lines from stderr may come first.
-      const parts: readonly { readonly state: string }[] = JSON.parse(output.slice(output.indexOf("{"))).parts;
-      return parts.every(({ state }) => state === "working" || state === "not-set-up");
-    });
+    await lab.until("the site to be protected again", async () => (await lab.operator.ovnha(CHECK)).code === 0);
   },
 };
 

@@ -15,6 +15,7 @@ import { HELD, mustShow } from "./held.ts";
 import { installKeeper } from "./keeper.ts";
 import type { KubernetesLab } from "./lab.ts";
 import { LEADER_CHECKER } from "./leader-checker.ts";
+import { DISK_GUARD } from "./disk-guard.ts";
 import { NEW_CLUSTER } from "./new-cluster.ts";
 import { OPENSTACK_HELM } from "./openstack-helm.ts";
 import type { Oracle } from "./oracle.ts";
@@ -214,6 +215,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
   ...KEEPER_MOVES,
   ...REFILL,
   ...NEW_CLUSTER,
+  "disk-guard": DISK_GUARD,
   "replace-masters": REPLACE_MASTERS,
   "new-first-master": NEW_FIRST_MASTER,
   offsite: OFFSITE,

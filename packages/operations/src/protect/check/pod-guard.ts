@@ -9,7 +9,9 @@ const REINSTALL = "Run `helm upgrade` for ovnha to install it again.";
 /** The time limit of the Job that installs the guard, in ms. */
 const INSTALLATION_MS = 20 * 60_000;
 
-const configMapSchema = z.object({ metadata: z.object({ name: z.string(), creationTimestamp: z.string().optional() }) });
+const configMapSchema = z.object({
+  metadata: z.object({ name: z.string(), creationTimestamp: z.string().optional() }),
+});
 
 /** Returns whether Helm may still be installing the guard. The keeper starts first, and must not alert about that. */
 export function mayBeInstalling(configMaps: readonly unknown[] | Error, nowMs: number): boolean {
