@@ -3,7 +3,7 @@ import { RunnerError } from "@ovnha/runner";
 import { z } from "zod";
 import { runnerOf } from "../../edge/runners.ts";
 import { KUBE_OVN, KUBE_OVN_HCP } from "../../../site/layouts/kubernetes.ts";
-import type { PlatformState, RepairObstacles, Site } from "../../../site/site.ts";
+import type { PlatformState, Site } from "../../../site/site.ts";
 import { repairObjects } from "../admission.ts";
 import { DISK_GUARD, DISK_GUARD_OBJECTS } from "../disk-guard.ts";
 import { FREEZE, HOLD } from "../holds.ts";
