@@ -23,10 +23,7 @@ hook=$(variable BASH_ENV)
   refuse "A rollout must restart one member at a time. Set the maxUnavailable of ovn-central to 1."
 ovnha gate --namespace "$namespace" --no-reboot --wait --limit 2m ||
   refuse "The databases cannot tolerate a restart now. Fix the problem above."
-# The gate does not check that a deleted pod would return to its node.
-if ovnha doctor --namespace "$namespace" --json | grep -Eq '"code": *"(master-replacement|pods-rejected)"'; then
-  refuse "A restarted ovn-central pod might not return. Run ovnha doctor, and follow its advice."
-fi
+ovnha restart --namespace "$namespace" --dry-run || refuse "The members cannot be restarted safely. Fix the problem above."
 
 # Kubernetes deletes the record together with its owner, so a reinstalled Kube-OVN starts as a new one.
 kube delete configmap ovnha-disk-guard-record --ignore-not-found

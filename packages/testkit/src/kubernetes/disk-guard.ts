@@ -4,7 +4,7 @@ import { KEYS } from "../lab/server.ts";
 import { pidOf } from "./agents.ts";
 import { helm, NODE, TIDY_MS } from "./chart.ts";
 import { boot, reinstall } from "./damage.ts";
-import { installAsInGuide, upgradeAsInGuide } from "./guide.ts";
+import { installAsInGuide, temporaryPodsRemoved, upgradeAsInGuide } from "./guide.ts";
 import { KeeperPod } from "./keeper-pod.ts";
 import { installKubeOvnChart } from "./kube-ovn-chart.ts";
 import type { KubernetesLab } from "./lab.ts";
@@ -13,20 +13,36 @@ import { CHECK } from "./replace-masters.ts";
 import type { Trial } from "./trial.ts";
 
 const START_SCRIPT = /^bash\0\/kube-ovn\/start-db\.sh/;
+const SOUTHBOUND = /^ovsdb-server\0.*ovnsb_db\.db/;
 
 export const DISK_GUARD: Trial = {
   about: "the disk guard survives upgrades, lets a wiped master join, and blocks nothing once ovnha is uninstalled",
   async install(lab) {
     await installKubeOvnChart(lab);
-    await installAsInGuide(lab);
+    await mustRefuseUnsafeRestart(lab);
+    await upgradeAsInGuide(lab);
+    await temporaryPodsRemoved(lab);
   },
   async act(lab, oracle) {
     await mustSurviveUpgrades(lab);
+    await oracle.acceptUpgrade();
     await mustRestartWithoutApi(lab);
     await mustLetFirstMasterJoin(lab, oracle);
     await mustEndWithRelease(lab, oracle);
   },
 };
+
+/** A master without its label would not get its pod back. */
+async function mustRefuseUnsafeRestart(lab: KubernetesLab): Promise<void> {
+  const [label, value] = lab.settings.masterLabel;
+  await lab.kubectl("label", "node/master2", `${label}-`);
+  await assert.rejects(installAsInGuide(lab), /ovnha-disk-guard/);
+  const log = await lab.kubectl("logs", "job/ovnha-disk-guard");
+  lab.note(log);
+  assert.match(log, /CANNOT_COME_BACK|master label/);
+  assert.doesNotMatch(await lab.kubectl("get", "deployment/ovn-central", "--output=json"), /BASH_ENV/);
+  await lab.kubectl("label", "node/master2", `${label}=${value}`);
+}
 
 async function mustSurviveUpgrades(lab: KubernetesLab): Promise<void> {
   const template = (): Promise<string> =>
@@ -42,10 +58,10 @@ async function mustSurviveUpgrades(lab: KubernetesLab): Promise<void> {
 
 async function mustRestartWithoutApi(lab: KubernetesLab): Promise<void> {
   const node = lab.node("master2");
-  const before = pidOf(node, START_SCRIPT);
+  const before = pidOf(node, SOUTHBOUND);
   await lab.withoutApi(async () => {
-    await node.run("sh", "-c", `kill -KILL ${before}`);
-    await lab.until("the container to restart", () => (pidOf(node, START_SCRIPT) ?? before) !== before);
+    await node.run("sh", "-c", `kill -KILL ${pidOf(node, START_SCRIPT)}`);
+    await lab.until("the container to restart", () => (pidOf(node, SOUTHBOUND) ?? before) !== before);
     for (const key of KEYS)
       await lab.until(`${key} to connect`, async () => (await lab.server(node.name, key).row())?.connected);
   });

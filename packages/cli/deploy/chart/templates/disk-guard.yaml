@@ -6,7 +6,14 @@ metadata: { name: ovnha-disk-guard, namespace: {{ quote .Release.Namespace }} }
 data:
   disk-guard.sh: {{ .Files.Get "disk-guard.sh" | toJson }}
 ---
-# These permissions exist only while the Job below runs.
+# This account exists only while the Job below runs.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: ovnha-disk-guard
+  namespace: {{ quote .Release.Namespace }}
+  annotations: {{ include "ovnha.guardRightsHook" . }}
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -16,7 +23,11 @@ metadata:
 rules:
   - { apiGroups: [apps], resources: [deployments], resourceNames: [ovn-central], verbs: [get, list, watch, patch] }
   - { apiGroups: [""], resources: [configmaps], verbs: [create] }
-  - { apiGroups: [""], resources: [configmaps], resourceNames: [ovnha-disk-guard-record], verbs: [delete] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [ovnha-disk-guard-record], verbs: [get, delete] }
+  # For "ovnha restart --dry-run", which checks that it could restart a member, and that the pod would be admitted again.
+  - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
+  - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
+  {{- include "ovnha.workloads" . | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -25,16 +36,16 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   annotations: {{ include "ovnha.guardRightsHook" . }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: ovnha-disk-guard }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: ovnha-disk-guard, namespace: {{ quote .Release.Namespace }} }]
 ---
-# The gate checks the pods on the node that restarted last.
+# The checks read the nodes' labels, and the pods on the node that restarted last.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: ovnha-disk-guard
   annotations: {{ include "ovnha.guardRightsHook" . }}
 rules:
-  - { apiGroups: [""], resources: [pods], verbs: [list] }
+  - { apiGroups: [""], resources: [nodes, pods], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -42,7 +53,7 @@ metadata:
   name: ovnha-disk-guard
   annotations: {{ include "ovnha.guardRightsHook" . }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: ovnha-disk-guard }
-subjects: [{ kind: ServiceAccount, name: ovnha, namespace: {{ quote .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: ovnha-disk-guard, namespace: {{ quote .Release.Namespace }} }]
 ---
 # It restarts the members one at a time, so it runs after the first backup.
 apiVersion: batch/v1
@@ -54,6 +65,7 @@ metadata:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-weight: "2"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: 1200
@@ -62,7 +74,7 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      serviceAccountName: ovnha
+      serviceAccountName: ovnha-disk-guard
       {{- include "ovnha.pod" . | nindent 6 }}
       {{- include "ovnha.tolerations" . | nindent 6 }}
       {{- if include "ovnha.node" . }}
