@@ -1,4 +1,8 @@
 # The chart's change to the Deployment ovn-central. It does nothing while the ConfigMap ovnha-disk-guard is missing.
+# Apply it server-side, which appends the variable. "kubectl ko nb restore" looks for NODE_IPS at its original position.
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ovn-central }
 spec:
   template:
     spec:

@@ -37,24 +37,26 @@ ovnha_has_leader() {
   return 1
 }
 
+# The record outlives the chart, and this script does not.
+ovnha_is_armed() {
+  [[ -e $BASH_ENV && -e ${BASH_ENV%/*}/initialized ]]
+}
+
 ovnha_must_wait() {
-  [[ -e $ovnha_record ]] && ! ovnha_has_any_file && ! ovnha_has_leader
+  ovnha_is_armed && ! ovnha_has_any_file && ! ovnha_has_leader
 }
 
 ovnha_explain() {
-  local namespace=${POD_NAMESPACE:-kube-system}
   printf '%s\n' \
     "ovnha disk guard: $1" \
     "This Kube-OVN has had databases before, so this master may join a cluster, but" \
     "not create an empty one. Its disk may have been wiped, or may not be mounted." \
     "If no master has a leader, and ovnha's keeper does not repair that, run:" \
-    "  ovnha recover --namespace $namespace" \
-    "To start again with empty databases instead, run:" \
-    "  kubectl delete configmap ovnha-disk-guard-record --namespace $namespace"
+    "  ovnha recover --namespace ${POD_NAMESPACE:-kube-system}"
 }
 
 ovnha_guard() {
-  local ovnha_record=${BASH_ENV%/*}/initialized ovnha_folder=${OVN_DBDIR:-/etc/ovn} ovnha_others=() address
+  local ovnha_folder=${OVN_DBDIR:-/etc/ovn} ovnha_others=() address
   local own=${DB_CLUSTER_ADDR:-${POD_IP-}} all
   IFS=$', \t' read -r -a all <<<"${NODE_IPS-}"
   for address in "${all[@]}"; do [[ $address == "$own" ]] || ovnha_others+=("$address"); done
@@ -63,6 +65,7 @@ ovnha_guard() {
 
   if ovnha_must_wait; then
     ovnha_explain "BLOCKED, because this master has no database files."
+    echo "To give up the data and start with empty databases, uninstall the ovnha chart."
     # The first process of a container ignores a signal for which it has no handler.
     trap 'exit 1' TERM
     while sleep 3 & wait $!; ovnha_must_wait; do :; done
@@ -70,7 +73,7 @@ ovnha_guard() {
     echo "ovnha disk guard: no longer blocked."
   fi
 
-  [[ -e $ovnha_record && $own == "${all[0]}" && ${#ovnha_others[@]} -gt 0 ]] || return 0
+  ovnha_is_armed && [[ $own == "${all[0]}" && ${#ovnha_others[@]} -gt 0 ]] || return 0
   if ovnha_is_complete nb && ovnha_is_complete sb; then return 0; fi
   if ovnha_is_standalone nb || ovnha_is_standalone sb; then return 0; fi
   ovnha_explain "this master lacks a complete database file, and tries to join."

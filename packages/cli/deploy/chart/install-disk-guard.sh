@@ -37,7 +37,7 @@ data:
   initialized: This Kube-OVN has had databases, so ovnha's disk guard lets no master create empty ones.
 RECORD
 # Helm and GitOps tools keep the fields of another manager. Flux removes those of the manager kubectl.
-kube patch deployment ovn-central --field-manager ovnha --patch "$patch"
+printf %s "$patch" | kube apply --server-side --field-manager ovnha --filename -
 kube rollout status deployment ovn-central --timeout 15m
 [ "$(variable BASH_ENV)" = "$guard" ] ||
   refuse "An operator has reverted the change to ovn-central. Add disk-guard.patch.yaml to its configuration."

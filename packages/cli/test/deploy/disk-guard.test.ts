@@ -72,7 +72,7 @@ describe.skipIf(realOvs() === "skip")("with Open vSwitch", () => {
   test.each(["missing", "empty"])("a master with %s files waits, says what to run, and can be ended", async (nb) => {
     const { child, log, outcome, until } = await start({ nb, env: { POD_NAMESPACE: "ovn" } });
     expect(await outcome()).toBe("BLOCKED");
-    await until(/ovnha recover --namespace ovn\n.*\n.*delete configmap.*\n/);
+    await until(/ovnha recover --namespace ovn\n.*uninstall.*\n/);
     expect(
       log()
         .split("\n")
@@ -83,10 +83,10 @@ describe.skipIf(realOvs() === "skip")("with Open vSwitch", () => {
     expect(log()).not.toContain("started");
   });
 
-  test("a blocked master starts when the record is deleted", async () => {
+  test.each(["initialized", "disk-guard.sh"])("a blocked master starts when %s is deleted", async (name) => {
     const { folder, outcome, until } = await start({});
     expect(await outcome()).toBe("BLOCKED");
-    rmSync(join(folder, "initialized"));
+    rmSync(join(folder, name));
     expect(await until(/started with.*\n/)).toBe(`started with ${NODE_IPS}\n`);
   });
 

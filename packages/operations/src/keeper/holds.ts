@@ -44,11 +44,11 @@ export function proposeHold(context: KeeperContext): Candidate[] {
  * Proposes to start what the keeper has stopped or held for a restore, if no member has the original data.
  *
  * Keeping a new cluster down then protects nothing, and a site that its controller can refill is better than none. For example, the
- * controller refills the cluster in the seconds before it is stopped, so that only an operator may discard it.
+ * backup's disk fails while the keeper waits for its evidence.
  */
 export function proposeRelease(context: KeeperContext): Candidate[] {
-  const { site, facts, recovery, attempts } = context;
-  const hasStopped = hasStoppedServers(attempts);
+  const { site, facts, recovery } = context;
+  const hasStopped = hasStoppedServers(context);
   const isKeptDown = ({ name, state, file }: Server): boolean =>
     site.platform?.held.includes(name) === true || (hasStopped && state === "stopped" && file !== undefined);
   const affected = recovery.filter(({ servers }) => servers.some(isKeptDown));
@@ -68,15 +68,22 @@ export function proposeRelease(context: KeeperContext): Candidate[] {
   });
   const title = `release ${members}, because the keeper cannot restore the lost data`;
   const plan = keeperPlan(context, recovery.map(unchanged), title, { steps: [start] });
-  return [{ action: "release", key: KEYS.release, plan, decisions: [] }];
+  // These records are the consent to discard the cluster, which must not cover what clients write from now on.
+  const supersedes = (facts.hosts.records ?? []).flatMap(({ plan: id, accidental = [] }) =>
+    accidental.length > 0 ? id : [],
+  );
+  return [{ action: "release", key: KEYS.release, plan: { ...plan, supersedes }, decisions: [] }];
 }
 
-/** Returns whether the keeper's last word was to stop servers. After a release or a restore, a stopped server is an operator's. */
-function hasStoppedServers(attempts: readonly PastAction[]): boolean {
+/** Returns whether the keeper has stopped servers that have not run since. Any other stopped server is an operator's. */
+function hasStoppedServers({ attempts, facts: { endedStops = [] } }: KeeperContext): boolean {
   const endsStop = ({ key, outcome }: PastAction): boolean =>
     outcome === "done" && (key === KEYS.release || key === KEYS.rebuild);
   const endedMs = Math.min(DAY_MS, ...attempts.filter(endsStop).map(({ ageMs }) => ageMs));
-  return attempts.some(({ key, ageMs }) => ageMs < endedMs && (key.startsWith(KEYS.contain) || key === KEYS.rebuild));
+  // Even a refused restore leaves a new cluster stopped.
+  const mayHaveStopped = ({ key, outcome }: PastAction): boolean =>
+    key === KEYS.rebuild || (key.startsWith(KEYS.contain) && outcome !== "refused");
+  return attempts.some((past) => past.ageMs < endedMs && mayHaveStopped(past) && !endedStops.includes(past.id ?? ""));
 }
 
 function targetsOf(decisions: readonly Decision[], isTarget: (server: Server) => boolean): Target[] {

@@ -72,6 +72,7 @@ function proposeStopOrRelease(context: KeeperContext): Candidate[] {
 
 /** Returns whether the keeper will rebuild or restore once it has its evidence. `before`: the counted actions that come first. */
 function canFollow(context: KeeperContext, before: number): boolean {
+  if (context.facts.isRebuildUnsafe === true) return false;
   return proposeRecovery(context).some(
     (candidate) =>
       ACTIONS[candidate.action].replacesCluster === true &&

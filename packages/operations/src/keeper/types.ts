@@ -23,6 +23,10 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly actions: readonly PastAction[];
   /** The IDs of the actions after which a survey has found ovn-northd running. A later pause is an operator's. */
   readonly cleanedUp?: readonly string[] | undefined;
+  /** The IDs of the actions after which every database has had a leader. A later stop is an operator's. */
+  readonly endedStops?: readonly string[] | undefined;
+  /** The simulation has refused a rebuild or restore during this outage. */
+  readonly isRebuildUnsafe?: boolean | undefined;
   /** A description of whatever holds the operation lock or the gate. */
   readonly otherOperation?: string | undefined;
   /** That operation is a hold of the gate, and not a plan. */

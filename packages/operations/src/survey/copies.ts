@@ -130,6 +130,10 @@ export function hasRecordedConsent(database: Database, id: string, servers: read
     if (!accidental.includes(id) && !(isUnfinished && isReplaced)) return false;
     // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.
     if (accidental.includes(id) && options.accepted?.includes(id) === true) return false;
+    // So does the keeper when it lets that cluster run again.
+    const isWithdrawal = ({ kind, supersedes, accidental: own = [] }: PlanRecord): boolean =>
+      kind === "keeper" && supersedes.includes(record.plan) && !own.includes(id);
+    if (records.some(isWithdrawal)) return false;
     // The first stage of a restore leaves such a Southbound running on purpose.
     if (isUnfinished && awaitsResync === true) return true;
     const isCommitted = isUnfinished && ["moved", "placed"].includes(stage) && !abandoned.includes(record);

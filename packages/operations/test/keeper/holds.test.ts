@@ -1,7 +1,7 @@
 /** Without an original on any member, the keeper keeps wiped members down only while its restore can follow. */
 import { describe, expect, test } from "vitest";
 import { rehearseInSurvey } from "../../src/site.ts";
-import { DAY_MS, rivals, site, spares, surveyOf } from "../recovery/surveys.ts";
+import { DAY_MS, record, rivals, site, spares, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER, type State } from "../rehearse/states.ts";
 import { type Case, decisions, did, founding, LAST, seen, twoWiped } from "./rounds.ts";
 
@@ -42,6 +42,7 @@ const OBSTACLES: [string, Case][] = [
   ["the backup lacks a commit", { history: seen(LAST + 1) }],
   ["a restore has failed today", { actions: [ago(99, "rebuild", "failed")] }],
   ["its restore keeps being refused", { actions: [97, 98, 99].map((ms) => ago(ms, "rebuild", "refused")) }],
+  ["the simulation has refused the restore", { isRebuildUnsafe: true }],
   ["the daily limit is reached", { limits: { actionsPerDay: 1 }, actions: [ago(99, "rebuild")] }],
 ];
 
@@ -95,12 +96,24 @@ describe("release", () => {
     "starts the stopped cluster again if %s",
     (_about, given) => {
       const actions = [...(given.actions ?? []), CONTAINED];
-      expect(outcome(contained, { ...rivals(), ...given, actions })).toBe("release");
+      const last = decisions(contained, { ...READY, ...rivals(), ...given, actions }).at(-1);
+      expect(last).toMatchObject({ state: "acting", action: "release" });
     },
   );
 
   test("lets held members start, although the ledger was wiped", () => {
     expect(outcome(allWiped, { ...onKubernetes({ held: ["m1"] }), backups: backups(-DAY_MS) })).toBe("release");
+  });
+
+  test("withdraws the containment's consent, so that the refilled cluster is not discarded later", () => {
+    const containment = record("done", { kind: "keeper", successions: [], accidental: [OTHER] });
+    const stopped = { ...rivals(600), hosts: { records: [containment] }, actions: [CONTAINED] };
+    expect(outcome(contained, stopped)).toBe("restore");
+    const release = decisions(contained, { ...READY, ...stopped, may: ["contain"] }).at(-1)!;
+    if (!("plan" in release)) expect.fail(release.text);
+    const { supersedes = [] } = release.plan;
+    const records = [containment, record("done", { plan: "0000ffff", kind: "keeper", successions: [], supersedes })];
+    expect(outcome(contained, { ...rivals(600), hosts: { records } })).toBe("no-open-question");
   });
 
   test("passes the simulation", async () => {
@@ -116,6 +129,8 @@ describe("release", () => {
     ["a silent member may have it", (state) => contained(state).with("unreachable", 3), {}],
     ["Southbound has survived", (state) => (state.database === NB ? contained(state) : state), {}],
     ["an operator has stopped the cluster", contained, { actions: [] }],
+    ["an operator has started it, and stopped it again", contained, { endedStops: [CONTAINED.id] }],
+    ["the containment was refused", contained, { actions: [{ ...CONTAINED, outcome: "refused" }] }],
     ["an operator has stopped it after a release", contained, { actions: [CONTAINED, ago(9, "release")] }],
     ["an operator has stopped it after a restore", contained, { actions: [CONTAINED, ago(9, "rebuild")] }],
   ])("does not happen if %s", (_about, fault, given) => {

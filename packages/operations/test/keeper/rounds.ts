@@ -59,6 +59,8 @@ export type Case = More &
       | "doubts"
       | "isNew"
       | "workloadUid"
+      | "endedStops"
+      | "isRebuildUnsafe"
     >
   > & {
     may?: readonly KeeperRight[];
@@ -83,6 +85,8 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
     doubts,
     isNew,
     workloadUid,
+    endedStops,
+    isRebuildUnsafe,
     settings,
     ...more
   } = given;
@@ -104,6 +108,8 @@ export function decisions(fault: (state: State) => State, given: Case = {}): Kee
       doubts,
       isNew,
       workloadUid,
+      endedStops,
+      isRebuildUnsafe,
     };
     const next = decideKeeper(
       { ...site, ...settings, keeper: { may, evidenceSeconds: 60, ...limits } },

@@ -48,6 +48,12 @@ async function mustSurviveUpgrades(lab: KubernetesLab): Promise<void> {
   const template = (): Promise<string> =>
     lab.kubectl("get", "deployment/ovn-central", "--output=jsonpath={.spec.template}");
   const patched = await template();
+  const { env } = JSON.parse(patched).spec.containers[0];
+  assert.equal(
+    env.at(-1).name,
+    "BASH_ENV",
+    "the patch has moved the variables that Kube-OVN's scripts read by position",
+  );
   await helm(lab, "upgrade", "kube-ovn", "kubeovn/kube-ovn");
   await helm(lab, "upgrade", "kube-ovn", "kubeovn/kube-ovn", "--server-side=false");
   await lab.installKubeOvn();

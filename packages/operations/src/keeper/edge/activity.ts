@@ -8,7 +8,7 @@ import type { KeeperFacts } from "../types.ts";
 import { type Entry, readLedger } from "./ledger.ts";
 import { pastRebuilds, type SavedState } from "./saved-state.ts";
 
-export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "halfDone" | "cleanedUp"> & {
+export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "halfDone" | "cleanedUp" | "endedStops"> & {
   readonly actions: readonly Entry[];
 };
 
@@ -32,6 +32,7 @@ export async function readActivity(site: Site, state: SavedState): Promise<Activ
   return {
     actions: [...entries, ...forgotten],
     cleanedUp: saved.cleanedUp,
+    endedStops: saved.endedStops,
     otherOperation: other?.text,
     isGateHeld: other?.state === "holding",
     halfDone: own.flatMap(({ plan }) => plan ?? []),

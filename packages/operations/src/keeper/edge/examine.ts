@@ -83,6 +83,9 @@ export class KeeperExaminer {
     const isWorking = situationsOf(site, sample, { history }).every(({ leader }) => leader !== undefined);
     const { volumes, observed, workloadUid } = await this.#state.update((state) => ({
       workloadUid: (isWorking ? presentUid : undefined) ?? state.workloadUid,
+      ...(hasLeaders(sample) && {
+        endedStops: activity.actions.flatMap(({ id, outcome }) => (outcome === "begun" ? [] : id)),
+      }),
       setAside: state.setAside.flatMap((writes) => followMove(site, writes, hosts)),
       volumes: learnVolumes(state.volumes, sample, history),
       observed: learnClusters(state.observed, sample, history),
@@ -210,6 +213,11 @@ export class KeeperExaminer {
 function serverStates({ databases }: Observation): string {
   const rows = databases.flatMap(({ members }) => members.map(serverRowOf));
   return JSON.stringify(rows.map((row) => row && [row.model, row.cid, row.sid, row.connected, row.leader]));
+}
+
+/** Returns whether every database has a leader, in whichever cluster. */
+function hasLeaders({ databases }: Observation): boolean {
+  return databases.every(({ members }) => members.some((seen) => serverRowOf(seen)?.leader === true));
 }
 
 function fileClusters({ databases }: Observation): string {

@@ -78,6 +78,8 @@ export class Keeper {
   #refusals: readonly { readonly id: string; readonly key: string; readonly atMs: number }[] = [];
   /** A repair that the simulation has found unsafe. It is not tried again until its plan changes. */
   #unsafe: { readonly key: string; readonly alert: KeeperDecision } | undefined;
+  /** Unlike `#unsafe`, this outlasts the changes that a release makes to the plan. */
+  #isRebuildUnsafe = false;
 
   constructor(options: KeeperOptions) {
     checkArguments(signatures.newKeeper, [options]);
@@ -147,6 +149,7 @@ export class Keeper {
 
     const isOutage = hasOutage(examined);
     if (!isOutage) {
+      this.#isRebuildUnsafe = false;
       this.#rescuer.endOutage();
       this.#reporter.endOutage(examined.decision);
     }
@@ -204,7 +207,8 @@ export class Keeper {
   }
 
   #decide(site: Site, facts: Facts): KeeperDecision {
-    const { decision, evidence } = decideKeeper(site, { ...facts, actions: this.#attempts(facts) }, this.#evidence);
+    const own = { actions: this.#attempts(facts), isRebuildUnsafe: this.#isRebuildUnsafe };
+    const { decision, evidence } = decideKeeper(site, { ...facts, ...own }, this.#evidence);
     this.#evidence = evidence;
     if (decision.state !== "acting" || simulationKey(decision) !== this.#unsafe?.key) this.#unsafe = undefined;
     return this.#unsafe?.alert ?? decision;
@@ -247,6 +251,7 @@ export class Keeper {
     if (blocker === undefined) return decision;
     const text = `the keeper will not run the repair "${decision.text}", because it is unsafe: ${withRemedy(blocker)}`;
     const alert = { state: "needs-person", code: "unsafe-plan", text, nextCommand: "doctor" } as const;
+    this.#isRebuildUnsafe ||= ACTIONS[decision.action].replacesCluster === true;
     // An urgent action is always chosen first, so it goes into backoff to let the repairs behind it proceed.
     if (ACTIONS[decision.action].isQueued) this.#unsafe = { key: simulationKey(decision), alert };
     else this.#noteRefusal(decision);

@@ -46,6 +46,8 @@ export interface KeeperState {
   readonly rejected: readonly CheckedCopy[];
   /** See `KeeperFacts.cleanedUp`. */
   readonly cleanedUp: readonly string[];
+  /** See `KeeperFacts.endedStops`. */
+  readonly endedStops?: readonly string[] | undefined;
   readonly setAside: readonly SetAsideWrites[];
 }
 
@@ -87,6 +89,7 @@ export const keeperStateSchema: z.ZodType<KeeperState> = z.object({
   rescued: z.record(z.string(), rescuedCopy).default({}),
   rejected: z.array(checkedCopy).default([]),
   cleanedUp: z.array(z.string()).default([]),
+  endedStops: z.array(z.string()).optional(),
   setAside: z.array(setAsideSchema).default([]),
 });
 

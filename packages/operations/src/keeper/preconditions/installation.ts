@@ -1,4 +1,5 @@
 /** Keeps the keeper from undoing an operator's reinstallation. */
+import { clustersOf } from "../../survey/clusters.ts";
 import type { KeeperContext } from "../context.ts";
 import type { Precondition } from "./precondition.ts";
 
@@ -16,10 +17,12 @@ export function isReinstalled({ site, facts, recovery }: KeeperContext): boolean
 export const sameInstallation: Precondition<unknown> = {
   code: "same-installation",
   rule: "On Kubernetes, the database workload has the same UID as when the keeper last saw the original clusters working. Another UID shows that an operator has reinstalled OVN.",
-  violations: (context) =>
-    isReinstalled(context)
-      ? [
-          "OVN was reinstalled, so the keeper changes nothing. To keep the new cluster, run `ovnha doctor --accept content-lost`",
-        ]
-      : [],
+  violations(context) {
+    if (!isReinstalled(context)) return [];
+    const hasSurvivor = context.recovery.some(({ servers, clusterId = "" }) => clustersOf(servers).has(clusterId));
+    const back = hasSurvivor ? " A member still has the earlier data, which `ovnha recover` brings back." : "";
+    return [
+      `OVN was reinstalled, so the keeper changes nothing.${back} To keep the new cluster, run \`ovnha doctor --accept content-lost\``,
+    ];
+  },
 };
