@@ -19,18 +19,14 @@ void inLab({ about, onSite: WRITES_ONE_SWITCH }, async (lab) => {
   console.log(`${WRITERS} writers, ${runs} attempts, counter = ${row?.other_config.get("n")}`);
 
   async function addOne(): Promise<void> {
-    await using own = await openNorthbound(lab.connection());
+    await using own = await openNorthbound({ ...lab.connection(), retryWrites: true });
     await using nb = await own.replicate({ Logical_Switch: ["other_config"] });
-    await own.edit(
-      nb,
-      (tx) => {
-        runs++;
-        const row = tx.read(nb.Logical_Switch, counter);
-        if (row === undefined) throw new Error("the switch that stores the counter was deleted");
-        const next = Number(row.other_config.get("n")) + 1;
-        tx.update(row, { other_config: new Map(row.other_config).set("n", String(next)) });
-      },
-      { attempts: 100 },
-    );
+    await own.edit(nb, (tx) => {
+      runs++;
+      const row = tx.read(nb.Logical_Switch, counter);
+      if (row === undefined) throw new Error("the switch that stores the counter was deleted");
+      const next = Number(row.other_config.get("n")) + 1;
+      tx.update(row, { other_config: new Map(row.other_config).set("n", String(next)) });
+    });
   }
 });

@@ -1,11 +1,11 @@
 /** What changes in a table, without a missed or repeated change when the leader dies? */
 import { openNorthbound } from "@ovnha/ovsdb/ovn";
-import { inLab, writeSurely } from "@ovnha/ovsdb/examples";
+import { inLab } from "@ovnha/ovsdb/examples";
 
 const about = "Prints the logical switches and every change.";
 
 void inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
-  await using db = await openNorthbound(lab.connection());
+  await using db = await openNorthbound({ ...lab.connection(), retryWrites: true });
   await using nb = await db.replicate({ Logical_Switch: ["name", "external_ids"] });
   await Promise.all(lab.isOwn ? [follow(), write()] : [follow()]);
 
@@ -21,9 +21,7 @@ void inLab({ about, onSite: "only observes, until Ctrl-C" }, async (lab) => {
     const { red } = await db.transact((tx) => ({ red: tx.insert("Logical_Switch", { name: "red" }) }));
     console.log("        (killing the leader)");
     await lab.act("kill", await lab.leader());
-    await writeSurely(() =>
-      db.transact((tx) => tx.row("Logical_Switch", red).update({ name: "blue" }).expect(1), { once: true }),
-    );
+    await db.transact((tx) => tx.row("Logical_Switch", red).update({ name: "blue" }).expect(1));
     await db.transact((tx) => tx.row("Logical_Switch", red).delete().expect(1));
   }
 });

@@ -83,12 +83,10 @@ export class Lab {
   /** Gives the sandbox something to lose. */
   async addSwitches(count: number): Promise<void> {
     this.#ownControl();
-    await using db = await openNorthbound(this.connection());
-    await writeSurely(() =>
-      db.transact((tx) => {
-        for (let number = 0; number < count; number++) tx.insert("Logical_Switch", { name: `sw${number}` });
-      }),
-    );
+    await using db = await openNorthbound({ ...this.connection(), retryWrites: true });
+    await db.transact((tx) => {
+      for (let number = 0; number < count; number++) tx.insert("Logical_Switch", { name: `sw${number}` });
+    });
   }
 
   /** Returns the names of all switches, as a new client sees them. */
@@ -108,9 +106,9 @@ export class Lab {
     await Promise.race([running.catch(() => {}), pause(END_MS, undefined, { ref: false })]);
     try {
       const signal = AbortSignal.timeout(END_MS);
-      await using db = await openNorthbound({ ...this.connection(), signal });
+      await using db = await openNorthbound({ ...this.connection(), signal, retryWrites: true });
       for (const name of this.#added)
-        await writeSurely(() => db.transact((tx) => void tx.where("Logical_Switch", { name }).delete(), { signal }));
+        await db.transact((tx) => void tx.where("Logical_Switch", { name }).delete(), { signal });
     } catch (error) {
       const commands = this.#added.map((name) => `--if-exists ls-del ${name}`).join(" -- ");
       console.error(
@@ -198,6 +196,8 @@ export async function inFolder(
 /**
  * Repeats a write a few times until it is committed, and never writes twice. If a reply is lost, for example because the leader died, it
  * asks the cluster what happened, and writes again only if the first try was not committed.
+ *
+ * @deprecated Pass `retryWrites: true` to the client or to the call.
  */
 export async function writeSurely(write: () => Promise<unknown>): Promise<void> {
   for (let tries = 1; ; tries++) {

@@ -42,7 +42,7 @@ export class Writer implements AsyncDisposable {
         this.#longestMs = Math.max(this.#longestMs, performance.now() - lastMs);
         lastMs = performance.now();
       } catch (error) {
-        // The cluster has promised nothing about this switch. `writeSurely` shows how to find out whether it exists.
+        // The cluster has promised nothing about this switch. With `retryWrites`, the client would find out whether it exists.
         if (!(error instanceof OvsdbError || signal.aborted)) throw error;
       }
       await pause(EVERY_MS);

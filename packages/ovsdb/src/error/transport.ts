@@ -86,7 +86,12 @@ export class UnavailableError extends OvsdbError {
 export type OutcomeResolution<Result = unknown> =
   | { readonly committed: true; readonly result?: Result }
   | { readonly committed: false }
-  | { readonly committed: "unknown"; readonly why: string };
+  | {
+      readonly committed: "unknown";
+      readonly why: string;
+      /** True if a server has not answered yet, so that a later `resolve` may know. False if the rows cannot tell. */
+      readonly canAskAgain?: boolean | undefined;
+    };
 
 export type ResolveOptions = {
   /** Milliseconds until the answer is "unknown"; default: `limits.transactMs`. */
@@ -105,18 +110,28 @@ export type Resolve = (options?: ResolveOptions) => Promise<OutcomeResolution>;
 
 /**
  * The reply to a transaction was lost: the connection ended, or time ran out, after it was sent. The transaction may
- * have been committed, or may still be committed later. The client never sends it again. Before you do, call `resolve`,
- * which asks the cluster. `resolve` is undefined if the transaction had no guard (see the option `once`).
+ * have been committed, or may still be committed later. Before you send it again, call `resolve`, which asks the cluster.
+ * `resolve` is undefined if the transaction had no guard (see the option `once`). With the option `retryWrites`, the client
+ * has already tried that.
  */
 export class OutcomeUnknownError extends OvsdbError {
   override readonly name: string = "OutcomeUnknownError";
   readonly resolve: Resolve | undefined;
-  constructor(message: string, fields: OvsdbErrorFields & { readonly resolve?: Resolve | undefined } = {}) {
-    const remedy =
-      fields.resolve === undefined
-        ? "Before you retry, read the affected rows to check the outcome"
-        : "Before you retry, call error.resolve() to check the outcome";
+  /** Whether calling `resolve` can help. If not, only your program can tell from the rows what has happened. */
+  readonly canAskAgain: boolean;
+  constructor(
+    message: string,
+    fields: OvsdbErrorFields & {
+      readonly resolve?: Resolve | undefined;
+      readonly canAskAgain?: boolean | undefined;
+    } = {},
+  ) {
+    const { canAskAgain = fields.resolve !== undefined } = fields;
+    const remedy = canAskAgain
+      ? "Before you retry, call error.resolve() to check the outcome"
+      : "Before you retry, read the affected rows to check the outcome";
     super("OUTCOME_UNKNOWN", `${message}. ${remedy}`, { origin: "transport", details: message, ...fields });
     this.resolve = fields.resolve;
+    this.canAskAgain = canAskAgain;
   }
 }

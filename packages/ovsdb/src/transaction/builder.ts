@@ -249,6 +249,19 @@ export class TransactionBuilder {
     this.#closed = true;
   }
 
+  /** @internal Runs a function on a closed builder, and returns the operations that it adds. They are not kept. */
+  tryOut(build: () => void): LaidOperation[] {
+    const count = this.operations.length;
+    this.#closed = false;
+    try {
+      build();
+      return this.operations.slice(count);
+    } finally {
+      this.#closed = true;
+      this.operations.length = count;
+    }
+  }
+
   /**
    * ovsdb-server deletes a row of a non-root table at once if no strong reference points to it. An insert would then
    * return the uuid of a row that never exists. Returns undefined if all inserted rows plainly exist after the commit.

@@ -126,7 +126,8 @@ function explain(operations: readonly LaidOperation[], verdict: Verdict): Verdic
   return { type: "failed", error: new ConflictError(1, message, { operation, cause }), failed };
 }
 
-function committedBefore(operations: readonly LaidOperation[]): Decision {
+/** Returns the decision for a transaction that is known to be committed, although its results are lost. */
+export function committedBefore(operations: readonly LaidOperation[]): Extract<Decision, { type: "committed before" }> {
   const results = new Map<number, JsonObject>();
   for (const { id, op, json } of operations)
     if (op === "insert") results.set(id, { uuid: ["uuid", json["uuid"] ?? null] });

@@ -1,6 +1,6 @@
 import { meetsEncoded } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
-import { type Json, stringifyJson } from "../wire/json.ts";
+import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { Operation, OperationEncoder } from "../operation/encoder.ts";
 import { isNamedUuid, isUuid, uuidOfRow } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
@@ -8,7 +8,7 @@ import type { Value } from "../value/value.ts";
 import { type InsertOptions, type RowsTouched, TransactionBuilder } from "./builder.ts";
 import type { LaidOperation, OperationRole } from "./layout.ts";
 import { idOf, OwnWrites } from "./own-writes.ts";
-import { References } from "./references.ts";
+import { onlyRow, References } from "./references.ts";
 import {
   areTooMany,
   type Comparison,
@@ -232,6 +232,28 @@ export class EditBuilder extends TransactionBuilder {
     return type?.key.type === "real" && type.max === 1 && type.value === undefined;
   }
 
+  /**
+   * Returns a key for each column of a row that the edit both reads and writes, and for each search that its own insert would
+   * satisfy. Two edits with a common key cannot both commit.
+   */
+  contestedKeys(): string[] {
+    const keys: string[] = [];
+    for (const { role, op, table, json } of this.operations) {
+      if (role !== "caller" || json["where"] === undefined || op === "select" || op === "wait") continue;
+      const read = this.#reads.get(`${table} ${onlyRow(json["where"] as readonly Json[])?.[1]}`);
+      for (const column of read?.columns ?? [])
+        if (writesColumn(json, column)) keys.push(`${table} ${read?.uuid} ${column}`);
+    }
+    for (const [key, { table, equal }] of this.#searches)
+      if (!this.#own.matching(table.name, equal, (uuid) => table.get(uuid)).every(isUuid)) keys.push(key);
+    return keys;
+  }
+
+  /** Returns the names of the tables that the edit has read. */
+  tablesRead(): Set<string> {
+    return new Set([...this.#reads.values(), ...this.#searches.values()].map(({ table }) => table.name));
+  }
+
   /** Returns whether the replica has changed since the reads. */
   hasMoved(): boolean {
     for (const { table, uuid, row } of this.#reads.values()) if (table.get(uuid) !== row) return true;
@@ -300,6 +322,11 @@ export class EditBuilder extends TransactionBuilder {
       );
     return known;
   }
+}
+
+function writesColumn({ op, row, mutations }: JsonObject, column: string): boolean {
+  if (op === "update") return column in (row as JsonObject);
+  return op === "delete" || (mutations as readonly (readonly Json[])[]).some(([name]) => name === column);
 }
 
 /**

@@ -16,6 +16,7 @@
  */
 import { LimitError, type OutcomeResolution, type OvsdbError } from "../error/index.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
+import { clausesBefore, type ElementChange, elementChange, hasElementsOf } from "./element-guard.ts";
 import type { LaidOperation } from "./layout.ts";
 
 /** Rows that a guard may hold; more would cost too much before each write. */
@@ -30,6 +31,8 @@ export type GuardedRow = {
   readonly uuid: string;
   readonly before: JsonObject | undefined;
   readonly after: JsonObject | undefined;
+  /** The columns in which only some elements are guarded. `before` and `after` lack them. */
+  readonly elements?: readonly ElementChange[];
 };
 
 export type InsertGuard = {
@@ -84,8 +87,11 @@ export function guardInserts(
 
 /** Returns whether the effect depends on values that were read, as in arithmetic and in changes after a `wait`. */
 export function isRelative(operations: readonly LaidOperation[]): boolean {
-  return operations.some(({ op, json }) => {
-    if (op === "wait" && json["until"] === "==") return true;
+  return operations.some(({ op, json }) => op === "wait" && json["until"] === "==") || hasArithmetic(operations);
+}
+
+export function hasArithmetic(operations: readonly LaidOperation[]): boolean {
+  return operations.some(({ json }) => {
     const mutations = json["mutations"];
     return (
       Array.isArray(mutations) && mutations.some((mutation) => Array.isArray(mutation) && ARITHMETIC.has(mutation[1]))
@@ -136,7 +142,7 @@ export function touchedRows(probe: readonly JsonObject[], reply: readonly Json[]
   if (touched.size > GUARD_ROWS_MAX) {
     throw new LimitError(
       "GUARD_ROWS_MAX",
-      `{ once: true } supports at most ${GUARD_ROWS_MAX} rows, but this transaction affects ${touched.size}; narrow the where condition, or split the transaction`,
+      `{ once: true } and { retryWrites: true } support at most ${GUARD_ROWS_MAX} rows, but this transaction affects ${touched.size}; narrow the where condition, or split the transaction`,
     );
   }
   return [...touched.values()];
@@ -152,32 +158,46 @@ export function stateProbe(
   return [...selects, ...changes, ...selects, { op: "abort" }];
 }
 
-/** Reads the reply to {@link stateProbe}; rows that stay as they are need no guard. */
+/** Reads the reply to {@link stateProbe}; rows that stay as they are need no guard. `byElements`: see `elementColumns`. */
 export function guardedRows(
   touched: readonly { table: string; uuid: string }[],
   probe: readonly JsonObject[],
   reply: readonly Json[],
+  byElements: ReadonlySet<string> = new Set(),
 ): GuardedRow[] {
   const afterStart = probe.length - 1 - touched.length;
   const rows: GuardedRow[] = [];
   for (const [position, { table, uuid }] of touched.entries()) {
     const before = withoutVersion(rowsAt(reply, position)[0]);
     const after = withoutVersion(rowsAt(reply, afterStart + position)[0]);
-    if (!same(before, after))
-      rows.push({ table, uuid, before: onlyChanged(before, after), after: onlyChanged(after, before) });
+    if (same(before, after)) continue;
+    const row = { table, uuid, before: onlyChanged(before, after), after: onlyChanged(after, before) };
+    const columns = Object.keys(row.after ?? {}).filter((column) => byElements.has(`${table} ${column}`));
+    rows.push(columns.length === 0 ? row : withElements(row, columns));
   }
   return rows;
+}
+
+/** Replaces the values of these columns by their changed elements. */
+function withElements({ table, uuid, before, after }: GuardedRow, columns: readonly string[]): GuardedRow {
+  const rest = (row: JsonObject | undefined): JsonObject =>
+    Object.fromEntries([
+      ["_uuid", ["uuid", uuid]],
+      ...Object.entries(row ?? {}).filter(([column]) => !columns.includes(column)),
+    ]);
+  const elements = columns.map((column) => elementChange(column, before?.[column], after?.[column]));
+  return { table, uuid, before: rest(before), after: rest(after), elements };
 }
 
 /**
  * The `wait` operations that hold the values of {@link guardedRows}; for rows to be inserted, that they are not there.
  */
-export function guardWaits(rows: readonly Pick<GuardedRow, "table" | "uuid" | "before">[]): JsonObject[] {
-  return rows.map(({ table, uuid, before }) => ({
+export function guardWaits(rows: readonly Omit<GuardedRow, "after">[]): JsonObject[] {
+  return rows.map(({ table, uuid, before, elements = [] }) => ({
     op: "wait",
     table,
     timeout: 0,
-    where: [["_uuid", "==", ["uuid", uuid]]],
+    where: [["_uuid", "==", ["uuid", uuid]], ...elements.flatMap(clausesBefore)],
     columns: Object.keys(before ?? { _uuid: null }),
     until: "==",
     rows: before === undefined ? [] : [before],
@@ -240,25 +260,33 @@ export function judgeGuard(guard: Guard, reply: readonly Json[], alone: boolean)
     if (!exists && guard.mayVanish)
       return {
         committed: "unknown",
+        canAskAgain: false,
         why: "the inserted rows are missing, but the commit itself may have removed them. Check whether the transaction's other changes were applied. To avoid this ambiguity, use { once: true }, or expect() on the parent row",
       };
     if (!exists || !guard.chosen) return { committed: exists };
     return {
       committed: "unknown",
+      canAskAgain: false,
       why: "a row with the uuid that you chose exists, but it may be older than this transaction; compare its columns with the values that you inserted",
     };
   }
   const like = (side: "before" | "after"): boolean =>
-    guard.rows.every((row, position) => matches(row[side], present[position]));
+    guard.rows.every(
+      ({ elements = [], ...row }, position) =>
+        matches(row[side], present[position]) &&
+        elements.every((change) => hasElementsOf(side, change, present[position])),
+    );
   if (like("before")) return { committed: false };
   if (!like("after"))
     return {
       committed: "unknown",
+      canAskAgain: false,
       why: "another writer has since changed the same rows, so their values do not show whether the transaction was committed",
     };
   if (!guard.relative || alone) return { committed: true };
   return {
     committed: "unknown",
+    canAskAgain: false,
     why: "the rows have the expected values, but another writer may have made the same relative change (an edit or add()). If your edit only sets a desired state, it is safe to retry. Otherwise a retry may apply the change twice. To avoid this ambiguity, keep holding a { lock }, or insert a row in the same transaction",
   };
 }

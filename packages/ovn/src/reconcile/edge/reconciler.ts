@@ -242,7 +242,8 @@ export class Reconciler {
         drafts.write(tx);
         if (wait !== undefined) tx.where(GLOBAL, true).mutate((row) => row["nb_cfg"]?.add(1));
       },
-      forwarded({ ...left(), lock }),
+      // After a lost reply, the reconciler reads the rows and plans again.
+      forwarded({ ...left(), lock, retryWrites: false }),
     );
   }
 

@@ -14,6 +14,7 @@ import { type CallOptions, Calls, type InnerOptions } from "../../session/edge/c
 import { type Clock, systemClock } from "../../runtime/edge/clock.ts";
 import { SessionDriver } from "../../session/edge/driver.ts";
 import { edit, type EditOptions } from "../../transaction/edge/edit.ts";
+import { EditQueue } from "../../transaction/edge/edit-queue.ts";
 import { deliver, type Receivers } from "./effects.ts";
 import { ConnectionReports } from "../../session/edge/events.ts";
 import { type GrantedLock, Locks } from "../../session/edge/locks.ts";
@@ -79,7 +80,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     const open = (leader: OpenOptions): Promise<Database> => openDatabase(this.name, leader);
     const [database, clock, limits, calls] = [this.name, this.#clock, this.#limits, this.#calls];
     this.#outcomes = new Outcomes({ database, clientName, options, clock, limits, dial, driver, calls, open });
-    this.#host = this.#newHost(clientName, options.comment);
+    this.#host = this.#newHost(clientName, options);
     const unavailable = (): UnavailableError | undefined =>
       this.status.state === "ready" ? undefined : this.#unavailable();
     this.#locks = new Locks({ clock: this.#clock, transactMs: this.#limits.transactMs, driver, unavailable });
@@ -187,7 +188,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   /**
    * Runs `change` on the rows of a replica and commits the result on the condition that everything it read through `tx`
    * still holds. If another writer was faster, `change` runs again on the new rows, up to `attempts` times (default:
-   * 8). If `change` writes nothing, nothing is sent or verified. Where that decision matters, for example right after a
+   * 8). This client's own edits of the same column take turns. If `change` writes nothing, nothing is sent or verified. Where that decision matters, for example right after a
    * lock was taken, await `replica.synced()` first.
    *
    * @throws ConflictError if another writer was faster in every attempt; the reason if the replica has ended.
@@ -322,13 +323,15 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     return this.close();
   }
 
-  #newHost(clientName: string, comment: string | undefined): TransactHost {
+  #newHost(clientName: string, { comment, retryWrites = false }: OpenOptions): TransactHost {
     return {
       clientName,
       database: this.name,
       clock: this.#clock,
       transactMs: this.#limits.transactMs,
       comment,
+      retryWrites,
+      edits: new EditQueue(),
       encoder: () => this.#encoderNow(),
       call: (method, params, timeoutMs, options) => this.#calls.start(method, params, timeoutMs, options),
       sentOn: () => this.#driver.sentOn,

@@ -69,6 +69,8 @@ export type OpenOptions = {
    * (ovsdb-server(7) §4.1.17).
    */
   readonly dbChangeAware?: boolean;
+  /** Lets every `transact` and `edit` survive a failover; see `TransactOptions.retryWrites`. Default: false. */
+  readonly retryWrites?: boolean | undefined;
   /** Text for the `comment` of each transaction, such as the program's name. */
   readonly comment?: string;
   /** The `client` field of this client's diagnostics events. Default: the name of the database. */

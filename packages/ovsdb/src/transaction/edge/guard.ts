@@ -1,10 +1,11 @@
 /** Adds the guard to a transaction that must not be applied twice; see transaction/once.ts. */
-import { ClosedError } from "../../error/index.ts";
+import { ClosedError, OutcomeUnknownError, TransportError } from "../../error/index.ts";
 import { publishWarning } from "../../runtime/edge/diagnostics.ts";
 import type { InnerOptions } from "../../session/edge/calls.ts";
 import type { SentOn } from "../../session/edge/life-lock.ts";
 import type { Json, JsonObject } from "../../wire/json.ts";
 import { changesData } from "../decision.ts";
+import { elementColumns } from "../element-guard.ts";
 import { judgeReply } from "../judge.ts";
 import type { LaidOperation } from "../layout.ts";
 import {
@@ -12,6 +13,7 @@ import {
   guardedRows,
   guardInserts,
   guardWaits,
+  hasArithmetic,
   insertWaits,
   isRelative,
   stateProbe,
@@ -25,6 +27,15 @@ import type { TransactHost, TransactOptions } from "./host.ts";
  */
 export const DRY_RUN = { triesMax: 1 } as const;
 
+/** What the guard of one attempt needs besides the caller's options. */
+export type GuardRequest = {
+  readonly once: boolean | undefined;
+  readonly leftMs: () => number;
+  readonly newUuid: () => string;
+  /** See `SurvivalPlan.sure`. */
+  readonly sure: ReadonlySet<number> | undefined;
+};
+
 /**
  * Adds the operations of a guard, if the transaction needs one and the server supports it. Returns a promise only for a
  * guard that needs reads. Other transactions must be sent in the order of the calls, so their caller must not wait.
@@ -33,15 +44,13 @@ export function addGuard(
   host: TransactHost,
   operations: LaidOperation[],
   options: TransactOptions,
-  leftMs: () => number,
-  sure: ReadonlySet<number> | undefined,
+  { once, leftMs, newUuid, sure }: GuardRequest,
 ): Guard | undefined | Promise<Guard | undefined> {
   if (options.dryRun === true || !changesData(operations)) return undefined;
-  const { once } = options;
   if (!operations.some(({ op }) => op === "insert"))
     return once === true ? addWaitGuard(host, operations, options, leftMs) : undefined;
   if (once === false || host.sentOn()?.refusesUuid === true) return undefined;
-  const guard = guardInserts(operations, () => host.clock.randomUuid(), sure);
+  const guard = guardInserts(operations, newUuid, sure);
   if (guard === undefined) return undefined;
   const useInserts = (): Guard => {
     addWaits(operations, insertWaits(guard, operations));
@@ -49,11 +58,28 @@ export function addGuard(
   };
   // Rows that may vanish guard nothing, so the values of the other rows must do that.
   if (once !== true || guard.mayVanish !== true) return useInserts();
-  return addWaitGuard(host, operations, options, leftMs).then((byValues) => byValues ?? useInserts());
+  return addWaitGuard(host, operations, options, leftMs).then((byValues) =>
+    byValues !== undefined && byValues.rows.length > 0 ? byValues : useInserts(),
+  );
 }
 
-/** Undefined if the transaction would change nothing. */
-async function addWaitGuard(
+/**
+ * The reads of a guard are sent only once, like a write. Their loss is reported like that of a write too, so that the caller's
+ * one way of handling a lost connection covers it.
+ */
+function addWaitGuard(...args: Parameters<typeof readWaitGuard>): Promise<Guard | undefined> {
+  return readWaitGuard(...args).catch((error: unknown) => {
+    if (!(error instanceof TransportError)) throw error;
+    const why = "transact: the connection was lost while the write was being prepared, so it was not sent";
+    throw new OutcomeUnknownError(why, { cause: error, resolve: async () => ({ committed: false }) });
+  });
+}
+
+/**
+ * A transaction that would change nothing gets a guard without rows: it may be sent again once the first request has ended. That
+ * does not hold for arithmetic, because a matching row may appear in between, so the result is undefined then.
+ */
+async function readWaitGuard(
   host: TransactHost,
   operations: LaidOperation[],
   options: TransactOptions,
@@ -67,8 +93,8 @@ async function addWaitGuard(
     ({ uuid }) => !inserted.has(uuid),
   );
   const probe = stateProbe(operations, touched);
-  const rows = guardedRows(touched, probe, await read(host, probe, leftMs(), options));
-  if (rows.length === 0) return undefined;
+  const rows = guardedRows(touched, probe, await read(host, probe, leftMs(), options), elementColumns(operations));
+  if (rows.length === 0 && hasArithmetic(operations)) return undefined;
   const relative = isRelative(operations);
   addWaits(operations, guardWaits(rows));
   return { kind: "wait", rows, relative };

@@ -4,7 +4,9 @@ import type { InnerOptions } from "../../session/edge/calls.ts";
 import type { SentOn } from "../../session/edge/life-lock.ts";
 import type { Lock } from "../../session/edge/locks.ts";
 import type { Json } from "../../wire/json.ts";
+import type { EditQueue } from "./edit-queue.ts";
 import type { ResolveHost } from "./resolve.ts";
+import type { Retries } from "./retry.ts";
 
 export type TransactOptions = {
   /** Ends the wait. A transaction that was already sent may still be committed. */
@@ -31,6 +33,20 @@ export type TransactOptions = {
    */
   readonly once?: boolean | undefined;
   /**
+   * Lets the write survive a failover. After a lost reply, the client finds out whether the write was committed, and sends it again
+   * if it was not, all within `timeoutMs`. Default: the client's `retryWrites`. It implies `once`, and `once: false` turns it off.
+   *
+   * - The call still rejects with `OutcomeUnknownError` if the outcome cannot be known. Its `canAskAgain` is true if the server that
+   *   has the request is still frozen or cut off. It is false if the rows cannot tell: another writer has overwritten the same
+   *   column, or may have made the same relative change, as with a shared counter. A write that inserts a row has neither problem.
+   * - In those two cases, an `edit` that sets a desired state runs again. The client recognizes it by running the function on its own
+   *   result, where it must write nothing new and return the same value.
+   * - If another writer undoes the write before the client has asked, it is sent again.
+   * - If the lost attempt was committed, row counts are `NaN`, and a call that returns selected rows rejects.
+   * - Calls that you do not await one after another can commit in another order.
+   */
+  readonly retryWrites?: boolean | undefined;
+  /**
    * Runs the operations and commits nothing. The server checks indexes, references and `maxRows` only at a commit, so the
    * client checks them with up to two more calls. It leaves out weak references, references in maps, indexes that an
    * update sets in part or a mutation changes, indexes and `maxRows` of a non-root table that may lose rows, and all
@@ -47,6 +63,9 @@ export interface TransactHost extends ResolveHost {
   readonly database: string;
   /** Put into each transaction's `comment`, such as the program's name. */
   readonly comment: string | undefined;
+  /** The default of the calls' option. */
+  readonly retryWrites: boolean;
+  readonly edits: EditQueue;
   encoder(): OperationEncoder;
   /** Rejects with `OutcomeUnknownError` when the reply is lost. */
   call(method: string, params: readonly Json[], timeoutMs: number, options: InnerOptions): Promise<Json>;
@@ -58,6 +77,7 @@ export interface TransactHost extends ResolveHost {
 export type CallContext = {
   readonly deadlineMs: number;
   readonly onSent: OnSent;
+  readonly retries: Retries | undefined;
 };
 
 /** Is called with the connection of each attempt, for traces. */

@@ -1,5 +1,5 @@
 /** Finds out what became of a transaction whose reply was lost; transaction/outcome.ts has the rules. */
-import type { OutcomeResolution, ResolveOptions } from "../../error/index.ts";
+import type { OutcomeResolution, Resolve, ResolveOptions } from "../../error/index.ts";
 import type { Json, JsonObject } from "../../wire/json.ts";
 import { askGuard, type Guard, judgeGuard } from "../once.ts";
 import { type Evidence, NO_EVIDENCE, nextStep, withLeader } from "../outcome.ts";
@@ -34,13 +34,26 @@ export async function readGuard(
   return judgeGuard(guard, await host.askLeader(askGuard(guard), options), alone);
 }
 
+type Question = { readonly guard: Guard; readonly on: SentOn; readonly isAlone: () => boolean };
+
+/** Returns the `resolve` of an `OutcomeUnknownError`. */
+export function resolverOf(host: ResolveHost, question: Question): Resolve {
+  let isCommitted = false;
+  // A commit that was seen stays a fact when its rows are deleted later.
+  return async (given = {}) => {
+    const outcome = isCommitted ? undefined : await resolveOutcome(host, question, given);
+    isCommitted ||= outcome?.committed === true;
+    return outcome === undefined || isCommitted ? { committed: true } : outcome;
+  };
+}
+
 /**
  * Answers "unknown" when the time is up. Rejects when the caller's signal aborts, or when the database is closed
  * meanwhile; after that, it can be called again.
  */
 export async function resolveOutcome(
   host: ResolveHost,
-  sent: { readonly guard: Guard; readonly on: SentOn; readonly isAlone: () => boolean },
+  sent: Question,
   { timeoutMs = host.transactMs, signal }: ResolveOptions,
 ): Promise<OutcomeResolution> {
   signal?.throwIfAborted();
@@ -82,7 +95,7 @@ export async function resolveOutcome(
   }
   signal?.throwIfAborted();
   closing?.throwIfAborted();
-  return { committed: "unknown", why: `${why}; call resolve() again later` };
+  return { committed: "unknown", why: `${why}; call resolve() again later`, canAskAgain: true };
 }
 
 /** Ends early when the signal aborts. */

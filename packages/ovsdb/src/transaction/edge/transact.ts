@@ -1,4 +1,4 @@
-import { ConflictError, OutcomeUnknownError, type Resolve, ValueError } from "../../error/index.ts";
+import { ConflictError, OutcomeUnknownError, ValueError } from "../../error/index.ts";
 import {
   publishTransaction,
   publishWarning,
@@ -11,6 +11,7 @@ import { TransactionBuilder } from "../builder.ts";
 import { commitError, explainRefusal } from "../commit-checks.ts";
 import {
   changesData,
+  committedBefore,
   type Decision,
   decideByError,
   decideByReply,
@@ -19,11 +20,13 @@ import {
 } from "../decision.ts";
 import { answerOf, unmetExpectation } from "../judge.ts";
 import { inWireOrder, type LaidOperation } from "../layout.ts";
+import type { Guard } from "../once.ts";
 import type { Survival, SurvivalPlan } from "../survival.ts";
 import { answered, type Answered, type Pending, PendingRows } from "../symbols.ts";
 import { addGuard, DRY_RUN, noteUnguarded, read } from "./guard.ts";
 import type { CallContext, OnSent, TransactHost, TransactOptions } from "./host.ts";
-import { readGuard, resolveOutcome } from "./resolve.ts";
+import { readGuard, resolverOf } from "./resolve.ts";
+import { retriesFor } from "./retry.ts";
 import { lookUp, resultLost } from "./returned.ts";
 
 /**
@@ -49,7 +52,7 @@ export function transact<T>(
     );
   }
   const deadlineMs = host.clock.nowMs() + Number(options.timeoutMs ?? host.transactMs);
-  return commit(host, builder, value, options, { deadlineMs, onSent });
+  return commit(host, builder, value, options, { deadlineMs, onSent, retries: retriesFor(host, options, deadlineMs) });
 }
 
 /** Sends what a builder holds; shared by `transact` and `edit`. */
@@ -69,12 +72,15 @@ export async function commit<T>(
   let needsWitness = options.once !== false && options.dryRun !== true;
   const laid = inWireOrder(builder.operations);
   // The rows that an edit has read are outdated then, so only the whole edit can run again.
-  const attempts = laid.some(({ role }) => role === "verify") ? 1 : GUARD_ATTEMPTS;
+  const guardAttempts = context.retries === undefined ? GUARD_ATTEMPTS : Number.POSITIVE_INFINITY;
+  const attempts = laid.some(({ role }) => role === "verify") ? 1 : guardAttempts;
+  const uuids: string[] = [];
   for (let attempt = 1; ; attempt++) {
     const rows = survival && { survival, ...survival.plan(returned, needsWitness) };
     const operations = rows === undefined ? laid.slice() : laid.concat(rows.checks);
-    const outcome = await attemptCommit(host, operations, rows, value, options, context);
+    const outcome = await attemptCommit(host, { operations, rows, uuids }, value, options, context);
     if ("value" in outcome) return outcome.value;
+    if (outcome.type === "lost") attempt--;
     if (outcome.type === "unwitnessed") needsWitness = false;
     if (outcome.type !== "beaten") continue;
     if (attempt >= attempts || host.clock.nowMs() >= context.deadlineMs)
@@ -93,19 +99,40 @@ export async function commit<T>(
 const GUARD_ATTEMPTS = 20;
 const BEATEN_MS_MAX = 500;
 
+type Attempt = {
+  readonly operations: LaidOperation[];
+  readonly rows: (SurvivalPlan & { readonly survival: Survival }) | undefined;
+  /** The uuids that earlier attempts have given to the inserted rows. With the same ones, at most one attempt can commit. */
+  readonly uuids: string[];
+};
+
+/** `lost`: the reply is lost, and the transaction may be sent again. */
+type Repetition = Extract<Decision, { type: "beaten" | "unguarded" | "unwitnessed" }> | { readonly type: "lost" };
+
 /** Sends the transaction once. Returns its answer, or why it must be sent again. Throws its error. */
 async function attemptCommit<T>(
   host: TransactHost,
-  operations: LaidOperation[],
-  rows: (SurvivalPlan & { readonly survival: Survival }) | undefined,
+  { operations, rows, uuids }: Attempt,
   value: T,
   options: TransactOptions,
   context: CallContext,
-): Promise<{ readonly value: Answered<T> } | Extract<Decision, { type: "beaten" | "unguarded" | "unwitnessed" }>> {
+): Promise<{ readonly value: Answered<T> } | Repetition> {
+  const { retries } = context;
   const encoder = host.encoder();
   const leftMs = (): number => Math.max(1, Math.ceil(context.deadlineMs - host.clock.nowMs()));
-  const adding = addGuard(host, operations, options, leftMs, rows?.sure);
-  const guard = adding instanceof Promise ? await adding : adding;
+  let inserts = 0;
+  const newUuid = (): string => (uuids[inserts++] ??= host.clock.randomUuid());
+  const once = retries === undefined ? options.once : true;
+  let guard: Guard | undefined;
+  try {
+    const adding = addGuard(host, operations, options, { once, leftMs, newUuid, sure: rows?.sure });
+    guard = adding instanceof Promise ? await adding : adding;
+  } catch (error) {
+    if (retries === undefined || !(error instanceof OutcomeUnknownError)) throw error;
+    // Nothing was sent, so this only applies the limits.
+    await retries.wasCommitted(error);
+    return { type: "lost" };
+  }
   const sent: SentTransaction = { operations, guard, dryRun: options.dryRun === true };
   const startedMs = host.clock.nowMs();
   const publish = (outcome: "committed" | "failed" | "unknown"): void => {
@@ -144,6 +171,14 @@ async function attemptCommit<T>(
       committed: "unknown" as const,
     }));
     decision = decideByRows(sent, decision.error, committed);
+  }
+  if (decision.type === "unknown") {
+    publish("unknown");
+    const resolve = guard && on && resolverOf(host, { guard, on, isAlone });
+    const lost = new OutcomeUnknownError(decision.why, { cause: decision.cause, resolve });
+    if (retries === undefined) throw lost;
+    if (!(await retries.wasCommitted(lost))) return { type: "lost" };
+    decision = committedBefore(operations);
   }
 
   switch (decision.type) {
@@ -187,20 +222,6 @@ async function attemptCommit<T>(
     case "ask the leader":
       publish("failed");
       throw explainRefusal(encoder, decision.error);
-    case "unknown": {
-      publish("unknown");
-      const { why, cause } = decision;
-      if (guard === undefined || on === undefined) throw new OutcomeUnknownError(why, { cause });
-      const question = { guard, on, isAlone };
-      let isCommitted = false;
-      // A commit that was seen stays a fact when its rows are deleted later.
-      const resolve: Resolve = async (given = {}) => {
-        const outcome = isCommitted ? undefined : await resolveOutcome(host, question, given);
-        isCommitted ||= outcome?.committed === true;
-        return outcome === undefined || isCommitted ? { committed: true } : outcome;
-      };
-      throw new OutcomeUnknownError(why, { cause, resolve });
-    }
   }
 }
 
