@@ -44,14 +44,12 @@ export class ExpectationError extends OvsdbError {
   override readonly name: string = "ExpectationError";
   readonly expected: number;
   readonly actual: number;
-  constructor(expected: number, actual: number, fields: OvsdbErrorFields = {}) {
+  /** `mismatch` replaces the first part of the message, for a caller that knows more than the two numbers. */
+  constructor(expected: number, actual: number, fields: OvsdbErrorFields = {}, mismatch?: string) {
     const what = fields.operation?.table === undefined ? "" : ` in ${fields.operation.table}`;
     const outcome = fields.details === undefined ? "" : `; ${fields.details}`;
-    super(
-      "EXPECTATION",
-      `expected ${expected} ${expected === 1 ? "row" : "rows"}${what}, but ${actual} matched${outcome}`,
-      fields,
-    );
+    const numbers = `expected ${expected} ${expected === 1 ? "row" : "rows"}${what}, but ${actual} matched`;
+    super("EXPECTATION", (mismatch ?? numbers) + outcome, fields);
     this.expected = expected;
     this.actual = actual;
   }

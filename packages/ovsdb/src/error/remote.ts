@@ -188,6 +188,9 @@ const CLASS_BY_TAG: ReadonlyMap<string, RemoteErrorClass> = new Map<string, Remo
   ["unknown table", OvsdbSyntaxError],
 ]);
 
+/** An error at the commit has no operation, and names its table only in the text. These are ovsdb-server's wordings. */
+const TABLE_AT_COMMIT = /^(?:cannot delete |Table |Transaction causes (?:multiple rows in )?")(\w+)/i;
+
 /**
  * The typed error for an `error` value of the server, which is an object `{error, details?, syntax?}` or a bare string.
  * `place` names the operation it belongs to, where there is one.
@@ -201,7 +204,9 @@ export function errorFromResult(
   const tag = typeof json === "string" ? json : text(object?.["error"]);
   const details = text(object?.["details"]);
   const syntax = text(object?.["syntax"]);
-  const fields: OvsdbErrorFields = { details, syntax, tag, operation: place.operation };
+  const isAtCommit = place.operation !== undefined && place.operation.op === undefined;
+  const table = isAtCommit ? TABLE_AT_COMMIT.exec(details ?? "")?.[1] : undefined;
+  const fields: OvsdbErrorFields = { details, syntax, tag, table, operation: place.operation };
   const head =
     tag ??
     `the server reported an error without a name: ${clip(String(object === undefined ? json : Object.keys(object)))}`;

@@ -77,6 +77,10 @@ export class UnavailableError extends OvsdbError {
       const cause = detail.startsWith(prefix) ? detail.slice(prefix.length) : detail;
       return `\n  ${prefix}${reason}${cause === "" ? "" : ` (${cause})`}`;
     });
+    if (reasons.some(({ reason }) => reason === "refused-follower"))
+      list.push(
+        '\nList every member in remote so that the leader can be found, or pass server: "any" to use a follower.',
+      );
     super("UNAVAILABLE", message + list.join(""), { origin: "transport", ...fields });
     this.reasons = reasons;
   }

@@ -2,7 +2,7 @@
  * The checks that ovsdb-server makes only at the commit, for a dry run, which ends before them. Selects after the
  * operations fetch what the checks need. They report only what would certainly fail. Pure: the edge sends the probes.
  */
-import { errorFromResult, type OvsdbError, ReferentialError } from "../error/index.ts";
+import { ConstraintError, type OvsdbError, ReferentialError } from "../error/index.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { LaidOperation } from "./layout.ts";
@@ -73,7 +73,7 @@ function withDeleteRemedy(
 ): OvsdbError {
   const effect = encoder.isRoot(table) ? " in the same transaction" : ". Removing its last reference deletes the row";
   const remedy = `remove the reference from ${columns.join(" or ")}${effect}`;
-  return new ReferentialError(`${message}; ${remedy}`, { details, tag, operation });
+  return new ReferentialError(`${message}; ${remedy}`, { details, tag, table, operation });
 }
 
 function missingTargets(references: References, results: ReadonlyMap<number, JsonObject>): Question[] {
@@ -89,7 +89,11 @@ function missingTargets(references: References, results: ReadonlyMap<number, Jso
     const { table, column, targetTable } = holder;
     const where = [["_uuid", "==", [target.includes("-") ? "uuid" : "named-uuid", target]]];
     const details = `${table}.${column.name} would refer to the ${targetTable} row ${target}, which does not exist`;
-    questions.push({ table: targetTable, where, judge: (uuids) => (uuids.length > 0 ? undefined : broken(details)) });
+    questions.push({
+      table: targetTable,
+      where,
+      judge: (uuids) => (uuids.length > 0 ? undefined : broken(table, details)),
+    });
   }
   return questions;
 }
@@ -115,7 +119,7 @@ async function stillReferred(
         const details = `cannot delete the ${deleted} row ${uuid}, because ${table}.${column.name} would still refer to it`;
         const where = [[column.name, "includes", ["uuid", uuid]]];
         const refusal = (): OvsdbError =>
-          withDeleteRemedy(encoder, broken(details), deleted, [`${table}.${column.name}`]);
+          withDeleteRemedy(encoder, broken(deleted, details), deleted, [`${table}.${column.name}`]);
         questions.push({ table, where, judge: (uuids) => (uuids.length === 0 ? undefined : refusal()) });
       }
   return questions;
@@ -129,7 +133,9 @@ function tooManyRows(encoder: OperationEncoder, changes: readonly LaidOperation[
       table: name,
       where: [],
       judge: ({ length }) =>
-        length > maxRows ? violated(`${name} would have ${length} rows, but its maxRows is ${maxRows}`) : undefined,
+        length > maxRows
+          ? violated(name, `${name} would have ${length} rows, but its maxRows is ${maxRows}`)
+          : undefined,
     }));
 }
 
@@ -148,7 +154,7 @@ function duplicates(encoder: OperationEncoder, { op, table = "", json }: LaidOpe
       const where = index.map((column): Json[] => [column, "==", row[column] ?? (defaultOf(column) as Json)]);
       const values = where.map(([column, , value]) => `${column} ${stringifyJson(value as Json)}`).join(" and ");
       const details = `several ${table} rows would have ${values}, which violates a unique index`;
-      return { table, where, judge: ({ length }) => (length > 1 ? violated(details) : undefined) };
+      return { table, where, judge: ({ length }) => (length > 1 ? violated(table, details) : undefined) };
     });
 }
 
@@ -161,10 +167,12 @@ function uuidsOf(result: Json | undefined): string[] {
   return Array.isArray(rows) ? rows.map((row: JsonObject) => String((row["_uuid"] as readonly Json[])[1])) : [];
 }
 
-function broken(details: string): OvsdbError {
-  return errorFromResult({ error: "referential integrity violation", details });
+function broken(table: string, details: string): OvsdbError {
+  const tag = "referential integrity violation";
+  return new ReferentialError(`${tag}: ${details}`, { details, tag, table });
 }
 
-function violated(details: string): OvsdbError {
-  return errorFromResult({ error: "constraint violation", details });
+function violated(table: string, details: string): OvsdbError {
+  const tag = "constraint violation";
+  return new ConstraintError(`${tag}: ${details}`, { details, tag, table });
 }

@@ -1,9 +1,9 @@
 import { errorFromResult, ExpectationError, type OvsdbError, ProtocolError } from "../error/index.ts";
-import { isJsonObject, type Json, type JsonObject } from "../wire/json.ts";
+import { isJsonObject, type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { OperationEncoder as Encoder } from "../operation/encoder.ts";
 import { isUuid } from "../value/uuid.ts";
 import { type LaidOperation, nameOperation } from "./layout.ts";
-import { expectationHolds } from "./rows.ts";
+import { expectationHolds, type RowExpectation } from "./rows.ts";
 import { InsertedRow, type Pending, PendingCount, PendingRows } from "./symbols.ts";
 
 /** What a reply to `transact` means (RFC 7047 §4.1.3). */
@@ -73,10 +73,9 @@ export function unmetExpectation(
     const count = results.get(operation.id)?.["count"];
     if (typeof count !== "number" || expectationHolds(operation.expectation, count)) continue;
     const details = "the transaction was committed anyway, because this row count can only be checked after the commit";
-    return new ExpectationError(boundFor(operation.expectation, count), count, {
-      operation: { index, op: operation.op, table: operation.table },
-      details,
-    });
+    const fields = { operation: { index, op: operation.op, table: operation.table }, details };
+    const mismatch = describeMismatch(operation, operation.expectation, count, String(count));
+    return new ExpectationError(boundFor(operation.expectation, count), count, fields, mismatch);
   }
   return undefined;
 }
@@ -85,11 +84,30 @@ export function unmetExpectation(
 export function refusedExpectation(operation: LaidOperation, index: number): ExpectationError {
   const expectation = operation.expectation ?? { min: 1, max: 1 };
   const actual = expectation.min >= 1 ? 0 : 1;
-  const details = "nothing was committed";
-  return new ExpectationError(expectation.min, actual, {
-    operation: { index, op: operation.op, table: operation.table },
-    details,
-  });
+  const fields = { operation: { index, op: operation.op, table: operation.table }, details: "nothing was committed" };
+  const mismatch = describeMismatch(operation, expectation, actual, actual === 0 ? "0" : "at least 1");
+  return new ExpectationError(expectation.min, actual, fields, mismatch);
+}
+
+/** A longer condition is cut in a message. */
+const CONDITION_LENGTH_MAX = 200;
+
+/** Names the bound and the condition, which tells the operation from others on the same table. */
+function describeMismatch(
+  { table, json }: LaidOperation,
+  bounds: RowExpectation,
+  count: number,
+  found: string,
+): string {
+  const bound = boundFor(bounds, count);
+  const side = bounds.min === bounds.max ? "" : count < bounds.min ? "at least " : "at most ";
+  const clauses = (json["where"] ?? []) as readonly Json[];
+  const text = clauses
+    .map((clause) => (Array.isArray(clause) ? `${clause[0]} ${clause[1]} ${stringifyJson(clause[2])}` : String(clause)))
+    .join(" and ");
+  const cut = text.length > CONDITION_LENGTH_MAX ? `${text.slice(0, CONDITION_LENGTH_MAX)}…` : text;
+  const rows = `${side}${bound} ${bound === 1 ? "row" : "rows"} in ${table}`;
+  return `expected ${rows}${cut === "" ? "" : ` where ${cut}`}, but ${found} matched`;
 }
 
 function boundFor({ min, max }: { min: number; max: number }, count: number): number {

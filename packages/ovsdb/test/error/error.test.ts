@@ -55,5 +55,5 @@ test("UnavailableError tells each endpoint's reason", () => {
   const error = new UnavailableError("no server", [
     { endpoint: "tcp:a:1", reason: "refused-follower", detail: "not the leader" },
   ]);
-  expect(error.message).toBe("no server\n  tcp:a:1: refused-follower (not the leader)");
+  expect(error.message).toMatch(/^no server\n {2}tcp:a:1: refused-follower \(not the leader\)\n.*server: "any"/);
 });
