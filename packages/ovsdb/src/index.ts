@@ -54,6 +54,7 @@ export type { LifecycleEvent, SessionStatus } from "./session/types.ts";
 export type { EditOptions } from "./transaction/edge/edit.ts";
 export type { TransactOptions } from "./transaction/edge/host.ts";
 export type { Edit, NewRow, Transaction } from "./transaction/typed.ts";
+export type { ColumnMap, ColumnSet } from "./value/collection-types.ts";
 export type { Uuid } from "./value/uuid.ts";
 export type { LiveView, ViewRow } from "./view/typed-view.ts";
 export type { Json } from "./wire/json.ts";

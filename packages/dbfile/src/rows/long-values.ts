@@ -38,10 +38,11 @@ export function* decodeInSlices(codec: ColumnCodec, json: Json): Generator<undef
   if (!isLong(json)) return codec.decode(json);
   let whole: Set<unknown> | Map<unknown, unknown> | undefined;
   for (const { value } of slicesOf(codec, json)) {
+    // The methods of a decoded value refuse changes. Nothing else has seen the first slice yet, so it can grow.
     if (whole === undefined) whole = value as unknown as Set<unknown>;
     else if (whole instanceof Map)
-      for (const [key, inner] of value as ReadonlyMap<unknown, unknown>) whole.set(key, inner);
-    else for (const element of value as ReadonlySet<unknown>) whole.add(element);
+      for (const [key, inner] of value as ReadonlyMap<unknown, unknown>) Map.prototype.set.call(whole, key, inner);
+    else for (const element of value as ReadonlySet<unknown>) Set.prototype.add.call(whole, element);
     yield undefined;
   }
   if (whole?.size !== json[1].length && !mayRepeat(codec)) throw repeated(codec);

@@ -50,9 +50,16 @@ export function encodeCondition(table: TableSchema, where: unknown): Json[] {
   }
   if ("anyOf" in where && findColumn(table, "anyOf") === undefined)
     throw new ValueError(table.name, undefined, "only replicas accept anyOf; use one operation for each alternative");
+  if ("where" in where && findColumn(table, "where") === undefined)
+    throw new ValueError(table.name, undefined, "give the condition itself, without where, as in { column: value }");
   const entries = Object.entries(where);
   if (entries.length === 0) throw emptyCondition(table, "{}");
   return entries.map(([column, value]) => encodeClause(table, [column, "==", value]));
+}
+
+/** Returns whether the value is the function of a clause, such as `==`. */
+export function isRelation(value: unknown): boolean {
+  return RELATIONS.includes(value);
 }
 
 function emptyCondition(table: TableSchema, condition: string): ValueError {
@@ -84,7 +91,7 @@ export function encodeClause(table: TableSchema, clause: unknown): Json {
   const [name, relation, value] = clause as [unknown, unknown, unknown];
   const column = columnOf(table, name);
   const place: Place = { table: table.name, column: column.name };
-  if (!RELATIONS.includes(relation))
+  if (!isRelation(relation))
     refuse(place, relation, "is not a condition function", `use one of ${RELATIONS.join(", ")}`);
   return [column.name, relation as string, encodeArgument(place, column, relation as string, value)];
 }

@@ -18,6 +18,7 @@ import {
   isId,
   type TableSchema,
 } from "../schema/schema.ts";
+import { checkScope } from "../value/scope.ts";
 import { isUuid, type Uuid, ZERO_UUID } from "../value/uuid.ts";
 import type { IntegerPolicy } from "../value/value.ts";
 import { type Row, RowCodec } from "../value/row-codec.ts";
@@ -73,6 +74,7 @@ export class OperationEncoder {
     options: { readonly uuid?: Uuid | undefined; readonly uuidName?: string | undefined } = {},
   ): Operation {
     const uuid = options.uuid ?? (row as { readonly _uuid?: unknown })._uuid;
+    checkScope(uuid, table, "_uuid");
     if (uuid !== undefined && !isUuid(uuid))
       throw new ValueError(table, "_uuid", `${JSON.stringify(uuid)} is not a UUID; give 36 characters`);
     if (options.uuidName !== undefined && !isId(options.uuidName)) {

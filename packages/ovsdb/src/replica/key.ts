@@ -1,4 +1,5 @@
 /** Index keys: one value per part, equal values equal keys, any two keys in one order. */
+import { checkScope } from "../value/scope.ts";
 import type { Value } from "../value/value.ts";
 
 /** What a part of a key may be. Undefined is a value like any other: the optional column that is empty. */
@@ -14,6 +15,7 @@ export function keyPart(value: Value): KeyPart {
   if (typeof value !== "object") return value;
   // A row stands for its uuid.
   if ("_uuid" in value) return value._uuid as string;
+  checkScope(value);
   const members: string[] = [];
   if (value instanceof Map)
     for (const [key, held] of value) members.push(encodeKey([keyPart(key), keyPart(held as Value)]));

@@ -2,6 +2,8 @@
 import { matcherOf } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import { encodeCondition } from "../operation/condition.ts";
+import { hasWhere, rejectDroppedCondition } from "../operation/dropped-condition.ts";
+import { checkScope } from "../value/scope.ts";
 import {
   isUuid,
   type OrRows,
@@ -116,6 +118,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
    */
   get(wanted: UuidOf<R> | { readonly _uuid: UuidOf<R> }): R | undefined {
     const uuid = uuidOfRow(wanted) as Uuid;
+    if (typeof uuid !== "string") checkScope(uuid, this.name, "_uuid");
     const row = this.#store.get(uuid) as R | undefined;
     if (row === undefined && typeof uuid === "string" && !isUuid(uuid))
       throw new ValueError(
@@ -139,6 +142,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
    */
   referringTo<C extends Exclude<keyof R & string, "_uuid">>(target: Referred<R, C>, column?: C): R[] {
     const uuid = uuidOfRow(target) as Uuid;
+    checkScope(uuid, this.name, column);
     if (!isUuid(uuid)) throw new ValueError(this.name, column, `${show(uuid)} is not a uuid; give a row or its _uuid`);
     const { schema, columns } = this.#store.spec;
     const isReference = (name: string): boolean => {
@@ -161,7 +165,10 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
   }
 
   /** Returns all rows at this moment, as a new array. */
-  rows(): R[] {
+  rows(): R[];
+  rows(condition?: unknown): R[] {
+    if (condition === false || condition instanceof Object)
+      throw new ValueError(this.name, undefined, "rows takes no condition; write filter({ column: value })");
     return this.#store.rows() as R[];
   }
 
@@ -223,6 +230,10 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
 
   /** Returns the rows of the table and then its changes, one row at a time. */
   changes(options: ChangesOptions<R> = {}): ChangesOf<R> {
+    const usage = "changes({ where: (row) => row.column === value })";
+    rejectDroppedCondition(this.#store.spec.schema, options, usage);
+    if (options.where !== undefined && typeof options.where !== "function")
+      throw new ValueError(this.name, undefined, `the condition of changes must be a function; write ${usage}`);
     return new ChangeStream(this.#store, this.#hub, options as unknown as ChangesOptions) as unknown as ChangesOf<R>;
   }
 
@@ -259,6 +270,11 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
    * @throws ClosedError when the replica closes; the signal's reason; whatever the predicate throws.
    */
   until(predicate: (row: R) => boolean, options: UntilOptions = {}): Promise<R> {
+    // With a limit or a signal, these may be the options that the program also passes to `select`.
+    if (hasWhere(options) && options.timeoutMs === undefined && options.signal === undefined) {
+      const reason = "until has no option where; write until((row) => row.column === value)";
+      return Promise.reject(new ValueError(this.name, undefined, reason));
+    }
     return until<R>(
       this.#hub,
       () => this.find(predicate),

@@ -4,6 +4,7 @@
  */
 import type { AnySchema, BaseLiteral, ColumnLiteral, TypeLiteral } from "./define.ts";
 import type { AtomType } from "./schema.ts";
+import type { ColumnMap, ColumnSet } from "../value/collection-types.ts";
 import type { NamedUuid, OrRows, Uuid } from "../value/uuid.ts";
 import type { IntegerPolicy, Value } from "../value/value.ts";
 
@@ -87,9 +88,9 @@ type Inner<Ty> = Ty extends { readonly value: infer V } ? V : never;
 type ReadValue<Ty, I> =
   Kind<Ty> extends infer K
     ? K extends "map"
-      ? ReadonlyMap<ReadAtom<Key<Ty>, I>, ReadAtom<Inner<Ty>, I>>
+      ? ColumnMap<ReadAtom<Key<Ty>, I>, ReadAtom<Inner<Ty>, I>>
       : K extends "set"
-        ? ReadonlySet<ReadAtom<Key<Ty>, I>>
+        ? ColumnSet<ReadAtom<Key<Ty>, I>>
         : K extends "optional"
           ? ReadAtom<Key<Ty>, I> | undefined
           : ReadAtom<Key<Ty>, I>

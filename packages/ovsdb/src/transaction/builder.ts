@@ -1,13 +1,15 @@
 import { ValueError } from "../error/index.ts";
 import type { Json, JsonObject } from "../wire/json.ts";
 import type { Operation, OperationEncoder as Encoder } from "../operation/encoder.ts";
+import { queryOf } from "../operation/dropped-condition.ts";
+import { checkScope, TransactionScope } from "../value/scope.ts";
 import { isNamedUuid, isUuid, type Uuid, uuidOfRow } from "../value/uuid.ts";
 import type { LaidOperation, OperationRole } from "./layout.ts";
 import { recordMutations, type RowRecorder } from "./mutations.ts";
 import { References, referringColumns } from "./references.ts";
 import { type RowExpectationLike, rowExpectation } from "./rows.ts";
 import { Survival } from "./survival.ts";
-import { InsertedRow, PendingCount, PendingRows } from "./symbols.ts";
+import { answered, InsertedRow, PendingCount, PendingRows } from "./symbols.ts";
 import { checkArguments } from "../arguments.ts";
 import * as signatures from "../signatures.ts";
 import { rejectDryRun, wrongCall } from "./wrong-call.ts";
@@ -30,7 +32,7 @@ export class RowsTouched extends PendingCount {
   readonly #operation: LaidOperation;
   readonly #where: Json[];
   constructor(builder: TransactionBuilder, operation: LaidOperation, where: Json[]) {
-    super(operation);
+    super(operation, builder.scope);
     this.#builder = builder;
     this.#operation = operation;
     this.#where = where;
@@ -78,7 +80,7 @@ export class Selection {
   update(row: object, extra?: never): RowsTouched {
     rejectDryRun(extra);
     if (row === undefined || row === null) throw wrongCall("the new values are missing", "update({ column: value })");
-    const encoded = this.#encoder.updateRow(this.#table, row);
+    const encoded = this.#builder.scope.run(() => this.#encoder.updateRow(this.#table, row));
     if (Object.keys(row).length === 0) {
       throw new ValueError(
         this.#table,
@@ -94,7 +96,7 @@ export class Selection {
     rejectDryRun(extra);
     if (typeof write !== "function")
       throw wrongCall("mutate needs a function", "mutate((row) => row.column.insert(value))");
-    const mutations = recordMutations(this.#table, this.#encoder, write);
+    const mutations = this.#builder.scope.run(() => recordMutations(this.#table, this.#encoder, write));
     if (mutations.length === 0) {
       throw new ValueError(
         this.#table,
@@ -118,7 +120,8 @@ export class Selection {
       // Without `_uuid`, the server would merge rows that have equal values.
       members["columns"] = names.includes("_uuid") ? names : ["_uuid", ...names];
     }
-    return new PendingRows(this.#builder.add("caller", { op: "select", table: this.#table, ...members }));
+    const operation = this.#builder.add("caller", { op: "select", table: this.#table, ...members });
+    return new PendingRows(operation, this.#builder.scope);
   }
 
   #touch(op: "update" | "mutate" | "delete", members: JsonObject): RowsTouched {
@@ -133,9 +136,10 @@ export class Selection {
  */
 export class TransactionBuilder {
   readonly operations: LaidOperation[] = [];
+  /** @internal */
+  readonly scope: TransactionScope = new TransactionScope();
   readonly #encoder: Encoder;
   readonly #inserted: InsertedRow[] = [];
-  #closed = false;
   #nextId = 0;
 
   constructor(encoder: Encoder) {
@@ -150,15 +154,16 @@ export class TransactionBuilder {
     rejectDryRun(options);
     if (options !== undefined) checkArguments(signatures.txInsert, [table, row, options]);
     const uuidName = `row${this.#nextId}`;
-    const operation = this.add("caller", this.#encoder.insert(table, row, { uuid: options?.uuid, uuidName }));
-    const inserted = new InsertedRow(operation, table, uuidName);
+    const json = this.scope.run(() => this.#encoder.insert(table, row, { uuid: options?.uuid, uuidName }));
+    const inserted = new InsertedRow(this.add("caller", json), table, uuidName, this.scope);
     this.#inserted.push(inserted);
     return inserted;
   }
 
   /** `where` is an object of equal columns, a list of `[column, function, value]`, or `true` for every row. */
   where(table: string, where: unknown): Selection {
-    return new Selection(this, this.#encoder, table, this.#encoder.where(table, where));
+    const clauses = this.scope.run(() => this.#encoder.where(table, where));
+    return new Selection(this, this.#encoder, table, clauses);
   }
 
   /** One row by its uuid; `table` is a name or a replica's table. */
@@ -176,7 +181,8 @@ export class TransactionBuilder {
     options: { readonly where?: unknown; readonly columns?: readonly string[] } = {},
   ): PendingRows<Record<string, unknown>> {
     checkArguments(signatures.txSelect, [table, options]);
-    return this.where(table, options.where ?? true).select(options.columns);
+    const { where, columns } = queryOf(this.#encoder, table, options);
+    return this.where(table, where).select(columns);
   }
 
   /**
@@ -195,7 +201,8 @@ export class TransactionBuilder {
     },
   ): void {
     checkArguments(signatures.txWaitUntil, [table, wait]);
-    this.add("caller", this.#encoder.wait(table, wait));
+    const json = this.scope.run(() => this.#encoder.wait(table, wait));
+    this.add("caller", json);
   }
 
   /** Writes a text into the database's log with the transaction (RFC 7047 §5.2.9). */
@@ -229,7 +236,7 @@ export class TransactionBuilder {
     more: { readonly expectation?: LaidOperation["expectation"]; readonly before?: LaidOperation } = {},
   ): LaidOperation {
     const { op, table } = json;
-    if (this.#closed)
+    if (!this.scope.isOpen)
       throw new ValueError(
         table,
         undefined,
@@ -244,20 +251,27 @@ export class TransactionBuilder {
     return operation;
   }
 
-  /** @internal Refuses further operations: they would not be sent. */
-  close(): void {
-    this.#closed = true;
+  /**
+   * Refuses further operations: they would not be sent. `result` is what the builder function has returned.
+   *
+   * @internal
+   *
+   * @throws ValueError if the result has a placeholder of another transaction.
+   */
+  close(result?: unknown): void {
+    this.scope.isOpen = false;
+    if (typeof result === "object") this.scope.run(() => answered(result, checkScope));
   }
 
   /** @internal Runs a function on a closed builder, and returns the operations that it adds. They are not kept. */
   tryOut(build: () => void): LaidOperation[] {
     const count = this.operations.length;
-    this.#closed = false;
+    this.scope.isOpen = true;
     try {
       build();
       return this.operations.slice(count);
     } finally {
-      this.#closed = true;
+      this.scope.isOpen = false;
       this.operations.length = count;
     }
   }

@@ -2,6 +2,8 @@ import { meetsEncoded } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { Operation, OperationEncoder } from "../operation/encoder.ts";
+import { markedForEdit } from "../value/collections.ts";
+import { checkScope } from "../value/scope.ts";
 import { isNamedUuid, isUuid, uuidOfRow } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
@@ -55,6 +57,8 @@ export class EditBuilder extends TransactionBuilder {
   readonly #searches = new Map<string, Search>();
   /** The rows that were given out. */
   readonly #known = new WeakMap<object, KnownRow>();
+  /** The copies that were given out for the maps of rows. */
+  readonly #maps = new Map<object, unknown>();
   /** Searches that found nothing, and that the server verifies when it checks its indexes at the commit. */
   readonly #leftToIndex: Search[] = [];
   #isCoarse = false;
@@ -72,7 +76,10 @@ export class EditBuilder extends TransactionBuilder {
     if (table === undefined || table === null)
       throw wrongCall("the table is not in the replica", "tx.read(replica.Table, uuid)");
     const uuid = uuidOfRow(row);
-    if (isNamedUuid(uuid)) return this.#readInserted(table, idOf(uuid));
+    if (isNamedUuid(uuid)) {
+      this.scope.run(() => checkScope(uuid, table.name, "_uuid"));
+      return this.#readInserted(table, idOf(uuid));
+    }
     if (!isUuid(uuid))
       throw new ValueError(table.name, "_uuid", `${JSON.stringify(uuid)} is not a uuid; give the _uuid of a row`);
     if (typeof table.get !== "function")
@@ -88,7 +95,7 @@ export class EditBuilder extends TransactionBuilder {
       throw wrongCall("the table must be a table of a replica", "tx.readWhere(replica.Table, where)");
     // A table that an older server lacks is empty.
     if (!this.#encoder.schema.tables.has(table.name)) return [];
-    const condition = conditionOf(this.#encoder.where(table.name, where));
+    const condition = conditionOf(this.scope.run(() => this.#encoder.where(table.name, where)));
     const { found } = this.#search(table, condition);
     this.#own.checkKnown(table.name, condition.columns);
     const rows: (Row | undefined)[] = [];
@@ -106,9 +113,13 @@ export class EditBuilder extends TransactionBuilder {
     return others.every((clause) => {
       if (typeof clause === "boolean") return clause;
       const [column] = clause;
-      const json = this.#encoder.compareRow(table, { [column]: row[column] })[column] as Json;
+      const json = this.#encode(table, column, row[column]);
       return meetsEncoded(this.#encoder.table(table), json, clause);
     });
+  }
+
+  #encode(table: string, column: string, value: unknown): Json {
+    return this.scope.run(() => this.#encoder.compareRow(table, { [column]: value })[column] as Json);
   }
 
   /** See `Edit.update`. */
@@ -120,7 +131,7 @@ export class EditBuilder extends TransactionBuilder {
     const changed: Record<string, unknown> = {};
     for (const [column, value] of Object.entries(patch)) {
       if (this.#encoder.isAbsentDefault(table, column, value)) continue;
-      const json = this.#encoder.compareRow(table, { [column]: value })[column] as Json;
+      const json = this.#encode(table, column, value);
       const has = this.#own.has(table, id, column, json, read?.row);
       if (has === false) changed[column] = value;
       // The column is left out because of its value in the replica, so that value must still be there.
@@ -137,7 +148,7 @@ export class EditBuilder extends TransactionBuilder {
 
   override insert(table: string, row: object, options?: InsertOptions): InsertedRow {
     const inserted = super.insert(table, row, options);
-    this.#own.insert(inserted, this.#encoder.insertRow(table, row));
+    this.#own.insert(inserted, (inserted.operation as LaidOperation).json["row"] as JsonObject);
     return inserted;
   }
 
@@ -283,10 +294,15 @@ export class EditBuilder extends TransactionBuilder {
       if (served?.has(column) === true || column === "_version") columns.add(column);
     };
     const row = new Proxy(view.row, {
-      get(target, column) {
+      get: (target, column) => {
         note(target, column);
-        return Reflect.get(target, column) as unknown;
+        const value: unknown = Reflect.get(target, column);
+        if (!(value instanceof Map)) return value;
+        if (!this.#maps.has(value)) this.#maps.set(value, markedForEdit(value));
+        return this.#maps.get(value);
       },
+      set: (_target, column) => refuseAssignment(table.name, column),
+      deleteProperty: (_target, column) => refuseAssignment(table.name, column),
       ownKeys(target) {
         for (const column of Object.keys(target)) note(target, column);
         return Reflect.ownKeys(target);
@@ -327,6 +343,12 @@ export class EditBuilder extends TransactionBuilder {
 function writesColumn({ op, row, mutations }: JsonObject, column: string): boolean {
   if (op === "update") return column in (row as JsonObject);
   return op === "delete" || (mutations as readonly (readonly Json[])[]).some(([name]) => name === column);
+}
+
+/** An assignment would change the replica's own row, and write nothing. */
+function refuseAssignment(table: string, column: string | symbol): never {
+  const name = String(column);
+  throw new ValueError(table, name, `a row must not be changed; write tx.update(row, { ${name}: value })`);
 }
 
 /**

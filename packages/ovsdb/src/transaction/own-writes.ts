@@ -4,6 +4,7 @@ import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import { columnOf } from "../operation/condition.ts";
 import type { TableSchema } from "../schema/schema.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
+import { markedForEdit, valueSetOf } from "../value/collections.ts";
 import { isNamedUuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
@@ -130,11 +131,8 @@ export class OwnWrites {
       if (value instanceof Mutated && value.first === undefined) columns.delete(column);
       const get = (): unknown => {
         if (value === UNCLEAR) throw unclear(table, column);
-        return this.#valueOf(
-          table,
-          column,
-          value instanceof Mutated ? this.#calculate(table, column, value, source) : value,
-        );
+        const json = value instanceof Mutated ? this.#calculate(table, column, value, source) : value;
+        return markedForEdit(this.#valueOf(table, column, json));
       };
       Object.defineProperty(row, column, { get, enumerable: true, configurable: true });
     }
@@ -236,7 +234,7 @@ export class OwnWrites {
     const members =
       Array.isArray(json) && (json[0] === "set" || json[0] === "map") ? (json[1] as readonly Json[]) : [json];
     const kind = this.#encoder.columnKind(table, column);
-    if (kind === "set") return new Set(members.map(atom));
+    if (kind === "set") return valueSetOf(members.map(atom));
     if (kind === "map")
       return new Map((members as readonly (readonly [Json, Json])[]).map(([key, value]) => [atom(key), atom(value)]));
     return atom(json);

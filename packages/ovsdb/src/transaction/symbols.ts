@@ -1,3 +1,4 @@
+import type { TransactionScope } from "../value/scope.ts";
 import type { Uuid } from "../value/uuid.ts";
 
 /**
@@ -9,8 +10,11 @@ export abstract class Pending<Answer> {
   declare readonly answer: Answer;
   /** Position of the operation among those that are sent; set when the operations are laid out. */
   readonly operation: { readonly id: number };
-  constructor(operation: { readonly id: number }) {
+  /** @internal The only transaction in which this is valid. */
+  readonly scope?: TransactionScope | undefined;
+  constructor(operation: { readonly id: number }, scope?: TransactionScope) {
     this.operation = operation;
+    this.scope = scope;
   }
 }
 
@@ -28,8 +32,8 @@ export class InsertedRow<Table extends string = string> extends Pending<Uuid<Tab
   readonly table: Table;
   /** The `uuid-name` on the wire, an `<id>` of RFC 7047 §3.1. */
   readonly namedUuid: string;
-  constructor(operation: { readonly id: number }, table: Table, namedUuid: string) {
-    super(operation);
+  constructor(operation: { readonly id: number }, table: Table, namedUuid: string, scope?: TransactionScope) {
+    super(operation, scope);
     this.table = table;
     this.namedUuid = namedUuid;
   }

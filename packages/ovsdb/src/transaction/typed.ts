@@ -21,7 +21,7 @@ type TableOf<R> = R extends { readonly _uuid: Uuid<infer T> } ? T : string;
 
 /**
  * A row that this transaction inserts. Inside the transaction, use it wherever a uuid is expected. If the function
- * returns it, `transact` resolves with the row's uuid in its place.
+ * returns it, `transact` resolves with the row's uuid in its place. Any other transaction refuses it.
  */
 export type NewRow<T extends string> = InsertedRow<T> & NamedUuid<T>;
 

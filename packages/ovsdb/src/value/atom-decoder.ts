@@ -42,7 +42,7 @@ export function atomDecoder(place: Place, base: BaseType, policy: IntegerPolicy)
 export function elementsDecoder(decode: AtomDecoder): ElementsDecoder {
   return (elements) => {
     const set = new ValueSet<AtomValue>();
-    for (let index = 0; index < elements.length; index++) set.add(decode(elements[index] as Json));
+    for (let index = 0; index < elements.length; index++) set.put(decode(elements[index] as Json));
     return set;
   };
 }

@@ -7,6 +7,7 @@ import { canonicalInteger } from "./atom.ts";
 import { ValueError } from "../error/index.ts";
 import { INT64_MAX, INT64_MIN, type Json } from "../wire/json.ts";
 import type { Atom, BaseType } from "../schema/schema.ts";
+import { checkScope } from "./scope.ts";
 import { isNamedUuid, isUuid, uuidOfRow } from "./uuid.ts";
 
 /**
@@ -69,7 +70,10 @@ export function atomEncoder(place: Place, base: BaseType): AtomEncoder {
     case "uuid":
       return (given) => {
         const value = uuidOfRow(given);
-        if (isNamedUuid(value)) return ["named-uuid", value.namedUuid];
+        if (isNamedUuid(value)) {
+          checkScope(value, place.table, place.column);
+          return ["named-uuid", value.namedUuid];
+        }
         if (!isUuid(value))
           refuse(
             place,

@@ -96,7 +96,7 @@ export class CellPacker {
 
   #set(slab: Slab, start: number, end: number): Value {
     const set = new ValueSet<AtomValue>();
-    for (let at = start; at < end; at = after(slab, this.#key, at)) set.add(this.#atom(slab, this.#key, at));
+    for (let at = start; at < end; at = after(slab, this.#key, at)) set.put(this.#atom(slab, this.#key, at));
     return set;
   }
 
@@ -104,7 +104,7 @@ export class CellPacker {
     const map = new ValueMap<AtomValue, AtomValue>();
     for (let key = start; key < end; ) {
       const value = after(slab, this.#key, key);
-      map.set(this.#atom(slab, this.#key, key), this.#atom(slab, this.#value, value));
+      map.put(this.#atom(slab, this.#key, key), this.#atom(slab, this.#value, value));
       key = after(slab, this.#value, value);
     }
     return map;

@@ -9,7 +9,16 @@ import { type AtomEncoder, atomEncoder, type Place, refuse, show } from "./atom-
 import { ProtocolError, ValueError } from "../error/index.ts";
 import { isJsonObject, type Json } from "../wire/json.ts";
 import { type ColumnSchema, type ColumnType, columnKind } from "../schema/schema.ts";
-import { EMPTY_MAP, EMPTY_SET, ValueMap, ValueSet } from "./collections.ts";
+import {
+  EMPTY_MAP,
+  EMPTY_SET,
+  isSpreadMap,
+  MAP_MARK_KEY,
+  ValueMap,
+  ValueSet,
+  valueMapOf,
+  valueSetOf,
+} from "./collections.ts";
 import type { AtomValue, ColumnCodec, IntegerPolicy, Value } from "./value.ts";
 
 type Set_ = ReadonlySet<AtomValue>;
@@ -49,7 +58,7 @@ function codecOfKind(
     }
     case "set": {
       const elements = elementsDecoder(decodeKey);
-      const defaultValue = type.min === 0 ? EMPTY_SET : new ValueSet([defaultKey]);
+      const defaultValue = type.min === 0 ? EMPTY_SET : valueSetOf([defaultKey]);
       const decode = (json: Json): Set_ => decodeSet(place, type, json, decodeKey, elements);
       const applyDiff = (old: Value, diff: Json): Value => applySetDiff(place, type, old as Set_, decode(diff));
       return { defaultValue, decode, encode, applyDiff, equal: (a, b) => equalSets(a as Set_, b as Set_) };
@@ -58,7 +67,8 @@ function codecOfKind(
       const base = type.value as ColumnType["key"];
       const decodeValue = atomDecoder(place, base, policy);
       const defaultInner = policy === "bigint" && base.type === "integer" ? 0n : defaultAtom(base.type);
-      const defaultValue = type.min === 0 ? EMPTY_MAP : new ValueMap([[defaultKey, defaultInner]]);
+      const defaultValue =
+        type.min === 0 ? EMPTY_MAP : new ValueMap<AtomValue, AtomValue>().put(defaultKey, defaultInner);
       const decode = (json: Json): Map_ => decodeMap(place, type, json, decodeKey, decodeValue);
       const applyDiff = (old: Value, diff: Json): Value =>
         type.max === 1 ? decode(diff) : applyMapDiff(place, type, old as Map_, decode(diff));
@@ -89,7 +99,7 @@ function decodeSet(
   decodeKey: AtomDecoder,
   elements: ElementsDecoder,
 ): Set_ {
-  if (!Array.isArray(json) || json[0] !== "set") return new ValueSet<AtomValue>().add(decodeKey(json));
+  if (!Array.isArray(json) || json[0] !== "set") return new ValueSet<AtomValue>().put(decodeKey(json));
   const inner = json[1];
   if (json.length !== 2 || !Array.isArray(inner)) bad(place, json, '["set", [value, …]]');
   if (inner.length === 0) return EMPTY_SET;
@@ -106,7 +116,7 @@ function decodeMap(place: Place, type: ColumnType, json: Json, decodeKey: AtomDe
   for (let index = 0; index < inner.length; index++) {
     const pair = inner[index] as Json;
     if (!Array.isArray(pair) || pair.length !== 2) bad(place, json, "[key, value]");
-    map.set(decodeKey(pair[0] as Json), decodeValue(pair[1] as Json));
+    map.put(decodeKey(pair[0] as Json), decodeValue(pair[1] as Json));
   }
   if (map.size !== inner.length && !mayRepeat(type)) bad(place, json, "a map without duplicate keys");
   return map;
@@ -121,18 +131,18 @@ function mayRepeat(type: ColumnType): boolean {
 
 function applySetDiff(place: Place, type: ColumnType, old: Set_, diff: Set_): Set_ {
   if (diff.size === 0) return old;
-  const result = new ValueSet(old);
-  for (const element of diff) if (!result.delete(element)) result.add(element);
+  const result = valueSetOf(old);
+  for (const element of diff) if (!result.drop(element)) result.put(element);
   return result.size === 0 ? sized(place, type, 0, EMPTY_SET) : sized(place, type, result.size, result);
 }
 
 function applyMapDiff(place: Place, type: ColumnType, old: Map_, diff: Map_): Map_ {
   if (diff.size === 0) return old;
-  const result = new ValueMap(old);
+  const result = valueMapOf(old);
   for (const [key, value] of diff) {
     // A pair that is there already means "remove"; values are never undefined, so one lookup is enough.
-    if (result.get(key) === value) result.delete(key);
-    else result.set(key, value);
+    if (result.get(key) === value) result.drop(key);
+    else result.put(key, value);
   }
   return result.size === 0 ? sized(place, type, 0, EMPTY_MAP) : sized(place, type, result.size, result);
 }
@@ -185,8 +195,10 @@ export function valueEncoder(place: Place, type: ColumnType): (value: unknown) =
 }
 
 function encodeSet(place: Place, type: ColumnType, encodeKey: AtomEncoder, value: unknown): Json {
-  if (!(value instanceof Set) && !Array.isArray(value))
-    refuse(place, value, "is not a set", "give a Set or an array; an empty one clears the column");
+  if (!(value instanceof Set) && !Array.isArray(value)) {
+    const example = typeof value === "object" ? `, as in [...row.${place.column}, element]` : "";
+    refuse(place, value, "is not a set", `give a Set or an array${example}; an empty one clears the column`);
+  }
   const seen = new Set<unknown>();
   const atoms: Json[] = [];
   for (const element of value as Iterable<unknown>) {
@@ -211,6 +223,7 @@ function encodeMap(
   const seen = new Set<unknown>();
   const pairs: Json[] = [];
   for (const [key, inner] of entries) {
+    if (key === MAP_MARK_KEY) throw usedAsObject(place, "Object.entries and Object.keys omit the entries of a Map");
     const atom = encodeKey(key);
     const identity = identityOf(atom);
     if (seen.has(identity)) refuse(place, key, "is a key of the map twice", "give each key once");
@@ -227,10 +240,24 @@ function identityOf(atom: Json): unknown {
 }
 
 function mapEntries(place: Place, type: ColumnType, value: unknown): Iterable<[unknown, unknown]> {
-  if (value instanceof Map) return value;
+  if (value instanceof Map) {
+    // A program's own subclass may have fields.
+    if (value.constructor === Map)
+      for (const name in value)
+        if (name !== MAP_MARK_KEY && Object.hasOwn(value, name))
+          throw usedAsObject(place, `${show(name)} was assigned as a property of the Map, which adds no entry`);
+    return value;
+  }
+  if (isJsonObject(value) && isSpreadMap(value))
+    throw usedAsObject(place, "an object spread and Object.assign omit the entries of a Map");
   if (type.key.type === "string" && isJsonObject(value) && isPlain(value)) return Object.entries(value);
   const remedy = type.key.type === "string" ? "give a Map or a plain object" : "give a Map";
   return refuse(place, value, "is not a map", `${remedy}; an empty one clears the column`);
+}
+
+function usedAsObject({ table, column }: Place, problem: string): ValueError {
+  const forms = `new Map(row.${column}).set(key, value), or { ...Object.fromEntries(row.${column}), key: value }`;
+  return new ValueError(table, column, `${problem}; write ${forms}`);
 }
 
 function isPlain(value: object): boolean {

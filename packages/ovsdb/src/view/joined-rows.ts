@@ -157,13 +157,13 @@ export class JoinedRows {
       const map = join.key === undefined ? new ValueMap() : new RowKeyedMap();
       for (const pair of references) {
         const [key, value] = [at(join.key, pair[0]), at(join.value, pair[1])];
-        if (key !== undefined && value !== undefined) map.set(key, value);
+        if (key !== undefined && value !== undefined) map.put(key, value);
       }
       return map.size === 0 ? EMPTY_MAP : map;
     }
     const set = new ValueSet();
-    for (const uuid of references) set.add(at(join.key, uuid));
-    set.delete(undefined);
+    for (const uuid of references) set.put(at(join.key, uuid));
+    set.drop(undefined);
     return set.size === 0 ? EMPTY_SET : set;
   }
 }

@@ -5,6 +5,7 @@ import type { NamedIndexes } from "../replica/typed-replica.ts";
 import type { UntilOptions } from "../replica/until.ts";
 import type { AnySchema } from "../schema/define.ts";
 import type { ColumnName, RowOf, TableName, WhereOf } from "../schema/row-types.ts";
+import type { ColumnMap, ColumnSet } from "../value/collection-types.ts";
 import type { TableOfUuid, Uuid } from "../value/uuid.ts";
 import type { Value } from "../value/value.ts";
 
@@ -109,9 +110,9 @@ type Side<Shape, Name> = Name extends keyof Shape ? Shape[Name] : undefined;
 
 type Followed<S extends AnySchema, V, KeyShape, ValueShape> =
   V extends ReadonlyMap<infer K, infer E>
-    ? ReadonlyMap<Atom<S, K, KeyShape>, Atom<S, E, ValueShape>>
+    ? ColumnMap<Atom<S, K, KeyShape>, Atom<S, E, ValueShape>>
     : V extends ReadonlySet<infer E>
-      ? ReadonlySet<Atom<S, E, KeyShape>>
+      ? ColumnSet<Atom<S, E, KeyShape>>
       : Atom<S, V, KeyShape>;
 type RowIn<S extends AnySchema, T, Shape> = T extends TableName<S> ? ViewRow<S, T, Shape> : never;
 type Atom<S extends AnySchema, A, Shape> = [TableOfUuid<A>] extends [never]

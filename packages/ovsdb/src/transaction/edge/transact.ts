@@ -63,7 +63,7 @@ export async function commit<T>(
   options: TransactOptions,
   context: CallContext,
 ): Promise<Answered<T>> {
-  builder.close();
+  builder.close(value);
   const hasWork = builder.operations.some(({ op, role }) => role === "caller" && op !== "comment");
   if (!hasWork) return answered(value, () => undefined);
   const survival = builder.checkReferences();
