@@ -134,7 +134,7 @@ test.each([
 test("another unknown option or event gets one warning, and the call proceeds", async () => {
   for (let round = 0; round < 2; round++) {
     await using other = await openNorthbound(untyped({ remote: server.remote, leaderOnly: true }));
-    expect(await other.select("Logical_Switch", untyped({ name: "a" }))).toHaveLength(1);
+    expect(await other.select("Logical_Switch", untyped({ name: "a", timeoutMs: 15_000 }))).toHaveLength(1);
     await other.transactRaw([], untyped({ timeout: 5 }));
     await other.transact(() => {}, untyped({ clock: {}, dryrun: false }));
     const replica = await other.replicate({ Logical_Switch: { where: true, ...{ colums: ["name"] } } });

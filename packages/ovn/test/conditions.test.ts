@@ -60,6 +60,7 @@ test.each([{ anyOf: "a" }, { anyOf: named("a"), name: "b" }])("the condition %j 
 
 test("anyOf beside the columns is refused, because ignoring it would replicate every row", async () => {
   const selection = { columns: ["name"], anyOf: named("a") } as const;
+  // @ts-expect-error: the compiler refuses it too.
   await expect(db.replicate({ Logical_Switch: selection })).rejects.toThrow("write where: { anyOf: [...] }");
 });
 

@@ -93,10 +93,16 @@ function requireWhatIsNamed(database: Database): void {
     });
   database.replicate = async (selection, options = {}) => {
     const require = options?.require ?? absent((table, column) => namesColumn(selection?.[table], column));
-    return replicate(selection, { ...options, require });
+    return replicate(selection, withRequire(options, require));
   };
   database.view = async (table, shape, options = {}) =>
-    view(table, shape, { ...options, require: options?.require ?? absent(() => true) });
+    view(table, shape, withRequire(options, options?.require ?? absent(() => true)));
+}
+
+/** A condition in place of the options is passed on as it is, so that the client can refuse it. */
+function withRequire<Options extends object>(options: Options, require: readonly string[]): Options {
+  const isCondition = Array.isArray(options) || ["boolean", "string", "function"].includes(typeof options);
+  return isCondition ? options : { ...options, require };
 }
 
 /** Whether the selection of a table names a column, if it uses it. A selection of whole rows can name one in `where`. */

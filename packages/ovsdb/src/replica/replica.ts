@@ -1,6 +1,7 @@
 /** A replica: the tables of one monitor. */
 import { type OvsdbError, ValueError } from "../error/index.ts";
 import { isJsonObject, type Json } from "../wire/json.ts";
+import { hasWhere } from "../operation/dropped-condition.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
 import { Batch, type BatchCause, type TableChanges } from "./batch.ts";
@@ -131,6 +132,12 @@ export class Replica {
    * is false.
    */
   batches(options: BatchesOptions = {}): BatchesOf {
+    if (hasWhere(options))
+      throw new ValueError(
+        undefined,
+        undefined,
+        "batches has no option where; write table.changes({ where: predicate })",
+      );
     return new BatchStream(this.#stores.values(), this.#hub, this.#version, options) as unknown as BatchesOf;
   }
 

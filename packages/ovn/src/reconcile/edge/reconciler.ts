@@ -80,6 +80,10 @@ export class Reconciler {
     owner: string,
     options: WaitOptions & { readonly filter?: ExportFilter | undefined } = {},
   ): Promise<unknown> {
+    if (typeof options === "function" || (options.filter === undefined && Object(options).where instanceof Object)) {
+      const usage = "export(owner, { filter: (table, name) => … })";
+      throw new ValueError(undefined, undefined, `without filter, every row would be exported; write ${usage}`);
+    }
     const inventory = this.#inventoryOf(await this.synced(this.#limit(options)));
     return exportState(inventory, checkOwner(owner), options.filter ?? (() => true));
   }

@@ -3,7 +3,9 @@ import { ClosedError, UnavailableError } from "../../error/index.ts";
 import type { EventQueue } from "../../runtime/event-queue.ts";
 import type { Json, JsonObject } from "../../wire/json.ts";
 import { OperationEncoder } from "../../operation/encoder.ts";
+import { queryOf } from "../../operation/dropped-condition.ts";
 import type { Freshness } from "../../replica/replica.ts";
+import type { CheckedSelection } from "../../replica/selection-slips.ts";
 import type { SelectionOf } from "../../replica/typed-replica.ts";
 import type { ColumnName, RowOf, TableName } from "../../schema/row-types.ts";
 import type { DatabaseSchema } from "../../schema/schema.ts";
@@ -50,7 +52,6 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   #server: DatabaseSchema | undefined;
   #compared: ServerSchema | undefined;
   #encoder: OperationEncoder | undefined;
-
   #opened: { resolve: () => void; reject: (error: unknown) => void } | undefined;
   #closed = false;
   readonly #closing = new AbortController();
@@ -141,18 +142,12 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     return this.#compared;
   }
 
-  /**
-   * Reports every change of {@link status} except the log index. Ends with a `LimitError` when `limits.eventsMax` wait
-   * unread.
-   */
+  /** Reports every change of {@link status} except the log index. Ends with a `LimitError` when `limits.eventsMax` wait unread. */
   statusChanges(): EventQueue<SessionStatus> {
     return this.#reports.statusChanges();
   }
 
-  /**
-   * Reports connections, resumed and reloaded replicas, and changes of the cluster and the schema. Ends as {@link
-   * statusChanges} does.
-   */
+  /** Reports connections, resumed and reloaded replicas, and cluster and schema changes. Ends as {@link statusChanges} does. */
   lifecycle(): EventQueue<LifecycleEvent> {
     return this.#reports.lifecycle();
   }
@@ -162,8 +157,8 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     table: T,
     options: SelectOptions<S, T, C> | SelectByRows<S, T, C> = {},
   ): Promise<readonly RowOf<S, T, C>[]> {
-    const { where = true, columns, signal, timeoutMs } = options;
-    const ask = (tx: Transaction<S>): unknown => tx.select(table, { where, columns } as never);
+    const { signal, timeoutMs } = options;
+    const ask = (tx: Transaction<S>): unknown => tx.select(table, queryOf(this.#encoderNow(), table, options) as never);
     const run = (onSent: OnSent): Promise<unknown> => transact(this.#host, ask as never, { signal, timeoutMs }, onSent);
     return (await traced(this.#host, "select", run)) as readonly RowOf<S, T, C>[];
   }
@@ -238,10 +233,11 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * @throws UnavailableError or TimeoutError if that takes longer than `timeoutMs` (default: `limits.maxMs`).
    */
   replicate<const Sel extends SelectionOf<S>>(
+    this: CheckedSelection<S, Sel>,
     selection: Sel,
     options: ReplicateOptions = {},
   ): Promise<LiveReplica<S, Sel>> {
-    return this.#replicas.replicate<S, Sel>(selection, options);
+    return (this as Database<S>).#replicas.replicate<S, Sel>(selection, options);
   }
 
   /**

@@ -13,8 +13,7 @@ import { publishWarning } from "../../runtime/edge/diagnostics.ts";
 import { MonitorHost } from "./monitor-host.ts";
 import type { Limits } from "../../database/edge/options.ts";
 import { patientTimer, type WaitOptions, within } from "../../runtime/edge/wait.ts";
-import { checkArguments } from "../../arguments.ts";
-import * as signatures from "../../signatures.ts";
+import { rejectSelection, wishesOf } from "../wishes.ts";
 
 /** The methods of a replica that need its connection. */
 export interface ReplicaOwnMembers<S extends AnySchema = AnySchema, Sel = unknown> extends AsyncDisposable {
@@ -115,11 +114,8 @@ export class Replicas {
     selection: Sel,
     options: ReplicateOptions,
   ): Promise<LiveReplica<S, Sel>> {
-    const wishes = new Map<string, TableWish>();
-    for (const [table, selected] of Object.entries(selection)) {
-      const wish = wishOf(table, selected);
-      wishes.set(table, this.#withCondition(table, wish, wish.where));
-    }
+    const wishes = wishesOf(selection, options, this.#host.encoder().schema, this.#host.schema.parsed);
+    for (const [table, wish] of wishes) wishes.set(table, this.#withCondition(table, wish, wish.where));
     const { replica, members } = await this.open<S, Sel>(() => wishes, options);
     return faceOf<S, Sel, ReplicaOwnMembers<S, Sel>>(replica, members);
   }
@@ -229,6 +225,7 @@ export class Replicas {
           const wish = wishes.get(table);
           if (wish === undefined)
             throw new ValueError(table, undefined, "is not part of this replica; name it in replicate(…) first");
+          rejectSelection(table, where, this.#host.encoder().schema);
           wishes.set(table, this.#withCondition(table, wish, where));
         }
         const { tables, missing } = this.#plan(wishes);
@@ -280,23 +277,4 @@ export class Replicas {
     for (const { reject } of held.ackWaiters.splice(0)) reject(reason);
     return true;
   }
-}
-
-function wishOf(table: string, wish: unknown): TableWish {
-  if (wish === true) return { columns: undefined, where: undefined, indexes: [] };
-  if (Array.isArray(wish)) return { columns: wish as string[], where: undefined, indexes: [] };
-  // Other unknown options only cause a warning. Without this one, the replica would hold rows that the caller has excluded.
-  if (typeof wish === "object" && wish !== null && "anyOf" in wish)
-    throw new ValueError(table, undefined, "anyOf is a condition; write where: { anyOf: [...] }");
-  if (wish !== undefined && wish !== null) return tableSelection(wish);
-  throw new ValueError(
-    table,
-    undefined,
-    `the selection is ${wish}; give true, a list of columns, or { columns, where }`,
-  );
-}
-
-function tableSelection(options: Partial<TableWish>): TableWish {
-  checkArguments(signatures.tableSelection, [options]);
-  return { columns: options.columns, where: options.where, indexes: options.indexes ?? [] };
 }

@@ -1,4 +1,5 @@
 import { ValueError } from "../../error/index.ts";
+import { rejectDroppedCondition } from "../../operation/dropped-condition.ts";
 import type { Replicas, ReplicateOptions } from "../../replica/edge/replicas.ts";
 import type { AnySchema } from "../../schema/define.ts";
 import type { TableName, WhereOf } from "../../schema/row-types.ts";
@@ -25,6 +26,9 @@ export async function openView<S extends AnySchema, T extends TableName<S>, Shap
   const { where = true } = options;
   let plan: ViewPlan | undefined;
   const { replica, members } = await replicas.open((server, program) => {
+    const front = program.tables.get(table) ?? server.tables.get(table);
+    if (front !== undefined && plan === undefined)
+      rejectDroppedCondition(front, options, "view(table, shape, { where: { column: value } })");
     const next = planView({ server, program }, table, shape, where);
     plan ??= next;
     if (JSON.stringify(next.front) === JSON.stringify(plan.front)) return plan.wishes;
