@@ -110,6 +110,18 @@ test.each(packages)("every function that %s exports has a doc comment", (name) =
   expect([...new Set(bare)].join("\n")).toBe("");
 });
 
+test("deprecation notes name only import paths that the README's install provides", () => {
+  const offered = entries.map(({ name }) => `@ovnha/${name.replace(/^(?!ovsdb\b)/, "ovsdb/")}`);
+  const named = packages
+    .map((name) => join(folder, name, "src"))
+    .flatMap((src) => readdirSync(src, { recursive: true, encoding: "utf8" }).map((file) => join(src, file)))
+    .filter((path) => path.endsWith(".ts"))
+    .flatMap((path) => readFileSync(path, "utf8").match(/@deprecated.*?\*\//gs) ?? [])
+    .flatMap((note) => note.match(/@ovnha\/[\w/-]+/g) ?? []);
+  expect(named).toContain("@ovnha/ovsdb/simulator/core");
+  expect([...new Set(named)].filter((path) => !offered.includes(path))).toEqual([]);
+});
+
 function isFunction(declaration: Declaration): boolean {
   if (ts.isFunctionDeclaration(declaration)) return true;
   const value = ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;

@@ -35,7 +35,7 @@ export {
 export type { /** @deprecated It is internal now. */ BackupErrorOptions } from "./error.ts";
 export {
   /** @deprecated Use `takeBackup`, which writes the manifest. */ formatManifest,
-  /** @deprecated Import it from `@ovnha/backup/core`. */ parseManifest,
+  /** @deprecated Import it from `@ovnha/ovsdb/backup/core`. */ parseManifest,
   /** @deprecated It is internal now. */ type BackupCluster,
   /** @deprecated It is internal now. */ type BackupSource,
 } from "./store/manifest.ts";
@@ -53,17 +53,17 @@ export type {
   /** @deprecated It is internal now. */ TableDifference,
 } from "./verify/comparison.ts";
 export {
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ DATABASE_KEYS,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ DATABASE_NAMES,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ HERE,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ PROFILES,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ type ClientReset,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ type Command,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ type DatabaseKey,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ type DatabaseLayout,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ type DirectoryRule,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ type LayoutProfile,
-  /** @deprecated Import it from `@ovnha/cluster/core`. */ type Owner,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ DATABASE_KEYS,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ DATABASE_NAMES,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ HERE,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ PROFILES,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ type ClientReset,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ type Command,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ type DatabaseKey,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ type DatabaseLayout,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ type DirectoryRule,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ type LayoutProfile,
+  /** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */ type Owner,
 } from "@ovnha/cluster/core";
 
 /** Callers of this package catch a `BackupError`. */
@@ -75,12 +75,12 @@ function withBackupError<T>(call: () => T): T {
   }
 }
 
-/** @deprecated Import it from `@ovnha/cluster/core`. */
+/** @deprecated Import it from `@ovnha/ovsdb/cluster/core`. */
 export function findProfile(name: string): cluster.LayoutProfile {
   return withBackupError(() => cluster.findProfile(name));
 }
 
-/** @deprecated Use `fillCommands` of `@ovnha/cluster/core`. */
+/** @deprecated Use `fillCommands` of `@ovnha/ovsdb/cluster/core`. */
 export function fillCommand(command: cluster.Command, values: Readonly<Record<string, string>>): cluster.Command {
   return withBackupError(() => cluster.fillCommands([command], values)[0] ?? command);
 }

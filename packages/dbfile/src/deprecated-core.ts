@@ -12,23 +12,23 @@ export {
   /** @deprecated It is internal now. */ type ColumnValue,
 } from "./content/column-values.ts";
 export type {
-  /** @deprecated Import it from `@ovnha/dbfile`. */ ColumnChange,
-  /** @deprecated Import it from `@ovnha/dbfile`. */ RowChange,
-  /** @deprecated Import it from `@ovnha/dbfile`. */ RowPlace,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ ColumnChange,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ RowChange,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ RowPlace,
 } from "./history/history.ts";
 export type {
-  /** @deprecated Import it from `@ovnha/dbfile`. */ ClusterInspection,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ ClusterInspection,
   /** @deprecated It is internal now. */ FileFacts,
-  /** @deprecated Import it from `@ovnha/dbfile`. */ Inspection,
-  /** @deprecated Import it from `@ovnha/dbfile`. */ JoiningInspection,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ Inspection,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ JoiningInspection,
   /** @deprecated It is internal now. */ SchemaFacts,
-  /** @deprecated Import it from `@ovnha/dbfile`. */ StandaloneInspection,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ StandaloneInspection,
 } from "./inspect/inspect.ts";
 export type {
   /** @deprecated It is internal now. */ Annotations,
   /** @deprecated It is internal now. */ DamageFileRecord,
   /** @deprecated It is internal now. */ DataPlace,
-  /** @deprecated Import it from `@ovnha/dbfile`. */ FileRecord,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ FileRecord,
   /** @deprecated It is internal now. */ HeaderFileRecord,
   /** @deprecated It is internal now. */ InvalidFileRecord,
   /** @deprecated It is internal now. */ LogFileRecord,
@@ -42,8 +42,8 @@ export {
   /** @deprecated It is internal now. */ type RecordHeader,
 } from "./record/record.ts";
 export type {
-  /** @deprecated Import it from `@ovnha/dbfile`. */ ReplayOptions,
-  /** @deprecated Import it from `@ovnha/dbfile`. */ Replayed,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ ReplayOptions,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile`. */ Replayed,
 } from "./replay/replay.ts";
 export type {
   /** @deprecated It is internal now. */ Readable,
@@ -56,27 +56,27 @@ export type {
   /** @deprecated It is internal now. */ Survey,
 } from "./survey/survey.ts";
 export {
-  /** @deprecated Use `ELECTION_TIMER_DEFAULT_MS` of `@ovnha/raft`. */ ELECTION_TIMER_DEFAULT_MS as DEFAULT_ELECTION_TIMER_MS,
-  /** @deprecated Use `LogRecord` of `@ovnha/raft`. */ type LogRecord as ClusterRecord,
-  /** @deprecated Import it from `@ovnha/raft`. */ type EntryRecord,
-  /** @deprecated Import it from `@ovnha/raft`. */ type Servers,
+  /** @deprecated Use `ELECTION_TIMER_DEFAULT_MS` of `@ovnha/ovsdb/raft`. */ ELECTION_TIMER_DEFAULT_MS as DEFAULT_ELECTION_TIMER_MS,
+  /** @deprecated Use `LogRecord` of `@ovnha/ovsdb/raft`. */ type LogRecord as ClusterRecord,
+  /** @deprecated Import it from `@ovnha/ovsdb/raft`. */ type EntryRecord,
+  /** @deprecated Import it from `@ovnha/ovsdb/raft`. */ type Servers,
 } from "@ovnha/raft";
 
-/** @deprecated Import it from `@ovnha/raft`, where it has no `kind`. */
+/** @deprecated Import it from `@ovnha/ovsdb/raft`, where it has no `kind`. */
 export type MemberHeader = raft.MemberHeader & { readonly kind: "member" };
-/** @deprecated Import it from `@ovnha/raft`, where it has no `kind`. */
+/** @deprecated Import it from `@ovnha/ovsdb/raft`, where it has no `kind`. */
 export type JoiningHeader = raft.JoiningHeader & { readonly kind: "joining" };
-/** @deprecated Use `Header` of `@ovnha/raft`. */
+/** @deprecated Use `Header` of `@ovnha/ovsdb/raft`. */
 export type ClusterHeader = MemberHeader | JoiningHeader;
-/** @deprecated Use `LogRecord` of `@ovnha/raft`. */
+/** @deprecated Use `LogRecord` of `@ovnha/ovsdb/raft`. */
 export type CommitIndexRecord = Extract<raft.LogRecord, { readonly type: "commit_index" }>;
-/** @deprecated Use `LogRecord` of `@ovnha/raft`. */
+/** @deprecated Use `LogRecord` of `@ovnha/ovsdb/raft`. */
 export type LeaderRecord = Extract<raft.LogRecord, { readonly type: "leader" }>;
-/** @deprecated Use `LogRecord` of `@ovnha/raft`. */
+/** @deprecated Use `LogRecord` of `@ovnha/ovsdb/raft`. */
 export type NoteRecord = Extract<raft.LogRecord, { readonly type: "note" }>;
-/** @deprecated Use `LogRecord` of `@ovnha/raft`. */
+/** @deprecated Use `LogRecord` of `@ovnha/ovsdb/raft`. */
 export type TermRecord = Extract<raft.LogRecord, { readonly type: "term" }>;
-/** @deprecated Use `LogRecord` of `@ovnha/raft`. */
+/** @deprecated Use `LogRecord` of `@ovnha/ovsdb/raft`. */
 export type VoteRecord = Extract<raft.LogRecord, { readonly type: "vote" }>;
 
 /** Callers of this package catch a `DbFileError`. */
@@ -88,28 +88,28 @@ function withFileError<T>(decode: () => T): T {
   }
 }
 
-/** @deprecated Use `decodeHeader` of `@ovnha/raft`. */
+/** @deprecated Use `decodeHeader` of `@ovnha/ovsdb/raft`. */
 export function decodeClusterHeader(json: Json): ClusterHeader {
   const header = withFileError(() => raft.decodeHeader(json as raft.Json));
   return header.remote_addresses === undefined ? { ...header, kind: "member" } : { ...header, kind: "joining" };
 }
 
-/** @deprecated Use `decodeRecord` of `@ovnha/raft`. */
+/** @deprecated Use `decodeRecord` of `@ovnha/ovsdb/raft`. */
 export function decodeClusterRecord(json: Json): raft.LogRecord {
   return withFileError(() => raft.decodeRecord(json as raft.Json));
 }
 
-/** @deprecated Use `encodeHeader` of `@ovnha/raft`. */
+/** @deprecated Use `encodeHeader` of `@ovnha/ovsdb/raft`. */
 export function encodeClusterHeader(header: ClusterHeader): JsonObject {
   return raft.encodeHeader(header) as JsonObject;
 }
 
-/** @deprecated Use `encodeRecord` of `@ovnha/raft`. */
+/** @deprecated Use `encodeRecord` of `@ovnha/ovsdb/raft`. */
 export function encodeClusterRecord(record: raft.LogRecord): JsonObject {
   return raft.encodeRecord(record) as JsonObject;
 }
 
-/** @deprecated Use `diff` of `@ovnha/dbfile`, whose result has these counts. */
+/** @deprecated Use `diff` of `@ovnha/ovsdb/dbfile`, whose result has these counts. */
 export function summarize(rows: Iterable<RowDifference>): TableDifference[] {
   const counting = counted(rows);
   for (;;) {

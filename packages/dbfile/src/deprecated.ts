@@ -12,7 +12,7 @@ export type {
   /** @deprecated It is internal now. */ RowSource,
 } from "./content/content.ts";
 export type { /** @deprecated It is internal now. */ MemberOptions } from "./create/edge/create.ts";
-export type { /** @deprecated Import it from `@ovnha/dbfile/core`. */ DbFileErrorFields } from "./error.ts";
+export type { /** @deprecated Import it from `@ovnha/ovsdb/dbfile/core`. */ DbFileErrorFields } from "./error.ts";
 export type { /** @deprecated Use `OpenFileOptions`. */ OpenFileOptions as OpenOptions } from "./file/edge/db-file.ts";
 export {
   /** @deprecated It is internal now. */ openReadableFile,
@@ -20,11 +20,11 @@ export {
   /** @deprecated It is internal now. */ type ReadableFile,
 } from "./file/edge/file.ts";
 export type { /** @deprecated It is internal now. */ LockState } from "./file/edge/lock.ts";
-export { /** @deprecated Import it from `@ovnha/dbfile/core`. */ differences } from "./history/difference.ts";
+export { /** @deprecated Import it from `@ovnha/ovsdb/dbfile/core`. */ differences } from "./history/difference.ts";
 export {
-  /** @deprecated Import it from `@ovnha/dbfile/core`. */ formatRecord,
-  /** @deprecated Import it from `@ovnha/dbfile/core`. */ formatRecordHeader,
-  /** @deprecated Import it from `@ovnha/dbfile/core`. */ parseRecordHeader,
-  /** @deprecated Import it from `@ovnha/dbfile/core`. */ type Magic,
-  /** @deprecated Import it from `@ovnha/dbfile/core`. */ type RecordPlace,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile/core`. */ formatRecord,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile/core`. */ formatRecordHeader,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile/core`. */ parseRecordHeader,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile/core`. */ type Magic,
+  /** @deprecated Import it from `@ovnha/ovsdb/dbfile/core`. */ type RecordPlace,
 } from "./record/record.ts";
