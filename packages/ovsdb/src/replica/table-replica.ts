@@ -239,8 +239,11 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
 
   /**
    * Calls `listener` for each change when the whole update has been applied, in the order inserted, updated, deleted.
-   * "change" means every kind; "initial" rows are those of the first snapshot. What a listener throws goes to
-   * `onListenerError` and does not affect other listeners. Call the result, or hold it with `using`, to end.
+   * "change" means every kind; "initial" rows are those of the first snapshot. To unsubscribe, call the result,
+   * or hold it with `using`.
+   *
+   * An error that a listener throws becomes an uncaught exception, which ends the process by default, so catch errors in the
+   * listener. The other listeners still run.
    */
   on<K extends ChangeKind | "change">(
     kind: K,
