@@ -208,6 +208,7 @@ export const sweep: CallSignature = {
   name: "sweep", usage: "sweep(scenario, options?)", isAsync: true, error, parameters: [
     { name: "scenario", kinds: ["object"], required: ["clients", "cluster", "groups", "models", "name", "reason", "title", "version"], hint: "pass the result of scenario(name).build(), parseScenario(text) or findScenario(name)" },
     { name: "options", kinds: ["object", "undefined"], options: {
+      agents: { kinds: ["array", "undefined"], items: { kinds: ["object"], required: ["name", "start"] } },
       firstSeed: { kinds: ["number", "undefined"] },
       onProgress: { kinds: ["function", "undefined"] },
       profile: { kinds: ["string", "undefined"] },

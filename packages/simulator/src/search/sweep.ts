@@ -1,4 +1,5 @@
 /** The results of many seeds of one scenario. */
+import type { Agent } from "../agent/agent.ts";
 import { disappointments, outageDisappointments, quantile } from "../run/expectation.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { VerdictWord } from "../scenario/types.ts";
@@ -55,8 +56,8 @@ export type Sweep = {
 };
 
 /** Runs one seed without a trace. */
-export function runSeed(scenario: Scenario, seed: number, profile?: string): SeedResult {
-  return resultOf(scenario, simulate(scenario, { seed, profile, trace: "none" }));
+export function runSeed(scenario: Scenario, seed: number, profile?: string, agents?: readonly Agent[]): SeedResult {
+  return resultOf(scenario, simulate(scenario, { seed, profile, agents, trace: "none" }));
 }
 
 /** Returns what a sweep keeps of a run. */

@@ -1,6 +1,7 @@
 /** Runs a sweep on all cores. The result does not depend on their number. */
 import { fork } from "node:child_process";
 import { availableParallelism } from "node:os";
+import type { Agent } from "../../agent/agent.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { runSeed, type SeedResult, type Sweep, summarize } from "../sweep.ts";
 import { type WorkerProgram, workerProgram } from "../../edge/worker-program.ts";
@@ -12,6 +13,8 @@ export type SweepOptions = {
   /** Default 1. */
   readonly firstSeed?: number | undefined;
   readonly profile?: string | undefined;
+  /** Programs that watch each run and act on it, as in `simulate`. With agents, all seeds run in this process. */
+  readonly agents?: readonly Agent[] | undefined;
   /** Processes; default as many as there are cores, at most 16. 1 runs in this one, and so does every sweep inside a bundle. */
   readonly workers?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -34,7 +37,7 @@ export async function sweep(scenario: Scenario, options: SweepOptions = {}): Pro
   const end = Number(firstSeed) + Number(seeds);
   for (let from = Number(firstSeed); from < end; from += CHUNK)
     jobs.push({ scenario, profile, from, to: Math.min(end, from + CHUNK), take });
-  await runJobs(jobs, options);
+  await runJobs(jobs, options, options.agents);
   return summarize(scenario, results, profile);
 }
 
@@ -48,19 +51,21 @@ const WORTH = 40;
 export async function runJobs(
   jobs: readonly Job[],
   options: Pick<SweepOptions, "workers" | "signal"> = {},
+  agents: readonly Agent[] = [],
 ): Promise<void> {
   const workers = Math.min(options.workers ?? Math.min(16, availableParallelism()), jobs.length);
   const seeds = jobs.reduce((sum, { from, to }) => sum + to - from, 0);
   let next = 0;
   const claim = (): Job | undefined => (options.signal?.aborted === true ? undefined : jobs[next++]);
-  const program = workers > 1 && seeds >= WORTH ? workerProgram() : undefined;
+  // An agent is a function, which cannot be sent to another process.
+  const program = workers > 1 && seeds >= WORTH && agents.length === 0 ? workerProgram() : undefined;
   if (program !== undefined) {
     await Promise.all(Array.from({ length: workers }, () => runWorker(program, claim, options.signal)));
     return;
   }
   for (let job = claim(); job !== undefined; job = claim()) {
     for (let seed = job.from; seed < job.to && options.signal?.aborted !== true; seed++)
-      job.take([runSeed(job.scenario, seed, job.profile)]);
+      job.take([runSeed(job.scenario, seed, job.profile, agents)]);
     await new Promise((resolve) => setImmediate(resolve));
   }
 }
