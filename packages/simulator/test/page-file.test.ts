@@ -94,7 +94,7 @@ describe("report", () => {
     const acted = simulate(scenario, { agents: [killer] });
     const html = report(acted);
     expect(html).not.toContain("<script");
-    for (const text of [acted.traceHash, acted.verdict.word, "m3: is killed"]) expect(html).toContain(text);
+    for (const text of [acted.traceHash, acted.verdict.word, "m3 is killed"]) expect(html).toContain(text);
   });
 
   test("keeps titles and names as text", () => {

@@ -26,7 +26,7 @@ test("the timeline has a line for each member, the writes and the scale", () => 
 test("the story tells the faults and the leaders in order, and no more lines than asked for", () => {
   const story = storyOf(run);
   expect(story.join("\n")).toMatch(
-    /m1 becomes leader in term 1[\s\S]*m1: is killed[\s\S]*m2: is killed[\s\S]*m3: is killed[\s\S]*becomes leader in term/,
+    /m1 becomes leader in term 1[\s\S]*m1 is killed[\s\S]*m2 is killed[\s\S]*m3 is killed[\s\S]*becomes leader in term/,
   );
   const short = storyOf(run, { limit: 5 });
   expect(short).toHaveLength(6);
@@ -44,6 +44,19 @@ test("the sequence diagram is one that mermaid reads", () => {
   expect(first).toBe("sequenceDiagram");
   for (const line of lines)
     expect(line).toMatch(/^ {2}(participant m\d|m\d->>m\d: [a-z_]+( t\d+)?|Note over m\d: [^;#<>{}]+)$/);
+});
+
+test("the story tells a fault as a sentence, for one member, several members and a link", () => {
+  const at10 = buildScenario("faults").for("15s").at("10s");
+  const told = [at10.stop("m2"), at10.stop("followers"), at10.cut(["m1", "m2"]), at10.cut(["leader", "m3"])].map(
+    (builder) => storyOf(simulate(builder.build()), { fromUs: 10_000_000 })[0]?.replace(/^.*? s {2}/, ""),
+  );
+  expect(told).toEqual([
+    "m2 is killed (SIGKILL)",
+    "each of m2 and m3 is killed (SIGKILL)",
+    "the link between m1 and m2 is cut",
+    "the link between leader and m3 is cut (m1 and m3)",
+  ]);
 });
 
 test("the story says when writes stop and resume, in the order of time", () => {

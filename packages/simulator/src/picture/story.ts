@@ -10,11 +10,21 @@ export function clock(us: number): string {
 /** Number of consecutive election attempts that are listed one by one. */
 const REPEATS = 6;
 
+/** The faults of links have their own subject. Every other fault's text begins with a verb in the singular. */
+const HAS_SUBJECT = /^(?:the|messages) /;
+
+function faultSentence(text: string, members: readonly string[]): string {
+  if (members.length === 0) return text;
+  const names = members.length === 1 ? members[0] : `${members.slice(0, -1).join(", ")} and ${members.at(-1)}`;
+  if (HAS_SUBJECT.test(text)) return members.every((member) => text.includes(member)) ? text : `${text} (${names})`;
+  return `${members.length === 1 ? "" : "each of "}${names} ${text}`;
+}
+
 /** Returns an event as a sentence; undefined if it is not part of the story. */
 export function sentence(event: TraceEvent): string | undefined {
   switch (event.type) {
     case "fault":
-      return event.members.length === 0 ? event.text : `${event.members.join(", ")}: ${event.text}`;
+      return faultSentence(event.text, event.members);
     case "start":
       return event.origin === "initial" ? undefined : `${event.member} starts with ${event.how}`;
     case "stop":
