@@ -60,6 +60,8 @@ async function wipeAndRecover(lab: Lab, writer: Writer): Promise<void> {
   for (const name of wiped) await lab.act("wipe", name);
   for (const name of wiped) await lab.act("start", name);
   await untilLeaderless(lab);
+  console.log(`\n   The data survives on ${survivor}, which sends a copy to a member that asks to`);
+  console.log("   rejoin. A wiped member can thus have data again, and the recovery may use it.");
   console.log("\n3. Recovery: the cluster cannot regain its quorum by itself, so we repair it.");
   if ((await show(lab, "recover", "--yes")) !== 0) throw new Error("ovnha recover failed; see its output above");
   console.log(`\n   The client reconnected by itself, and resumed writing after ${seconds(await writer.goesOn())}.`);
@@ -91,7 +93,7 @@ async function countLosses(lab: Lab, writer: Writer): Promise<void> {
 /** Runs a command on the sandbox, and returns its exit code. What ovnha remembers is removed with the folder of the lab. */
 async function show({ site, folder }: Lab, ...args: readonly string[]): Promise<number | null> {
   console.log(`\n$ ovnha ${args.join(" ")}`);
-  await using command = ovnha(args, "inherit", { OVNHA_SITE: site.path, XDG_STATE_HOME: folder });
+  await using command = ovnha(args, "wrap", { OVNHA_SITE: site.path, XDG_STATE_HOME: folder });
   return await command.exitCode;
 }
 

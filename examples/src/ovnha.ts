@@ -4,7 +4,9 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
+import { wrapLine } from "./wrap.ts";
 
 const THIS_FILE = fileURLToPath(import.meta.url);
 /** True in a clone, and false in an installed package. */
@@ -36,20 +38,38 @@ function findProgram(): string {
   );
 }
 
-/** Starts a command. It is ended gracefully when the result is disposed, or when the example ends. */
-export function ovnha(args: readonly string[], output: "pipe" | "inherit", environment: NodeJS.ProcessEnv = {}): Ovnha {
+function copyWrapped(input: Readable | null, to: Writable): void {
+  if (input !== null) createInterface({ input }).on("line", (line) => to.write(`${wrapLine(line)}\n`));
+}
+
+/**
+ * Starts a command. It is ended gracefully when the result is disposed, or when the example ends. The output "wrap" is like
+ * "inherit", but fits 80 columns in a pipe or a file.
+ */
+export function ovnha(
+  args: readonly string[],
+  output: "pipe" | "inherit" | "wrap",
+  environment: NodeJS.ProcessEnv = {},
+): Ovnha {
+  const modeFor = ({ isTTY }: NodeJS.WriteStream): "pipe" | "inherit" =>
+    output === "wrap" && !isTTY ? "pipe" : "inherit";
   const flags = [...(IS_SOURCE ? FROM_SOURCES : []), `--import=${FOLLOW_EXAMPLE}`];
   const child = spawn(process.execPath, [...flags, findProgram(), ...args], {
     cwd: dirname(THIS_FILE),
-    stdio: ["ignore", output, "inherit", "ipc"],
+    stdio: ["ignore", output === "pipe" ? "pipe" : modeFor(process.stdout), modeFor(process.stderr), "ipc"],
     env: { ...process.env, ...environment },
   });
+  if (output === "wrap") {
+    copyWrapped(child.stdout, process.stdout);
+    copyWrapped(child.stderr, process.stderr);
+  }
   // A second signal would end it before it has cleaned up.
   const end = (): void => void (child.killed || child.kill());
   process.once("exit", end);
   const command: Ovnha = {
-    lines: child.stdout === null ? [] : createInterface({ input: child.stdout }),
-    exitCode: once(child, "exit").then(([code]) => code as number | null),
+    lines: child.stdout === null || output === "wrap" ? [] : createInterface({ input: child.stdout }),
+    // "close" comes after the last line was copied.
+    exitCode: once(child, output === "wrap" ? "close" : "exit").then(([code]) => code as number | null),
     async [Symbol.asyncDispose]() {
       end();
       await command.exitCode;

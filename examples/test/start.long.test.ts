@@ -9,6 +9,9 @@ test("npm start kills a leader, loses the cluster, recovers it, and links to the
     out: expect.stringMatching(START_STORY),
     err: expect.stringContaining("Verify that"),
   });
+  // A path is never broken, and the length of the temporary directory varies.
+  const lines = `${ran.out}${ran.err}`.split("\n");
+  expect(lines.filter((line) => line.length > 80 && line.trim().includes(" "))).toEqual([]);
   const [url = "", ...others] = ran.out.match(/file:\S+/g) ?? [];
   expect(others).toEqual([]);
   expect(readFileSync(new URL(url), "utf8")).toContain('<main id="page">');

@@ -52,4 +52,4 @@ export const STORIES: Readonly<Record<string, RegExp>> = {
 
 /** What `npm start` prints. */
 export const START_STORY: RegExp =
-  /kill the leader[\s\S]*new leader[\s\S]* 0 lost[\s\S]*lost its quorum[\s\S]*\$ ovnha recover --yes[\s\S]*rebuild[\s\S]*resumed writing[\s\S]* 0 lost/;
+  /kill the leader[\s\S]*new leader[\s\S]* 0 lost[\s\S]*lost its quorum[\s\S]*data again[\s\S]*\$ ovnha recover --yes[\s\S]*rebuild[\s\S]*resumed writing[\s\S]* 0 lost/;
