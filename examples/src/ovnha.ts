@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import type { Readable, Writable } from "node:stream";
+import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { wrapLine } from "./wrap.ts";
 
@@ -38,8 +38,8 @@ function findProgram(): string {
   );
 }
 
-function copyWrapped(input: Readable | null, to: Writable): void {
-  if (input !== null) createInterface({ input }).on("line", (line) => to.write(`${wrapLine(line)}\n`));
+function copyWrapped(input: Readable | null, print: (text: string) => void): void {
+  if (input !== null) createInterface({ input }).on("line", (line) => print(wrapLine(line)));
 }
 
 /**
@@ -60,8 +60,8 @@ export function ovnha(
     env: { ...process.env, ...environment },
   });
   if (output === "wrap") {
-    copyWrapped(child.stdout, process.stdout);
-    copyWrapped(child.stderr, process.stderr);
+    copyWrapped(child.stdout, console.log);
+    copyWrapped(child.stderr, console.error);
   }
   // A second signal would end it before it has cleaned up.
   const end = (): void => void (child.killed || child.kill());
