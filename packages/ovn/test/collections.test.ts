@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { inspect } from "node:util";
 import type { Row } from "@ovnha/ovsdb";
 import { startServer } from "@ovnha/server";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";
 
 const VIPS = { "192.0.2.1:80": "10.0.0.1:80", "192.0.2.1:443": "10.0.0.1:443" };
@@ -28,46 +28,30 @@ function edit(change: (row: Balancer) => object): Promise<unknown> {
   });
 }
 
-describe.each<[string, (map: Balancer["vips"]) => object]>([
-  ["a spread", (map) => ({ ...map, "192.0.2.2:80": "10.0.0.2:80" })],
-  ["Object.assign", (map) => Object.assign({}, map, { "192.0.2.2:80": "10.0.0.2:80" })],
-  ["a rest pattern", ({ size: _size, ...rest }) => rest],
-  ["a property of a copy", (map) => Object.assign(new Map(map), { "192.0.2.2:80": "10.0.0.2:80" })],
-])("%s of a map", (_idiom, copy) => {
-  test("is refused by transactions", async () => {
-    await expect(edit((row) => ({ vips: copy(row.vips) }))).rejects.toMatchObject(NOT_AN_OBJECT);
-    const [selected] = await db.select("Load_Balancer");
-    for (const row of [web(), selected!]) {
-      const vips = copy(row.vips) as never;
-      const update = db.transact((tx) => tx.row("Load_Balancer", row).update({ vips }));
-      await expect(update).rejects.toMatchObject(NOT_AN_OBJECT);
-      await expect(db.select("Load_Balancer", { where: { vips } })).rejects.toMatchObject(NOT_AN_OBJECT);
-    }
-    expect(Object.fromEntries(web().vips)).toEqual(VIPS);
-  });
-
-  test("is refused by the reconciler", async () => {
-    const vips = copy(web().vips) as never;
-    const change = db.change("me", (ovn) => ovn.loadBalancer("new").ensure({ vips }));
-    await expect(change).rejects.toMatchObject(NOT_AN_OBJECT);
-  });
-});
-
-test("the reconciler refuses a spread that looks like the state that it has seen", async () => {
-  const added = { "192.0.2.2:80": "10.0.0.2:80" };
-  const state = (vips: object) => ({ owner: "me", Load_Balancer: [{ name: "mine", vips: vips as never }] });
-  await db.apply(state(added));
-  await db.plan(state(added));
-  await expect(db.apply(state({ ...web().vips, ...added }))).rejects.toMatchObject(NOT_AN_OBJECT);
-  await db.apply({ owner: "me" });
+test("every write refuses a key that was assigned as a property of a Map", async () => {
+  const vips = Object.assign(new Map(web().vips), { "192.0.2.2:80": "10.0.0.2:80" });
+  const update = db.transact((tx) => tx.row("Load_Balancer", web()).update({ vips }));
+  await expect(update).rejects.toMatchObject(NOT_AN_OBJECT);
+  await expect(edit(() => ({ vips }))).rejects.toMatchObject(NOT_AN_OBJECT);
+  const change = db.change("me", (ovn) => ovn.loadBalancer("new").ensure({ vips }));
+  await expect(change).rejects.toMatchObject(NOT_AN_OBJECT);
 });
 
 test.each<[string, (map: object) => object]>([
+  ["a spread", (map) => ({ ...map, "192.0.2.2:80": "10.0.0.2:80" })],
+  ["Object.assign", (map) => Object.assign({}, map, { "192.0.2.2:80": "10.0.0.2:80" })],
   ["Object.entries", (map) => Object.fromEntries(Object.entries(map).filter(([key]) => key !== "192.0.2.1:80"))],
   ["a Map of Object.entries", (map) => new Map(Object.entries(map))],
   ["an assignment", (map) => Object.assign(map, { key: "value" })],
 ])("an edit refuses %s of a map", async (_idiom, copy) => {
   await expect(edit((row) => ({ vips: copy(row.vips) }))).rejects.toMatchObject(NOT_AN_OBJECT);
+  expect(Object.fromEntries(web().vips)).toEqual(VIPS);
+});
+
+test("outside an edit, a map has no property that a deep comparison would see", async () => {
+  const kept = await db.edit(nb, (tx) => tx.readWhere(nb.Load_Balancer, { name: "web" })[0]?.vips);
+  expect(kept?.size).toBe(2);
+  expect([web().vips, kept!].flatMap((map) => Reflect.ownKeys(map))).toEqual([]);
 });
 
 test("a spread of a set into an object shows the array form", async () => {

@@ -5,6 +5,5 @@ export { formatBytes } from "./error/format-bytes.ts";
 export { shellWord } from "./error/shell-word.ts";
 export { withRemedy } from "./error/with-remedy.ts";
 export { sameSchema } from "./schema/same-schema.ts";
-export { isSpreadMap } from "./value/collections.ts";
 export { atomText } from "./value/atom-text.ts";
 export { hasHostName, mayBeSeveralServers } from "./connection/host-name.ts";

@@ -1,5 +1,4 @@
 /** Copies and compares the data of a program, which the program may change later. */
-import { isSpreadMap } from "@ovnha/ovsdb/internal";
 import type { Settled, Values } from "./inventory.ts";
 import type { Shape } from "./shape.ts";
 
@@ -50,7 +49,6 @@ function isEqual(before: unknown, now: unknown): boolean {
   if (Object.getPrototypeOf(before) !== Object.getPrototypeOf(now)) return false;
   if (before instanceof Map || before instanceof Set)
     return isEqual([...before].flat(), [...(now as Set<unknown>)].flat());
-  if (isSpreadMap(now)) return false;
   let count = 0;
   for (const key in now) {
     const value = (now as Values)[key];

@@ -2,7 +2,7 @@ import { meetsEncoded } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { Operation, OperationEncoder } from "../operation/encoder.ts";
-import { markedForEdit } from "../value/collections.ts";
+import { MarkedMaps } from "./marked-maps.ts";
 import { checkScope } from "../value/scope.ts";
 import { isNamedUuid, isUuid, uuidOfRow } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
@@ -57,8 +57,7 @@ export class EditBuilder extends TransactionBuilder {
   readonly #searches = new Map<string, Search>();
   /** The rows that were given out. */
   readonly #known = new WeakMap<object, KnownRow>();
-  /** The copies that were given out for the maps of rows. */
-  readonly #maps = new Map<object, unknown>();
+  readonly #maps = new MarkedMaps();
   /** Searches that found nothing, and that the server verifies when it checks its indexes at the commit. */
   readonly #leftToIndex: Search[] = [];
   #isCoarse = false;
@@ -68,7 +67,12 @@ export class EditBuilder extends TransactionBuilder {
   constructor(encoder: OperationEncoder) {
     super(encoder);
     this.#encoder = encoder;
-    this.#own = new OwnWrites(encoder);
+    this.#own = new OwnWrites(encoder, this.#maps);
+  }
+
+  /** Call it when the edit's function has returned. */
+  unmarkMaps(): void {
+    this.#maps.unmark();
   }
 
   /** See `Edit.read`. */
@@ -296,10 +300,7 @@ export class EditBuilder extends TransactionBuilder {
     const row = new Proxy(view.row, {
       get: (target, column) => {
         note(target, column);
-        const value: unknown = Reflect.get(target, column);
-        if (!(value instanceof Map)) return value;
-        if (!this.#maps.has(value)) this.#maps.set(value, markedForEdit(value));
-        return this.#maps.get(value);
+        return this.#maps.mark(Reflect.get(target, column));
       },
       set: (_target, column) => refuseAssignment(table.name, column),
       deleteProperty: (_target, column) => refuseAssignment(table.name, column),

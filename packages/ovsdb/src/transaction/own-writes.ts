@@ -4,7 +4,8 @@ import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import { columnOf } from "../operation/condition.ts";
 import type { TableSchema } from "../schema/schema.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
-import { markedForEdit, valueSetOf } from "../value/collections.ts";
+import { valueSetOf } from "../value/collections.ts";
+import type { MarkedMaps } from "./marked-maps.ts";
 import { isNamedUuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
@@ -70,11 +71,13 @@ const NONE: ReadonlySet<string> = new Set();
  */
 export class OwnWrites {
   readonly #encoder: OperationEncoder;
+  readonly #maps: MarkedMaps;
   readonly #tables = new Map<string, OwnTable>();
   #now = 0;
 
-  constructor(encoder: OperationEncoder) {
+  constructor(encoder: OperationEncoder, maps: MarkedMaps) {
     this.#encoder = encoder;
+    this.#maps = maps;
   }
 
   /** Takes note of an insert. */
@@ -132,7 +135,7 @@ export class OwnWrites {
       const get = (): unknown => {
         if (value === UNCLEAR) throw unclear(table, column);
         const json = value instanceof Mutated ? this.#calculate(table, column, value, source) : value;
-        return markedForEdit(this.#valueOf(table, column, json));
+        return this.#maps.mark(this.#valueOf(table, column, json));
       };
       Object.defineProperty(row, column, { get, enumerable: true, configurable: true });
     }

@@ -1,12 +1,6 @@
 /** The sets and maps that decoded columns hold. Rows share them, so the methods that would change them throw. */
 
-/**
- * An own property of every map with entries. A spread and `Object.assign` copy it, and none of the entries, so it lets the
- * encoder refuse their result. The symbol is registered, because a program can load this module twice.
- */
-const MAP_MARK: unique symbol = Symbol.for("ovnha.map");
-
-/** The same mark for `Object.entries`, which skips symbols. Only an edit's maps have it, because `assert.deepEqual` sees it too. */
+/** The property with which an edit marks the maps that its function reads. The encoder refuses it as a key. */
 export const MAP_MARK_KEY = "(this is a Map; read it with get or for…of)";
 
 /** A `Set` that `JSON.stringify` writes as an array instead of `{}`. */
@@ -27,11 +21,6 @@ export class ValueMap<Key, Element> extends Map<Key, Element> {
   declare readonly put: (key: Key, element: Element) => this;
   /** `Map.prototype.delete`, for the code that builds the map. */
   declare readonly drop: (key: Key) => boolean;
-
-  constructor() {
-    super();
-    (this as { [MAP_MARK]?: true })[MAP_MARK] = true;
-  }
 
   toJSON(): unknown {
     return Object.fromEntries(this);
@@ -61,7 +50,7 @@ defineMethods(ValueMap.prototype, {
   set: refuseMapChange,
   delete: refuseMapChange,
   clear: refuseMapChange,
-  // Hides the marks from `console.log`.
+  // Hides an edit's mark from `console.log`.
   [Symbol.for("nodejs.util.inspect.custom")](this: Map<unknown, unknown>): Map<unknown, unknown> {
     return new Map(this);
   },
@@ -72,9 +61,9 @@ Reflect.deleteProperty(ValueSet.prototype, "constructor");
 Reflect.deleteProperty(ValueMap.prototype, "constructor");
 Reflect.deleteProperty(RowKeyedMap.prototype, "constructor");
 
-/** The empty set and the empty map that all empty columns share. A spread of the map loses nothing, so it has no mark. */
+/** The empty set and the empty map that all empty columns share. */
 export const EMPTY_SET: ReadonlySet<never> = Object.freeze(new ValueSet<never>());
-export const EMPTY_MAP: ReadonlyMap<never, never> = Object.freeze(Reflect.construct(Map<never, never>, [], ValueMap));
+export const EMPTY_MAP: ReadonlyMap<never, never> = Object.freeze(new ValueMap<never, never>());
 
 /** Returns a new set with these elements. The constructor cannot take them, because it would call `add`. */
 export function valueSetOf<Element>(elements: Iterable<Element>): ValueSet<Element> {
@@ -88,16 +77,6 @@ export function valueMapOf<Key, Element>(entries: ReadonlyMap<Key, Element>): Va
   const map = new ValueMap<Key, Element>();
   for (const key of entries.keys()) map.put(key, entries.get(key) as Element);
   return map;
-}
-
-/** Returns a column's value for the function of an edit: a map with entries is copied, and gets {@link MAP_MARK_KEY}. */
-export function markedForEdit(value: unknown): unknown {
-  return value instanceof Map && value.size > 0 ? Object.assign(valueMapOf(value), { [MAP_MARK_KEY]: true }) : value;
-}
-
-/** Returns whether an object was made from a row's map by a spread, a rest pattern or `Object.assign`. */
-export function isSpreadMap(value: object): boolean {
-  return MAP_MARK in value && !(value instanceof Map);
 }
 
 function refusal(kind: string, copy: string): () => never {

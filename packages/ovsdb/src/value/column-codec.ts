@@ -9,16 +9,7 @@ import { type AtomEncoder, atomEncoder, type Place, refuse, show } from "./atom-
 import { ProtocolError, ValueError } from "../error/index.ts";
 import { isJsonObject, type Json } from "../wire/json.ts";
 import { type ColumnSchema, type ColumnType, columnKind } from "../schema/schema.ts";
-import {
-  EMPTY_MAP,
-  EMPTY_SET,
-  isSpreadMap,
-  MAP_MARK_KEY,
-  ValueMap,
-  ValueSet,
-  valueMapOf,
-  valueSetOf,
-} from "./collections.ts";
+import { EMPTY_MAP, EMPTY_SET, MAP_MARK_KEY, ValueMap, ValueSet, valueMapOf, valueSetOf } from "./collections.ts";
 import type { AtomValue, ColumnCodec, IntegerPolicy, Value } from "./value.ts";
 
 type Set_ = ReadonlySet<AtomValue>;
@@ -223,7 +214,8 @@ function encodeMap(
   const seen = new Set<unknown>();
   const pairs: Json[] = [];
   for (const [key, inner] of entries) {
-    if (key === MAP_MARK_KEY) throw usedAsObject(place, "Object.entries and Object.keys omit the entries of a Map");
+    if (key === MAP_MARK_KEY)
+      throw usedAsObject(place, "an object spread, Object.assign and Object.entries omit the entries of a Map");
     const atom = encodeKey(key);
     const identity = identityOf(atom);
     if (seen.has(identity)) refuse(place, key, "is a key of the map twice", "give each key once");
@@ -248,8 +240,6 @@ function mapEntries(place: Place, type: ColumnType, value: unknown): Iterable<[u
           throw usedAsObject(place, `${show(name)} was assigned as a property of the Map, which adds no entry`);
     return value;
   }
-  if (isJsonObject(value) && isSpreadMap(value))
-    throw usedAsObject(place, "an object spread and Object.assign omit the entries of a Map");
   if (type.key.type === "string" && isJsonObject(value) && isPlain(value)) return Object.entries(value);
   const remedy = type.key.type === "string" ? "give a Map or a plain object" : "give a Map";
   return refuse(place, value, "is not a map", `${remedy}; an empty one clears the column`);

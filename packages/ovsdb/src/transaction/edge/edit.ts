@@ -5,10 +5,10 @@ import { setsDesiredState } from "../desired-state.ts";
 import { EditBuilder } from "../edit-builder.ts";
 import type { LaidOperation } from "../layout.ts";
 import { type Answered, answered } from "../symbols.ts";
-import { commit } from "./transact.ts";
+import { type CallContext, commit } from "./transact.ts";
 import { Turn } from "./edit-queue.ts";
 import { retriesFor } from "./retry.ts";
-import type { CallContext, OnSent, TransactHost, TransactOptions } from "./host.ts";
+import type { OnSent, TransactHost, TransactOptions } from "./host.ts";
 import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
 
 export type EditOptions = TransactOptions & {
@@ -78,6 +78,7 @@ async function editUntilCommitted<T>(
     const builder = new EditBuilder(host.encoder());
     if (options.lock !== undefined) builder.assertLock(options.lock.name);
     const result = change(builder);
+    builder.unmarkMaps();
     if (typeof (result as { then?: unknown } | undefined)?.then === "function") {
       throw new ValueError(
         undefined,

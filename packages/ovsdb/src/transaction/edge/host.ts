@@ -6,7 +6,6 @@ import type { Lock } from "../../session/edge/locks.ts";
 import type { Json } from "../../wire/json.ts";
 import type { EditQueue } from "./edit-queue.ts";
 import type { ResolveHost } from "./resolve.ts";
-import type { Retries } from "./retry.ts";
 
 export type TransactOptions = {
   /** Ends the wait. A transaction that was already sent may still be committed. */
@@ -72,13 +71,6 @@ export interface TransactHost extends ResolveHost {
   /** The connection that the next call would be sent on. */
   sentOn(): SentOn | undefined;
 }
-
-/** What a call adds to the caller's options. Those are never copied, because a copy would lose an inherited `dryRun`. */
-export type CallContext = {
-  readonly deadlineMs: number;
-  readonly onSent: OnSent;
-  readonly retries: Retries | undefined;
-};
 
 /** Is called with the connection of each attempt, for traces. */
 export type OnSent = InnerOptions["onSent"];

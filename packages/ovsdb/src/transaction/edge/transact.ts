@@ -24,10 +24,17 @@ import type { Guard } from "../once.ts";
 import type { Survival, SurvivalPlan } from "../survival.ts";
 import { answered, type Answered, type Pending, PendingRows } from "../symbols.ts";
 import { addGuard, DRY_RUN, noteUnguarded, read } from "./guard.ts";
-import type { CallContext, OnSent, TransactHost, TransactOptions } from "./host.ts";
+import type { OnSent, TransactHost, TransactOptions } from "./host.ts";
 import { readGuard, resolverOf } from "./resolve.ts";
-import { retriesFor } from "./retry.ts";
+import { type Retries, retriesFor } from "./retry.ts";
 import { lookUp, resultLost } from "./returned.ts";
+
+/** What a call adds to the caller's options. Those are never copied, because a copy would lose an inherited `dryRun`. */
+export type CallContext = {
+  readonly deadlineMs: number;
+  readonly onSent: OnSent;
+  readonly retries: Retries | undefined;
+};
 
 /**
  * Runs the builder function, sends its operations, and returns its value with the results. Throws at once what the
