@@ -182,7 +182,8 @@ async function attemptCommit<T>(
   if (decision.type === "unknown") {
     publish("unknown");
     const resolve = guard && on && resolverOf(host, { guard, on, isAlone });
-    const lost = new OutcomeUnknownError(decision.why, { cause: decision.cause, resolve });
+    const hint = retries === undefined ? ". The option retryWrites lets a write survive a failover" : "";
+    const lost = new OutcomeUnknownError(decision.why + hint, { cause: decision.cause, resolve });
     if (retries === undefined) throw lost;
     if (!(await retries.wasCommitted(lost))) return { type: "lost" };
     decision = committedBefore(operations);
