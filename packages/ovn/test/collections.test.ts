@@ -51,7 +51,13 @@ test.each<[string, (map: object) => object]>([
 test("outside an edit, a map has no property that a deep comparison would see", async () => {
   const kept = await db.edit(nb, (tx) => tx.readWhere(nb.Load_Balancer, { name: "web" })[0]?.vips);
   expect(kept?.size).toBe(2);
-  expect([web().vips, kept!].flatMap((map) => Reflect.ownKeys(map))).toEqual([]);
+  let thrown: object = {};
+  const failing = edit((row) => {
+    thrown = row.vips;
+    throw new Error("no");
+  });
+  await expect(failing).rejects.toThrow("no");
+  expect([web().vips, kept!, thrown].flatMap((map) => Reflect.ownKeys(map))).toEqual([]);
 });
 
 test("a spread of a set into an object shows the array form", async () => {

@@ -30,6 +30,18 @@ export function setsDesiredState(builder: EditBuilder, value: unknown, change: (
   }
 }
 
+/**
+ * Returns whether a later run of an edit writes only rows that an earlier run has written.
+ *
+ * For example, an edit that deletes the first row of a table with one row looks like one that empties the table. When it runs
+ * again, it must not take a row that was inserted since.
+ */
+export function writesSameRows(earlier: readonly LaidOperation[], later: readonly LaidOperation[]): boolean {
+  const targetOf = ({ table, json }: LaidOperation): string => stringifyJson([table ?? null, json["where"] ?? null]);
+  const targets = new Set(earlier.filter((operation) => changesData([operation])).map(targetOf));
+  return later.every((operation) => !changesData([operation]) || targets.has(targetOf(operation)));
+}
+
 function textOf({ json }: LaidOperation): string {
   return stringifyJson(json);
 }

@@ -2,6 +2,7 @@ import { meetsEncoded } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { Operation, OperationEncoder } from "../operation/encoder.ts";
+import { type Place, writesColumn } from "./written.ts";
 import { MarkedMaps } from "./marked-maps.ts";
 import { checkScope } from "../value/scope.ts";
 import { isNamedUuid, isUuid, uuidOfRow } from "../value/uuid.ts";
@@ -264,9 +265,10 @@ export class EditBuilder extends TransactionBuilder {
     return keys;
   }
 
-  /** Returns the names of the tables that the edit has read. */
-  tablesRead(): Set<string> {
-    return new Set([...this.#reads.values(), ...this.#searches.values()].map(({ table }) => table.name));
+  /** Returns the rows that the edit has read, and the tables that it has searched. */
+  placesRead(): Place[] {
+    const rows = [...this.#reads.values()].map(({ table, uuid }) => ({ table: table.name, uuid }));
+    return [...rows, ...[...this.#searches.values()].map(({ table }) => ({ table: table.name }))];
   }
 
   /** Returns whether the replica has changed since the reads. */
@@ -339,11 +341,6 @@ export class EditBuilder extends TransactionBuilder {
       );
     return known;
   }
-}
-
-function writesColumn({ op, row, mutations }: JsonObject, column: string): boolean {
-  if (op === "update") return column in (row as JsonObject);
-  return op === "delete" || (mutations as readonly (readonly Json[])[]).some(([name]) => name === column);
 }
 
 /** An assignment would change the replica's own row, and write nothing. */

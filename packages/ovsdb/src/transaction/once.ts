@@ -18,6 +18,7 @@ import { LimitError, type OutcomeResolution, type OvsdbError } from "../error/in
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import { clausesBefore, type ElementChange, elementChange, hasElementsOf } from "./element-guard.ts";
 import type { LaidOperation } from "./layout.ts";
+import { writesColumn } from "./written.ts";
 
 /** Rows that a guard may hold; more would cost too much before each write. */
 export const GUARD_ROWS_MAX = 10_000;
@@ -85,9 +86,17 @@ export function guardInserts(
   return rows.length === 0 ? undefined : { kind: "uuid", rows, chosen: own.length === 0, mayVanish };
 }
 
-/** Returns whether the effect depends on values that were read, as in arithmetic and in changes after a `wait`. */
+/** Returns whether the effect depends on values that were read, as in arithmetic, a compare-and-set, and changes after a `wait`. */
 export function isRelative(operations: readonly LaidOperation[]): boolean {
-  return operations.some(({ op, json }) => op === "wait" && json["until"] === "==") || hasArithmetic(operations);
+  const isVerified = operations.some(({ op, json }) => op === "wait" && json["until"] === "==");
+  return isVerified || hasArithmetic(operations) || operations.some(isCompareAndSet);
+}
+
+/** Of two writers that expect a value and replace it, only one may be told that it has succeeded. */
+function isCompareAndSet({ op, json, expectation }: LaidOperation): boolean {
+  if ((op !== "update" && op !== "mutate") || (expectation?.min ?? 0) === 0) return false;
+  const clauses = json["where"] as readonly Json[];
+  return clauses.some((clause) => Array.isArray(clause) && writesColumn(json, String(clause[0])));
 }
 
 export function hasArithmetic(operations: readonly LaidOperation[]): boolean {
@@ -287,7 +296,7 @@ export function judgeGuard(guard: Guard, reply: readonly Json[], alone: boolean)
   return {
     committed: "unknown",
     canAskAgain: false,
-    why: "the rows have the expected values, but another writer may have made the same relative change (an edit or add()). If your edit only sets a desired state, it is safe to retry. Otherwise a retry may apply the change twice. To avoid this ambiguity, keep holding a { lock }, or insert a row in the same transaction",
+    why: "the rows have the expected values, but another writer may have made the same relative change (an edit, add() or a compare-and-set). If your edit only sets a desired state, it is safe to retry. Otherwise a retry may apply the change twice. To avoid this ambiguity, keep holding a { lock }, or insert a row in the same transaction",
   };
 }
 

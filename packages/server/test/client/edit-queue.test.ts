@@ -77,6 +77,32 @@ test("an edit that only reads what the others write does not run out of attempts
   expect([counter(0), counter(1)]).toEqual([20, 21]);
 });
 
+test("an edit of two rows is not overtaken while it waits for one of them", async () => {
+  const { addOne } = await stage(2);
+  const [, , both] = await Promise.all([addOne([0]), addOne([0]), addOne([0, 1]), addOne([1]), addOne([1])]);
+  expect(both).toEqual([2, 0]);
+});
+
+test("edits of other rows give an edit no further attempts", async () => {
+  const { db, replica } = await stage(0);
+  const [mine, other] = await db.transact((tx) =>
+    ["a", "b"].map((digit) => tx.insert("Host", { _uuid: `${digit.repeat(8)}-0000-4000-8000-000000000000` })),
+  );
+  const rivals: Promise<unknown>[] = [];
+  const change = db.edit(
+    replica,
+    (tx) => {
+      const row = tx.read(replica.Host, mine!)!;
+      tx.update(row, { n: row.n + 1 });
+      rivals.push(db.edit(replica, (inner) => inner.row("Host", other!).mutate(({ n }) => n.add(1))));
+      rivals.push(db.transact((inner) => inner.row("Host", mine!).mutate(({ n }) => n.add(10))));
+    },
+    { attempts: 2 },
+  );
+  await expect(change).rejects.toMatchObject({ code: "CONFLICT", attempts: 2 });
+  await Promise.all(rivals);
+});
+
 test("an edit that gives up its place, or fails in its turn, lets the next one run", async () => {
   const { db, replica, addOne, counter } = await stage(1);
   const stop = new AbortController();

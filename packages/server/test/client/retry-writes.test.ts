@@ -175,6 +175,44 @@ test("an edit that may have been committed never reports that nothing was", asyn
   await expect(change).rejects.toMatchObject(FINAL);
 });
 
+test("an edit that counts down to zero is not repeated on a counter that has grown since", async () => {
+  const { other, replica, edit, web } = await stage(["lose reply"], setN(5));
+  await setN(1)(other);
+  await replica.synced();
+  const countDown = edit((tx, row) => void tx.update(row, { n: Math.max(0, row.n - 1) }));
+  await expect(countDown).rejects.toMatchObject(FINAL);
+  expect((await web()).n).toBe(5);
+});
+
+test("an edit that deletes the first row does not take a second one", async () => {
+  const insert: Meanwhile = (db) => db.transact((tx) => tx.insert("Host", { name: "next" }));
+  const { db, other, replica } = await stage(["lose reply"], insert);
+  const takeFirst = db.edit(replica, (tx) => {
+    for (const row of tx.readWhere(replica.Host, true).slice(0, 1)) tx.delete(row);
+  });
+  await expect(takeFirst).rejects.toMatchObject(FINAL);
+  expect(await other.select("Host")).toMatchObject([{ name: "next" }]);
+});
+
+test("a compare-and-set does not take another writer's success for its own", async () => {
+  const claim: Meanwhile = (db) => db.transact((tx) => tx.where("Host", { n: 0 }).update({ n: 1 }).expect({ min: 1 }));
+  const { db } = await stage(["lose request"], claim);
+  await expect(claim(db)).rejects.toMatchObject(FINAL);
+});
+
+test("a lost write that seemed to change nothing never reports that nothing was committed", async () => {
+  const remove = (db: Database<typeof Site>, options = {}) =>
+    db.transact((tx) => tx.where("Host", { name: "job" }).delete().expect({ min: 1 }), options);
+  const { db } = await stage(["lose reply", "lose reply"]);
+  await expect(remove(db, { retryWrites: false, once: true })).rejects.toMatchObject(FINAL);
+  await expect(remove(db)).rejects.toMatchObject(FINAL);
+});
+
+test("after the third broken connection, canAskAgain still says whether the rows can tell", async () => {
+  const { db } = await stage(["lose request", "lose request", "lose reply"]);
+  await expect(db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.add(1)))).rejects.toMatchObject(FINAL);
+});
+
 test("a write that ends every connection is sent three times", async () => {
   const { db, writes } = await stage(Array(5).fill("lose request"));
   const insert = db.transact((tx) => tx.insert("Host", { name: "new" }));

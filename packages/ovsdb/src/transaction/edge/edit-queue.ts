@@ -5,6 +5,7 @@
  * first is sent, and the others wait in the order of their calls, and then run again on the new row.
  */
 import { LimitError } from "../../error/index.ts";
+import type { Place } from "../written.ts";
 
 const WAITING_MAX = 100_000;
 
@@ -15,25 +16,26 @@ type Line = { holder: Turn | undefined; readonly waiting: Set<Turn> };
 export class Turn {
   held: readonly string[] = [];
   /** Stays set after the wake-up, until the edit has run again. */
-  waitsFor: string | undefined;
+  waitsFor: readonly string[] = [];
   wake: () => void = () => {};
 }
 
 export class EditQueue {
   /** A key has an entry while an edit holds it or waits for it. */
   readonly #lines = new Map<string, Line>();
-  /** How many edits have committed a write to each table. */
+  /** How many edits have committed a write, by {@link counterOf}. */
   readonly #commits = new Map<string, number>();
 
-  /** Takes all keys, or none. Returns undefined if it has them, and otherwise a promise for the time to try again. */
+  /**
+   * Takes all keys, or none. Returns undefined if it has them, and otherwise a promise for the time to try again.
+   *
+   * An edit that must wait holds nothing, and joins the lines of all its keys at once. So all lines agree on the order: the
+   * oldest edit waits only for running ones, and none is overtaken.
+   */
   take(turn: Turn, keys: readonly string[]): Promise<void> | undefined {
-    // A new call must not overtake the waiting ones. Those wait only for a holder, so they cannot block each other.
-    const isBusy = (line: Line | undefined): boolean =>
-      line !== undefined && line.holder !== turn && (line.holder !== undefined || turn.waitsFor === undefined);
-    const busy = keys.find((key) => isBusy(this.#lines.get(key)));
-    if (busy !== undefined) {
+    if (!keys.every((key) => this.#isFreeFor(turn, key))) {
       this.leave(turn);
-      return this.#wait(turn, busy);
+      return this.#wait(turn, keys);
     }
     const earlier = turn.held;
     for (const key of keys) this.#lineOf(key).holder = turn;
@@ -45,50 +47,53 @@ export class EditQueue {
   /** Gives up the turn's keys, and its place among the waiting edits. */
   leave(turn: Turn): void {
     this.#stopWaiting(turn);
-    for (const key of turn.held) {
-      this.#lineOf(key).holder = undefined;
-      this.#advance(key);
-    }
+    for (const key of turn.held) this.#lineOf(key).holder = undefined;
+    for (const key of turn.held) this.#advance(key);
     turn.held = [];
   }
 
-  noteCommit(tables: Iterable<string>): void {
-    for (const table of tables) this.#commits.set(table, (this.#commits.get(table) ?? 0) + 1);
+  noteCommit(places: readonly Place[]): void {
+    for (const counter of new Set(places.map(counterOf)))
+      this.#commits.set(counter, (this.#commits.get(counter) ?? 0) + 1);
   }
 
-  /** Returns a number that grows with each committed edit of one of these tables. */
-  countCommits(tables: Iterable<string>): number {
-    let count = 0;
-    for (const table of tables) count += this.#commits.get(table) ?? 0;
-    return count;
+  /** Returns a function whose result grows with each committed edit that may have written one of these places. */
+  commitCounter(places: readonly Place[]): () => number {
+    const counters = [...new Set(places.flatMap((place) => [counterOf(place), place.table]))];
+    return () => counters.reduce((sum, counter) => sum + (this.#commits.get(counter) ?? 0), 0);
   }
 
-  #wait(turn: Turn, key: string): Promise<void> {
-    const { waiting } = this.#lineOf(key);
-    if (waiting.size >= WAITING_MAX)
+  #isFreeFor(turn: Turn, key: string): boolean {
+    const line = this.#lines.get(key);
+    if (line === undefined || line.holder === turn) return true;
+    const [first = turn] = line.waiting;
+    return line.holder === undefined && first === turn;
+  }
+
+  #wait(turn: Turn, keys: readonly string[]): Promise<void> {
+    if (keys.some((key) => (this.#lines.get(key)?.waiting.size ?? 0) >= WAITING_MAX))
       throw new LimitError("WAITING_MAX", `${WAITING_MAX} edits are waiting for the same row; wait for some to finish`);
-    waiting.add(turn);
-    turn.waitsFor = key;
+    for (const key of keys) this.#lineOf(key).waiting.add(turn);
+    turn.waitsFor = keys;
     return new Promise((resolve) => {
       turn.wake = resolve;
     });
   }
 
   #stopWaiting(turn: Turn): void {
-    const key = turn.waitsFor;
-    if (key === undefined) return;
-    turn.waitsFor = undefined;
-    this.#lineOf(key).waiting.delete(turn);
-    this.#advance(key);
+    const keys = turn.waitsFor;
+    turn.waitsFor = [];
+    for (const key of keys) this.#lineOf(key).waiting.delete(turn);
+    for (const key of keys) this.#advance(key);
   }
 
-  /** Wakes the first edit that waits for a free key. */
+  /** Wakes the first edit that waits for a free key, if its other keys are free too. */
   #advance(key: string): void {
     const { holder, waiting } = this.#lineOf(key);
     if (holder !== undefined) return;
     const [next] = waiting;
     if (next === undefined) this.#lines.delete(key);
-    else next.wake();
+    else if (next.waitsFor.every((each) => this.#isFreeFor(next, each))) next.wake();
   }
 
   #lineOf(key: string): Line {
@@ -96,4 +101,9 @@ export class EditQueue {
     this.#lines.set(key, line);
     return line;
   }
+}
+
+/** Rows whose uuids begin alike share a counter, which limits a table to 4,096 counters. */
+function counterOf({ table, uuid }: Place): string {
+  return uuid === undefined ? table : `${table} ${uuid.slice(0, 3)}`;
 }

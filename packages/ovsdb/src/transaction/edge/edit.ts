@@ -1,10 +1,10 @@
 import { ConflictError, ConstraintError, TimeoutError, ValueError } from "../../error/index.ts";
 import { within } from "../../runtime/edge/wait.ts";
-import { changesData } from "../decision.ts";
-import { setsDesiredState } from "../desired-state.ts";
+import { setsDesiredState, writesSameRows } from "../desired-state.ts";
 import { EditBuilder } from "../edit-builder.ts";
 import type { LaidOperation } from "../layout.ts";
 import { type Answered, answered } from "../symbols.ts";
+import { type Place, placesWritten } from "../written.ts";
 import { type CallContext, commit } from "./transact.ts";
 import { Turn } from "./edit-queue.ts";
 import { retriesFor } from "./retry.ts";
@@ -70,22 +70,16 @@ async function editUntilCommitted<T>(
   const { deadlineMs, retries, turn } = context;
   const attempts = options.attempts ?? (retries === undefined ? ATTEMPTS : Number.POSITIVE_INFINITY);
   // With one attempt, the caller relies on a single run. With `reject`, the call must not wait behind one that waits for a server.
-  const takesTurns = attempts > 1 && (options.whileDown !== "reject" || host.sentOn() !== undefined);
+  const takesTurns = attempts > 1 && options.whileDown !== "reject";
   let countOwnCommits: (() => number) | undefined;
   let coarseTries = 0;
+  let sent: readonly LaidOperation[] = [];
   for (let attempt = 1; ; attempt++) {
     options.signal?.throwIfAborted();
+    if (retries?.isInDoubt === true) checkRepetition(host, change, sent);
     const builder = new EditBuilder(host.encoder());
     if (options.lock !== undefined) builder.assertLock(options.lock.name);
-    const result = change(builder);
-    builder.unmarkMaps();
-    if (typeof (result as { then?: unknown } | undefined)?.then === "function") {
-      throw new ValueError(
-        undefined,
-        undefined,
-        "the function given to edit must not be async, because each attempt must see one consistent replica state; await what you need before calling edit",
-      );
-    }
+    const result = runChange(builder, change);
     // Rows in the result are read here: what that throws, or adds to the verification, must come before the commit.
     const value = answered(result, (pending) => pending) as T;
     const waiting = takesTurns ? host.edits.take(turn, builder.contestedKeys()) : undefined;
@@ -95,12 +89,13 @@ async function editUntilCommitted<T>(
       attempt--;
       continue;
     }
-    countOwnCommits ??= commitsFromNow(host, takesTurns ? builder.tablesRead() : []);
+    countOwnCommits ??= commitsFromNow(host, attempts > 1 ? builder.placesRead() : []);
     if (retries !== undefined) retries.isRepeatable = () => setsDesiredState(builder, value, change);
+    if (retries?.isInDoubt === false) sent = builder.operations;
     builder.verify(coarseTries < COARSE_TRIES);
     try {
       const answer = await commit(host, builder, value, options, context);
-      host.edits.noteCommit(tablesWritten(builder.operations));
+      host.edits.noteCommit(placesWritten(builder.operations));
       return answer;
     } catch (error) {
       // The server sends its updates before the reply, so the replica shows what the transaction has met.
@@ -120,14 +115,36 @@ async function editUntilCommitted<T>(
   }
 }
 
-/** Returns a function that counts this client's later edits of these tables. */
-function commitsFromNow({ edits }: TransactHost, tables: Iterable<string>): () => number {
-  const before = edits.countCommits(tables);
-  return () => edits.countCommits(tables) - before;
+function runChange<T>(builder: EditBuilder, change: Change<T>): T {
+  try {
+    const result = change(builder);
+    if (typeof (result as { then?: unknown } | undefined)?.then !== "function") return result;
+    throw new ValueError(
+      undefined,
+      undefined,
+      "the function given to edit must not be async, because each attempt must see one consistent replica state; await what you need before calling edit",
+    );
+  } finally {
+    builder.unmarkMaps();
+  }
 }
 
-function tablesWritten(operations: readonly LaidOperation[]): Set<string> {
-  return new Set(operations.flatMap((operation) => (changesData([operation]) ? (operation.table ?? []) : [])));
+/**
+ * Ends an edit that may have been committed, unless it sets a desired state on the present rows too. For example, an edit that
+ * counts down to zero looks like a desired state when the counter is at one.
+ */
+function checkRepetition<T>(host: TransactHost, change: Change<T>, sent: readonly LaidOperation[]): void {
+  const trial = new EditBuilder(host.encoder());
+  const value = answered(runChange(trial, change), (pending) => pending);
+  if (!writesSameRows(sent, trial.operations) || !setsDesiredState(trial, value, change))
+    throw new ConflictError(1, "the edit cannot be repeated");
+}
+
+/** Returns a function that counts this client's later edits of these places. */
+function commitsFromNow({ edits }: TransactHost, places: readonly Place[]): () => number {
+  const count = edits.commitCounter(places);
+  const before = count();
+  return () => count() - before;
 }
 
 async function moved(

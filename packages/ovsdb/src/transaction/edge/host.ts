@@ -40,8 +40,10 @@ export type TransactOptions = {
    *   column, or may have made the same relative change, as with a shared counter. A write that inserts a row has neither problem.
    * - In those two cases, an `edit` that sets a desired state runs again. The client recognizes it by running the function on its own
    *   result, where it must write nothing new and return the same value.
-   * - If another writer undoes the write before the client has asked, it is sent again.
-   * - If the lost attempt was committed, row counts are `NaN`, and a call that returns selected rows rejects.
+   * - If another writer undoes the write before the client has asked, it is sent again. That includes deleting the inserted rows,
+   *   or subtracting what the write has added to a counter.
+   * - If the lost attempt was committed, row counts are `NaN`, an upper bound of `expect` is not checked, and a call that returns
+   *   selected rows rejects.
    * - Calls that you do not await one after another can commit in another order.
    */
   readonly retryWrites?: boolean | undefined;

@@ -27,8 +27,18 @@ export class Retries {
     this.#deadlineMs = deadlineMs;
   }
 
-  /** Returns whether the lost attempt was committed. If not, it may be sent again. @throws OutcomeUnknownError otherwise. */
-  async wasCommitted(lost: OutcomeUnknownError): Promise<boolean> {
+  /** Whether an attempt that may have been committed is being repeated. */
+  get isInDoubt(): boolean {
+    return this.#doubt !== undefined;
+  }
+
+  /**
+   * Returns true if the lost attempt was committed, and false if it may be sent again. `isBlind`: its guard has no rows, because
+   * it seemed to change nothing.
+   *
+   * @throws OutcomeUnknownError otherwise.
+   */
+  async wasCommitted(lost: OutcomeUnknownError, isBlind = false): Promise<boolean> {
     const { resolve, cause, details = lost.message } = lost;
     const { signal } = this.#options;
     const timeoutMs = this.#deadlineMs - this.#host.clock.nowMs();
@@ -38,8 +48,10 @@ export class Retries {
     if (outcome.committed === true) return true;
     if (cause instanceof TransportError && ++this.#brokenConnections >= BROKEN_CONNECTIONS_MAX) {
       const why = `${details}. It was not sent again, because ${BROKEN_CONNECTIONS_MAX} connections have ended during this write, which may be the cause`;
-      throw new OutcomeUnknownError(why, { cause, resolve });
+      const canAskAgain = outcome.committed === false || outcome.canAskAgain;
+      throw new OutcomeUnknownError(why, { cause, resolve, canAskAgain });
     }
+    if (isBlind && outcome.committed === false) this.#doubt ??= new OutcomeUnknownError(details, { cause });
     if (outcome.committed === false) return false;
     const { why, canAskAgain } = outcome;
     const unknown = new OutcomeUnknownError(`${details}, and that could not be decided: ${why}`, {

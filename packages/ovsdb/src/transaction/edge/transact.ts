@@ -59,7 +59,9 @@ export function transact<T>(
     );
   }
   const deadlineMs = host.clock.nowMs() + Number(options.timeoutMs ?? host.transactMs);
-  return commit(host, builder, value, options, { deadlineMs, onSent, retries: retriesFor(host, options, deadlineMs) });
+  const retries = retriesFor(host, options, deadlineMs);
+  const answer = commit(host, builder, value, options, { deadlineMs, onSent, retries });
+  return retries === undefined ? answer : answer.catch((error) => Promise.reject(retries.errorFor(error)));
 }
 
 /** Sends what a builder holds; shared by `transact` and `edit`. */
@@ -181,11 +183,14 @@ async function attemptCommit<T>(
   }
   if (decision.type === "unknown") {
     publish("unknown");
-    const resolve = guard && on && resolverOf(host, { guard, on, isAlone });
+    // A guard without rows shows only that the request has ended.
+    const isBlind = guard?.rows.length === 0;
+    const resolve =
+      isBlind && retries === undefined ? undefined : guard && on && resolverOf(host, { guard, on, isAlone });
     const hint = retries === undefined ? ". The option retryWrites lets a write survive a failover" : "";
     const lost = new OutcomeUnknownError(decision.why + hint, { cause: decision.cause, resolve });
     if (retries === undefined) throw lost;
-    if (!(await retries.wasCommitted(lost))) return { type: "lost" };
+    if (!(await retries.wasCommitted(lost, isBlind))) return { type: "lost" };
     decision = committedBefore(operations);
   }
 
