@@ -81,14 +81,14 @@ test("a retried edit is one successful trace", async () => {
   await using replica = await db.replicate({ Logical_Switch: ["name"] });
   const attempts = collect<TransactionEvent>("ovnha:ovsdb:transaction");
   const ends = collect<TransactionTrace>(`${TRACING}:asyncEnd`);
-  const append = (): Promise<void> =>
-    db.edit(replica, (tx) => {
-      const row = tx.read(replica.Logical_Switch, uuid)!;
-      tx.update(row, { name: `${row.name}!` });
-    });
-  await Promise.all([append(), append()]);
+  const rename = db.transact((tx) => tx.row("Logical_Switch", uuid).update({ name: "b" }));
+  await db.edit(replica, (tx) => {
+    const row = tx.read(replica.Logical_Switch, uuid)!;
+    tx.update(row, { name: `${row.name}!` });
+  });
+  await rename;
   expect(attempts.map(({ outcome }) => outcome)).toContain("failed");
-  expect(ends.map(({ method, error }) => error ?? method)).toEqual(["edit", "edit"]);
+  expect(ends.map(({ method, error }) => error ?? method)).toEqual(["transact", "edit"]);
 });
 
 test("every kind of call names the server that received it", async () => {

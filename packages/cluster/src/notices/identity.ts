@@ -20,7 +20,10 @@ export const IDENTITY_NOTICES: readonly NoticeDefinition[] = [
         text: "If you reinstalled OVN on purpose, run {command}.",
         command: ovnha("doctor", "--accept", "content-lost"),
       },
-      { text: "If the backups are another site's, first give this site its own bucket prefix.", needs: "site-file" },
+      {
+        text: "If the backups are another site's, first give this site its own bucket prefix in the site file.",
+        needs: "site-file",
+      },
     ]),
     command: ["ovnha", "recover"],
     check({ doubts = [] }) {

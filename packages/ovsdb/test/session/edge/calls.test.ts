@@ -164,7 +164,7 @@ describe("a request that ends each server that gets it", () => {
   test.each([
     ["a select", (db: Database<typeof Lab>) => db.select("Host"), 2, "TRANSPORT"],
     ["a write", update({}), 1, "OUTCOME_UNKNOWN"],
-    ["a guarded write, whose reads come first", update({ once: true }), 1, "TRANSPORT"],
+    ["a guarded write, whose reads come first", update({ once: true }), 1, "OUTCOME_UNKNOWN"],
     ["a dry run", update({ dryRun: true }), 1, "TRANSPORT"],
   ] as const)("%s is given up before it ends them all", async (_name, call, ended, code) => {
     const servers = new MemoryServer(LAB);
