@@ -127,6 +127,7 @@ describe("examples of deployment", () => {
       "protect",
       "protect",
       "recover",
+      "doctor",
       "protect",
       "backup",
       "backup",
