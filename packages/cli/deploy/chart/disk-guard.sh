@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The disk guard of Kube-OVN. Bash reads this file, through BASH_ENV, before every script in the container ovn-central.
 #
 # Kube-OVN's start script creates an empty cluster on the first master in NODE_IPS if that master lacks a database file and finds no

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # install-disk-guard.sh NAMESPACE PATCH: records that Kube-OVN has databases, and patches ovn-central to run the disk guard.
 set -eu
 namespace=$1 patch=$2
