@@ -75,7 +75,7 @@ export function compare<Name extends string>(
 }
 
 /**
- * The schedules that end worse with the keeper. docs/verification.md explains the causes:
+ * The schedules that end worse with the keeper. README.md explains the causes:
  * - 513, 5539, 5846, 6632, 8149: further faults interrupt a rebuild.
  * - 2693, 3992, 7572, 8116, 9766, 100558: the client moves to a second new cluster, which is wiped later.
  * - 5426, 5915: a wiped member rejoins under its old server ID.

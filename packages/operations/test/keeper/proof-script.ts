@@ -1,4 +1,4 @@
-/** `npm run proof:keeper [-- SCHEDULES]`: prints the tables of docs/verification.md. Fails if the keeper does new harm, or its rivals do none. */
+/** `npm run proof:keeper [-- SCHEDULES]`: prints the tables of README.md. Fails if the keeper does new harm, or its rivals do none. */
 import { CONTENDERS, compare, EXPLAINED, harmedIn, seedsFrom, type Tally } from "./compare.ts";
 import { FIRST_WITH_BACKUP, FIRST_WITH_REPLACEMENT } from "./schedules.ts";
 
@@ -68,7 +68,7 @@ const families = [keeper, withBackup, replaced];
 printRows(DEEDS, families);
 const harmed = families.flatMap(harmedIn).filter((seed) => !EXPLAINED.includes(seed));
 console.log(
-  `\nThe keeper did harm that docs/verification.md does not explain in the schedules: ${harmed.join(", ") || "none"}`,
+  `\nThe keeper did harm that test/keeper/README.md does not explain in the schedules: ${harmed.join(", ") || "none"}`,
 );
 console.log(`It prolonged an outage in: ${families.flatMap((one) => one.longerOutage).join(", ") || "none"}`);
 const isSensitive = tally.count.destroyed.length > 0 && tally.leader.longerOutage.length > 0;

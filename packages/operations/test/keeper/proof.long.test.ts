@@ -12,6 +12,6 @@ test("200 schedules: no harm that doing nothing avoids, unlike two other checker
   expect(tally.leader.longerOutage.length).toBeGreaterThan(tally.keeper.longerOutage.length);
 });
 
-test("the exceptions that docs/verification.md explains still exist", { timeout: 600_000 }, () => {
+test("the exceptions that README.md explains still exist", { timeout: 600_000 }, () => {
   expect(harmedIn(compare(EXPLAINED, { keeper: CONTENDERS.keeper }).keeper)).toEqual(EXPLAINED);
 });
