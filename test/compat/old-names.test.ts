@@ -26,7 +26,7 @@ function sourceOf(entry: string): string {
 
 /** The names in the first column of the rows of the page that begin with this package. */
 function listedFor(entry: string): string[] {
-  const rows = readFileSync(join(TOP, "docs/upgrading.md"), "utf8").split("\n");
+  const rows = readFileSync(join(TOP, "packages/cli/UPGRADING.md"), "utf8").split("\n");
   const own = rows.filter((row) => row.startsWith(`| ${entry.split("/")[0]}: `));
   return own.flatMap((row) => [...(row.split("|")[1] ?? "").matchAll(/`(\w+)`/g)].map(([, name = ""]) => name));
 }

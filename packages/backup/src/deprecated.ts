@@ -1,4 +1,4 @@
-/** Names that `@ovnha/backup` had in commit abe56ec, for programs of that time. docs/upgrading.md has the replacements. */
+/** Deprecated aliases for what `@ovnha/backup` exported in the first build of 0.1.0. packages/cli/UPGRADING.md lists the removed exports. */
 import * as cluster from "@ovnha/cluster/core";
 import type { DatabaseContent } from "@ovnha/dbfile";
 import type { TlsSource } from "@ovnha/ovsdb";

@@ -1,4 +1,4 @@
-/** Names that `@ovnha/cluster` had in commit abe56ec, for programs of that time. docs/upgrading.md has the replacements. */
+/** Deprecated aliases for what `@ovnha/cluster` exported in the first build of 0.1.0. packages/cli/UPGRADING.md lists the removed exports. */
 
 export type { /** @deprecated It is internal now. */ CoverageCounter } from "./control/answers.ts";
 export type {

@@ -1,4 +1,4 @@
-/** Names that `@ovnha/dbfile/core` had in commit abe56ec, for programs of that time. docs/upgrading.md has the replacements. */
+/** Deprecated aliases for what `@ovnha/dbfile/core` exported in the first build of 0.1.0. packages/cli/UPGRADING.md lists the removed exports. */
 import type { Json, JsonObject } from "@ovnha/ovsdb/core";
 import * as raft from "@ovnha/raft";
 import { DbFileError } from "./error.ts";

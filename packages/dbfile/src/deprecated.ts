@@ -1,4 +1,4 @@
-/** Names that `@ovnha/dbfile` had in commit abe56ec, for programs of that time. docs/upgrading.md has the replacements. */
+/** Deprecated aliases for what `@ovnha/dbfile` exported in the first build of 0.1.0. packages/cli/UPGRADING.md lists the removed exports. */
 
 export * from "./deprecated-core.ts";
 export type {

@@ -1,4 +1,4 @@
-/** Names that `@ovnha/ovsdb/core` had in commit abe56ec, for programs of that time. docs/upgrading.md has the replacements. */
+/** Deprecated aliases for what `@ovnha/ovsdb/core` exported in the first build of 0.1.0. packages/cli/UPGRADING.md lists the removed exports. */
 
 export type {
   /** @deprecated It is internal now. */ ErrorOrigin,

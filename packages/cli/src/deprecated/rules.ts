@@ -1,4 +1,4 @@
-/** The parts of the tables that translate the command lines of commit abe56ec into those of `ovnha`. */
+/** The parts of the tables that translate the command lines of the four deprecated commands into those of `ovnha`. */
 import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 

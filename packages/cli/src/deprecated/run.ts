@@ -1,4 +1,4 @@
-/** Runs the four commands of commit abe56ec, by translating their arguments into those of `ovnha`. */
+/** Runs the deprecated commands `ovn-ha`, `ovn-backup`, `quorum-sim` and `ovsdb-types`, by translating their arguments into those of `ovnha`. */
 import { Command, CommanderError, Option } from "commander";
 import { runOvnha } from "../program.ts";
 import { quoted } from "../site/site.ts";
