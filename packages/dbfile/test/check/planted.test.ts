@@ -51,8 +51,8 @@ describe("checkCluster", () => {
     expect(found.flatMap(({ refusalCode }) => refusalCode ?? [])).toEqual(["overwrites-committed"]);
   });
 
-  test("differences.md has every kind of finding, as it is", () => {
-    const text = readFileSync(new URL("../../../../docs/reference/differences.md", import.meta.url), "utf8");
+  test("DIFFERENCES.md has every kind of finding, as it is", () => {
+    const text = readFileSync(new URL("../../DIFFERENCES.md", import.meta.url), "utf8");
     const rows = [...text.matchAll(/^\| `([A-Z_]+)` \| (\w+) \| (exit [^|]+) \|$/gm)].map(([, ...cells]) => cells);
     const words = { error: "exit 1", notice: "exit 0, a line", silent: "exit 0, nothing" };
     const kinds = FINDING_CODES.map((code) => {
