@@ -8,6 +8,8 @@ const OLD_NAMES = ["ovn-ha", "ovn-backup", "quorum-sim", "ovsdb-types"] as const
 
 /** Runs the command line of this process, and sets its exit code. */
 export async function main(): Promise<void> {
+  // Without a listener, this signal opens Node.js's debugger, through which every local user could control the process.
+  process.on("SIGUSR1", () => {});
   // The single file has no worker module beside it, so a sweep forks the file itself (see rolldown.config.ts).
   if (process.argv[2] === "sweep-worker" && process.send !== undefined) {
     const { serveSweep } = await import("@ovnha/simulator");

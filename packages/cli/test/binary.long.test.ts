@@ -7,6 +7,7 @@ import { simulatorPage } from "@ovnha/simulator";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { ovnhaBinary } from "@ovnha/testkit/ovnha-program";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { errorsAfterSigusr1 } from "./support/debugger-signal.ts";
 
 describe.skipIf(process.platform !== "linux")("the single executable", { timeout: 180_000 }, () => {
   const cwd = temporaryFolder();
@@ -26,6 +27,10 @@ describe.skipIf(process.platform !== "linux")("the single executable", { timeout
     expect(names).toEqual(expect.arrayContaining(["recover", "sandbox", "sim"]));
     for (const name of names)
       expect(spawnSync("ovnha", [name, "--help"], options), name).toMatchObject({ status: 0, stderr: "" });
+  });
+
+  test("opens no debugger on SIGUSR1", async () => {
+    expect(await errorsAfterSigusr1(join(cwd, "ovnha"))).not.toContain("Debugger");
   });
 
   test("runs a sweep in workers", () => {

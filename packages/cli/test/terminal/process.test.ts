@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ovnhaProgram } from "@ovnha/testkit/ovnha-program";
 import { afterAll, expect, it } from "vitest";
+import { errorsAfterSigusr1 } from "../support/debugger-signal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "ovnha-process-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -72,4 +73,8 @@ it("a command that waits prints a line of progress into a pipe, and none into it
   server.close();
   expect(String(line)).toMatch(/^progress: querying the members.*: \d+ s so far\n/);
   expect(out).toBe("");
+});
+
+it.skipIf(process.platform === "win32")("SIGUSR1 neither opens the debugger nor ends a service", async () => {
+  expect(await errorsAfterSigusr1(process.execPath, NODE_ARGS)).not.toContain("Debugger");
 });
