@@ -76,7 +76,8 @@ export function guardOf(site: Site, member: SiteMember, active: readonly string[
 
 /**
  * Returns the change that lets Kolla deploy or replace a member. It then creates both the volume and the container, whereas an
- * upgrade keeps the volume, and a wiped member keeps its container.
+ * upgrade keeps the volume, and a wiped member keeps its container. Older Podman calls a container "created" again after a power
+ * cut, but keeps its start time. Both engines report the year 1 for a container that has never started.
  */
 function admitNewVolume({ databases }: SiteMember, volumes: string, flags: string): Guard["changes"] {
   const engine = databases.nb.toolPrefix.includes("podman") ? "podman" : "docker";
@@ -85,7 +86,8 @@ function admitNewVolume({ databases }: SiteMember, volumes: string, flags: strin
     "# Forget the previous server if Kolla has just created the volume, and the container has never run.",
     "ExecStartPre=-/bin/sh -c '\\",
     `  [ -n "$$(find ${volumes}/ovn_%i_db -maxdepth 0 -mmin -10)" ] || exit 0; \\`,
-    `  [ "$$(timeout 30 ${engine} container inspect --format {{.State.Status}} ovn_%i_db)" = created ] || exit 0; \\`,
+    `  timeout 30 ${engine} container inspect --format {{.State.Status}},{{.State.StartedAt}} ovn_%i_db | \\`,
+    "    grep -q ^created,0001- || exit 0; \\",
     `  timeout --signal=KILL 60 "$$@" >/dev/null' ovnha-check-dirs \\`,
     `  ${PROGRAM} backup check-dirs ${flags} --remember --accept new-identity`,
   ];
@@ -106,7 +108,18 @@ export function unitText(shipped: string, sha256: string, changes: Readonly<Reco
   let text = shipped.replace(/^(#.*\n)+/, `# For ${baseName(PROGRAM)} with the SHA-256 ${sha256}.\n`);
   for (const [from, to] of Object.entries({ "/usr/local/bin/ovnha": PROGRAM, ...changes }))
     text = text.replaceAll(from, () => to);
-  return text;
+  return startThroughEnv(text);
+}
+
+/**
+ * SELinux takes a service out of systemd's own domain only if its first program has the label of a `bin` directory. In that
+ * domain, Node.js could neither compile code nor run ssh. The journal would name the service "env" without the identifier.
+ */
+function startThroughEnv(text: string): string {
+  const direct = `ExecStart=${PROGRAM} `;
+  return text
+    .replace(direct, `SyslogIdentifier=${baseName(PROGRAM)}\n# SELinux needs the start through env.\n${direct}`)
+    .replaceAll(direct, `ExecStart=/usr/bin/env ${PROGRAM} `);
 }
 
 /** Returns the names of the mount units that could hold a file, escaped as systemd.unit(5) describes. */

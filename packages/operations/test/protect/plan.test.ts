@@ -76,7 +76,9 @@ describe("the units", () => {
     expect(Object.keys(texts)).toHaveLength(6);
     for (const [, text] of Object.entries(texts).filter(([name]) => name.endsWith(".service"))) {
       expect(text).toContain("\nEnvironment=OVNHA_SITE=/etc/ovnha/other.yaml\n");
-      expect(text).toContain(`\nExecStart=${PROGRAM} `);
+      // Under SELinux, a program outside a bin directory would stay in systemd's own domain.
+      expect(new Set(text.match(/(?<=^ExecStart=)\S+ \S+/gm))).toEqual(new Set([`/usr/bin/env ${PROGRAM}`]));
+      expect(text).toContain("\nSyslogIdentifier=ovnha.mjs\n");
       expect(text).not.toMatch(/\/usr\/local\/bin|\/var\/backups/);
     }
     expect(texts["ovnha-backup.service"]).toContain("\nReadWritePaths=/srv/ovn\n");
