@@ -23,7 +23,9 @@ const TOP = join(import.meta.dirname, "../..");
 const POSTJECT = "postject@1.0.0-alpha.6";
 /** The marker in Node.js that postject switches on; see "Single executable applications" in its manual. */
 const FUSE = "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2";
-const USE_OFFICIAL_BUILD = "Run this script with a Linux build of Node.js from nodejs.org.";
+/** The version of Node.js in the executables of a release; see release.yml. */
+const NODE_MAJOR = 24;
+const USE_OFFICIAL_BUILD = `Run this script with a Linux build of Node.js ${NODE_MAJOR} from nodejs.org.`;
 
 /** `fork` passes its module as the first argument. The executable ignores modules, and reads that argument as its command. */
 const forksItself: Plugin = {
@@ -98,6 +100,12 @@ try {
   const path = join(directory, `ovnha-linux-${process.arch}`);
   renameSync(built, path);
   console.log(`Wrote ${path}: ovnha ${version} with Node.js ${process.version}.`);
+  const major = Number.parseInt(process.versions.node, 10);
+  const risk =
+    major < NODE_MAJOR
+      ? "The services run as root, and older versions of Node.js stop receiving security updates."
+      : "Newer versions of Node.js need libraries that minimal hosts lack, such as libatomic.";
+  if (major !== NODE_MAJOR) console.error(`warning: For production, build with Node.js ${NODE_MAJOR}. ${risk}`);
 } catch (error) {
   console.error(`build:binary: ${(error as Error).message}`);
   process.exitCode = 1;

@@ -2,16 +2,17 @@
 import { folderOf } from "@ovnha/cluster/core";
 import { formatBytes } from "@ovnha/ovsdb/internal";
 import { compareVersions } from "../planners/findings.ts";
+import type { Elf } from "./elf.ts";
 import { PROGRAM } from "./units.ts";
 
-/** `architecture` is in the words of `uname -m`, and undefined for one that has no release. */
-export type Binary = { readonly architecture: string | undefined; readonly bytes: number };
+export type Binary = Elf & { readonly bytes: number };
 
 export type HostSystem = {
   readonly architecture: string | undefined;
   /** Undefined for another C library, such as musl. */
   readonly glibc: string | undefined;
-  readonly hasCppLibrary: boolean;
+  /** The names of the shared libraries that the dynamic linker knows. */
+  readonly libraries: readonly string[];
   /** These two describe the file system that gets the program. */
   readonly freeBytes: number | undefined;
   readonly mountOptions: readonly string[];
@@ -19,20 +20,16 @@ export type HostSystem = {
 
 /** The official builds of Node.js 20 to 24 need this version. */
 const GLIBC_MIN = "2.28";
-/** The offset of `e_machine` in an ELF header, and its values; see elf(5). */
-const MACHINE_OFFSET = 18;
-const ARCHITECTURES: Readonly<Record<number, string>> = { 62: "x86_64", 183: "aarch64" };
-export const HEADER_BYTES: number = MACHINE_OFFSET + 2;
-
-/** Describes a program from its first bytes and its size. Returns undefined for a script. */
-export function parseBinary(header: Uint8Array, bytes: number): Binary | undefined {
-  if (String.fromCharCode(...header.subarray(0, 4)) !== "\x7fELF") return undefined;
-  return { architecture: ARCHITECTURES[header[MACHINE_OFFSET] ?? 0], bytes };
-}
+/** The packages of Debian and of RPM distributions for the libraries that a minimal host can lack. */
+const PACKAGES: Readonly<Record<string, string>> = {
+  "libstdc++.so.6": "libstdc++6 or libstdc++",
+  "libatomic.so.1": "libatomic1 or libatomic",
+  "libgcc_s.so.1": "libgcc-s1 or libgcc",
+};
 
 /** Returns why the executable cannot be installed or run on a host, with the remedy. */
 export function binaryObstacle(binary: Binary, system: HostSystem): string | undefined {
-  const { architecture, glibc, hasCppLibrary, freeBytes = Infinity, mountOptions } = system;
+  const { architecture, glibc, libraries, freeBytes = Infinity, mountOptions } = system;
   const directory = folderOf(PROGRAM);
   const useNpm =
     "Install a Node.js that is built for each host's system, and run `ovnha protect` from the npm package.";
@@ -40,7 +37,11 @@ export function binaryObstacle(binary: Binary, system: HostSystem): string | und
     return `this ovnha executable is for ${binary.architecture}, but the host is ${architecture}. ${useNpm}`;
   if (glibc === undefined || compareVersions(glibc, GLIBC_MIN) < 0)
     return `the ovnha executable needs glibc ${GLIBC_MIN} or newer, but the host has ${glibc ?? "no glibc"}. ${useNpm}`;
-  if (!hasCppLibrary) return "the ovnha executable needs libstdc++.so.6. Install the package libstdc++6 or libstdc++.";
+  // The dynamic linker itself is part of glibc, and is found by its path.
+  const missing = binary.libraries.filter((name) => !name.startsWith("ld-") && !libraries.includes(name));
+  const packages = missing.map((name) => `the package ${PACKAGES[name] ?? `that provides ${name}`}`);
+  if (missing.length > 0)
+    return `the ovnha executable needs ${missing.join(" and ")}. Install ${packages.join(", and ")}.`;
   const option = mountOptions.find((each) => each === "noexec" || each === "ro");
   if (option !== undefined)
     return `${directory} is on a file system that is mounted with "${option}". Mount it without that option.`;

@@ -21,7 +21,7 @@ sha256sum < ${PROGRAM} | cut -c-64 | tag program
 [ "$(head -c 4 ${PROGRAM} | tail -c 3)" != ELF ] || echo binary yes
 uname -m | tag architecture
 getconf GNU_LIBC_VERSION
-ldconfig -p | grep -F -m 1 libstdc++.so.6 | tag c++
+ldconfig -p | grep -F ' => ' | grep -vE '[(](libc6|ELF)[)]' | tr -d '\\t' | cut -d' ' -f1 | tag library
 directory=${PROGRAM}; until [ -d "$directory/" ]; do directory=\${directory%/*}; done
 stat -f -c 'free %f %S' "$directory/"
 findmnt --noheadings --output OPTIONS --target "$directory/" | tail -n 1 | tag mount
@@ -87,7 +87,7 @@ export function readHostState(output: string): HostState {
     system: {
       architecture: lines("architecture")[0],
       glibc: lines("glibc")[0],
-      hasCppLibrary: lines("c++").length > 0,
+      libraries: lines("library"),
       freeBytes: blocks === undefined ? undefined : blocks * blockBytes,
       mountOptions: lines("mount")[0]?.split(",") ?? [],
     },

@@ -1,8 +1,9 @@
 /** Reads the program that `protect` installs, and the versions of those that it replaces. */
+import { readSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { digestFile } from "@ovnha/backup";
 import { HERE } from "@ovnha/cluster/core";
-import { HEADER_BYTES, parseBinary } from "../binary.ts";
+import { parseElf } from "../elf.ts";
 import { script } from "../host-scripts.ts";
 import type { InstallFacts } from "../plan.ts";
 import { PROGRAM, type ProtectionFiles } from "../units.ts";
@@ -17,8 +18,12 @@ export async function readShipped(
 ): Promise<InstallFacts["shipped"]> {
   const { sha256, bytes } = await digestFile(files.program, signal);
   await using file = await open(files.program);
-  const { buffer } = await file.read({ buffer: new Uint8Array(HEADER_BYTES) });
-  return { ...files, sha256, binary: parseBinary(buffer, bytes) };
+  const elf = parseElf((offset, length) => {
+    const buffer = new Uint8Array(length);
+    if (offset < bytes) readSync(file.fd, buffer, 0, length, offset);
+    return buffer;
+  });
+  return { ...files, sha256, binary: elf && { ...elf, bytes } };
 }
 
 /** Returns the versions of the new program and of those that it replaces, by SHA-256. A program that does not run is left out. */
