@@ -14,6 +14,11 @@ const PERMISSIONS = {
 /** S3 refuses a signature whose time is off by more than this. */
 const SKEW_MS_MAX = 15 * 60_000;
 const CERTIFICATE_CODES = /CERT|UNABLE_TO_VERIFY/;
+/** An error code can have a namespace, as in Amazon's `KMS.DisabledException` and MinIO's `kms:KeyNotFound`. */
+const WORD = /^[\w.:-]{1,64}$/;
+/** The codes with which a store answers a request that was sent to the wrong URL or region. */
+const MISDIRECTED_CODES =
+  /Region|Location|Redirect|Endpoint|^(AuthorizationHeaderMalformed|Invalid(Argument|BucketName|URI)|NoSuchKey|MethodNotAllowed)$/;
 const SLOW_LISTING = "If only listings are slow, expire the bucket's delete markers with a lifecycle rule";
 
 export type Action = keyof typeof PERMISSIONS;
@@ -31,23 +36,30 @@ type Explanation = readonly [code: BackupErrorCode, reason: string, remedy: stri
 
 /** Returns whether a refused request may succeed if it is repeated. */
 export function isTemporary({ status, xml }: Refusal): boolean {
-  return status === 408 || status === 429 || status >= 500 || textOf(xml, "Code") === "RequestTimeout";
+  const s3Code = textOf(xml, "Code") ?? "";
+  return status === 408 || status >= 500 || s3Code === "RequestTimeout" || isThrottled(status, s3Code);
+}
+
+function isThrottled(status: number, s3Code: string): boolean {
+  return status === 429 || /^SlowDown|Throttling/.test(s3Code);
 }
 
 /** Returns the error for a reply that is not the expected one. */
 export function refusalError(settings: S3Settings, action: Action, refusal: Refusal): BackupError {
+  const isKey = (text: string): boolean => Object.values(settings.keys).includes(text);
   const word = (text: string = ""): string | undefined =>
-    /^[\w-]{1,50}$/.test(text) && !Object.values(settings.keys).includes(text) ? text : undefined;
-  const s3Code = word(textOf(refusal.xml, "Code")) ?? `HTTP ${refusal.status}`;
+    WORD.test(text) && ![text, ...text.split(/[.:]/)].some(isKey) ? text : undefined;
+  const s3Code = word(textOf(refusal.xml, "Code"));
   const region = word(refusal.region ?? textOf(refusal.xml, "Region"));
-  const [code, reason, remedy] = explainRefusal(settings, action, s3Code, { ...refusal, region });
-  return requestError(settings, action, [code, `${reason} (${s3Code})`, remedy]);
+  const [code, reason, remedy] = explainRefusal(settings, action, s3Code ?? "", { ...refusal, region });
+  return requestError(settings, action, [code, `${reason} (${s3Code ?? `HTTP ${refusal.status}`})`, remedy]);
 }
 
+/** `s3Code` is empty for a reply without one, which may not come from an S3 server at all. */
 function explainRefusal(settings: S3Settings, action: Action, s3Code: string, refusal: Refusal): Explanation {
   const { status, region = settings.region, skewMs = 0 } = refusal;
   const { origin } = new URL(settings.url);
-  if (status === 429 || s3Code.startsWith("SlowDown"))
+  if (isThrottled(status, s3Code))
     return ["LIMIT", `${origin} is throttling requests`, "try again later, or raise the bucket's request limit"];
   if (s3Code === "NoSuchBucket")
     return ["NOT_FOUND", `${origin} has no bucket ${settings.name}`, "create the bucket, or correct its name"];
@@ -55,8 +67,11 @@ function explainRefusal(settings: S3Settings, action: Action, s3Code: string, re
     const amount = skewMs ? ` by ${Math.round(Math.abs(skewMs) / 60_000)} min` : "";
     return ["REFUSED", `the clocks of this host and ${origin} differ${amount}`, "synchronize both clocks with NTP"];
   }
-  if (/^(InvalidAccessKeyId|SignatureDoesNotMatch)$/.test(s3Code))
-    return ["REFUSED", `${origin} rejected the keys`, "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"];
+  if (/^(InvalidAccessKeyId|SignatureDoesNotMatch)$/.test(s3Code)) {
+    const hasComment = Object.values(settings.keys).some((key) => /\s#/.test(key));
+    const hint = hasComment ? ". A comment after a value has become part of a key" : "";
+    return ["REFUSED", `${origin} rejected the keys`, `check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY${hint}`];
+  }
   if (/^(Expired|Invalid)Token/.test(s3Code))
     return ["REFUSED", `${origin} rejected the session token`, "renew AWS_SESSION_TOKEN and its keys"];
   if (/Quota|StorageFull/.test(s3Code)) return ["LIMIT", "the bucket is full", "free some space, or raise its quota"];
@@ -66,17 +81,35 @@ function explainRefusal(settings: S3Settings, action: Action, s3Code: string, re
     return ["REFUSED", "an object is archived", "restore the archived objects, and keep backups out of Glacier"];
   if (s3Code === "SecondLevelDomainForbidden")
     return ["REFUSED", `${origin} requires the bucket's name in the host name`, `set ${ADDRESSING_STYLE}=virtual`];
+  if (s3Code === "PublicEndpointForbidden")
+    return [
+      "REFUSED",
+      `this account may not use the public endpoint ${origin}`,
+      `bind the domain ${settings.name}.YOUR-DOMAIN to the bucket, and set AWS_ENDPOINT_URL=https://YOUR-DOMAIN and ${ADDRESSING_STYLE}=virtual`,
+    ];
   if (s3Code === "ObjectLockedByBucketPolicy")
     return ["REFUSED", "a bucket lock protects the object", "wait until the lock expires, or shorten its period"];
   if (status === 408 || s3Code === "RequestTimeout")
     return ["IO", `${origin} stopped waiting for the request`, "check the network, and try again"];
-  if (status === 401 || status === 403 || s3Code === "AccessDenied")
-    return ["REFUSED", "access is denied", `check the keys, and grant them ${PERMISSIONS[action]}`];
+  const isDenied = status === 401 || status === 403 || s3Code === "AccessDenied";
+  if (/^kms[.:]/i.test(s3Code))
+    return [
+      isDenied ? "REFUSED" : "IO",
+      `${origin} cannot use the bucket's encryption key`,
+      "check that the KMS key exists and is enabled, and grant kms:GenerateDataKey and kms:Decrypt for it",
+    ];
+  const lookUp = "look up this error code in the store's documentation";
+  const grant = `check the keys, and grant them ${PERMISSIONS[action]}`;
+  if (isDenied)
+    return ["REFUSED", "access is denied", /^(AccessDenied)?$/.test(s3Code) ? grant : `${lookUp}, or ${grant}`];
   if (status >= 500 || s3Code === "InternalError")
     return ["IO", `${origin} has failed`, "check the S3 server, and try again"];
   if (region !== settings.region)
     return ["REFUSED", `the bucket is in region ${region}, not ${settings.region}`, `set AWS_REGION=${region}`];
-  const reply = status >= 300 && status < 400 ? "a redirect, which ovnha does not follow" : "an unexpected reply";
+  const isRedirect = status >= 300 && status < 400;
+  if (s3Code !== "" && !isRedirect && !MISDIRECTED_CODES.test(s3Code))
+    return ["IO", `${origin} refused the request`, lookUp];
+  const reply = isRedirect ? "a redirect, which ovnha does not follow" : "an unexpected reply";
   return ["IO", `${origin} sent ${reply}`, "check AWS_ENDPOINT_URL and AWS_REGION"];
 }
 

@@ -4,7 +4,7 @@ import { textOfBytes } from "@ovnha/cluster/core";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { Variables } from "../s3-settings.ts";
-import { choosesStore, KEY_FILE_VARIABLE, parseKeyFile, withKeyFile } from "../s3-variables.ts";
+import { choosesStore, KEY_FILE_VARIABLE, parseKeyFile, withKeyFile, withoutQuotes } from "../s3-variables.ts";
 
 const BYTES_MAX = 65_536;
 
@@ -45,9 +45,10 @@ export function readKeyFile(path: string): KeyFile {
  * @throws BackupError `ARGUMENT`
  */
 export function bucketVariables(
-  env: Variables,
+  given: Variables,
   defaultFile: string | undefined,
 ): { readonly env: Variables; readonly keyFile?: string } {
+  const env = withoutQuotes(given);
   const named = env[KEY_FILE_VARIABLE] || undefined;
   const keyFile = named ?? (choosesStore(env) ? undefined : defaultFile);
   if (keyFile === undefined) return { env };

@@ -33,7 +33,7 @@ The pods use the host network, and with it the node's DNS, so they reach the buc
       {{- fail (printf "offsite: the namespace %s has no Secret ovnha-offsite with the key %s; create it with \"kubectl create secret generic ovnha-offsite --namespace %s --from-env-file FILE\"" $.Release.Namespace . $.Release.Namespace) }}
     {{- end }}
   {{- end }}
-  {{- $endpoint := or $data.AWS_ENDPOINT_URL_S3 $data.AWS_ENDPOINT_URL "" | b64dec | trim }}
+  {{- $endpoint := or $data.AWS_ENDPOINT_URL_S3 $data.AWS_ENDPOINT_URL "" | b64dec | trim | trimAll "'\"" }}
   {{- if regexMatch "(?i)\\.(svc|cluster\\.local)\\.?(:\\d+)?(/|$)" $endpoint }}
     {{- fail "offsite: the endpoint in the Secret ovnha-offsite is a Service of this cluster, which is unreachable while OVN is down; use a store outside the cluster" }}
   {{- end }}
