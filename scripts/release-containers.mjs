@@ -1,5 +1,5 @@
 // Publishes the image and the Helm chart. The workflow containers.yml runs this after logging in to the registry.
-import { appendFileSync, cpSync, mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { owner } from "./release-files.mjs";
@@ -35,7 +35,9 @@ function pushImage(registry, architecture) {
 function packageChart(image, directory) {
   const chart = join(work, "chart");
   cpSync(join(cli, "deploy/chart"), chart, { recursive: true });
-  const fields = `sources: [${JSON.stringify(repository)}]\nannotations: { defaultImage: ${JSON.stringify(image)} }\n`;
+  const [, kubectl] = /^ARG KUBECTL_VERSION=(.*)/m.exec(readFileSync(join(cli, "deploy/Dockerfile"), "utf8"));
+  const annotations = { defaultImage: image, defaultKubectl: kubectl };
+  const fields = `sources: [${JSON.stringify(repository)}]\nannotations: ${JSON.stringify(annotations)}\n`;
   appendFileSync(join(chart, "Chart.yaml"), fields);
   output("helm", ["package", chart, "--app-version", version, "--destination", directory]);
   return join(directory, `ovnha-${version}.tgz`);

@@ -4,6 +4,18 @@
 {{ required "image is not set; build an image from deploy/Dockerfile, and add --set image=REGISTRY/ovnha:TAG" (.Values.image | default .Chart.Annotations.defaultImage) }}
 {{- end }}
 
+{{- /* Not empty if the published image's kubectl is more than one minor version from the API server. */}}
+{{- define "ovnha.kubectlSkew" -}}
+{{- $shipped := .Chart.Annotations.defaultKubectl }}
+{{- if and $shipped (not .Values.image) }}
+  {{- $server := semver .Capabilities.KubeVersion.Version }}
+  {{- $skew := sub $server.Minor (semver $shipped).Minor }}
+  {{- if or (gt $skew 1) (lt $skew -1) -}}
+The published image has kubectl {{ $shipped }}, which does not support Kubernetes 1.{{ $server.Minor }}. Build an image with --build-arg KUBECTL_VERSION=v1.{{ $server.Minor }}.{{ $server.Patch }}, and add --set image=REGISTRY/ovnha:TAG.
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* Not empty if the keeper carries out steps of "ovnha recover" that stop the controllers. */}}
 {{- define "ovnha.recovers" -}}
 {{ if or (has "contain" .Values.keeper.may) (has "rebuild" .Values.keeper.may) (has "restore" .Values.keeper.may) }}true{{ end }}
