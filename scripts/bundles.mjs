@@ -1,19 +1,31 @@
-// node scripts/bundles.mjs: checks the size of the install, and that the libraries work in a user's bundle and keep it small.
+// node scripts/bundles.mjs: checks that the libraries work in a user's bundle, and the sizes of the install and of such bundles.
 // `npm run check` does the same with the archives that it has built.
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { archiveName, build, isBuilt, pack } from "./build.mjs";
 import { asSubpaths } from "./build-top.mjs";
 import { entriesOf, libraries, mainPackage, manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
+import { compareSizes, saveSizes } from "./sizes.mjs";
 import { output, step } from "./steps.mjs";
 
-/** The size of the last release. The check is meant to catch a jump, such as a new dependency, and not ordinary growth. */
-const RELEASED_INSTALL_MB = 29.9;
-const INSTALL_GROWTH_MAX = 1.1;
+/** The only fixed limit: a program that only parses a status must stay small. */
 const PARSER_MAX_BYTES = 30_000;
+/** These functions contain the simulator's page, which is measured by itself. */
+const PAGE_WRITERS = ["simulatorPage", "report", "heatMapHtml"];
 
 /** esbuild comes with tsx. */
 const esbuild = () => createRequire(createRequire(import.meta.url).resolve("tsx"))("esbuild");
@@ -62,13 +74,30 @@ function weighParser(entry, project, bare) {
   );
 }
 
-function weighInstall(project) {
-  const mb = Number.parseInt(output("du", ["-sk", "node_modules"], { cwd: project }), 10) / 1024;
-  console.log(`The install takes ${mb.toFixed(1)} MB`);
-  assert.ok(
-    mb <= RELEASED_INSTALL_MB * INSTALL_GROWTH_MAX,
-    `That is over 10 % more than the ${RELEASED_INSTALL_MB} MB of the last release.`,
-  );
+/** Adds up the files' lengths, which unlike their blocks do not depend on the file system. */
+function installedBytes(project) {
+  const modules = join(project, "node_modules");
+  const entries = readdirSync(modules, { recursive: true }).map((name) => lstatSync(join(modules, name)));
+  return entries.reduce((sum, entry) => sum + (entry.isFile() ? entry.size : 0), 0);
+}
+
+/** Returns the sizes that may grow with the product. `top` and `main` are projects that have installed these packages. */
+function measure(top, main, bare) {
+  const load = (entry) => createRequire(join(top, "package.json"))(asSubpaths(entry));
+  const inBrowser = (entry) => {
+    const names = Object.keys(load(entry)).filter((name) => !PAGE_WRITERS.includes(name));
+    const program = `export { ${names} } from "${asSubpaths(entry)}";`;
+    return statSync(
+      bundle(program, top, join(bare, "browser.mjs"), { platform: "browser", format: "esm", minify: true }),
+    ).size;
+  };
+  return {
+    "install of the top package": installedBytes(top),
+    "install of the registry's main package": installedBytes(main),
+    "browser bundle of cluster/core": inBrowser("@ovnha/cluster/core"),
+    "browser bundle of simulator/core": inBrowser("@ovnha/simulator/core"),
+    "simulator page, compressed": gzipSync(load("@ovnha/simulator/core").simulatorPage()).length,
+  };
 }
 
 /** Checks the archives in a folder; returns 0, or 1 if something failed. */
@@ -92,10 +121,11 @@ export function checkBundles(archives) {
       }),
     ]);
     passed.push(
-      step("The top package is small", () => weighInstall(top)),
-      step("The registry's main package is small", () => {
+      step("No size has jumped since the last release", () => {
         install([archiveOf(mainPackage)], main);
-        weighInstall(main);
+        const sizes = measure(top, main, bare);
+        saveSizes(archives, sizes);
+        compareSizes(sizes);
       }),
     );
     return passed.includes(false) ? 1 : 0;

@@ -3,6 +3,7 @@
 // npm run release -- --pack           does the same, and keeps one archive for each package. The workflow release.yml runs this.
 // npm run release -- --publish        publishes those archives. The workflow runs this as a trusted publisher.
 // npm run release -- --first-publish  downloads them from the workflow, and publishes them with the maintainer's login.
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,12 +12,14 @@ import { archiveName } from "./build.mjs";
 import { isVersion, notesOf, owner, prepare } from "./release-files.mjs";
 import { publishArchives } from "./release-publish.mjs";
 import { publicPackages, root, run } from "./setup.mjs";
+import { takeSizes } from "./sizes.mjs";
 import { output } from "./steps.mjs";
 
 const folder = join(root, "release");
 const git = (...args) => output("git", args, { cwd: root });
 const json = (...path) => JSON.parse(readFileSync(join(...path), "utf8"));
 const manifests = () => publicPackages().map((path) => json(path, "package.json"));
+const repoName = () => new URL(owner().repository).pathname.slice(1);
 const archiveOf = (manifest) => join(folder, archiveName(manifest));
 
 function must(command, ...args) {
@@ -54,10 +57,11 @@ function describeArchives(version) {
 }
 
 /** Fills the folder with the very archives that were checked. */
-function assemble(version, { forRegistry = false } = {}) {
+function assemble(version, { forRegistry = false, isNewRelease = false } = {}) {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder);
   must(process.execPath, "scripts/check.mjs", folder);
+  takeSizes(folder, { isNewRelease });
   describeArchives(version);
   // Installed alone, the archive of one package asks the registry for the others, so it is kept only if they go there.
   if (!forRegistry) for (const manifest of manifests()) rmSync(archiveOf(manifest));
@@ -65,6 +69,28 @@ function assemble(version, { forRegistry = false } = {}) {
   const hash = (name) => createHash("sha256").update(readFileSync(join(folder, name)));
   const sums = readdirSync(folder).map((name) => `${hash(name).digest("hex")}  ${name}\n`);
   writeFileSync(join(folder, "SHA256SUMS"), sums.join(""));
+}
+
+/**
+ * Returns the commands for the packages that the workflow has never published, which therefore lack provenance. npm lets a
+ * trusted publisher expire unless it publishes within 48 hours, so they must run just before the workflow.
+ */
+function trustAdvice() {
+  const isManual = ({ name }) => {
+    const view = (tag) => spawnSync("npm", ["view", `${name}@${tag}`, "dist", "--json"], { encoding: "utf8" });
+    const published = ["latest", "next"].map(view).filter(({ status, stdout }) => status === 0 && stdout.trim() !== "");
+    return !published.some(({ stdout }) => JSON.parse(stdout).attestations !== undefined);
+  };
+  const commands = manifests()
+    .filter(isManual)
+    .map(
+      ({ name }) =>
+        `  npm trust github ${name} --repo ${repoName()} \\\n    --file release.yml --allow-publish --yes\n`,
+    );
+  if (commands.length === 0) return "";
+  return `The workflow has not published the packages below. If they are on npm, make it their
+trusted publisher just before you start it, because an unused one expires after 48 hours:
+${commands.join("")}`;
 }
 
 function tag(version, present) {
@@ -75,13 +101,14 @@ function tag(version, present) {
   try {
     prepare(version);
     must("npm", "run", "--silent", "format");
-    assemble(version);
+    assemble(version, { isNewRelease: true });
   } catch (error) {
     throw new Error(`${error.message}\nNothing was committed. To undo the changes: git restore .`);
   }
   git("commit", "--all", "--allow-empty", "--message", `Release ${version}`);
   git("tag", "--annotate", `v${version}`, "--message", `Release ${version}`);
-  console.log(`Tagged v${version}. Nothing was pushed or published. To do that:
+  console.log(`Tagged v${version}. Nothing was pushed or published.
+${trustAdvice()}To publish:
   git push --follow-tags
   gh workflow run release.yml --ref v${version} --field publish=true
 If a package is not on npm yet, use publish=false. When the run has passed:
@@ -117,14 +144,11 @@ function publishFirst(version) {
   requireTag(version);
   if (!process.stdin.isTTY || !process.stdout.isTTY)
     throw new Error("npm must prompt for your second factor; run this in a terminal");
-  const repo = new URL(owner().repository).pathname.slice(1);
-  downloadTested(version, repo);
+  downloadTested(version, repoName());
   if (run("npm", ["whoami"], { stdio: "ignore" }) !== 0) must("npm", "login");
   publishArchives(folder, ["--provenance=false"]);
-  console.log("\nPublished. Make the workflow the trusted publisher of each new package:");
-  for (const { name } of manifests())
-    console.log(`  npm trust github ${name} --repo ${repo} \\\n    --file release.yml --allow-publish --yes`);
-  console.log(`Then create the release on GitHub:
+  console.log(`\nPublished. The next release will print the commands that set up trusted publishing.
+Now create the release on GitHub:
   gh release create v${version} release/* --verify-tag \\
     --notes-file release/NOTES.md --prerelease=${version.includes("-")}`);
 }

@@ -8,13 +8,15 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ONE_TIME_PASSWORD, startRegistry } from "./two-factor-registry.ts";
 
 const CHECK = `import { execSync } from "node:child_process";
+import { saveSizes } from "./sizes.mjs";
 if (process.env.BROKEN) process.exit(1);
+saveSizes(process.argv[2], { install: Number(process.env.BYTES ?? 1) });
 execSync("npm pack --silent . ./packages/cli ./packages/backup ./packages/ovsdb ./packages/runner --pack-destination " + process.argv[2]);`;
 
-/** The registry has the runner already. */
+/** The registry has the runner already, from the workflow, and the main package from a manual publication. */
 const NPM = `#!/bin/sh
 case $1 in
-view) case $2 in */runner@*) exit 0 ;; *) exit 1 ;; esac ;;
+view) case $2 in */runner@*) echo '{"attestations":{}}' ;; */ovsdb@latest) echo {} ;; *) exit 1 ;; esac ;;
 publish) echo "PUBLISH \${2##*/} $3 $4" ;;
 *) PATH=\${PATH#*:} exec npm "$@" ;;
 esac`;
@@ -29,6 +31,8 @@ esac`;
 
 describe.sequential("npm run release", { timeout: 120_000 }, () => {
   let top: string;
+  /** The commands that the last release has printed for npm's trusted publishing. */
+  let trustCommands: string[] = [];
   const read = (path: string): string => readFileSync(join(top, path), "utf8");
 
   /** Returns the exit code and all output. */
@@ -102,7 +106,8 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
   });
 
   test("writes version and names, packs, and tags, but does not publish", () => {
-    expect(sh("node scripts/release.mjs 0.2.0")).toMatch(/^0 Tagged v0.2.0/);
+    expect(sh("BYTES=42 node scripts/release.mjs 0.2.0")).toMatch(/^0 Tagged v0.2.0/);
+    expect(JSON.parse(read("scripts/released-sizes.json"))).toEqual({ install: 42 });
     expect(sh("git status --porcelain && git describe")).toBe("0 v0.2.0\n");
     expect(read("packages/cli/src/version.ts")).toBe('import "@acme/runner"; export const VERSION = "0.2.0";');
     expect(read("packages/cli/deploy/pod.yaml")).toBe("image: registry.example/ovnha:0.2.0 # 10.1.0.1");
@@ -123,8 +128,11 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
     expect(sh("node scripts/release.mjs 0.1.10")).toMatch(/^1 .*below the present version 0.2.0/);
   });
 
-  test("the changelog lists the commits since the last release", () => {
-    expect(sh("git commit -q --allow-empty -m 'A fix' && node scripts/release.mjs 0.3.0-rc.1")).toMatch(/^0 /);
+  test("a later release lists its commits, and sets up trusted publishing just before the workflow", () => {
+    const printed = sh("git commit -q --allow-empty -m 'A fix' && node scripts/release.mjs 0.3.0-rc.1");
+    expect(printed).toMatch(/^0 .*npm trust.*gh workflow run/s);
+    trustCommands = printed.match(/npm trust .*\n.*/g) ?? [];
+    expect(trustCommands.map((line) => line.split(" ")[3])).toEqual(["@acme/backup", "@acme/cli", "@acme/ovsdb"]);
     expect(read("CHANGELOG.md")).toMatch(/\n\n## 0.3.0-rc.1\n\n- A fix\n\n## 0.2.0\n\nThe first release.\n$/);
     expect(read("release/NOTES.md")).toBe("- A fix\n");
   });
@@ -149,7 +157,8 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
       const run = (command: string): Promise<string> => inTerminal(command, registry.url);
       expect(await run(`${line} </dev/null`)).toMatch(/^1 .*run this in a terminal/);
       expect(await run(line)).toMatch(/^1 .*has not passed on this commit/);
-      expect(sh("node scripts/release.mjs --pack && mv release home/artifact")).toMatch(/^0 /);
+      // Packing a tag must not move the baseline of the sizes.
+      expect(sh("BYTES=7 node scripts/release.mjs --pack && mv release home/artifact && git status -s")).toBe("0 ");
 
       registry.refused.add("@acme/cli");
       expect(await run(line)).toMatch(/^1 .*Logged in.*Enter OTP.*could not publish @acme\/cli/s);
@@ -163,11 +172,11 @@ describe.sequential("npm run release", { timeout: 120_000 }, () => {
         readFileSync(join(top, `home/artifact/acme-${name}-0.3.0-rc.1.tgz`), "base64");
       expect(registry.uploads).toEqual(names.map(tested));
 
-      const commands = resumed.match(/npm trust .*\n.*/g) ?? [];
-      expect(commands).toHaveLength(names.length);
+      // A trusted publisher from now would expire before the next release.
+      expect(resumed).not.toContain("npm trust");
       // Older versions of npm lack the command or its flag.
       if (!sh("npm trust github --help").includes("--allow-publish")) return;
-      expect(await run(commands[0]!)).toMatch(/^0 /);
+      expect(await run(trustCommands[0]!)).toMatch(/^0 /);
       expect(registry.trusted).toMatchObject([
         { type: "github", claims: { repository: "acme/watch", workflow_ref: { file: "release.yml" } } },
       ]);

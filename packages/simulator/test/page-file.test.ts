@@ -3,7 +3,6 @@ import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { gzipSync } from "node:zlib";
 import { removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { hasBrowser, startBrowser } from "@ovnha/testkit/browser";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -36,9 +35,8 @@ function played(html: string): Run {
   return simulate(readScenario(written), { seed, trace: "none" });
 }
 
-test("the page is small, allows no script but its own, and has the licence of Preact", () => {
+test("the page allows no script but its own, and has the licence of Preact", () => {
   const html = simulatorPage();
-  expect(gzipSync(html).length).toBeLessThan(300_000);
   const script = /<script>(.*?)<\/script>/s.exec(html)?.[1] ?? "";
   const hash = createHash("sha256").update(script).digest("base64");
   expect(html.slice(0, 500)).toContain(`default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'`);
