@@ -4,7 +4,7 @@ import { once } from "node:events";
 /** Sends SIGUSR1 to an exporter that a command starts. Returns its standard error after it has served a request and stopped. */
 export async function errorsAfterSigusr1(program: string, args: readonly string[] = []): Promise<string> {
   const words = [...args, "metrics", "--nb", "tcp:127.0.0.1:1", "--listen", "127.0.0.1:0"];
-  const child = spawn(program, words, { env: { ...process.env, NODE_OPTIONS: "--inspect-port=127.0.0.1:0" } });
+  const child = spawn(program, words);
   const closed = once(child, "close");
   let err = "";
   try {

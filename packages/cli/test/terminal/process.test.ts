@@ -76,5 +76,5 @@ it("a command that waits prints a line of progress into a pipe, and none into it
 });
 
 it.skipIf(process.platform === "win32")("SIGUSR1 neither opens the debugger nor ends a service", async () => {
-  expect(await errorsAfterSigusr1(process.execPath, NODE_ARGS)).not.toContain("Debugger");
+  expect(await errorsAfterSigusr1(process.execPath, ["--inspect-port=0", ...NODE_ARGS])).not.toContain("Debugger");
 });
