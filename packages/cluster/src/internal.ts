@@ -8,7 +8,8 @@ export { ownPortOf, portOf } from "./site/client-remote.ts";
 export { PodError } from "./control/tool-failure.ts";
 export { northdSample } from "./metrics/northd-sample.ts";
 export { canCommit, hasSteppedDown, judgedServers, ofOvn } from "./notices/databases.ts";
-export { hasNoWorker, needsDatapaths } from "./notices/readings.ts";
+export { lookUpRows } from "./observe/look-ups/edge/rows.ts";
+export { errorsToLookUp, hasNoWorker, needsDatapaths } from "./notices/readings.ts";
 export {
   type Advised,
   advised,
@@ -54,7 +55,9 @@ export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundin
 export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";
 export { askGlobalRows, askReading, countDatapaths, readGlobalRowId } from "./observe/surroundings/edge/translation.ts";
 export { globalRowOf } from "./observe/surroundings/global-row.ts";
-export { findLogErrors, type LogErrors } from "./paste/server-logs.ts";
+export { findLogWarnings, type LogErrors } from "./paste/server-logs.ts";
+export { kindOfMessage } from "./paste/unexplained.ts";
+export { groupBy } from "./findings/group.ts";
 export { clientRemotesOf } from "./reach/edge/access.ts";
 export { type SiteProblem, SiteSource } from "./reach/edge/site-source.ts";
 export { ServerNames } from "./reach/edge/server-names.ts";

@@ -101,7 +101,13 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   if (flags.json === true) {
     const result = { health, observation, verdict, causes, recovery, nextStep, probes, contents, operations, notices };
     const unprotected = protection && typedUnprotected(protection.unprotected, flags);
-    printJson(terminal, { ...result, logErrors, unprotected, lostProtection });
+    printJson(terminal, {
+      ...result,
+      logErrors,
+      routineWarnings: examined.routineWarnings,
+      unprotected,
+      lostProtection,
+    });
   } else {
     printHeadline(terminal, report, rejected === undefined ? "\n" : "");
     if (rejected !== undefined) {
@@ -112,7 +118,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     const endsWithRecovery = conclusion.headline === "What to do" && replacementStep(notices) === undefined;
     const { verdict: shown, risks } = endsWithRecovery ? shortenForRecovery(verdict, tasks) : { verdict, risks: [] };
     printStatus(terminal, observation, withSiteOptions(shown, flags));
-    printLogErrors(terminal, logErrors);
+    printLogErrors(terminal, examined);
     if (probes.length + contents.length > 0) terminal.out("\n");
     for (const each of probes) print(terminal, `${probeText(each)}\n`);
     for (const { database, type } of contents)

@@ -217,7 +217,7 @@ function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string
       return `  ${severity} ${colours(terminal).bold(code)}: ${text}\n      → ${remedy}${typed}\n`;
     }),
     ...notes.map((note) => `  ${quote(note)}      → ${note.meaning}\n`),
-    unexplained === undefined ? "" : `  ${count(unexplained.count, "unrecognized error line")}:\n`,
+    unexplained === undefined ? "" : `  ${count(unexplained.count, "unexplained log message")}:\n`,
     ...(unexplained?.kinds ?? []).map((kind) => `    - ${quote(kind)}`),
     isDisplaced ? `  Last crash or failed start: ${failure}\n` : "",
   ].join("");
@@ -262,6 +262,6 @@ function reservationOf({ verdict, logs }: PasteReport): string {
   const parts: string[] = [...codes];
   if (logs.some(({ notes = [] }) => notes.some(({ isFrequent }) => isFrequent)))
     parts.push("the frequent log messages");
-  if (unexplained > 0) parts.push(`the ${count(unexplained, "unrecognized error line")}`);
+  if (unexplained > 0) parts.push(`the ${count(unexplained, "unexplained log message")}`);
   return parts.length === 0 ? "" : ` Review ${new Intl.ListFormat("en").format(parts)} below.`;
 }

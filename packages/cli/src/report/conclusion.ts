@@ -58,8 +58,8 @@ export function conclude(report: Report, next?: NextStep): Conclusion {
       return { ...end, headline: "The databases work", text: "some checks could not be run, as explained above." };
     if (notices.length > 0 || doubtsOf(report).length > 0)
       return { ...end, headline: "The databases work", text: "see the advice above." };
-    return logErrors.length > 0
-      ? { ...end, headline: "The databases work", text: "review the log errors above." }
+    return logErrors.some(({ kinds }) => kinds.some(({ isMinor }) => isMinor !== true))
+      ? { ...end, headline: "The databases work", text: "review the log messages above." }
       : { ...end, headline: "Nothing is wrong" };
   }
   if (next !== undefined && exitOfHealth(verdict.health) !== EXIT.good)

@@ -35,7 +35,7 @@ test.each([
   ["second cluster", session("second-cluster"), 2, /^CRITICAL .*different clusters/],
   ["a follower", follower, 3, /^Unknown: .*not enough/],
   ["a crash", `${leader}panic: no memory\n`, 3, /^Unknown: a log shows a crash or a failed start: panic: no memory/],
-  ["a new error", `${leader}ovn-nbctl: no flux\n`, 0, /^No fault .* 1 unrecognized error line/],
+  ["a new error", `${leader}ovn-nbctl: no flux\n`, 0, /^No fault .* 1 unexplained log message/],
   ["prose", "It does not work.\n", 3, /^Unknown: .*no cluster\/status output/],
 ])("%s: the first line agrees with the exit code, in 80 columns", async (_name, text, code, last) => {
   const state = mkdtempSync(join(folder, "state-"));

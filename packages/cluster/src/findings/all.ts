@@ -23,3 +23,4 @@ export * from "./server-ids.ts";
 export * from "./slow.ts";
 export * from "./starts.ts";
 export * from "./storage.ts";
+export * from "./tls.ts";

@@ -6,9 +6,15 @@ import { explainConnectError, explainTlsError, PROTOCOL_MISMATCH } from "./socke
 
 export const USE_CLIENT_PORT = "Use the client port, usually 6641 for Northbound and 6642 for Southbound.";
 
+export const CHECK_LISTENERS =
+  "Check the server's listeners (`ovs-appctl -t SOCKET ovsdb-server/list-remotes`), its certificates, and the firewall rules for the client port.";
+export const MALFORMED_LISTENER =
+  "The listener is malformed. Its port must come before its address, as in ptcp:6642:10.0.0.1.";
+
 const CHANGE_LISTENER = "Change the --remote option or the Connection row that defines the listener.";
 const FIXES = {
   raftPort: `That is the Raft port, which does not serve clients. ${USE_CLIENT_PORT}`,
+  malformed: `${MALFORMED_LISTENER} ${CHANGE_LISTENER}`,
   none: "There is no network listener. Do not open an empty database to its clients, because chassis behind a relay accept it and delete their flows. If it has your data, add a --remote option or a Connection row that starts with ptcp: or pssl:.",
   port: "Correct the port of the listener or of the client address.",
   family: `A listener on 0.0.0.0, which is the default, accepts only IPv4. For IPv6, bind it to [::], as in ptcp:PORT:[::]. ${CHANGE_LISTENER}`,
@@ -27,7 +33,10 @@ type Listener = {
  * Returns a specific remedy for a client address that does not answer, if the listeners or the error show the cause. Members with
  * the same cause get the same text, so that the cause is reported once.
  */
-export function clientAddressRemedy(own: MemberView, { members }: DatabaseView): Pick<Subject, "remedy"> {
+export function clientAddressRemedy(
+  own: MemberView,
+  { members }: Pick<DatabaseView, "members">,
+): Pick<Subject, "remedy"> {
   const { server } = own.seen;
   if (server?.ok !== false) return {};
   const mismatch = findMismatch(own);
@@ -38,7 +47,11 @@ export function clientAddressRemedy(own: MemberView, { members }: DatabaseView):
   }
   const alike = members.filter((member) => findMismatch(member) === mismatch);
   const used = alike.map(({ seen }) => seen.server?.via).join(", ");
-  const targets = new Set(alike.flatMap((member) => networkListeners(member) ?? []).map(({ target }) => target));
+  const targets = new Set(
+    mismatch === "malformed"
+      ? alike.flatMap(malformedListeners)
+      : alike.flatMap((member) => networkListeners(member) ?? []).map(({ target }) => target),
+  );
   const who = alike.length === 1 ? "the server is" : "the servers are";
   const contrast =
     targets.size === 0 || mismatch === "raftPort" ? "" : `, but ${who} set to listen on ${[...targets].join(", ")}`;
@@ -60,10 +73,21 @@ export function isClosedToClients({ members, configured }: DatabaseView): boolea
   return members.every(isClosed) && configured.every(({ view }) => view !== undefined);
 }
 
+/** Any client that can write a Connection row chooses the text of a listener. */
+const PRINTABLE = /^[\w.:%[\]-]{1,300}$/;
+
+/** Returns whether a target is meant to be a network listener, but has no valid port. */
+export function isMalformedListener(target: string): boolean {
+  return /^p(?:tcp|ssl):(?!\d{0,5}(?::|$))/.test(target) && PRINTABLE.test(target);
+}
+
+function malformedListeners({ seen: { listeners = [] } }: MemberView): string[] {
+  return listeners.filter(isMalformedListener);
+}
+
 function networkListeners({ seen: { listeners } }: MemberView): Listener[] | undefined {
   return listeners?.flatMap((target) => {
-    // Any client that can write a Connection row chooses this text.
-    const endpoint = /^[\w.:%[\]-]{1,300}$/.test(target) ? endpointOf(target) : undefined;
+    const endpoint = PRINTABLE.test(target) ? endpointOf(target) : undefined;
     return endpoint?.kind === "ptcp" || endpoint?.kind === "pssl" ? [{ ...endpoint, target }] : [];
   });
 }
@@ -75,8 +99,9 @@ function findMismatch(member: MemberView): keyof typeof FIXES | undefined {
   if (client.port === networkEndpoint(member.address ?? "")?.port) return "raftPort";
   const network = networkListeners(member);
   if (network === undefined) return undefined;
-  if (network.length === 0) return "none";
   const onPort = network.filter(({ port }) => port === client.port);
+  if (onPort.length === 0 && malformedListeners(member).length > 0) return "malformed";
+  if (network.length === 0) return "none";
   if (onPort.length === 0) return "port";
   const onHost = onPort.filter(({ host }) => mayAccept(host, client.host));
   if (onHost.length === 0) return onPort.some(({ host }) => !host || host === "0.0.0.0") ? "family" : "host";

@@ -1,4 +1,4 @@
-/** Clients, certificates and scripts. */
+/** Clients and scripts. */
 import { MISSING_TOOL } from "./local-tool.ts";
 import { FIX_LOCAL_TLS, isBlockedByLocalTls, LOCAL_TLS_TITLE, localTlsError } from "./local-tls.ts";
 import { hostOf } from "../address.ts";
@@ -7,9 +7,8 @@ import { failureText, isKnownByLogOnly, isObserversFailure } from "../quorum/vie
 import { advice, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Answer } from "../observe/types.ts";
-import { clientAddressRemedy, isClosedToClients } from "./client-address.ts";
+import { CHECK_LISTENERS, clientAddressRemedy, isClosedToClients } from "./client-address.ts";
 import { RESET_ANY_CLIENT, resetAdvice } from "./client-reset.ts";
-import { explainTlsError, MISSING_KEY, RELOAD_KEYS } from "./socket-errors.ts";
 
 const CLOSED = { severity: "critical", title: "no member listens at an address that clients can reach" } as const;
 
@@ -22,7 +21,7 @@ export const clientPortSilent: FindingDefinition<"client-port-silent"> = {
     "The server responds on its control socket, but not at the address that clients use. The severity rises to critical if the listeners of all members show that no network client can connect.",
   remedy: {
     kind: "repair",
-    text: "Check the server's listeners (`ovs-appctl -t SOCKET ovsdb-server/list-remotes`), its certificates, and the firewall rules for the client port.",
+    text: CHECK_LISTENERS,
   },
   sources: ["observer"],
   sightings: 2,
@@ -215,43 +214,6 @@ function droppedHost({ text }: Line): string | undefined {
   const end = text.indexOf(": no response to inactivity probe");
   return hostOf(text.slice(text.lastIndexOf(" ", end - 1) + 1, end).replace(/^.*\|/, ""));
 }
-
-export const tlsError: FindingDefinition<"tls-error"> = {
-  code: "tls-error",
-  area: "clients",
-  severity: "warning",
-  title: "TLS connections are failing",
-  explanation: "A certificate has expired, or the other side does not trust its issuer.",
-  remedy: {
-    kind: "repair",
-    text: `Check the expiry dates and issuers of the member and client certificates, and replace any that are invalid. ${RELOAD_KEYS}`,
-  },
-  sources: ["log"],
-  sightings: 1,
-  order: "cause",
-  log: {
-    causedBy: "anyone",
-    explains: [
-      "peer-link-down",
-      "one-way-link",
-      "network-split",
-      "client-port-silent",
-      "disconnected",
-      "member-silent",
-      "remotes-unreachable",
-      "joining-stuck",
-      "relay-disconnected",
-      "standby-cut-off",
-    ],
-    lasts: "while repeated",
-    pattern:
-      /certificate (has )?expired|certificate verify failed|Private key must be configured|SSL_(accept|connect): .{0,300}error|received \S{1,10} data on \S{1,10} channel/i,
-    advise(_context, _member, matching) {
-      const cause = explainTlsError(matching.at(-1)?.text ?? "");
-      return cause === MISSING_KEY ? `${cause} ${RELOAD_KEYS}` : cause;
-    },
-  },
-};
 
 export const descriptorsExhausted: FindingDefinition<"descriptors-exhausted"> = {
   code: "descriptors-exhausted",

@@ -1,11 +1,14 @@
 /** Why a server cannot connect to its peers or its source. These findings are hints that explain a measured failure. */
 import { comparable, hostOf } from "../address.ts";
 import { type Line, ofLastProcess } from "../observe/log-lines.ts";
+import { FAILED_TO_RESOLVE } from "../observe/look-ups/host-names.ts";
 import { roleOf } from "../observe/standalone.ts";
 import { failureText, type MemberView } from "../quorum/view.ts";
 import { USE_CLIENT_PORT } from "./client-address.ts";
 import { type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
+import { explainHostName, RESTORE_DNS } from "./host-names.ts";
+import { namesOf } from "./logs.ts";
 import { explainConnectError, RELOAD_KEYS } from "./socket-errors.ts";
 
 const BROKEN_LINKS = [
@@ -20,17 +23,13 @@ const BROKEN_LINKS = [
 ];
 const NAMES_MAX = 5;
 
-const UNRESOLVED = /\bdns_resolve\|\w{3,4}\|([\w.-]{1,253}): failed to resolve/;
-const CHECK_DNS =
-  "Restore the DNS records, or correct /etc/resolv.conf on the server's host. Open vSwitch reads that file and /etc/hosts only at startup. If the name belongs to a stopped pod, start that pod first. A rebuild does not repair DNS.";
-
 export const nameUnresolved: FindingDefinition<"name-unresolved"> = {
   code: "name-unresolved",
   area: "clients",
   severity: "warning",
   title: "a host name does not resolve",
   explanation: "A server can neither listen on nor connect to an address whose DNS lookup fails.",
-  remedy: { kind: "repair", text: CHECK_DNS },
+  remedy: { kind: "repair", text: RESTORE_DNS },
   sources: ["log"],
   sightings: 1,
   order: "cause",
@@ -39,7 +38,7 @@ export const nameUnresolved: FindingDefinition<"name-unresolved"> = {
     explains: BROKEN_LINKS,
     isOfOthers: true,
     lasts: "while repeated",
-    pattern: UNRESOLVED,
+    pattern: FAILED_TO_RESOLVE,
     keep(context, member, matching, all) {
       const own = serverOf(context, member);
       if (matching.length === 0 || own === undefined || !mayLackLink(own)) return [];
@@ -49,17 +48,25 @@ export const nameUnresolved: FindingDefinition<"name-unresolved"> = {
         .filter(({ atMs = startMs }) => atMs >= startMs)
         .filter((line) => own.status === undefined || hosts.includes(nameIn(line)));
     },
-    advise({ logs }, _member, matching) {
+    lookUp(context, member, matching) {
+      const evidence = namesOf(context, member);
+      const resolves = (line: Line): boolean => (evidence.resolved?.[nameIn(line) ?? ""]?.length ?? 0) > 0;
+      const last = matching.at(-1);
+      if (last !== undefined && matching.every(resolves))
+        return {
+          title: "a server cannot resolve a name that its host resolves",
+          remedy: explainHostName(last, evidence),
+        };
       // A rate limit hides most names from each log.
-      const lines = [...matching, ...logs.flatMap(({ wholeLines = [] }) => wholeLines.findLast(nameIn) ?? [])];
+      const lines = [...matching, ...context.logs.flatMap(({ wholeLines = [] }) => wholeLines.findLast(nameIn) ?? [])];
       const names = [...new Set(lines.map(nameIn))].sort().slice(0, NAMES_MAX);
-      return `The DNS lookup of ${names.join(", ")} fails. ${CHECK_DNS}`;
+      return { remedy: `The DNS lookup of ${names.join(", ")} fails. ${RESTORE_DNS}` };
     },
   },
 };
 
 function nameIn({ text }: Line): string | undefined {
-  return UNRESOLVED.exec(text)?.[1]?.toLowerCase();
+  return FAILED_TO_RESOLVE.exec(text)?.[1]?.toLowerCase();
 }
 
 /** The outcome of an outgoing connection, from a daemon or a tool. The second group is absent if it succeeded. */
@@ -94,8 +101,9 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
       return [...latest].filter((line) => isStillFailing(context, own, line));
     },
     advise(context, member, matching) {
-      const { target, error = "" } = attemptIn(matching.at(-1));
-      const cause = explainConnectError(error);
+      const last = matching.at(-1);
+      const { target, error = "" } = attemptIn(last);
+      const cause = (last && explainHostName(last, namesOf(context, member))) ?? explainConnectError(error);
       const own = serverOf(context, member);
       const peers = matching.map((line) => attemptIn(line).target).map((address) => hostOf(address) ?? address);
       if (own !== undefined && (own.status !== undefined || (!isClient(own) && isRaftAddress(context, target))))

@@ -91,6 +91,8 @@ export interface LogPattern {
   ) => readonly Line[];
   /** Returns a remedy for the specific error in these lines, in place of the general one. It must not be destructive. */
   readonly advise?: (context: Context, member: string, matching: readonly Line[]) => string | undefined;
+  /** Checks the lines against what they name, such as a host name or a peer. Its remedy replaces that of `advise`. */
+  readonly lookUp?: (context: Context, member: string, matching: readonly Line[]) => Explanation;
   /** Whether the leader confirms it. Default: the leader has not heard the member since the last line. */
   readonly isConfirmed?: (
     context: Context,
@@ -98,6 +100,17 @@ export interface LogPattern {
     voter: Voter | undefined,
     matching: readonly Line[],
   ) => boolean;
+}
+
+/** What a look-up has found out about some lines of a log. */
+export interface Explanation {
+  /** A clause that begins the first piece of evidence. */
+  readonly seen?: string | undefined;
+  /** Replaces a title that the look-up contradicts. */
+  readonly title?: string;
+  readonly severity?: Severity;
+  /** Replaces the general remedy. It must not be destructive. */
+  readonly remedy?: string | undefined;
 }
 
 /** What a check is given: one database, as it was observed and as it was before. */

@@ -22,11 +22,11 @@ export function longTurnMs({ text }: Line, thread: string | undefined): number {
   return name === thread ? Number(ms) : 0;
 }
 
-function longTurns(context: Context, thread: string | undefined, leastMs: number): Delay[] {
+function longTurns(context: Context, thread: string | undefined, leastMs: number, least = 1): Delay[] {
   const msOf = (line: Line): number => longTurnMs(line, thread);
   return context.logs.flatMap(({ member, ofLastProcess }) => {
     const long = ofLastProcess.filter((line) => msOf(line) > leastMs);
-    if (hasEnded(context, member, long, "while repeated")) return [];
+    if (long.length < least || hasEnded(context, member, long, "while repeated")) return [];
     const last = long
       .slice(-TURNS)
       .map(msOf)
@@ -42,11 +42,20 @@ export function pauses(context: Context): Delay[] {
 
 /** Returns the running members with a slow disk. An election needs two syncs in a row, so half a timer is too long. */
 export function slowDisks(context: Context): Delay[] {
-  const { members, timerMs } = context.view;
-  const logged = longTurns(context, "log_fsync", timerMs / 2).filter(({ member }) =>
-    members.some((one) => one.member === member && !one.isUnreachable),
-  );
-  return [...logged, ...lateAcknowledgements(context, "disk")];
+  const logged = longTurns(context, "log_fsync", context.view.timerMs / 2);
+  return [...logged.filter(({ member }) => isRunning(context, member)), ...lateAcknowledgements(context, "disk")];
+}
+
+/** A busy host delays a sync now and then. This many slow syncs point to the disk. */
+const SLOW_SYNCS_LEAST = 3;
+
+/** Returns the running members that keep logging slow syncs, however long the election timer is. Each such sync delays a write. */
+export function slowSyncs(context: Context): Delay[] {
+  return longTurns(context, "log_fsync", 0, SLOW_SYNCS_LEAST).filter(({ member }) => isRunning(context, member));
+}
+
+function isRunning({ view }: Context, member: string): boolean {
+  return view.members.some((one) => one.member === member && !one.isUnreachable);
 }
 
 /** Returns whether one of these members has a slow disk. */

@@ -3,6 +3,7 @@ import { ovnha } from "../advice/advice.ts";
 import { decidedElections, HOUR_MS, LEADER, type Line, termIn, undecidedElections } from "../observe/log-lines.ts";
 import { isKnownByLogOnly } from "../quorum/view.ts";
 import { advice, type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
+import { explainElections } from "./election-causes.ts";
 import { inStatus } from "./evidence.ts";
 import { lasting } from "./lasting.ts";
 import { quote } from "./logs.ts";
@@ -34,6 +35,12 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
     pattern: /timeout expired, starting election/,
     least: FREQUENT_PER_HOUR,
     eventKeys: electionKeys,
+    lookUp(context) {
+      const found = explainElections(context.logs.map(({ wholeLines = [] }) => wholeLines));
+      if (found === undefined) return {};
+      const remedy = found.advice.replace(/^./, (letter) => letter.toUpperCase());
+      return { seen: found.seen, remedy };
+    },
     keep(context, member, matching, all) {
       if (matching.length === 0) return [];
       const undecided = undecidedElections(all);

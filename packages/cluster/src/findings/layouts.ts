@@ -2,6 +2,7 @@
 import { ovnha, type Sentences } from "../advice/advice.ts";
 import { isSourceUnseen, layoutOf, serversWith } from "../quorum/layout.ts";
 import type { DatabaseView, MemberView } from "../quorum/view.ts";
+import { CHECK_LISTENERS, clientAddressRemedy } from "./client-address.ts";
 import { advice, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { inServerRow, inStatus, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
@@ -172,17 +173,19 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
     "The relay's clients receive no updates and cannot write. A relay reports this 30 s after it loses the connection.",
   remedy: {
     kind: "repair",
-    text: 'Check that the servers in the relay\'s "relay:" argument are running, and check the network and certificates between them and the relay. The relay reconnects automatically, so repair an empty Southbound first.',
+    text: 'Check that the servers in the relay\'s "relay:" argument are running, and check the network and certificates between them and the relay. The relay keeps trying to reconnect, so repair an empty Southbound first.',
   },
   sources: ["server"],
   sightings: 2,
   order: "consequence",
   check: ({ view }) =>
-    [...serversWith(view, "relay"), ...misaddressedRelays(view)].flatMap(({ member, row }): Subject[] => {
+    [...serversWith(view, "relay"), ...misaddressedRelays(view)].flatMap((relay): Subject[] => {
+      const { member, row, seen } = relay;
       if (row?.model === "clustered")
         return [
           { ...MISADDRESSED_RELAY, members: [member], evidence: [inServerRow(member, 'the model is "clustered"')] },
         ];
+      if (row === undefined && seen.status?.ok === true) return [silentPortOf(relay)];
       if (row === undefined)
         return [
           {
@@ -196,6 +199,17 @@ export const relayDisconnected: FindingDefinition<"relay-disconnected"> = {
       return row.connected ? [] : [{ members: [member], evidence: [inServerRow(member, text)] }];
     }),
 };
+
+/** The control socket shows that the relay runs, so its listeners or the network must explain the silence. */
+function silentPortOf(relay: MemberView): Subject {
+  return {
+    title: "a relay is running, but its client port is not responding",
+    members: [relay.member],
+    evidence: [inServerRow(relay.member, "the relay responds only on its control socket")],
+    remedy: advice("repair", CHECK_LISTENERS),
+    ...clientAddressRemedy(relay, { members: [relay] }),
+  };
+}
 
 function misaddressedRelays({ relays = [] }: DatabaseView): MemberView[] {
   return relays.filter(({ row }) => row?.model === "clustered");

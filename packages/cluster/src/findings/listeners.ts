@@ -2,8 +2,11 @@
 import { hostOf } from "../address.ts";
 import { type Line, ofLastProcess } from "../observe/log-lines.ts";
 import type { MemberView } from "../quorum/view.ts";
+import { isMalformedListener, MALFORMED_LISTENER } from "./client-address.ts";
 import type { Context, FindingDefinition } from "./definition.ts";
 import { hasEnded } from "./expiry.ts";
+import { explainHostName, type NameEvidence } from "./host-names.ts";
+import { namesOf, withPeers } from "./logs.ts";
 import { explainListenError } from "./socket-errors.ts";
 
 export const listenFailed: FindingDefinition<"listen-failed"> = {
@@ -31,15 +34,15 @@ export const listenFailed: FindingDefinition<"listen-failed"> = {
       "relay-disconnected",
     ],
     lasts: "while repeated",
-    pattern: /: listen failed/,
+    pattern: /: listen (?:attempt )?failed/,
     // An earlier process may have had other options.
     keep: (_context, _member, matching, all) => since(ofLastProcess(all), matching),
     standsAlone: isRaftPortClosed,
-    advise: (_context, _member, matching) => {
+    advise: (context, member, matching) => {
       const lastOfEach = [true, false].flatMap(
         (isRaft) => matching.findLast((line) => isOfRaft(line) === isRaft) ?? [],
       );
-      return lastOfEach.map(listenRemedy).join(" ");
+      return lastOfEach.map((line) => listenRemedy(line, namesOf(context, member))).join(" ");
     },
   },
 };
@@ -59,9 +62,12 @@ function isOfRaft({ text }: Line): boolean {
   return text.split("|")[2] === "raft";
 }
 
-function listenRemedy(line: Line): string {
-  const error = line.text.slice(line.text.lastIndexOf(": listen failed"));
-  const cause = explainListenError(error) ?? "Fix the cause given in the log message.";
+function listenRemedy(line: Line, names: NameEvidence): string {
+  const end = line.text.lastIndexOf(": listen ");
+  const [target, error] = [line.text.slice(line.text.lastIndexOf("|", end) + 1, end), line.text.slice(end)];
+  const malformed = isMalformedListener(target) ? MALFORMED_LISTENER : undefined;
+  const cause =
+    malformed ?? explainHostName(line, names) ?? explainListenError(error) ?? "Fix the cause given in the log message.";
   if (isOfRaft(line))
     return `The Raft port is not open, so other members cannot connect to this server. ${cause} The server retries automatically.`;
   const source = /in use|assign requested|Address not available/.test(error)
@@ -98,6 +104,7 @@ export const defaultProbe: FindingDefinition<"default-probe"> = {
     explains: ["slow-poll", "server-busy"],
     lasts: "while repeated",
     pattern: DROPPED,
+    lookUp: withPeers,
     keep({ view }, _member, matching) {
       const peers =
         view.timerMs === TIMER_MS_OF_SAME_PROBE ? view.configured.map(({ address }) => hostOf(address)) : [];

@@ -7,8 +7,18 @@ import {
   ofPresentServer,
   recentLines,
 } from "../observe/log-lines.ts";
+import { describePeers, lookUpPeers, type Peer } from "../observe/look-ups/peers.ts";
+import type { NameEvidence } from "./host-names.ts";
+import { abridge } from "../input/abridge.ts";
 import { ownWords } from "../observe/quoted-text.ts";
-import { advice, type Context, type FindingDefinition, type MemberLog, type Subject } from "./definition.ts";
+import {
+  advice,
+  type Context,
+  type Explanation,
+  type FindingDefinition,
+  type MemberLog,
+  type Subject,
+} from "./definition.ts";
 import { leaderMissesSince } from "./log-evidence.ts";
 import type { Evidence } from "./types.ts";
 import { hasEnded, isRecurring } from "./expiry.ts";
@@ -42,24 +52,35 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
     const all = (isHint ? wholeLines : own).filter(({ text }) => pattern.test(text));
     return { member, matching: keep === undefined ? all : keep(context, member, all, lines) };
   });
+  const explained = (subject: Subject, { member, matching }: Matches): Subject => {
+    const { seen, remedy: lookedUp, ...overrides } = log.lookUp?.(context, member, matching) ?? {};
+    const specific = lookedUp ?? log.advise?.(context, member, matching);
+    return {
+      ...subject,
+      ...overrides,
+      evidence: subject.evidence.map((one, index) =>
+        seen && index === 0 ? { ...one, text: `${seen}; ${one.text}` } : one,
+      ),
+      isHint,
+      ...(specific === undefined ? {} : { remedy: advice(remedy.kind, specific) }),
+    };
+  };
+  const [first] = matches.filter(({ matching }) => matching.length > 0);
+  if (first === undefined) return [];
   if (eventKeys !== undefined)
-    return findClusterEvents(context, matches, eventKeys, least).map((subject) => ({ ...subject, isHint }));
+    return findClusterEvents(context, matches, eventKeys, least).map((subject) => explained(subject, first));
   const leader = context.view.leader?.member;
   return matches.flatMap(({ member, matching }) => {
     if (matching.length < least || hasEnded(context, member, matching, log.lasts)) return [];
     const voter = context.quorum.voters.find((one) => one.member === member);
     const isWitness = leader !== undefined && leader !== member && isConfirmed(context, member, voter, matching);
-    const specific = log.advise?.(context, member, matching);
-    return [
-      {
-        members: [member],
-        ...(voter === undefined ? {} : { servers: [voter.key] }),
-        evidence: [quote(member, matching, pattern)],
-        witnesses: isWitness ? [leader] : [],
-        isHint,
-        ...(specific === undefined ? {} : { remedy: advice(remedy.kind, specific) }),
-      },
-    ];
+    const subject = {
+      members: [member],
+      ...(voter === undefined ? {} : { servers: [voter.key] }),
+      evidence: [quote(member, matching, pattern)],
+      witnesses: isWitness ? [leader] : [],
+    };
+    return [explained(subject, { member, matching })];
   });
 }
 
@@ -91,6 +112,27 @@ function logsOfOthers({ view, wallMs }: Context): MemberLog[] {
   });
 }
 
+/** Returns the peers that cause some lines of a member's log. */
+export function peersOf({ logs }: Context, member: string, matching: readonly Line[]): Peer[] {
+  return lookUpPeers(matching, logs.find((log) => log.member === member)?.wholeLines ?? []);
+}
+
+/** Returns a clause that names the peers, if any are known. */
+export function causedBy(peers: readonly Peer[]): string | undefined {
+  return peers.length === 0 ? undefined : `caused by ${describePeers(peers)}`;
+}
+
+/** The look-up of a finding whose lines are about connections. A single line names its peer itself. */
+export function withPeers(context: Context, member: string, matching: readonly Line[]): Explanation {
+  return matching.length < 2 ? {} : { seen: causedBy(peersOf(context, member, matching)) };
+}
+
+/** Returns what is known about the host names in a member's log. */
+export function namesOf({ view, logs }: Context, member: string): NameEvidence {
+  const lines = logs.find((log) => log.member === member)?.wholeLines ?? [];
+  return { resolved: view.members.find((one) => one.member === member)?.seen.resolvedNames, log: lastRun(lines) };
+}
+
 const QUOTED_MAX = 300;
 
 /** Returns the last of the lines as evidence, and how many there are. */
@@ -102,6 +144,6 @@ export function quote(member: string, matching: readonly Line[], pattern?: RegEx
 /** Of a line that is too long, returns its time and the part that matches. */
 function shorten(text: string, pattern: RegExp | undefined): string {
   const at = pattern === undefined ? -1 : text.search(pattern);
-  if (text.length <= QUOTED_MAX || at < 100) return text.slice(0, QUOTED_MAX);
-  return `${text.slice(0, text.indexOf("|"))} … ${text.slice(at, at + QUOTED_MAX)}`;
+  if (text.length <= QUOTED_MAX || at < 100) return abridge(text, QUOTED_MAX);
+  return `${text.slice(0, text.indexOf("|"))} … ${abridge(text.slice(at), QUOTED_MAX)}`;
 }

@@ -4,6 +4,7 @@ import { USE_CLIENT_PORT } from "./client-address.ts";
 import { advice, type FindingDefinition } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
 import { QUIET_MS } from "./expiry.ts";
+import { withPeers } from "./logs.ts";
 
 const OWN_ADDRESS = {
   title: "ovnha was given a Raft port as a client address",
@@ -29,6 +30,7 @@ export const clientOnRaftPort: FindingDefinition<"client-on-raft-port"> = {
     // The server answers echo requests, so a client can hang for a long time after one logged request.
     lasts: "until restarted",
     pattern: /expecting notify RPC but received request/,
+    lookUp: withPeers,
     keep({ view, wallMs }, member, matching) {
       const connections = view.members.find((one) => one.member === member)?.status?.connections;
       const isConnected = connections?.some(({ direction, nickname }) => direction === "in" && nickname === "0000");

@@ -3,7 +3,7 @@ import { networkEndpoint } from "../address.ts";
 import { formatDuration } from "../input/quantities.ts";
 import { busyPeriod, describeBusiestPeer, OVERLOAD } from "./busy-time.ts";
 import { defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
-import { hasSlowDisk, lateAcknowledgements, pauses, slowDisks } from "./delays.ts";
+import { hasSlowDisk, lateAcknowledgements, pauses, slowDisks, slowSyncs } from "./delays.ts";
 import { quote } from "./logs.ts";
 import { ifTimerUnknown, withLongerTimer } from "./timer-advice.ts";
 
@@ -13,7 +13,7 @@ export const slowDisk: FindingDefinition<"slow-disk"> = {
   severity: "warning",
   title: "a member's disk is slow",
   explanation:
-    "The member must sync to disk before it acknowledges a write or votes. Writes are delayed only if the quorum depends on this member. While a majority has fast disks, a longer election timer does not help.",
+    "The member must sync to disk before it acknowledges a write or votes. Writes are delayed only if the quorum depends on this member. While a majority has fast disks, a longer election timer does not help. The severity is info while the syncs take less than half the election timer.",
   remedy: defineRemedy({
     kind: "repair",
     text: [
@@ -32,13 +32,19 @@ export const slowDisk: FindingDefinition<"slow-disk"> = {
     // If a slow member is needed only because another one is down, the remedy is to start that one.
     const isNeeded = slow > 0 && quorum.configured - slow < quorum.needed;
     const longestMs = Math.max(...delays.map(({ ms }) => ms));
-    return delays.map(({ member, evidence }) => ({
-      members: [member],
-      evidence: [evidence],
-      ...(isNeeded ? withLongerTimer(context, longestMs, slowDisk.remedy.text) : {}),
-      ...(isNeeded && view.leader === undefined && quorum.state !== "yes" ? { severity: "critical" } : {}),
-      ...ifTimerUnknown(context, slowDisk.remedy.text),
-    }));
+    const milder = slowSyncs(context)
+      .filter(({ member }) => !isSlow(member))
+      .map(({ member, evidence }): Subject => ({ members: [member], evidence: [evidence], severity: "info" }));
+    const severe = delays.map(
+      ({ member, evidence }): Subject => ({
+        members: [member],
+        evidence: [evidence],
+        ...(isNeeded ? withLongerTimer(context, longestMs, slowDisk.remedy.text) : {}),
+        ...(isNeeded && view.leader === undefined && quorum.state !== "yes" ? { severity: "critical" } : {}),
+        ...ifTimerUnknown(context, slowDisk.remedy.text),
+      }),
+    );
+    return [...severe, ...milder];
   },
 };
 

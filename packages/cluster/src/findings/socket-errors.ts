@@ -5,9 +5,14 @@
 
 type Explanations = readonly (readonly [RegExp, string])[];
 
-/** Open vSwitch reports a name that it cannot resolve as EAFNOSUPPORT, and its Python library as error -2 or -3. */
-const UNRESOLVED = /Address family not supported|ENOTFOUND|EAI_AGAIN|no such host|Unknown error -[23]\b/i;
+/** A resolver has failed. The Python library of Open vSwitch reports that as error -2 or -3. */
+const UNRESOLVED = /ENOTFOUND|EAI_AGAIN|no such host|Unknown error -[23]\b/i;
 const CHECK_NAME = "The host name does not resolve, or the address is invalid. Check its spelling and the DNS records.";
+/** Open vSwitch uses this error for any address that it cannot use. `explainHostName` says more about a line with a host name. */
+const NO_ADDRESS: Explanations[number] = [
+  /Address family not supported/i,
+  "The address may be malformed, or its host name may not resolve. Check its spelling and the DNS records.",
+];
 
 export const PROTOCOL_MISMATCH =
   "One side uses TLS and the other does not. Use ssl: addresses for a pssl: listener, and tcp: addresses for a ptcp: listener.";
@@ -18,9 +23,9 @@ export const RELOAD_KEYS =
   "After you replace a certificate or key, run `touch CERTIFICATE KEY`: ovsdb-server reloads them only if both files have changed.";
 
 const LISTEN: Explanations = [
-  [UNRESOLVED, CHECK_NAME],
+  NO_ADDRESS,
   // A Raft listener reports EAGAIN until its name resolves.
-  [/Resource temporarily unavailable/, CHECK_NAME],
+  [/Resource temporarily unavailable/, NO_ADDRESS[1]],
   [
     /Address (?:already )?in use/,
     "The port is already in use. Run `ss -ltnp` on the server's host to see which process has it.",
@@ -61,6 +66,7 @@ const TLS: Explanations = [
 const CONNECT: Explanations = [
   ...TLS,
   [UNRESOLVED, CHECK_NAME],
+  NO_ADDRESS,
   [
     /Connection refused|ECONNREFUSED/i,
     "The connection is refused. Check that the server is listening on that address and port (`ss -ltnp`), and that no firewall rejects it.",

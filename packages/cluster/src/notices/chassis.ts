@@ -5,7 +5,10 @@ import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf, quoteOf, REPEATS_MS, transactionError } from "./client-logs.ts";
 import { bothWork, canCommit } from "./databases.ts";
 import type { NoticeDefinition, Occurrence } from "./types.ts";
-import type { ClientLog, DatapathCounts } from "../observe/surroundings/types.ts";
+import type { RowLookUp } from "../observe/look-ups/rows.ts";
+import { describeRow } from "./blocking-rows.ts";
+import { lookUpOf } from "./readings.ts";
+import type { ClientLog, DatapathCounts, ServiceReading } from "../observe/surroundings/types.ts";
 
 /** A client that is refused tries again within 8 s. In ms. */
 const RETRY_MS = 20_000;
@@ -54,30 +57,46 @@ function staleAdvice(who: string, counts: DatapathCounts | undefined): Pick<Noti
   };
 }
 
+function takenAddress(who: string, address: string, rows: RowLookUp | undefined): Occurrence {
+  const text = `${who} cannot register, because another chassis has its tunnel address ${address}.`;
+  const remedy =
+    "The other chassis is usually the same host under its previous system-id. If the system-id changed by mistake, restore it. If the old chassis is no longer in use, delete it with `ovn-sbctl chassis-del NAME`.";
+  const [owner] = rows?.named.flatMap(({ referrers }) => referrers.flatMap((each) => each.rows)) ?? [];
+  if (owner !== undefined)
+    return {
+      text: `${text} It belongs to ${describeRow(owner)}.`,
+      remedy,
+      command: ["ovn-sbctl", "list", owner.table, owner.uuid],
+    };
+  return {
+    text,
+    remedy: `${remedy} The following command shows its name.`,
+    command: ["ovn-sbctl", "--columns=chassis_name", "find", "Encap", `ip="${address}"`],
+  };
+}
+
 function complaintOf(
   who: string,
   log: ClientLog | undefined,
   followedMs: number,
-  counts?: DatapathCounts,
+  readings: readonly ServiceReading[] = [],
 ): Occurrence | undefined {
   const current = (withinMs: number) => linesOf(log, withinMs).filter(({ atMs = 0 }) => atMs > followedMs);
   const start = `${who} logged`;
   const last = current(RETRY_MS).findLast(({ text }) => /: connected$|has stale data|Resetting /.test(text));
   if (last?.text.includes("has stale data") === true)
-    return { text: `${start} ${quoteOf(last)}.`, ...staleAdvice(who, counts), explains: ["clients-see-stale-data"] };
+    return {
+      text: `${start} ${quoteOf(last)}.`,
+      ...staleAdvice(who, readings.at(-1)?.datapaths),
+      explains: ["clients-see-stale-data"],
+    };
   const command = ["tail", "-n", "50", log?.path ?? ""];
   const pinned = current(REPEATS_MS).findLast(({ text }) => text.includes("mismatch with northd version"));
   if (pinned !== undefined) return { text: `${start} ${quoteOf(pinned)}.`, remedy: MATCH_VERSIONS, command };
   const error = transactionError(log, REPEATS_MS);
   if (error === undefined || (error.atMs ?? 0) <= followedMs) return undefined;
   const address = TAKEN_ADDRESS.exec(error.text)?.[1];
-  if (address !== undefined)
-    return {
-      text: `${who} cannot register, because another chassis has its tunnel address ${address}.`,
-      remedy:
-        "The other chassis is usually the same host under its previous system-id. If the system-id changed by mistake, restore it. If the old chassis is no longer in use, delete it with `ovn-sbctl chassis-del NAME`. The following command shows its name.",
-      command: ["ovn-sbctl", "--columns=chassis_name", "find", "Encap", `ip="${address}"`],
-    };
+  if (address !== undefined) return takenAddress(who, address, lookUpOf(readings, log));
   if (!error.text.includes('"permission error"')) return undefined;
   const remedy =
     "Southbound is denying writes from this chassis. If the name in the chassis certificate differs from its system-id, make them match. Otherwise finish upgrading ovn-northd, which writes the RBAC permissions.";
@@ -98,11 +117,11 @@ const controllerBlocked: NoticeDefinition = {
   inLog: (who, log) => complaintOf(who, log, Number.NEGATIVE_INFINITY),
   check(facts) {
     if (!bothWork(facts)) return undefined;
-    const { members = [], datapaths } = facts.readings?.at(-1) ?? {};
+    const members = facts.readings?.at(-1)?.members ?? [];
     // A line says nothing if every chassis has confirmed a change since.
     const followedMs = facts.chassis?.allFollowedMs ?? 0;
     return members.flatMap(
-      (one) => complaintOf(`ovn-controller on ${one.member}`, one.controllerLog, followedMs, datapaths) ?? [],
+      (one) => complaintOf(`ovn-controller on ${one.member}`, one.controllerLog, followedMs, facts.readings) ?? [],
     )[0];
   },
 };

@@ -1,4 +1,5 @@
 /** What the logs of ovn-northd and ovn-controller say. The checks use it to explain what they have measured. */
+import { abridge } from "../input/abridge.ts";
 import { type Line, ofLastProcess, recentLines } from "../observe/log-lines.ts";
 import type { ClientLog } from "../observe/surroundings/types.ts";
 
@@ -14,7 +15,7 @@ export function linesOf(log: ClientLog | undefined, withinMs: number): Line[] {
 
 /** Returns the message of a line, in quotes. */
 export function quoteOf({ text }: Line): string {
-  return `"${text.split("|").slice(4).join("|").slice(0, QUOTE_CHARACTERS_MAX)}"`;
+  return `"${abridge(text.split("|").slice(4).join("|"), QUOTE_CHARACTERS_MAX)}"`;
 }
 
 type Reason = "stale" | "schema" | "tls" | "other database" | "follower" | "probe" | "address";
@@ -70,7 +71,7 @@ export function hasTriedAll(log: ClientLog | undefined, withinMs: number): boole
 
 /** Returns how often ovn-northd lost its lock within `withinMs`. A loss beside a change of its connection is not counted. */
 export function lockTheftsIn(log: ClientLog | undefined, withinMs: number): number {
-  const lines = linesOf(log, withinMs).filter(({ text }) => !/\|(poll_loop|timeval|coverage)[|(]/.test(text));
+  const lines = linesOf(log, withinMs).filter(({ text }) => !/\|(poll_loop|timeval|coverage|jsonrpc)[|(]/.test(text));
   const isLink = (line: Line | undefined): boolean => /\|(reconnect|ovsdb_cs)\|/.test(line?.text ?? "");
   return lines.filter(({ text }, at) => text.includes("lock lost") && !isLink(lines[at - 1]) && !isLink(lines[at + 1]))
     .length;

@@ -1,8 +1,9 @@
 /** What the log of one ovn-northd shows alone. A live examination and a paste share these rules. `who` names the instance. */
+import { explainHostName } from "../findings/host-names.ts";
 import { describeRate } from "../findings/rates.ts";
 import { advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { type CrashLoop, crashLoopOf, lastErrorOf } from "../observe/crashes.ts";
-import type { ClientLog } from "../observe/surroundings/types.ts";
+import type { ClientLog, MemberClients } from "../observe/surroundings/types.ts";
 import {
   hasTriedAll,
   failedCommits,
@@ -43,7 +44,7 @@ export const CURES: Readonly<Record<Exclude<Refusal["reason"], "stale">, string>
   follower:
     "ovn-northd must connect to the leader. List the addresses of all members in its --ovnnb-db and --ovnsb-db options.",
   probe:
-    "The servers respond too slowly to ovn-northd's inactivity probes. Raise options:northd_probe_interval in NB_Global.",
+    "The servers do not answer ovn-northd's inactivity probes in time. If they are only busy, raise options:northd_probe_interval in NB_Global.",
   address:
     "ovn-northd cannot reach a server. Check its --ovnnb-db and --ovnsb-db options, the servers' listeners, and the firewall.",
 };
@@ -52,10 +53,16 @@ const PROBE_IS_LONG =
   "ovn-northd already waits at least a minute for a response. Check the load on the database servers, and the network path to them.";
 
 /** Returns the remedy for a refusal. A failed connection is explained by its error. */
-export function remedyFor(reason: keyof typeof CURES, line: Line | undefined): string {
+export function remedyFor(
+  reason: keyof typeof CURES,
+  line: Line | undefined,
+  { northdLog, resolvedNames }: Pick<MemberClients, "northdLog" | "resolvedNames">,
+): string {
   if (reason === "probe" && hasLongProbe(line)) return PROBE_IS_LONG;
   if (reason === "tls") return `${explainTlsError(line?.text ?? "") ?? ""} ${CURES.tls}`.trim();
-  const cause = reason === "address" ? explainConnectError(line?.text ?? "") : undefined;
+  if (reason !== "address" || line === undefined) return CURES[reason];
+  const names = { resolved: resolvedNames, log: linesOf(northdLog, Number.POSITIVE_INFINITY) };
+  const cause = explainHostName(line, names) ?? explainConnectError(line.text);
   return cause === undefined ? CURES[reason] : `${cause} Also check --ovnnb-db and --ovnsb-db.`;
 }
 
@@ -138,5 +145,9 @@ export function refusalOf(who: string, log: ClientLog): Occurrence | undefined {
   if (reason !== "schema" && !wasBrief && successMs > (line.atMs ?? 0)) return undefined;
   const isLasting = reason === "schema" || reason === "other database" || repeatedTlsError(log) !== undefined;
   const severity = isLasting ? "warning" : "info";
-  return { text: `${who} logged ${quoteOf(line)}.`, severity, ...advised([remedyFor(reason, line), RESTART_NORTHD]) };
+  return {
+    text: `${who} logged ${quoteOf(line)}.`,
+    severity,
+    ...advised([remedyFor(reason, line, { northdLog: log }), RESTART_NORTHD]),
+  };
 }

@@ -68,7 +68,7 @@ function standbyWithTlsError(facts: NoticeFacts): Occurrence | undefined {
     if (error === undefined) continue;
     return {
       text: `ovn-northd on ${one.member} is disconnected from ${one.cutOff.join(" and ")}, so it cannot take over. Its log shows ${quoteOf(error)}.`,
-      ...advised([remedyFor("tls", error), RESTART_NORTHD]),
+      ...advised([remedyFor("tls", error, one), RESTART_NORTHD]),
       command: readLog(one),
     };
   }

@@ -4,6 +4,7 @@ import { comparable } from "../address.ts";
 import { USE_CLIENT_PORT } from "../findings/client-address.ts";
 import { lastErrorOf } from "../observe/crashes.ts";
 import { serverRowOf, statusOf } from "../observe/types.ts";
+import { withBlockingRows } from "./blocking-rows.ts";
 import { connectedAddresses, hasTriedAll, quoteOf, refusalIn } from "./client-logs.ts";
 import {
   commitErrorIn,
@@ -29,6 +30,7 @@ import {
   keepsFailing,
   lasting,
   lastReadings,
+  lookUpOf,
   reachedCfg,
   spanMs,
   stalled,
@@ -243,7 +245,7 @@ const cutOff: NoticeDefinition = {
     const reason = refusal === undefined || refusal.reason === "stale" ? "address" : refusal.reason;
     const maySearch = hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
     if (maySearch && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
-    const cure = `${remedyFor(reason, refusal?.line)} The affected instance is on ${first.member}.`;
+    const cure = `${remedyFor(reason, refusal?.line, first)} The affected instance is on ${first.member}.`;
     const remedy = reason === "probe" ? cure : [cure, RESTART_NORTHD];
     const isExplained = refusal !== undefined && !idle.some(isStale);
     return { text, ...advised(remedy), command: readLog(first), excludes: isExplained ? ["northd-stale"] : undefined };
@@ -282,7 +284,7 @@ const commitFails: NoticeDefinition = {
   explanation:
     "ovn-northd writes all changes in one transaction, so one rejected row blocks them all. The severity drops to warning if the log is the only evidence.",
   remedy:
-    "Look up the rows named in the error, and rename or delete the incorrect one in Northbound. ovn-northd then continues automatically.",
+    "Check Northbound for a row that duplicates a name in the error, or that is left over from a deleted switch or router. If you rename or delete that row, ovn-northd continues automatically.",
   command: DOCTOR,
   inLog: repeatedCommitErrorIn,
   check(facts) {
@@ -291,7 +293,9 @@ const commitFails: NoticeDefinition = {
     if (last === undefined || worker === undefined || !bothWork(facts) || !keepsFailing(last)) return undefined;
     const found = commitErrorIn(`ovn-northd on ${worker.member}`, worker.northdLog);
     const severity = stalled(readings) === undefined ? "warning" : "critical";
-    return found && { severity, command: readLog(worker), ...found };
+    if (found === undefined) return undefined;
+    const rows = lookUpOf(readings, worker.northdLog);
+    return { severity, command: readLog(worker), ...(rows === undefined ? found : withBlockingRows(found, rows)) };
   },
 };
 

@@ -1,7 +1,9 @@
 /** What several readings show together. One reading can catch a healthy ovn-northd between two connections or commits. */
-import { hasCommitFlood, lastFailedCommit, refusalIn, transactionError } from "./client-logs.ts";
+import { hasCommitFlood, lastFailedCommit, REPEATS_MS, refusalIn, transactionError } from "./client-logs.ts";
 import { bothWork, canCommit, type Judged, ofOvn } from "./databases.ts";
-import type { MemberClients, ServiceReading } from "../observe/surroundings/types.ts";
+import { errorMessageOf } from "../observe/crashes.ts";
+import type { RowLookUp } from "../observe/look-ups/rows.ts";
+import type { ClientLog, MemberClients, ServiceReading } from "../observe/surroundings/types.ts";
 
 /** A state counts once it has lasted for this many readings, and for this time in ms. */
 const READINGS_LEAST = 3;
@@ -92,6 +94,23 @@ export function needsAnotherReading(facts: Judged, readings: readonly ServiceRea
   const log = last.members.find(isWorking)?.northdLog;
   const hasFailed = transactionError(log, Number.POSITIVE_INFINITY) !== undefined || hasCommitFlood(log);
   return hasFailed && readings.length < READINGS_LEAST && keepsFailing(readings);
+}
+
+/** Returns the current transaction errors of the working ovn-northd and of the first ovn-controller that has one. */
+export function errorsToLookUp(readings: Readings): string[] {
+  const members = readings.at(-1)?.members ?? [];
+  const last = lastReadings(readings);
+  const ofNorthd = last && keepsFailing(last) ? members.find(isWorking)?.northdLog : undefined;
+  const [ofController] = members.flatMap(({ controllerLog }) => transactionError(controllerLog, REPEATS_MS) ?? []);
+  return [transactionError(ofNorthd, 2 * REPEATS_MS), ofController].flatMap((line) =>
+    line ? errorMessageOf(line.text) : [],
+  );
+}
+
+/** Returns the look-up of the last transaction error in a log, if there is one. */
+export function lookUpOf(readings: Readings, log: ClientLog | undefined): RowLookUp | undefined {
+  const line = transactionError(log, 2 * REPEATS_MS);
+  return line && readings.at(-1)?.namedRows?.find(({ error }) => error === errorMessageOf(line.text));
 }
 
 /** Returns whether the diagnosis depends on the number of switches and routers in each database. */

@@ -1,4 +1,5 @@
 /** The lines of a log with their times. They look like `2026-11-25T20:03:03.283Z|00012|raft|INFO|text`. */
+import { abridge } from "../input/abridge.ts";
 import { isFirstLine, type Line, markQuoted, numberOf } from "./quoted-text.ts";
 
 export const HOUR_MS = 3_600_000;
@@ -8,6 +9,14 @@ const LOG_CHARACTERS_MAX = 1_000_000;
 
 /** How much of each line is read, in characters. With it, the time for a search grows linearly with the log. */
 export const LINE_CHARACTERS_MAX = 2_048;
+
+/** How much of that is taken from the end of a longer line, where an error has its reason. */
+const LINE_END_MAX = 256;
+
+/** Returns a line that is short enough to be searched. */
+export function limitLine(text: string, charactersMax: number = LINE_CHARACTERS_MAX): string {
+  return abridge(text, charactersMax, LINE_END_MAX);
+}
 
 export type { Line };
 
@@ -21,7 +30,7 @@ export function linesOf(logText: string): readonly Line[] {
   const lines: Line[] = [];
   for (const whole of logText.slice(-LOG_CHARACTERS_MAX).split("\n")) {
     if (whole === "") continue;
-    const text = whole.slice(0, LINE_CHARACTERS_MAX).replace(OWN_NAME, "$1");
+    const text = limitLine(whole).replace(OWN_NAME, "$1");
     const stamp = STAMP.exec(text)?.[1];
     lines.push({ atMs: stamp === undefined ? undefined : Date.parse(stamp), text });
   }
@@ -109,7 +118,8 @@ export function ofPresentServer(lines: readonly Line[]): Line[] {
   return runs.slice(start).flat();
 }
 
-const ELECTION = /timeout expired, starting election/;
+/** Matches the line with which a server starts an election. */
+export const ELECTION: RegExp = /timeout expired, starting election/;
 /** Matches the line that names the winner of an election. */
 export const LEADER: RegExp = /elected leader by \d|is leader for term \d/;
 
@@ -128,7 +138,7 @@ export function isElectedAfter(term: number | undefined, lines: readonly Line[])
 }
 
 /** The only member of a cluster elects itself at every start. */
-const UNOPPOSED = /elected leader by 1\+ of 1 /;
+export const UNOPPOSED: RegExp = /elected leader by 1\+ of 1 /;
 
 /**
  * Returns the line that names the winner of each election that a server started after a timeout. Without a majority, a candidate

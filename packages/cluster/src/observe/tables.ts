@@ -26,22 +26,21 @@ export function sumRows(counts: RowCounts): number {
   return Object.values(counts).reduce((sum, rows) => sum + rows, 0);
 }
 
+/** The rows of a table that meet all the conditions. */
+export type Matching = { readonly table: string; readonly where: readonly Json[] };
+
 /**
- * Returns a transaction that counts the rows of each table. An update without columns changes nothing and returns the number of
+ * Returns a transaction that counts the matching rows. An update without columns changes nothing and returns the number of
  * matching rows (RFC 7047 §5.2.3). A select would build a reply with every row, which can block a server beyond its election timer.
  */
-export function countTransaction(database: string, tables: readonly string[]): Json[] {
-  return [database, ...tables.map((table) => ({ op: "update", table, where: [], row: {} })), { op: "abort" }];
+export function countTransaction(database: string, counted: readonly Matching[]): Json[] {
+  const updates = counted.map(({ table, where }) => ({ op: "update", table, where: [...where], row: {} }));
+  return [database, ...updates, { op: "abort" }];
 }
 
 /** Parses the reply to {@link countTransaction}. Returns undefined if the server refused it, as a read-only listener does. */
-export function parseCounts(tables: readonly string[], results: Json): RowCounts | undefined {
+export function parseCounts(counted: readonly Matching[], results: Json): number[] | undefined {
   if (!Array.isArray(results)) return undefined;
-  const counts: Record<string, number> = {};
-  for (const [index, table] of tables.entries()) {
-    const count = (results[index] as { readonly count?: Json } | null | undefined)?.count;
-    if (typeof count !== "number") return undefined;
-    counts[table] = count;
-  }
-  return counts;
+  const counts = counted.map((_, index) => (results[index] as { readonly count?: Json } | null | undefined)?.count);
+  return counts.every((count) => typeof count === "number") ? counts : undefined;
 }

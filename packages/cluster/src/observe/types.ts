@@ -3,6 +3,7 @@
  * with the error.
  */
 import type { IdentityRecords } from "./identity-types.ts";
+import type { ResolvedNames } from "./look-ups/host-names.ts";
 import type { StorageStatus, SyncState } from "../control/types.ts";
 import type { ClusterErrorCode, NoAnswerReason } from "../error.ts";
 import type { ClusterStatus, StatusAnswer } from "../status/types.ts";
@@ -154,6 +155,8 @@ export type MemberObservation = {
   readonly servesInstead?: { readonly database: string; readonly via: string };
   /** Its client listeners, including those from Connection rows. Read with the log, if its client address does not answer. */
   readonly listeners?: readonly string[];
+  /** The host names that its log complains about, as its host resolves them. Read with the log, if it lacks a connection. */
+  readonly resolvedNames?: ResolvedNames;
   /** Absent for a member of a cluster, and for a relay. */
   readonly standalone?: StandaloneFacts;
   /** In how many observations in a row a question to it has timed out. */

@@ -1,4 +1,5 @@
 /** Undoes what terminals, mail, tickets and web pages do to text. */
+import { limitLine } from "../observe/log-lines.ts";
 import { panesOf, withoutMailEncoding, withoutRecord } from "./envelopes.ts";
 import { withoutEscapes, withoutRawEscapes } from "./escapes.ts";
 
@@ -32,7 +33,7 @@ export function cleanLines(text: string): CleanLine[] {
     if (line === undefined) return [];
     const whole = withoutEscapes(withoutRecord(line));
     const parts = HAS_WRITTEN_BREAKS.test(whole) ? whole.split(WRITTEN_BREAK) : panesOf(whole);
-    return parts.map((part) => cleanLine(part.slice(0, LINE_CHARACTERS_MAX), index + 1));
+    return parts.map((part) => cleanLine(limitLine(part, LINE_CHARACTERS_MAX), index + 1));
   });
 }
 

@@ -56,7 +56,7 @@ export function explainPaste(
   for (const { name, excerpt } of texts)
     if (excerpt !== undefined)
       gaps.unknowns.push(
-        `The full content of ${name} before line ${excerpt.wholeFrom}. Only the latest cluster/status output and errors in that part were evaluated.`,
+        `The full content of ${name} before line ${excerpt.wholeFrom}. Only the latest cluster/status output, errors and warnings in that part were evaluated.`,
       );
   return { health, statuses, logs, errors, ignored, observation, verdict, ...gaps };
 }

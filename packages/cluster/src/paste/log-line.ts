@@ -1,6 +1,6 @@
 /** Finds a line of a log behind whatever precedes it, and writes it as a log file of Open vSwitch has it. */
 import { FINDINGS } from "../findings/index.ts";
-import { LINE_CHARACTERS_MAX } from "../observe/log-lines.ts";
+import { LINE_CHARACTERS_MAX, limitLine } from "../observe/log-lines.ts";
 import { NO_YEAR, timeIn } from "./clean.ts";
 
 export type LogLine = { readonly prefix: string; readonly text: string; readonly atMs: number | undefined };
@@ -29,10 +29,10 @@ export function findLogLine(line: string): LogLine | undefined {
     const [, stamp = ""] = record;
     const prefix = line.slice(0, record.index);
     const atMs = timeIn(stamp) ?? timeIn(prefix);
-    const rest = line.slice(record.index + stamp.length, record.index + LINE_CHARACTERS_MAX);
+    const rest = limitLine(line.slice(record.index)).slice(stamp.length);
     return { prefix, atMs, text: (atMs === undefined ? "ovs" : new Date(atMs).toISOString()) + rest };
   }
-  const start = line.slice(0, LINE_CHARACTERS_MAX);
+  const start = limitLine(line);
   const fatal = start.search(FATAL);
   const at = fatal >= 0 ? fatal : startOfOthers(start);
   if (at < 0) return undefined;

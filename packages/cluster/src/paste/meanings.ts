@@ -8,6 +8,8 @@ export type Meaning = {
   /** The findings that say more about the same lines. */
   readonly codes?: readonly string[];
   readonly meaning: string;
+  /** What to look up in the logs: the peers that cause the lines, or what preceded each election. */
+  readonly lookUp?: "peers" | "elections";
   /** For a line that healthy clusters log too. A note never calls it normal without the condition, or if the line is frequent. */
   readonly normal?: { readonly only: string; readonly otherwise: string };
 };
@@ -59,15 +61,21 @@ export const MEANINGS: readonly Meaning[] = [
     pattern: /timeout expired, starting election/,
     codes: ["no-leader", "frequent-elections"],
     meaning: "The server received no heartbeat from a leader before its election timer expired.",
+    lookUp: "elections",
     normal: {
       only: "if the leader was stopped or the cluster was starting",
       otherwise: "check for packet loss, or a leader that is too busy for the election timer.",
     },
   },
   {
+    pattern: /\|WARN\|terminating with signal (?:2|15) /,
+    meaning:
+      "The process was told to stop. If that was not planned, check the events of its service manager or pod, such as a failed liveness probe.",
+  },
+  {
     pattern: /ignoring vote request received (?:after only|as leader)/,
     meaning:
-      "Another member started an election while this server still had a leader. The other member is missing the leader's heartbeats, or is short of CPU. Check its log and cluster/status output.",
+      "Another member started an election while this server still had a leader. The other member may have just started, be missing the leader's heartbeats, or be short of CPU. Check its log and cluster/status output.",
   },
   {
     pattern: /Unreasonably long \d+ms poll interval/,
@@ -87,6 +95,7 @@ export const MEANINGS: readonly Meaning[] = [
   {
     pattern: /no response to inactivity probe/,
     codes: ["client-reconnects", "joiner-disconnects"],
+    lookUp: "peers",
     meaning:
       "The connection was closed because the peer did not respond in time. The peer was busy, down or unreachable. If it was busy, increase the inactivity probe interval.",
   },
@@ -113,9 +122,10 @@ export const MEANINGS: readonly Meaning[] = [
       /\|(?:jsonrpc|reconnect|stream\w{0,4}|unixctl)\|WARN\|.{0,400}(?:Connection reset by peer|Broken pipe|unexpected eof|(?:receive|send) error: (?:Protocol|Input\/output) error|connection dropped)/,
     codes: ["tls-error"],
     meaning: "A connection ended without an orderly close.",
+    lookUp: "peers",
     normal: {
       only: "if the peer was stopped, or is a short-lived client such as ovn-nbctl or a health check",
-      otherwise: "identify the peer, and check its log if it is meant to stay connected.",
+      otherwise: "check the log of any peer that is meant to stay connected.",
     },
   },
 ];

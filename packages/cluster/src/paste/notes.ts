@@ -1,8 +1,11 @@
 /** Explains the common lines of pasted logs, by how often all the logs of a database have them. */
 import { hostOf } from "../address.ts";
+import { describePeers, lookUpPeers } from "../observe/look-ups/peers.ts";
+import { explainElections } from "../findings/election-causes.ts";
 import { groupBy } from "../findings/group.ts";
 import { FINDINGS } from "../findings/index.ts";
 import { describeRate, wasEverFrequent } from "../findings/rates.ts";
+import { abridge } from "../input/abridge.ts";
 import { knowsLeader } from "../status/leader.ts";
 import { explainClientError } from "./client-errors.ts";
 import type { LogLine } from "./log-line.ts";
@@ -35,7 +38,7 @@ export function withNotes<Log extends { readonly lines: readonly LogLine[] }>(
 }
 
 function withRate(kind: Meaning, logs: readonly (readonly LogLine[])[]): Rated {
-  const { pattern, meaning, normal } = kind;
+  const { pattern, meaning, normal, lookUp } = kind;
   const matching = logs
     .map((lines) => lines.filter(({ text }) => pattern.test(text)))
     .filter(({ length }) => length > 0);
@@ -44,8 +47,13 @@ function withRate(kind: Meaning, logs: readonly (readonly LogLine[])[]): Rated {
   const sentences = [meaning];
   const where = matching.length > 1 ? `In ${matching.length} logs together, the` : "The";
   if (lines.length > 1) sentences.push(`${where} message occurs ${describeRate(lines)}.`);
-  if (normal !== undefined && isFrequent) sentences.push(`Because it is frequent, ${normal.otherwise}`);
-  else if (normal !== undefined) sentences.push(`This is normal only ${normal.only}. Otherwise ${normal.otherwise}`);
+  const peers = lookUp === "peers" && lines.length > 1 ? lookUpPeers(lines, logs.flat()) : [];
+  if (peers.length > 0) sentences.push(`It comes from ${describePeers(peers)}.`);
+  const elections = lookUp === "elections" && lines.length > 0 ? explainElections(logs) : undefined;
+  if (elections !== undefined) sentences.push(`According to the lines around it, ${elections.seen}.`);
+  const otherwise = elections?.advice ?? normal?.otherwise;
+  if (normal !== undefined && isFrequent) sentences.push(`Because it is frequent, ${otherwise}`);
+  else if (normal !== undefined) sentences.push(`This is normal only ${normal.only}. Otherwise ${otherwise}`);
   return { ...kind, meaning: sentences.join(" "), isFrequent };
 }
 
@@ -60,7 +68,7 @@ function notesOf(
   const noteOf = (meaning: string, own: readonly LogLine[], isFrequent = wasEverFrequent(own)): Note[] => {
     const last = own.at(-1)?.text;
     if (last === undefined) return [];
-    const text = last.slice(last.lastIndexOf("|") + 1).slice(0, 300);
+    const text = abridge(last.slice(last.lastIndexOf("|") + 1), 300);
     return [{ text, count: own.length, meaning: meaning + aboutRefused(last, statuses), isFrequent }];
   };
   const find = ({ pattern, codes = [], meaning, isFrequent }: Rated): Note[] => {

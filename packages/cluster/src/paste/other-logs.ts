@@ -1,5 +1,5 @@
 /** Recognizes the lines of programs that are not part of Open vSwitch by their form: Go, Python, the journal and containers. */
-import { LINE_CHARACTERS_MAX } from "../observe/log-lines.ts";
+import { limitLine } from "../observe/log-lines.ts";
 import { NO_YEAR, timeIn } from "./clean.ts";
 import type { LogLine } from "./log-line.ts";
 import { ERROR } from "./unexplained.ts";
@@ -15,7 +15,7 @@ const MARK =
 
 /** Returns a line that is in a known form of logs, or that reports an error in any form. */
 export function findOtherLogLine(line: string): LogLine | undefined {
-  const text = line.slice(0, LINE_CHARACTERS_MAX).trim();
+  const text = limitLine(line).trim();
   const [klog, month, day, clock] = KLOG.exec(text) ?? [];
   const atMs = timeIn(klog === undefined ? text.slice(0, 200) : `${NO_YEAR}-${month}-${day}T${clock}`);
   const isLog =

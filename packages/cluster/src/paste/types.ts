@@ -56,7 +56,7 @@ export type PastedLog = Place & {
   readonly notices?: readonly Pick<FoundNotice, "code" | "severity" | "text" | "remedy" | "command">[];
   /** The last line about a crash or a failed start. With one, the health is never "ok". */
   readonly failure?: string;
-  /** The error lines that no rule knows: their number, and the last line of each of the last ten kinds. */
+  /** The warnings and errors that no rule explains: their number, and the last line of each of the last ten kinds. */
   readonly unexplained?: {
     readonly count: number;
     readonly kinds: readonly { readonly text: string; readonly count: number }[];

@@ -1,5 +1,7 @@
-/** Error lines that no rule knows. They are recognized by their level, so the next ticket needs no pattern of its own. */
-import { FINDINGS } from "../findings/index.ts";
+/** Warnings and errors that no rule explains. They are recognized by their level, so the next ticket needs no pattern of its own. */
+import { abridge } from "../input/abridge.ts";
+import { groupBy } from "../findings/group.ts";
+import { type FindingCode, FINDINGS } from "../findings/index.ts";
 import { TAKEN_ADDRESS } from "../notices/chassis.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { hasNote } from "./notes.ts";
@@ -38,35 +40,80 @@ export const ERROR: RegExp = anyOf(
   /(?:[a-z]Error|Exception): /,
 );
 
-const KINDS_MAX = 10;
-const QUOTED_MAX = 300;
-/** This line precedes each failed listen, with the same error. */
-const BIND_ERROR = /\|socket_util\|ERR\|\S{1,300}: bind: /;
+/** A warning of a program of Open vSwitch or OVN. */
+export const WARNING: RegExp = /\|WARN\|/;
 
-/** Returns the last crash or failed start of a log, and the errors that no finding, notice or note explains. */
-export function unexplainedIn(
-  log: Pick<PastedLog, "findings" | "notices">,
-  lines: readonly Line[],
-): Pick<PastedLog, "failure" | "unexplained"> {
-  const patterns = log.findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
-  if (log.findings.some(({ code }) => code === "listen-failed")) patterns.push(BIND_ERROR);
-  const quoted = log.findings.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join("\n");
-  const errors = lines.filter(({ text }) => ERROR.test(text));
-  const kinds = new Map<string, { readonly text: string; readonly count: number }>();
-  for (const { text } of errors) {
-    if (hasNote(text) || hasNotice(log.notices, text) || patterns.some((pattern) => pattern.test(text))) continue;
-    // Lines of one kind differ in their times, numbers and ids.
-    const key = text.slice(0, QUOTED_MAX).replace(/[\da-f]{4,}|\d+/g, "");
-    const count = (kinds.get(key)?.count ?? 0) + 1;
-    kinds.delete(key);
-    kinds.set(key, { text: messageOf(text), count });
-  }
-  const all = [...kinds.values()].filter(({ text }) => !quoted.includes(text));
-  const failure = errors.findLast(({ text }) => FAILURE.test(text));
-  const count = all.reduce((sum, kind) => sum + kind.count, 0);
+/** This line precedes a failed listen or connect, and has the same error. */
+export const SOCKET_ERROR: RegExp =
+  /\|(?:socket_util|stream_tcp|stream_ssl)\|ERR\|\S{1,300}: (?:bind: |connect: |bad IP address|bad port number)/;
+const OF_SOCKETS: readonly FindingCode[] = ["listen-failed", "connect-failed", "name-unresolved"];
+
+/** These lines only accompany another one: they give the details of a long poll interval, or report a rate limit. */
+const COMPANION = anyOf(
+  /\|timeval[^|]{0,40}\|WARN\|(?:faults|disk|context switches): /,
+  /\|Dropped \d{1,15} log messages/,
+);
+
+const KINDS_MAX = 10;
+const QUOTED_MAX = 400;
+
+/** What the diagnosis says about one log. */
+export type Explained = Pick<PastedLog, "findings"> & { readonly notices?: PastedLog["notices"] | undefined };
+
+/** Lines that differ only in their times, numbers and IDs. */
+export type Kind = { readonly lines: readonly Line[]; readonly last: Line };
+
+/** Returns the last crash or failed start of a pasted log, and the warnings and errors that no finding, notice or note explains. */
+export function unexplainedIn(log: Explained, lines: readonly Line[]): Pick<PastedLog, "failure" | "unexplained"> {
+  const failure = lines.findLast(({ text }) => FAILURE.test(text));
+  const reported = lines.filter(({ text }) => isReported(text) && !hasNote(text));
+  const unexplained = summarize(groupUnexplained(log, reported), () => ({}));
+  return { ...(failure && { failure: messageOf(failure.text) }), ...(unexplained && { unexplained }) };
+}
+
+function isReported(text: string): boolean {
+  return WARNING.test(text) || ERROR.test(text);
+}
+
+/**
+ * Returns the warnings and errors that no finding or notice explains, by kind. The kind that was logged last comes last.
+ *
+ * Only a finding that has fired explains a line. For example, two timeouts of an inactivity probe are too few for a finding, so they
+ * are listed here.
+ */
+export function groupUnexplained({ findings, notices }: Explained, lines: readonly Line[]): Kind[] {
+  const patterns = findings.flatMap(({ code }) => FINDINGS[code].log?.pattern ?? []);
+  if (findings.some(({ code }) => OF_SOCKETS.includes(code))) patterns.push(SOCKET_ERROR);
+  const quoted = findings.flatMap(({ evidence }) => evidence.map(({ text }) => text)).join("\n");
+  const others = lines.filter(
+    ({ text }) => isReported(text) && !hasNotice(notices, text) && !patterns.some((pattern) => pattern.test(text)),
+  );
+  const group = (keyOf: (message: string) => string): Kind[] =>
+    [...groupBy(others.toReversed(), ({ text }) => keyOf(messageOf(text))).values()]
+      .map((newestFirst) => ({ lines: newestFirst.toReversed(), last: newestFirst[0] }))
+      .filter(({ last }) => !COMPANION.test(last.text) && !quoted.includes(messageOf(last.text)))
+      .reverse();
+  const kinds = group(kindOfMessage);
+  // One warning about many named rows must not displace all the others.
+  return kinds.length <= KINDS_MAX ? kinds : group((message) => kindOfMessage(message).split(" ", 2).join(" "));
+}
+
+/** Returns the text that all messages of one kind share. */
+export function kindOfMessage(message: string): string {
+  return message.replace(/[\da-f]{4,}|\d+/g, "");
+}
+
+/** Returns the number of all lines, and the last line of each of the last kinds. Returns undefined if there is none. */
+export function summarize<More extends object>(
+  kinds: readonly Kind[],
+  describe: (kind: Kind) => More,
+): { count: number; kinds: (More & { text: string; count: number })[] } | undefined {
+  if (kinds.length === 0) return undefined;
   return {
-    ...(failure && { failure: messageOf(failure.text) }),
-    ...(count > 0 && { unexplained: { count, kinds: all.slice(-KINDS_MAX) } }),
+    count: kinds.reduce((sum, { lines }) => sum + lines.length, 0),
+    kinds: kinds
+      .slice(-KINDS_MAX)
+      .map((kind) => ({ text: messageOf(kind.last.text), count: kind.lines.length, ...describe(kind) })),
   };
 }
 
@@ -81,5 +128,5 @@ function hasNotice(notices: PastedLog["notices"], line: string): boolean {
 
 /** The time is left out, because its year may be invented. */
 function messageOf(text: string): string {
-  return text.replace(/^(?:\d{4}-[\d:.T-]{18}Z|ovs)\|(?:\d+\|)?/, "").slice(0, QUOTED_MAX);
+  return abridge(text.replace(/^(?:\d{4}-[\d:.T-]{18}Z|ovs)\|(?:\d+\|)?/, ""), QUOTED_MAX);
 }

@@ -12,7 +12,7 @@ describe("the lines of a log", () => {
       const text = piece.repeat(Math.ceil(262_144 / piece.length));
       const [line, ...others] = recentLines(`${text}\n`, AT_MS);
       expect([line?.text.length, others.length]).toEqual([LINE_CHARACTERS_MAX, 0]);
-      expect(text.startsWith(line?.text ?? "-")).toBe(true);
+      expect(text.startsWith(line?.text.split(" … ")[0] ?? "-")).toBe(true);
     }
   });
 

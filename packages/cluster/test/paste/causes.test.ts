@@ -62,7 +62,7 @@ const CAUSES: readonly (readonly [RegExp, Evidence])[] = [
     socketError("No such file or directory", "dial unix /run/ovn/ovnnb_db.sock: connect: no such file or directory"),
   ],
   [
-    /does not resolve/,
+    /(?:does|may) not resolve/,
     socketError(
       "Address family not supported by protocol",
       "dial tcp: lookup db1 on 192.0.2.53:53: no such host",

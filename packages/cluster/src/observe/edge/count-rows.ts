@@ -1,6 +1,6 @@
 /** Counts rows on one server. */
 import { DATABASE_OF, type Target } from "../../site/targets.ts";
-import { countTransaction, NETWORK_TABLES, parseCounts, type RowCounts, sumRows } from "../tables.ts";
+import { countTransaction, type Matching, NETWORK_TABLES, parseCounts, type RowCounts, sumRows } from "../tables.ts";
 import { type Answer, type MemberObservation, statusOf } from "../types.ts";
 import { type AskOptions, askTransaction } from "./ask.ts";
 
@@ -10,14 +10,30 @@ const RECOUNT_CHANGE = 0.01;
 const CELLS_PER_TIMER_MS = 3_000;
 const DEFAULT_TIMER_MS = 1_000;
 
-/** Counts the rows of these tables. If a read-only or RBAC listener refuses that, it uses the server's Unix socket. */
+/** Counts all rows of these tables. */
 export async function countRows(
   target: Target,
   tables: readonly string[],
   options: AskOptions,
 ): Promise<Answer<RowCounts | undefined>> {
-  const ask = (server: Target): Promise<Answer<RowCounts | undefined>> =>
-    askTransaction(server, countTransaction(target.database, tables), (json) => parseCounts(tables, json), options);
+  const answer = await countMatches(
+    target,
+    tables.map((table) => ({ table, where: [] })),
+    options,
+  );
+  if (!answer.ok) return answer;
+  const counts = answer.value;
+  return { ...answer, value: counts && Object.fromEntries(tables.map((table, index) => [table, counts[index] ?? 0])) };
+}
+
+/** Counts the matching rows. If a read-only or RBAC listener refuses that, it uses the server's Unix socket. */
+export async function countMatches(
+  target: Target,
+  counted: readonly Matching[],
+  options: AskOptions,
+): Promise<Answer<number[] | undefined>> {
+  const ask = (server: Target): Promise<Answer<number[] | undefined>> =>
+    askTransaction(server, countTransaction(target.database, counted), (json) => parseCounts(counted, json), options);
   const answer = await ask(target);
   const { socket, control } = target;
   // Without a control socket, a socket at this path may belong to another member.

@@ -7,7 +7,7 @@ import type { Dialer } from "@ovnha/ovsdb/transport";
 import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
 import { ClusterError } from "../../error.ts";
 import { type MemberAccess, type Target, targetsOf } from "../../site/targets.ts";
-import type { Answer, MemberObservation, Observation } from "../types.ts";
+import { type Answer, answered, type MemberObservation, type Observation, serverRowOf, statusOf } from "../types.ts";
 import type { Site } from "../../site/site.ts";
 import { accessesOf, tlsOf } from "../../reach/edge/access.ts";
 import { ServerNames } from "../../reach/edge/server-names.ts";
@@ -17,7 +17,8 @@ import { askNorthdLog, withOtherLogs } from "./ask-others.ts";
 import { askStandalone, withStandalone } from "./ask-standalone.ts";
 import { countNetworkRows } from "./count-rows.ts";
 import { countTimeouts, limitAfter } from "../patience.ts";
-import { askListeners } from "./ask-listeners.ts";
+import { lookUpHostNames } from "../look-ups/edge/host-names.ts";
+import { askListeners } from "../look-ups/edge/listeners.ts";
 
 /** Additional questions to each member. */
 export type Extra = "storage" | "memory" | "version" | "log" | "other logs" | "disk";
@@ -164,8 +165,19 @@ export async function observeMember(
     ...present("logText", logText),
   };
   const networkRows = await countNetworkRows(watched?.target ?? target, answers, counted, ofServer);
-  const seen = { ...answers, ...present("networkRows", networkRows) };
+  const needsNames = logText !== undefined && lacksConnection(answers);
+  const resolvedNames = needsNames ? await lookUpHostNames(logText, target.runner, options.signal) : undefined;
+  const seen = { ...answers, ...present("networkRows", networkRows), ...present("resolvedNames", resolvedNames) };
   return withDisk(extras.has("other logs") ? await withOtherLogs(seen, target, northdLog) : seen, disk);
+}
+
+/** Returns whether a running server may lack a listener, or a connection to a peer or to its source. */
+function lacksConnection(seen: MemberObservation): boolean {
+  const status = statusOf(seen);
+  const isLinked = status?.connections?.every(({ isConnected }) => isConnected) ?? true;
+  const row = serverRowOf(seen);
+  // A standby reports that it is connected whether or not it reaches the active server.
+  return answered(seen) && (row?.connected !== true || row.model === "standalone" || !isLinked);
 }
 
 export function askedOf(target: Target): MemberObservation["asked"] {

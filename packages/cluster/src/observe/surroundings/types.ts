@@ -1,4 +1,6 @@
 /** What is read beside the database servers: ovn-northd, the chassis, limits, certificates and backups. Plain data. */
+import type { ResolvedNames } from "../look-ups/host-names.ts";
+import type { RowLookUp } from "../look-ups/rows.ts";
 import type { SetAsideWrites } from "./set-aside.ts";
 
 /** Lines of a program's log, and the time on its host when they were read (Unix time, ms). */
@@ -21,6 +23,8 @@ export type MemberClients = {
   readonly absentSinceMs?: number | undefined;
   readonly northdLog?: ClientLog | undefined;
   readonly controllerLog?: ClientLog | undefined;
+  /** The host names that ovn-northd complains about, as its host resolves them. Read only while it is cut off. */
+  readonly resolvedNames?: ResolvedNames | undefined;
 };
 
 /** The way of a change from Northbound to Southbound, at one moment. */
@@ -45,6 +49,8 @@ export type ServiceReading = {
   readonly isFromOtherNorthbound?: boolean | undefined;
   /** Counted only if there is a sign that a database has lost its rows. */
   readonly datapaths?: DatapathCounts | undefined;
+  /** Looked up only while a transaction of ovn-northd or ovn-controller keeps failing. */
+  readonly namedRows?: readonly RowLookUp[] | undefined;
 };
 
 /** Northbound's switches and enabled routers, and Southbound's datapaths. They are equal once ovn-northd has caught up. */

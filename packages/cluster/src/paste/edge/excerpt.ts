@@ -1,8 +1,8 @@
-/** Keeps what matters of a text of any length: its end, and the statuses and errors before that. */
+/** Keeps what matters of a text of any length: its end, and the statuses, errors and warnings before that. */
 import { textOfBytes } from "../../input/text.ts";
-import { LINE_CHARACTERS_MAX } from "../../observe/log-lines.ts";
+import { limitLine } from "../../observe/log-lines.ts";
 import type { PastedText } from "../types.ts";
-import { ERROR, FAILURE } from "../unexplained.ts";
+import { ERROR, FAILURE, WARNING } from "../unexplained.ts";
 import { withoutEscapes } from "../escapes.ts";
 
 /** How many lines are kept from the start of a status on. */
@@ -15,8 +15,8 @@ export class Excerpt {
   readonly #name: string;
   #end: Uint8Array[] = [];
   #endBytes = 0;
-  /** Statuses and crashes have a list of their own, so that a flood of errors does not displace them. */
-  #earlier: readonly [Kept[], Kept[]] = [[], []];
+  /** Statuses and crashes, errors, and warnings each have a list, so that a flood of the lesser kind displaces no other. */
+  #earlier: readonly [Kept[], Kept[], Kept[]] = [[], [], []];
   #linesBefore = 0;
   #statusUntil = 0;
 
@@ -35,7 +35,7 @@ export class Excerpt {
     if (this.#endBytes > 2 * endBytesMax) this.shorten(endBytesMax);
   }
 
-  /** Keeps `endBytesMax` of the end, and half as much of the lines before it. */
+  /** Keeps `endBytesMax` of the end, and a quarter as much for each list of the lines before it. */
   shorten(endBytesMax: number): void {
     if (this.#endBytes > endBytesMax) {
       const all = Buffer.concat(this.#end);
@@ -65,13 +65,14 @@ export class Excerpt {
   #sift(bytes: Uint8Array): void {
     for (const whole of new TextDecoder().decode(bytes).replaceAll("\0", "").split("\n").slice(0, -1)) {
       const number = ++this.#linesBefore;
-      const line = withoutEscapes(whole.slice(0, LINE_CHARACTERS_MAX));
+      const line = withoutEscapes(limitLine(whole));
       if (line.includes("Name: OVN_")) this.#statusUntil = number + STATUS_LINES;
       const isStatus = number < this.#statusUntil;
-      if (!isStatus && !ERROR.test(line)) continue;
+      const isError = isStatus || ERROR.test(line);
+      if (!isError && !WARNING.test(line)) continue;
       // A part of a string would keep the whole piece in memory, so the line is copied.
       const kept = { number, bytes: Buffer.from(`${line.replace(/[\r\u2028]/g, "")}\n`) };
-      this.#earlier[isStatus || FAILURE.test(line) ? 0 : 1].push(kept);
+      this.#earlier[!isError ? 2 : isStatus || FAILURE.test(line) ? 0 : 1].push(kept);
     }
   }
 }

@@ -45,8 +45,13 @@ export interface Examination {
   readonly causes: readonly FindingCause[];
   /** What is wrong around the databases, the worst first. */
   readonly notices: readonly FoundNotice[];
-  /** Errors in the servers' logs that no finding explains. They never affect the health. Only a full `examine` sets this. */
+  /**
+   * Warnings and errors of the servers and ovn-northd that no finding or notice explains. They never affect the health. Only a
+   * full `examine` sets this.
+   */
   readonly logErrors?: readonly LogErrors[];
+  /** Like `logErrors`, for the warnings that healthy sites log all the time, such as those about closed connections. */
+  readonly routineWarnings?: readonly LogErrors[];
   /** While there is one, change nothing. A single examination judges nothing around the databases then. */
   readonly operations: UnderWay[];
   readonly probes: (ProbeResult & { readonly database: string })[];

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
 import { type History, type Observation, type Site, track, type Verdict, weightOf } from "@ovnha/cluster/core";
-import { isObjection, askReading, findLogErrors, reachOf, ServerNames } from "@ovnha/cluster/internal";
+import { isObjection, askReading, findLogWarnings, reachOf, ServerNames } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { conclude, type Evidence } from "./conclude.ts";
@@ -63,7 +63,15 @@ export class Examiner implements Disposable {
     this.#givenSite = site;
     this.#names = new ServerNames(reach.signal);
     this.#history = options.history;
-    this.#context = { reach, memory, options, readings: [], earlier: undefined, ...unknown };
+    this.#context = {
+      reach,
+      memory,
+      options: this.#options,
+      readings: [],
+      rowLookUps: new Map(),
+      earlier: undefined,
+      ...unknown,
+    };
     this.#definitions = Object.entries<SourceDefinition<unknown>>(SOURCES).filter(
       ([, { isUrgent, applies }]) =>
         (depth === "full" || (depth === "glance" && isUrgent)) && applies?.(reach) !== false,
@@ -88,9 +96,8 @@ export class Examiner implements Disposable {
       context.earlier ??= observation;
       if (more >= 0 && !needsMore(depth, tracked.verdict, more)) {
         const examination = await this.#finish(observation, tracked, begun);
-        return depth === "full"
-          ? { ...examination, logErrors: findLogErrors(observation, tracked.verdict) }
-          : examination;
+        if (depth !== "full") return examination;
+        return { ...examination, ...findLogWarnings(observation, examination, context.readings.at(-1)?.members) };
       }
       // With more samples, a reading at the start shows for how long a change has waited.
       if (number === 1 && samples > SAMPLES.usual && depth === "full") {
@@ -272,12 +279,13 @@ function withLogs(observation: Observation, other: Observation | undefined): Obs
   const databases = observation.databases.map(({ database, members }, at) => ({
     database,
     members: members.map((seen, index) => {
-      const { logText, otherLogText, version, listeners } = other?.databases[at]?.members[index] ?? {};
+      const { logText, otherLogText, version, listeners, resolvedNames } = other?.databases[at]?.members[index] ?? {};
       return {
         ...(logText && { logText }),
         ...(otherLogText && { otherLogText }),
         ...(version && { version }),
         ...(listeners && { listeners }),
+        ...(resolvedNames && { resolvedNames }),
         ...seen,
       };
     }),

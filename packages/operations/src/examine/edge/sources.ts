@@ -26,6 +26,7 @@ import type { SiteMemory, Tracked } from "../../memory/edge/site-memory.ts";
 import { readBackups } from "./backups.ts";
 import { withDatapaths } from "./datapaths.ts";
 import type { ExamineOptions } from "./examination.ts";
+import { withNamedRows } from "./named-rows.ts";
 import { recentObstacles } from "./obstacles.ts";
 import { within } from "./source.ts";
 
@@ -49,6 +50,8 @@ export interface SourceContext {
   readonly options: Pick<ExamineOptions, "depth" | "env">;
   isChanging: Promise<boolean>;
   readings: readonly ServiceReading[];
+  /** The look-ups of the current transaction errors, by their message. */
+  readonly rowLookUps: Parameters<typeof withNamedRows>[3];
   /** When the last change reached Southbound. */
   translatedMs: Promise<number | undefined>;
   /** An earlier observation, which shows whether Southbound is changing. */
@@ -103,7 +106,9 @@ export const SOURCES: { readonly [Name in keyof SourceValues]-?: SourceDefinitio
         const first = finish(judgedServers(judged));
         context.translatedMs = first.then(({ north }) => north?.sbCfgMs || undefined).catch(() => undefined);
         context.readings = await confirmed(context, judged, [...context.readings, await first]);
-        return withDatapaths(context.reach, judged, context.readings);
+        const { reach, options, rowLookUps } = context;
+        const readings = await withDatapaths(reach, judged, context.readings);
+        return options.depth === "full" ? withNamedRows(reach, judged.observation, readings, rowLookUps) : readings;
       };
     },
   },

@@ -11,6 +11,8 @@ const FILE_BYTES_MAX = 1_048_576;
 /** Leaves out servers that cannot be reached, which the findings report. @throws if a file cannot be read */
 export async function readCertificates(reach: Reach): Promise<CertificateSample[]> {
   const { ca, certificate } = reach.site.tls ?? {};
+  // Without any TLS file, every handshake would fail, and leave an error in the server's log.
+  if (ca === undefined && certificate === undefined) return [];
   const remotes = [...reach.targets.values()].flat().flatMap((target) => target.remotes);
   const samples = await Promise.all([
     // A file of authorities often keeps an expired one beside its successor. A chain ends with its first expiry.

@@ -7,7 +7,7 @@ import { countRows, isSafeToCount } from "../../edge/count-rows.ts";
 import type { RowCounts } from "../../tables.ts";
 import { diskOf, type MemberObservation, type Observation } from "../../types.ts";
 import { findRewrittenRows, REPORTED_ROWS_MAX, type RewrittenRow } from "../rewrites.ts";
-import { newestOf, type Reach } from "./questions.ts";
+import { askSchema, newestOf, type Reach } from "./questions.ts";
 
 /** A smaller database has no table that is large enough to report. */
 const CELLS_MIN = 30_000;
@@ -23,8 +23,6 @@ const NAME_COLUMNS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const nameReply = z.tuple([z.object({ rows: z.tuple([z.record(z.string(), z.string().min(1))]) })]);
-const schemaReply = z.tuple([z.object({ rows: z.tuple([z.object({ schema: z.string() })]) })]);
-const schemaTables = z.object({ tables: z.record(z.string(), z.unknown()) });
 
 /** Returns the rows of each table, by database. It leaves out small databases, and servers that cannot count them safely. */
 export async function readTableSizes(reach: Reach, observation: Observation): Promise<Record<string, RowCounts>> {
@@ -34,20 +32,12 @@ export async function readTableSizes(reach: Reach, observation: Observation): Pr
     if (member === undefined || !isSafeToCount(member)) continue;
     const { memory } = member;
     if (memory?.ok === true && (memory.value["cells"] ?? 0) < CELLS_MIN) continue;
-    const answer = await countRows(target, await listTables(reach, target), reach);
+    const { tables } = await askSchema(reach, target);
+    const answer = await countRows(target, [...tables.keys()], reach);
     if (!answer.ok) throw new Error(answer.error.message);
     if (answer.value !== undefined) sizes[target.database] = answer.value;
   }
   return sizes;
-}
-
-async function listTables(reach: Reach, target: Target): Promise<string[]> {
-  const where: Json[] = [["name", "==", target.database]];
-  const select = { op: "select", table: "Database", where, columns: ["schema"] };
-  const answer = await askTransaction(target, ["_Server", select], (json) => json, reach);
-  if (!answer.ok) throw new Error(answer.error.message);
-  const [{ rows }] = schemaReply.parse(answer.value);
-  return Object.keys(schemaTables.parse(JSON.parse(rows[0].schema)).tables);
 }
 
 /** Returns the rewritten rows of each database whose file has changed between the observations. A server is asked only for their names. */

@@ -10,6 +10,7 @@ import { ClusterError, type NoAnswerReason } from "../../../error.ts";
 import { northdFolder } from "../../../site/northd.ts";
 import { folderOf } from "../../../site/profile.ts";
 import type { Site, SiteMember } from "../../../site/site.ts";
+import { lookUpHostNames } from "../../look-ups/edge/host-names.ts";
 import type { MemberClients } from "../types.ts";
 import { type Lines, linesIn } from "./questions.ts";
 
@@ -19,7 +20,8 @@ const ANSWER_S = 3;
 const QUESTIONS = ["status", "nb-connection-status", "sb-connection-status"];
 const NOTABLE =
   "[|](reconnect|ovsdb_cs|stream_ssl|fatal_signal|daemon_unix|EMER|ERR)[|(]|transaction error|commit failed|needs upgrade|opened log|Resetting|mismatch with northd|lock (lost|acquired)";
-const LOAD = "% CPU usage|Unreasonably long";
+/** Only for ovn-northd: its load, and all its warnings. */
+const OF_NORTHD = "% CPU usage|[|]WARN[|]";
 
 /**
  * Arguments: the folder of the pid file, that of the logs or "", the time limit, and commands. The commands come last, because
@@ -33,9 +35,9 @@ set -f; folder=$1 logs=$2 limit=$3 pid= file=$1/ovn-northd.pid; shift 3
 if [ -n "$logs" ]; then
   date +'now %s'
   for name in northd controller; do
-    [ $name = northd ] && load='|${LOAD}' || load=
+    [ $name = northd ] && more='|${OF_NORTHD}' || more=
     [ -r "$logs/ovn-$name.log" ] && tail -c 262144 "$logs/ovn-$name.log" |
-      LC_ALL=C sed -nE -e "/${NOTABLE}$load/{s/^/$name /p;d;}" -e "\\$s/^/$name /p" && echo
+      LC_ALL=C sed -nE -e "/${NOTABLE}$more/{s/^/$name /p;d;}" -e "\\$s/^/$name /p" && echo
   done
   [ -e "$file" ] || date -r "$folder" +'changed %s'
 fi
@@ -95,7 +97,8 @@ export async function readClients(
   const [absentSinceMs] = lines("changed").map((seconds) => 1_000 * (Number(seconds) + 1));
   const running = processIn(lines);
   const [residentBytes] = running ? lines("resident").map((kB) => 1_024 * Number.parseInt(kB, 10)) : [];
-  return { ...seen, process: running, residentBytes, absentSinceMs, northdLog, controllerLog };
+  const resolvedNames = cutOff.length > 0 ? await lookUpHostNames(northdLog?.text ?? "", runner, signal) : undefined;
+  return { ...seen, process: running, residentBytes, absentSinceMs, northdLog, controllerLog, resolvedNames };
 }
 
 async function run(call: NorthdCall, logs: string, commands: readonly string[]): Promise<Ran> {

@@ -1,6 +1,6 @@
 /** Questions to the members besides those of an observation. Members that are down cost no time. */
 import { setMaxListeners } from "node:events";
-import type { Json } from "@ovnha/ovsdb";
+import { type DatabaseSchema, type Json, parseSchema } from "@ovnha/ovsdb/core";
 import { localRunner } from "@ovnha/runner";
 import { z } from "zod";
 import { forwarded } from "../../../arguments.ts";
@@ -71,6 +71,22 @@ export function askRows(
       throw new Error(`${target.member} rejected a query on ${database}: ${result.details ?? result.error}`);
     });
   };
+}
+
+/** Returns the results of a transaction that changes nothing. @throws if the server does not answer */
+export async function query(reach: Reach, target: Target, params: Json[]): Promise<Json> {
+  const answer = await askTransaction(target, params, (json) => json, reach);
+  if (!answer.ok) throw new Error(answer.error.message);
+  return answer.value;
+}
+
+const schemaReply = z.tuple([z.object({ rows: z.tuple([z.object({ schema: z.string() })]) })]);
+
+/** Returns the schema that a server has for the target's database. */
+export async function askSchema(reach: Reach, target: Target): Promise<DatabaseSchema> {
+  const select = { op: "select", table: "Database", where: [["name", "==", target.database]], columns: ["schema"] };
+  const [{ rows }] = schemaReply.parse(await query(reach, target, ["_Server", select]));
+  return parseSchema(JSON.parse(rows[0].schema));
 }
 
 /** Returns the lines that a script has printed after `KEY `. */

@@ -1,7 +1,7 @@
 /** Asks a server where it listens for clients. */
 import type { Json } from "@ovnha/ovsdb";
-import type { Target } from "../../site/targets.ts";
-import { type AskOptions, askTransaction, controlOf, timed } from "./ask.ts";
+import type { Target } from "../../../site/targets.ts";
+import { type AskOptions, askTransaction, controlOf, timed } from "../../edge/ask.ts";
 
 const LISTENERS_MAX = 32;
 
