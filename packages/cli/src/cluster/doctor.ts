@@ -174,7 +174,7 @@ function replacementStep(notices: readonly Notice[]): NextStep | undefined {
 
 function recoveryStep({ nextStep }: AdvisedExamination, flags: Flags): NextStep | undefined {
   if (nextStep === undefined || nextStep.state === "nothing") return undefined;
-  const { state, prerequisites, actions } = nextStep;
+  const { state, prerequisites, chores = [], actions } = nextStep;
   if (state === "refused")
     return {
       text: [...prerequisites, "resolve the problems below, which prevent a recovery."].join("; "),
@@ -184,5 +184,8 @@ function recoveryStep({ nextStep }: AdvisedExamination, flags: Flags): NextStep 
     actions.length === 0
       ? "run this command to plan a repair. It will tell you if it needs more information."
       : `run the command below for this repair: ${actions.join("; ")}`;
-  return { text: [...prerequisites, repair].join("; "), commands: [`ovnha recover${siteArguments(flags)}`] };
+  const text = [...prerequisites, repair].join("; ");
+  const before =
+    chores.length === 0 ? "" : `${actions.length === 0 ? "" : "."} Before you run it, ${chores.join("; ")}.`;
+  return { text: text + before, commands: [`ovnha recover${siteArguments(flags)}`] };
 }

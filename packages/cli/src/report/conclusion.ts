@@ -1,5 +1,6 @@
 /** The end of `status` and `doctor`: the exit code, and the last lines. */
 import { type Finding, type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
+import { worstCauses } from "@ovnha/cluster/internal";
 import type { UnderWay } from "@ovnha/operations";
 import type { Examination } from "@ovnha/operations/site";
 import type { ProtectionPart } from "@ovnha/operations/watch";
@@ -65,7 +66,9 @@ export function conclude(report: Report, next?: NextStep): Conclusion {
   if (next !== undefined && exitOfHealth(verdict.health) !== EXIT.good)
     return { ...end, headline: "What to do", ...next };
   const codes = [
-    ...findings.filter((finding) => weightOf(finding) !== "info"),
+    ...worstCauses(verdict)
+      .flatMap(({ finding, consequences }) => [finding, ...consequences])
+      .filter((finding) => weightOf(finding) !== "info"),
     ...notices.filter(({ severity }) => severity !== "info"),
   ].map(({ code }) => code);
   const text = codes.length === 0 ? "see above." : `follow the advice above for ${[...new Set(codes)].join(", ")}.`;

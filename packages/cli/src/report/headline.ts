@@ -1,5 +1,6 @@
 /** The first line of `status` and `doctor`: the overall health, and the most serious problem. */
-import { groupByCause, weightOf } from "@ovnha/cluster/core";
+import { weightOf } from "@ovnha/cluster/core";
+import { worstCauses } from "@ovnha/cluster/internal";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
@@ -10,10 +11,15 @@ const LABELS = { ok: "OK", "not-applicable": "OK", warning: "Warning", critical:
 
 /** Prints the first line. `gap` separates it from the details. */
 export function printHeadline(terminal: Terminal, report: Report, gap = "\n"): void {
-  const label = colours(terminal).bold(LABELS[report.health]);
+  const label = colours(terminal).bold(stoppedIn(report).length > 0 ? "DOWN" : LABELS[report.health]);
   const caution =
     report.operations.length === 0 ? "" : " An operation has not finished, so do not change the cluster now.";
   print(terminal, `${label}: ${visibleLine(summaryOf(report))}.${caution}\n${gap}`);
+}
+
+/** Their health is unknown, because no server can be asked, but their state is certain. */
+function stoppedIn({ health, verdict }: Report): Report["verdict"]["databases"] {
+  return health === "unknown" ? verdict.databases.filter(({ isStopped }) => isStopped) : [];
 }
 
 function summaryOf(report: Report): string {
@@ -24,9 +30,10 @@ function summaryOf(report: Report): string {
       ? `no faults found in ${databaseList(verdict.databases)}`
       : `the databases work, but ${reservation}`;
   }
+  const stopped = stoppedIn(report);
+  if (stopped.length > 0) return `all servers are stopped (${databaseList(stopped)})`;
   if (health === "unknown") return "the cluster's health could not be determined";
-  const worst = verdict.databases
-    .flatMap(({ findings }) => groupByCause(findings))
+  const worst = worstCauses(verdict)
     .flatMap(({ finding, consequences }) => [finding, ...consequences])
     .filter((finding) => weightOf(finding) === health);
   const [first] = worst;

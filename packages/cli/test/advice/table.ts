@@ -83,6 +83,7 @@ export const PROOFS: Readonly<Record<FindingCode, Proof>> = {
   "foreign-server-at-address": { person: "network" },
   "standby-cut-off": { person: "network" },
   "standby-behind": { person: "network" },
+  "no-working-relay": { person: "network" },
   "relay-disconnected": { person: "network" },
   "disk-full": { person: "disk" },
   "slow-disk": { person: "disk" },

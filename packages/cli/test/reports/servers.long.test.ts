@@ -117,7 +117,7 @@ describe.skipIf(realOvs() === "skip")("reports about servers", { timeout: 240_00
       expect(server.pid()).toBeUndefined();
 
       const { said } = await doctor(lab);
-      expect(said).toMatch(/What to do: first follow the advice under stale-pid-file/);
+      expect(said).toMatch(/What to do: .*follow the advice under stale-pid-file/);
       expect(said).toContain(`rm ${server.run}.pid`);
 
       rmSync(`${server.run}.pid`);

@@ -19,6 +19,7 @@ export * from "./members.ts";
 export * from "./mixed-up.ts";
 export * from "./quorum.ts";
 export * from "./raft-port.ts";
+export * from "./relays.ts";
 export * from "./server-ids.ts";
 export * from "./slow.ts";
 export * from "./starts.ts";

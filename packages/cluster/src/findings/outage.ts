@@ -2,6 +2,7 @@
 import { ovnha } from "../advice/advice.ts";
 import { isElectedAfter, type Line, undecidedElections } from "../observe/log-lines.ts";
 import { splitByPreVote } from "../observe/releases.ts";
+import { diskOf } from "../observe/types.ts";
 import { followsLeader } from "../quorum/quorum.ts";
 import type { Quorum } from "../quorum/types.ts";
 import { isKnownByLogOnly, linkState, type MemberView } from "../quorum/view.ts";
@@ -11,6 +12,19 @@ import { hasEnded } from "./expiry.ts";
 
 export const ASK_OTHERS =
   "First run cluster/status on the other members, which may have a quorum of their own. If they are down, start them with their existing database files. Do not delete any files.";
+
+/**
+ * Returns whether every member's host has reported that its server is not running. Without a file or a known cluster, the paths
+ * may be the defaults for servers that run elsewhere.
+ */
+export function areAllStopped({ view: { members }, known, expected }: Context): boolean {
+  const isInUse =
+    (known.clusterId ?? expected.clusterId) !== undefined ||
+    members.some(({ seen }) => diskOf(seen)?.file !== undefined);
+  const isStopped = ({ isUnreachable, seen }: MemberView): boolean =>
+    isUnreachable && diskOf(seen)?.process === "stopped";
+  return members.length > 0 && isInUse && members.every(isStopped);
+}
 
 /** A tied vote is repeated once or twice. */
 export const LOST_ELECTIONS_LEAST = 5;

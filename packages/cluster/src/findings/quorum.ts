@@ -18,7 +18,7 @@ import { USE_CLIENT_PORT } from "./client-address.ts";
 import { inStatus, printLinks, printQuorum, rolesOf, unanswered } from "./evidence.ts";
 import type { Evidence } from "./types.ts";
 import { judgeRows } from "../quorum/rows.ts";
-import { remedyOfCause, splitMembers } from "./outage.ts";
+import { areAllStopped, remedyOfCause, splitMembers } from "./outage.ts";
 import { explainTlsError } from "./socket-errors.ts";
 
 export const noQuorum: FindingDefinition<"no-quorum"> = {
@@ -129,6 +129,11 @@ const GET_ACCESS = advice(
   "Access was denied, so the servers may still be healthy. Correct the login, or get the permissions named in the error.",
 );
 
+const ALL_STOPPED: Pick<Subject, "title" | "remedy"> = {
+  title: "all servers are stopped",
+  remedy: advice("inspect", { text: "Run {command} to start them in a safe order.", command: ovnha("recover") }),
+};
+
 export const noAnswer: FindingDefinition<"no-answer"> = {
   code: "no-answer",
   area: "quorum",
@@ -144,8 +149,13 @@ export const noAnswer: FindingDefinition<"no-answer"> = {
   }),
   sources: ["observer"],
   sightings: 1,
-  check({ view: { members } }) {
+  check(context) {
+    const { members } = context.view;
     if (members.length === 0 || !members.every(({ isUnreachable }) => isUnreachable)) return [];
+    if (areAllStopped(context)) {
+      const evidence = members.map(({ member }) => unanswered(`${member}: the server is not running`));
+      return [{ members: members.map(({ member }) => member), evidence, ...ALL_STOPPED }];
+    }
     const evidence = members.map(({ failure = "no answer", member }) => unanswered(`${member}: ${failure}`));
     if (isBlockedByLocalTls(members))
       return [{ members: [], evidence, title: LOCAL_TLS_TITLE, remedy: advice("inspect", FIX_LOCAL_TLS) }];

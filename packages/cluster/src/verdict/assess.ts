@@ -1,6 +1,7 @@
 /** The verdict about all databases, from one observation and what was observed before. */
 import type { Context, ExpectedDatabase } from "../findings/definition.ts";
 import { recentLogs } from "../findings/logs.ts";
+import { areAllStopped } from "../findings/outage.ts";
 import type { History } from "../history/history.ts";
 import { judgeTime, type Moment, momentOf } from "../observe/elapsed.ts";
 import type { DatabaseObservation, Observation } from "../observe/types.ts";
@@ -82,6 +83,7 @@ function assessDatabase(
     electionTimerMs: view.authority?.status?.electionTimer?.ms,
     answered: view.members.filter(({ hasAnswered }) => hasAnswered).length,
     asked: view.members.length,
+    ...(areAllStopped(context) && { isStopped: true }),
     findings,
   };
 }

@@ -2,7 +2,7 @@
 import type { FindingCode } from "../findings/index.ts";
 import { compareSeverity, type Severity } from "../findings/types.ts";
 import { weightOf } from "./to-findings.ts";
-import type { Finding } from "./types.ts";
+import type { Finding, Verdict } from "./types.ts";
 import { groupBy } from "../findings/group.ts";
 
 export type FindingCause = {
@@ -85,8 +85,17 @@ const RULES: readonly Rule[] = [
   },
   {
     cause: "content-lost",
-    any: ["split-suspect", "identity-changed", "unexpected-cluster-id", "clients-see-stale-data", "file-missing"],
+    any: [
+      "split-suspect",
+      "identity-changed",
+      "unexpected-cluster-id",
+      "clients-see-stale-data",
+      "file-missing",
+      "no-answer",
+    ],
   },
+  // No fault of a member stops a relay, so this comes before the rules that would claim the relays' findings.
+  { cause: "no-working-relay", own: ["relay-disconnected"] },
   // A copied file has the address of the original.
   {
     cause: "cloned-file",
@@ -124,7 +133,7 @@ const RULES: readonly Rule[] = [
   { cause: "duplicate-address", own: NEW_FILE, any: [...OUTAGE, ...OLD_ID, "identity-changed"] },
   // A wiped member that has not managed to rejoin still receives the messages for its old ID.
   { cause: "misrouted-messages", onlyWith: "joining", own: JOINING, any: [...OLD_ID, "join-in-progress"] },
-  ...(["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const).map(
+  ...(["file-locked", "file-forbidden", "crash-loop", "server-crashed"] as const).map(
     (cause): Rule => ({ cause, own: [...SILENCE, ...CRASHED, "control-silent"], any: OUTAGE }),
   ),
   { cause: "election-deadlock", any: [...OUTAGE, ...SILENCE, "network-split", "term-ahead", "stuck-candidate"] },
@@ -163,10 +172,33 @@ const RULES: readonly Rule[] = [
   { cause: "even-members", any: ["no-fault-tolerance"] },
 ];
 
+/** What a finding costs, the worst first: data, the service, or a member. All other findings cost nothing yet. */
+const STAKES: readonly (readonly FindingCode[])[] = [
+  ["content-lost", "cluster-id-mismatch", "unexpected-cluster-id", "two-active-servers", "unrelated-servers"],
+  ["no-answer", "no-quorum", "quorum-lost-to-dead-ids", "no-leader", "no-active-server", "no-working-relay"],
+  ["file-missing", ...BAD_FILES],
+  [...SILENCE, ...REMOVED, "peer-hung", "no-fault-tolerance"],
+];
+
+function stakeOf({ finding, consequences }: FindingCause): number {
+  const confirmed = [finding, ...consequences].filter((each) => weightOf(each) !== "info");
+  const rank = STAKES.findIndex((codes) => confirmed.some(({ code }) => codes.includes(code)));
+  return rank < 0 ? STAKES.length : rank;
+}
+
+function compareCauses(one: FindingCause, other: FindingCause): number {
+  return compareSeverity(one.weight, other.weight) || stakeOf(one) - stakeOf(other);
+}
+
+/** Returns the causes of all databases, the worst first. */
+export function worstCauses({ databases }: Pick<Verdict, "databases">): FindingCause[] {
+  return databases.flatMap(({ findings }) => groupByCause(findings)).sort(compareCauses);
+}
+
 /** How findings name a server that is no known member: `9c20 (tcp:10.0.0.3:6643)`. */
 const UNNAMED = /^[0-9a-f]{4} \(.+\)$/;
 
-/** Returns the causes, the worst first. Every finding is part of exactly one. */
+/** Returns the causes, the worst first: by severity, and then by what is lost or at risk. Every finding is part of exactly one. */
 export function groupByCause(findings: readonly Finding[]): FindingCause[] {
   const causeOf = new Map<Finding, Finding>();
   const leading = new Set<Finding>();
@@ -192,7 +224,7 @@ export function groupByCause(findings: readonly Finding[]): FindingCause[] {
     const [weight = "info"] = [...group, ...following].map(weightOf).sort(compareSeverity);
     return { finding: merged(group), consequences: alike(following, false).map(merged), weight };
   });
-  return causes.sort((one, other) => compareSeverity(one.weight, other.weight));
+  return causes.sort(compareCauses);
 }
 
 /**

@@ -56,6 +56,8 @@ export type DatabaseVerdict = {
   /** How many members answered, and how many were asked. */
   readonly answered: number;
   readonly asked: number;
+  /** No server answered, and every member's host has reported that its server is not running. The health is not changed by this. */
+  readonly isStopped?: true;
   /** The worst first. */
   readonly findings: readonly Finding[];
 };

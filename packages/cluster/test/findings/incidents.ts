@@ -48,7 +48,7 @@ export const INCIDENTS: Readonly<Record<string, readonly FindingCode[]>> = {
   E1: ["uncommitted-in-file"],
   E5: ["not-clustered", "cluster-command-on-standalone"],
   "active and standby": ["two-active-servers", "no-active-server", "standby-cut-off", "standby-behind"],
-  "other layouts": ["unrelated-servers", "relay-disconnected", "not-judged"],
+  "other layouts": ["unrelated-servers", "relay-disconnected", "no-working-relay", "not-judged"],
   E6: ["clients-see-stale-data"],
   E7: ["client-reconnects"],
   E10: ["follower-lagging"],

@@ -33,4 +33,8 @@ export const LAYOUT_CASES: readonly Case[] = [
     code: "relay-disconnected",
     make: (built) => void changeRow(rowsOnly(built), 3, { model: "relay", connected: false }),
   },
+  {
+    code: "no-working-relay",
+    make: (built) => void Object.assign(built.kill(3).at(3), { asked: { isRelay: true } }),
+  },
 ];

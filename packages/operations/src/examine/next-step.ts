@@ -5,6 +5,7 @@ import {
   type FindingCause,
   type FoundNotice,
   groupByCause,
+  type Site,
   type Verdict,
   weightOf,
 } from "@ovnha/cluster/core";
@@ -23,13 +24,15 @@ export interface NextStep {
   readonly state: "ready" | "refused" | "nothing" | "unplanned";
   /** What must be fixed for a server to start. A recovery starts servers, but does not remove such obstacles. */
   readonly prerequisites: readonly string[];
+  /** Small chores that a start may need too, such as deleting a stale PID file. They matter less than the repair. */
+  readonly chores?: readonly string[] | undefined;
   readonly actions: readonly string[];
   readonly losses: readonly string[];
   /** What only an operator can repair or decide. If the state is `ready`, these remain after the recovery. */
   readonly tasks: readonly PlanFinding[];
 }
 
-const START_OBSTACLES = ["file-locked", "file-forbidden", "stale-pid-file", "crash-loop", "server-crashed"] as const;
+const START_OBSTACLES = ["file-locked", "file-forbidden", "crash-loop", "server-crashed"] as const;
 const RECOVERABLE: readonly string[] = [DATABASE_NAMES.nb, DATABASE_NAMES.sb];
 
 /** Returns whether a recovery is worth planning. On a healthy site it is not, so that the advice costs nothing there. */
@@ -71,6 +74,19 @@ export function refusedStep(verdict: Verdict, tasks: readonly PlanFinding[]): Ne
 export function unplannedStep(verdict: Verdict, { actions, losses, questions }: RecoverySummary): NextStep {
   const fullDisks = questions.filter(({ code }) => code === "SPACE").map(({ text, remedy }) => `${text}: ${remedy}`);
   return { state: "unplanned", prerequisites: [...prerequisitesOf(verdict), ...fullDisks], actions, losses, tasks: [] };
+}
+
+/** Returns the chores for a start. A PID from a container's namespace means nothing on the host, and cannot block one. */
+export function choresOf({ members }: Site, verdict: Verdict): string[] {
+  const isInContainer = (name: string): boolean =>
+    members.some(
+      ({ name: own, tools, databases }) =>
+        own === name && (tools.kind === "pod" || Object.values(databases).some(({ service }) => service?.container)),
+    );
+  const mayBlock = faultsOf(verdict).some(
+    ({ code, members }) => code === "stale-pid-file" && !members.every(isInContainer),
+  );
+  return mayBlock ? ["follow the advice under stale-pid-file, because such a file can block a start"] : [];
 }
 
 function faultsOf({ databases }: Verdict): Finding[] {

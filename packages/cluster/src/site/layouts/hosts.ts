@@ -222,6 +222,12 @@ function unit(verb: "start" | "stop" | "restart", name: string): Command {
   return verb === "stop" ? ["systemctl", verb, service] : startUnit(verb, service);
 }
 
+/** Returns the command that starts the relay which `ovnha init` has named `HOST-relayN`, or none for another name. */
+export function kollaRelayStart(name: string): Command[] {
+  const number = /-relay(\d+)$/.exec(name)?.[1];
+  return number === undefined ? [] : [["systemctl", "start", `kolla-ovn_sb_db_relay_${number}-container.service`]];
+}
+
 /** Source: openstack/kolla-ansible 1a681814: ansible/roles/ovn-db/, ansible/module_utils/kolla_systemd_worker.py. */
 export const KOLLA: LayoutProfile = {
   ...DEBIAN,

@@ -5,7 +5,7 @@ import { checkTasks, type Refusal } from "../../planners/check-advice.ts";
 import { planConversion } from "../../convert/edge/plan.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
 import { outlineRecovery, type RecoveryPlan } from "../../planners/recover/plan.ts";
-import { mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
+import { choresOf, mayNeedRecovery, type NextStep, plannedStep, refusedStep, unplannedStep } from "../next-step.ts";
 import { checkRemedies } from "../remedies.ts";
 import type { Examination } from "./examination.ts";
 import { prepareRecovery, type RecoveryRequest } from "./prepare-recovery.ts";
@@ -40,7 +40,11 @@ export async function adviseNextStep(
   const { observation, before: history, operations } = examination;
   if (operations.length > 0) return examination;
   const planned = await findNextStep(site, examination, options);
-  const nextStep = planned && { ...planned, tasks: checkTasks(planned.tasks, { site, observation, history }) };
+  const nextStep = planned && {
+    ...planned,
+    chores: choresOf(site, examination.verdict),
+    tasks: checkTasks(planned.tasks, { site, observation, history }),
+  };
   const conversionBlockers = await checkConversion(site, examination, options);
   const remedies = checkRemedies(examination, { site, observation, history, nextStep, conversionBlockers });
   return { ...examination, ...remedies, nextStep };

@@ -1,6 +1,13 @@
 /** From what was read to an examination. */
 import { formatDuration, type FoundNotice, noticesOf, type Site } from "@ovnha/cluster/core";
-import { advised, diagnose, northdSample, withoutSiteFile, withRemedyOf } from "@ovnha/cluster/internal";
+import {
+  advised,
+  diagnose,
+  northdSample,
+  withoutSiteFile,
+  withRelayStarts,
+  withRemedyOf,
+} from "@ovnha/cluster/internal";
 import type { ProbeSample } from "@ovnha/cluster/metrics";
 import { withManualRepairs } from "../../planners/recover/other-databases.ts";
 import { hasSiteFile } from "../../plan/site-file-advice.ts";
@@ -49,7 +56,7 @@ export function conclude(
     duration: formatDuration,
   });
   const { verdict, notices } = forUserOf(site, {
-    verdict: withManualRepairs(site, evidence.observation, evidence.verdict),
+    verdict: withManualRepairs(site, evidence.observation, withRelayStarts(site, evidence.verdict)),
     notices: isFull ? found : found.map(asGlance),
   });
   const last = readings?.at(-1);
