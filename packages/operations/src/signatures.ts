@@ -580,6 +580,17 @@ export const stateFolder: CallSignature = {
   ],
 };
 
+export const summarizeOutage: CallSignature = {
+  name: "summarizeOutage", usage: "summarizeOutage(site, examination, options?)", isAsync: true, error, parameters: [
+    { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },
+    { name: "examination", kinds: ["object"], required: ["causes", "contents", "health", "notices", "observation", "operations", "probes", "verdict"] },
+    { name: "options", kinds: ["object", "undefined"], options: {
+      memory: { kinds: ["object", "undefined"], required: ["acceptClusters", "drills", "folder", "recall", "recordCluster", "recordDrill", "recordPlan", "track"] },
+      signal: { kinds: ["object", "undefined"], required: ["aborted"] },
+    } },
+  ],
+};
+
 export const surveyRecovery: CallSignature = {
   name: "surveyRecovery", usage: "surveyRecovery(site, options?)", isAsync: true, safety: ["databases", "history"], error, parameters: [
     { name: "site", kinds: ["object"], required: ["here", "members", "profile", "source"], hint: "load a site file with await readSite(path)" },

@@ -150,6 +150,11 @@ function commandOf(flags: Flags, questions: readonly PlanFinding[]): string {
 }
 
 export function printQuestions(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
+  printTasks(terminal, questions, flags);
+  printCommandAfterTasks(terminal, questions, flags);
+}
+
+export function printTasks(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
   if (questions.length === 0) return;
   terminal.out("\nNeeds manual action:\n");
   for (const { text, remedy, advice } of questions)
@@ -157,6 +162,10 @@ export function printQuestions(terminal: Terminal, questions: readonly PlanFindi
       terminal,
       `  ${completeCommands(text, flags)}\n${remedy === undefined ? "" : `    → ${renderRemedy({ remedy, advice }, flags)}\n`}`,
     );
+}
+
+export function printCommandAfterTasks(terminal: Terminal, questions: readonly PlanFinding[], flags: Flags): void {
+  if (questions.length === 0) return;
   // The next recovery is for a host that is back, so it must no longer be called stopped.
   const next = questions.every(({ code }) => code === "LEFT_OUT") ? { ...flags, stopped: [] } : flags;
   const [again, agreeing] = [commandOf(next, []), commandOf(next, questions)];

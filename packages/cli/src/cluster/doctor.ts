@@ -1,11 +1,13 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site, Verdict } from "@ovnha/cluster/core";
+import { urgentRemedy, worstCauses } from "@ovnha/cluster/internal";
 import { outlineRecovery } from "@ovnha/operations/core";
 import { type AdvisedExamination, adviseNextStep, type Examination } from "@ovnha/operations/site";
-import { checkProtection } from "@ovnha/operations/watch";
+import { checkProtection, summarizeOutage } from "@ovnha/operations/watch";
 import type { Command } from "commander";
-import { shortenForRecovery } from "../report/outage.ts";
-import { printQuestions } from "../change/recover-text.ts";
+import { printSummary } from "../report/summary.ts";
+import { shortenForRecovery, shortenNotice } from "../report/outage.ts";
+import { printCommandAfterTasks, printTasks } from "../change/recover-text.ts";
 import type { CommandContext } from "../command.ts";
 import { memoryOf } from "../site/memory.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
@@ -17,7 +19,7 @@ import { addRiskOption, type RiskFlags } from "../terminal/risk.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, duration, print, printNote } from "../terminal/text.ts";
 import { completeRemedies, withSiteOptions } from "../report/advice.ts";
-import { conclude, type NextStep, printConclusion } from "../report/conclusion.ts";
+import { conclude, type NextStep, noticesBefore, printLastLines } from "../report/conclusion.ts";
 import { keepHistory, readHistory } from "./history.ts";
 import { type Notice, printNotices, typedNotices } from "../report/notices.ts";
 import { printHeadline } from "../report/headline.ts";
@@ -83,6 +85,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
   const isCalm = exitOfHealth(verdict.health) === EXIT.good && !hasFault && operations.length === 0;
   const asked = { memory: memoryOf(site, terminal), observation, quick: true, signal: terminal.signal };
   const protection = isCalm ? await checkProtection(site, asked) : undefined;
+  const outage = await summarizeOutage(site, examined, { memory: asked.memory, signal: terminal.signal });
   const lostProtection = protection && lostParts(protection);
   const report = {
     health,
@@ -107,6 +110,7 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       routineWarnings: examined.routineWarnings,
       unprotected,
       lostProtection,
+      outage,
     });
   } else {
     printHeadline(terminal, report, rejected === undefined ? "\n" : "");
@@ -124,16 +128,29 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
     for (const { database, type } of contents)
       print(terminal, `${database}: data comparison between members: ${COMPARISONS[type]}\n`);
     const others = notices.filter((notice) => notice !== rejected);
-    printConclusion(
-      terminal,
-      { ...report, notices: others },
-      { ...conclusion, risks },
-      `(checked ${count(samples, "time")}).`,
-    );
-    printQuestions(terminal, tasks, { ...flags, accept: [] });
+    const shownOthers = noticesBefore({ ...report, notices: others }, conclusion);
+    printNotices(terminal, endsWithRecovery ? shownOthers.map(shortenNotice) : shownOthers);
+    printTasks(terminal, tasks, { ...flags, accept: [] });
+    if (outage !== undefined)
+      printSummary(terminal, outage, {
+        warnings: risks,
+        losses: endsWithRecovery ? (nextStep?.losses ?? []) : [],
+        remedy: conclusion.headline === "What to do" ? undefined : distantRemedy(withSiteOptions(verdict, flags)),
+        hasTasks: tasks.length > 0,
+      });
+    printLastLines(terminal, report, conclusion, `(checked ${count(samples, "time")}).`);
+    printCommandAfterTasks(terminal, tasks, { ...flags, accept: [] });
     if (protection !== undefined) printProtection(terminal, protection, notices, flags);
   }
   return keepHistory(flags.history, examined.history, terminal, conclusion.code);
+}
+
+/** Returns the remedy of the worst cause, if the report on a later database has pushed it off the screen. */
+function distantRemedy(verdict: Verdict): string | undefined {
+  const [worst] = worstCauses(verdict);
+  if (worst === undefined || worst.weight === "info" || worst.finding.remedy.kind === "none") return undefined;
+  if (worst.finding.database === verdict.databases.at(-1)?.database) return undefined;
+  return [worst.finding.remedy.text, urgentRemedy(worst) ?? []].flat().join(" ");
 }
 
 async function accept(site: Site, { db, json }: Flags, terminal: Terminal): Promise<void> {
@@ -177,7 +194,9 @@ function recoveryStep({ nextStep }: AdvisedExamination, flags: Flags): NextStep 
   const { state, prerequisites, chores = [], actions } = nextStep;
   if (state === "refused")
     return {
-      text: [...prerequisites, "resolve the problems below, which prevent a recovery."].join("; "),
+      text: [...prerequisites, 'resolve the problems under "Needs manual action", which prevent a recovery.'].join(
+        "; ",
+      ),
       commands: [],
     };
   const repair =

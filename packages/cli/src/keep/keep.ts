@@ -95,12 +95,14 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
     stateFolder: memory.folder,
     signal,
     onDecision: async (decision, budget) => {
-      const { state, text } = decision;
+      const { state, text, dueMs, obstacle } = decision;
       isIdle = state === "idle";
       log.decision(decision, site);
       // The exporter and `protect --check` must not take a keeper that makes no repairs for a working one.
       const shown =
-        fileProblem === undefined ? { state, text } : ({ state: "needs-person", text: INVALID_FILE } as const);
+        fileProblem === undefined
+          ? { state, text, dueMs, obstacle }
+          : ({ state: "needs-person", text: INVALID_FILE } as const);
       await save({ atMs: Date.now(), ...shown, ...budget });
     },
     onEvent: (event) => {

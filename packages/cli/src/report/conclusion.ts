@@ -26,8 +26,6 @@ export type NextStep = { readonly text?: string | undefined; readonly commands: 
 
 export type Conclusion = NextStep & {
   readonly code: number;
-  /** Warnings to read before the next step. */
-  readonly risks?: readonly string[] | undefined;
   readonly headline:
     | "Nothing is wrong"
     | "The databases work"
@@ -82,12 +80,20 @@ export function shownNotices({ notices, operations }: Pick<Report, "notices" | "
 
 /** Prints the notices and the last lines. `allIsWell` follows the words "Nothing is wrong"; without it, they are left out. */
 export function printConclusion(terminal: Terminal, report: Report, conclusion: Conclusion, allIsWell?: string): void {
-  const { headline, text, commands, risks = [] } = conclusion;
+  printNotices(terminal, noticesBefore(report, conclusion));
+  printLastLines(terminal, report, conclusion, allIsWell);
+}
+
+/** Returns the notices as they are shown before a conclusion. */
+export function noticesBefore(report: Report, conclusion: Conclusion): Notice[] {
   const isUnderWay = report.operations.length > 0;
-  const notices = shownNotices(report).map((notice) => (isUnderWay ? notice : withoutRepetition(notice, conclusion)));
-  printNotices(terminal, notices);
-  for (const risk of risks) print(terminal, `\n${risk}\n`);
-  if (isUnderWay) return printUnderWay(terminal, report.operations);
+  return shownNotices(report).map((notice) => (isUnderWay ? notice : withoutRepetition(notice, conclusion)));
+}
+
+/** Like {@link printConclusion}, without the notices. */
+export function printLastLines(terminal: Terminal, report: Report, conclusion: Conclusion, allIsWell?: string): void {
+  const { headline, text, commands } = conclusion;
+  if (report.operations.length > 0) return printUnderWay(terminal, report.operations);
   if (headline === "Nothing is wrong" && allIsWell === undefined) return;
   const mark = headline === "What to do" ? ":" : ";";
   const rest = headline === "Nothing is wrong" ? ` ${allIsWell}` : `${mark}${text === undefined ? "" : ` ${text}`}`;

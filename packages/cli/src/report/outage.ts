@@ -2,6 +2,7 @@
 import { adviceOf, withRemedyOf } from "@ovnha/cluster/internal";
 import type { Advice, Finding, Verdict } from "@ovnha/cluster/core";
 import type { PlanFinding } from "@ovnha/operations";
+import type { Notice } from "./notices.ts";
 
 export type OutageReport = {
   readonly verdict: Verdict;
@@ -11,6 +12,17 @@ export type OutageReport = {
 
 /** Precedes the command that accepts a loss, which would otherwise look like the remedy. */
 export const SEE_RECOVERY: Advice = { text: "To recover the data, follow the instructions at the end of this report." };
+
+/** The summary says what the keeper does, and backups and drills need a working cluster. */
+const CAN_WAIT: readonly string[] = [
+  ...["backup-stale", "backup-lagging", "offsite-lagging", "drill-failed", "drill-overdue"],
+  ...["keeper-needs-person", "keeper-proposes", "keeper-silent"],
+];
+
+/** Leaves out a notice's advice if it would only compete with the recovery. */
+export function shortenNotice(notice: Notice): Notice {
+  return CAN_WAIT.includes(notice.code) ? { ...notice, remedy: "", command: "" } : notice;
+}
 
 /** Returns the findings without the advice that the conclusion gives. `tasks` are the manual tasks that it lists. */
 export function shortenForRecovery(verdict: Verdict, tasks: readonly PlanFinding[]): OutageReport {
@@ -22,14 +34,19 @@ export function shortenForRecovery(verdict: Verdict, tasks: readonly PlanFinding
     // The recovery planner looks for backups, and explains the last resort if it finds none.
     return needs !== "no-backup" && protects !== "traffic" && !ofTasks.has(text);
   };
-  const shorten = (finding: Finding): Finding => {
+  const shorten = (finding: Finding, isStopped: boolean): Finding => {
     const kept = adviceOf(finding).filter((part) => isNeeded(finding, part));
-    const offersToAccept = kept.some(({ command }) => command?.args.includes("--accept"));
-    return withRemedyOf(finding, offersToAccept ? [SEE_RECOVERY, ...kept] : kept);
+    const offer = kept.findIndex(({ command }) => command?.args.includes("--accept"));
+    if (offer < 0) return withRemedyOf(finding, kept);
+    // Without a running server, there is no new cluster to accept. The sentences after the offer belong to it.
+    return withRemedyOf(finding, isStopped ? kept.slice(0, offer) : [SEE_RECOVERY, ...kept]);
   };
   const risks = verdict.databases
     .flatMap(({ findings }) => findings.flatMap(adviceOf))
     .flatMap(({ text, protects }) => (protects === "traffic" && !ofTasks.has(text) ? text : []));
-  const databases = verdict.databases.map((each) => ({ ...each, findings: each.findings.map(shorten) }));
+  const databases = verdict.databases.map((each) => ({
+    ...each,
+    findings: each.findings.map((finding) => shorten(finding, each.isStopped === true)),
+  }));
   return { verdict: { ...verdict, databases }, risks: [...new Set(risks)] };
 }

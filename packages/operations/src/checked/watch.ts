@@ -3,6 +3,7 @@ import { checked } from "../arguments.ts";
 import { drill as uncheckedDrill } from "../execute/drill/edge/drill.ts";
 import { planDrill as uncheckedPlanDrill } from "../planners/drill.ts";
 import { checkProtection as uncheckedCheckProtection } from "../protect/check/edge/check.ts";
+import { summarizeOutage as uncheckedSummarizeOutage } from "../protect/check/edge/outage.ts";
 import { planProtection as uncheckedPlanProtection, protect as uncheckedProtect } from "../protect/edge/protect.ts";
 import { findUnprotected as uncheckedFindUnprotected } from "../protect/edge/unprotected.ts";
 import * as signatures from "../signatures.ts";
@@ -22,3 +23,7 @@ export const planProtection: typeof uncheckedPlanProtection = /* @__PURE__ */ ch
   signatures.planProtection,
 );
 export const protect: typeof uncheckedProtect = /* @__PURE__ */ checked(uncheckedProtect, signatures.protect);
+export const summarizeOutage: typeof uncheckedSummarizeOutage = /* @__PURE__ */ checked(
+  uncheckedSummarizeOutage,
+  signatures.summarizeOutage,
+);

@@ -11,6 +11,8 @@ import { firstViolation } from "./preconditions/precondition.ts";
 import { BACKOFF, backoffOf } from "./retry.ts";
 import type { ActionName, Candidate, KeeperDecision, Refusal } from "./types.ts";
 
+export const NOT_ALLOWED = "keeper.may does not allow the repair";
+
 /** Returns the first precondition that the candidate fails. */
 export function checkPreconditions(context: KeeperContext, candidate: Candidate): Refusal | undefined {
   return firstViolation(ACTIONS[candidate.action].preconditions, context, candidate);
@@ -36,12 +38,18 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   const { failures, isDue } = backoffOf(key, attempts);
   const wait = (text: string): KeeperDecision => failureAlert(failures, title) ?? { state: "waiting", text };
   const right = allowedBy.find((entry) => mayDo(site, entry));
+  const isExhausted = retry.isExhausted(key, attempts);
+  const isAtLimit =
+    dailyLimit === "limited" && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts);
 
   const seconds = Math.min(evidenceSeconds, evidenceSecondsMax);
   if (seconds > 0 && !isConfirmed(evidence, needOf(candidate), seconds)) {
     const text = `confirming that the fault persists before this repair: ${title}`;
     const { sinceMs } = evidence.seen.get(needOf(candidate)) ?? {};
-    if (right === undefined || sinceMs === undefined || retry.isExhausted(key, attempts)) return wait(text);
+    if (isExhausted) return { ...wait(text), obstacle: "it has already tried the repair in the last 24 hours" };
+    if (right === undefined) return { ...wait(text), obstacle: NOT_ALLOWED };
+    if (isAtLimit) return { ...wait(text), obstacle: "it has reached keeper.actionsPerDay" };
+    if (sinceMs === undefined) return wait(text);
     const dueMs = sinceMs + 1_000 * seconds;
     return { ...wait(`${text}. The repair is due at ${timeText(dueMs)}`), dueMs };
   }
@@ -50,14 +58,14 @@ export function authorize(context: KeeperContext, candidate: Candidate, evidence
   const recent = silencesOf(context).find((silence) => !isConfirmed(evidence, silence, silenceSeconds));
   if (silenceSeconds > 0 && recent !== undefined) return wait(`confirming that ${recent} before this repair: ${title}`);
 
-  if (retry.isExhausted(key, attempts)) {
+  if (isExhausted) {
     const text = `the keeper already tried this repair in the last 24 hours, and will not repeat it although it is needed again: ${title}`;
     return { state: "stopped", code: "already-tried", text, nextCommand: "doctor" };
   }
 
   if (right === undefined) return { state: "proposing", right: allowedBy[0], action, key, plan, losses, text: title };
 
-  if (dailyLimit === "limited" && countActionsToday(attempts) >= actionsPerDay && !isInterrupted(key, attempts)) {
+  if (isAtLimit) {
     const text = `the keeper has reached its daily limit (keeper.actionsPerDay is ${actionsPerDay}), and will not run this repair: ${title}`;
     return { state: "stopped", code: "daily-limit", text, nextCommand: "doctor" };
   }

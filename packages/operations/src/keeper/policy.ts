@@ -112,7 +112,9 @@ function choose(context: KeeperContext, needs: Needs, evidence: KeeperEvidence):
   if (problem !== undefined) {
     const hasLasted = isConfirmed(evidence, manualActionOf(context), limitsOf(context.site).evidenceSeconds);
     decisions.push(
-      hasLasted ? { state: "needs-person", ...problem } : { state: "waiting", code: problem.code, text: problem.text },
+      hasLasted
+        ? { state: "needs-person", ...problem }
+        : { state: "waiting", code: problem.code, text: problem.text, obstacle: problem.text },
     );
   }
   const [first] = PRECEDENCE.flatMap((state) => decisions.filter((decision) => decision.state === state));
@@ -124,7 +126,7 @@ function choose(context: KeeperContext, needs: Needs, evidence: KeeperEvidence):
     const text = `${blocked}, and the keeper cannot stop it while ${otherOperation}. Cancel the reservation with \`ovnha gate --release\``;
     return { state: "needs-person", code: "other-operation", text, nextCommand: "doctor" };
   }
-  return { state: "waiting", code: "other-operation", text: otherOperation };
+  return { state: "waiting", code: "other-operation", text: otherOperation, obstacle: otherOperation };
 }
 
 /** Picks one repair. If an earlier repair did not help, the cause is unknown, so that repair comes first and stops the others. */

@@ -63,6 +63,8 @@ export type KeeperDecision = {
   readonly backups?: string | undefined;
   /** While the keeper collects evidence for an allowed action: when it will have enough, in ms since 1970. */
   readonly dueMs?: number | undefined;
+  /** While the keeper is waiting: why no repair will follow, unless something changes. */
+  readonly obstacle?: string | undefined;
 } & (
   | { readonly state: "idle" | "waiting" | "stopped" | "needs-person" }
   | {

@@ -98,6 +98,9 @@ export interface LastDecision {
   readonly atMs: number;
   readonly state: (typeof KEEPER_STATES)[number];
   readonly text: string;
+  /** While the keeper is waiting: when its repair is due, or why none will follow. Versions before 0.6.0 record neither. */
+  readonly dueMs?: number | undefined;
+  readonly obstacle?: string | undefined;
   /** Of all keepers of the cluster, in the last 24 hours. */
   readonly actionsToday: number;
   readonly actionsPerDay: number;
@@ -128,6 +131,8 @@ export const decisionSchema: z.ZodType<LastDecision> = z.object({
   atMs: z.number(),
   state: z.enum(KEEPER_STATES),
   text: z.string(),
+  dueMs: z.number().optional(),
+  obstacle: z.string().optional(),
   actionsToday: z.number(),
   actionsPerDay: z.number(),
   setAside: z.array(setAsideSchema).optional(),

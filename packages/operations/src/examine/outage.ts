@@ -1,0 +1,86 @@
+/** The few facts about an outage that an operator needs first: its causes, and what it puts at risk. */
+import { type DatabaseVerdict, type FoundNotice, type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
+import { NOTICES, worstCauses } from "@ovnha/cluster/internal";
+import type { NextStep } from "./next-step.ts";
+
+export interface OutageCause {
+  /** The code of a finding or a notice. */
+  readonly code: string;
+  readonly title: string;
+  /** Both lists are empty for a notice. */
+  readonly databases: readonly string[];
+  readonly members: readonly string[];
+}
+
+export interface OutageRisk {
+  /**
+   * `split-brain`: clients can write to different clusters. `no-writes`: nothing can be committed. `no-tolerance`: another
+   * failure would stop all writes. `relay-clients`: the clients of the relays receive no changes.
+   */
+  readonly code: "split-brain" | "no-writes" | "no-tolerance" | "relay-clients";
+  readonly databases: readonly string[];
+}
+
+export interface OutageFacts {
+  readonly health: Health;
+  readonly verdict: Verdict;
+  readonly notices: readonly FoundNotice[];
+  readonly nextStep?: NextStep | undefined;
+}
+
+/** Returns whether the site is down in some way, or needs a recovery. */
+export function isOutage(facts: OutageFacts): boolean {
+  const { verdict, nextStep } = facts;
+  const needsRecovery = verdict.health !== "ok" && nextStep !== undefined && nextStep.state !== "nothing";
+  const isDown = (each: DatabaseVerdict): boolean =>
+    each.health === "critical" || each.isStopped === true || has(each, "no-working-relay");
+  return needsRecovery || verdict.databases.some(isDown) || criticalNotices(facts).length > 0;
+}
+
+/** Returns the confirmed causes, the worst first. A cause that several databases share is listed once. */
+export function outageCauses(facts: OutageFacts): OutageCause[] {
+  const causes = worstCauses(facts.verdict).filter(({ weight }) => weight !== "info");
+  const merged = new Map<string, OutageCause>();
+  for (const { code, title, database, members } of causes.map(({ finding }) => finding)) {
+    const key = JSON.stringify([code, title, members]);
+    merged.set(key, {
+      code,
+      title,
+      members,
+      databases: [...new Set([...(merged.get(key)?.databases ?? []), database])],
+    });
+  }
+  const notices = criticalNotices(facts).map(({ code }): OutageCause => {
+    const title = NOTICES.find((notice) => notice.code === code)?.title ?? code;
+    return { code, title, databases: [], members: [] };
+  });
+  // Of all faults, only an erased Southbound is known to have stopped workload traffic.
+  const first = notices.filter(({ code }) => code === "southbound-erased" || causes[0]?.weight !== "critical");
+  return [...first, ...merged.values(), ...notices.filter((notice) => !first.includes(notice))];
+}
+
+/** Returns what the outage stops or endangers, the worst first. */
+export function outageRisks({ databases }: Verdict): OutageRisk[] {
+  const tests: readonly [OutageRisk["code"], (each: DatabaseVerdict) => boolean][] = [
+    ["split-brain", (each) => has(each, "cluster-id-mismatch", "two-active-servers")],
+    ["no-writes", (each) => cannotWrite(each) && !has(each, "cluster-id-mismatch")],
+    ["relay-clients", (each) => has(each, "no-working-relay")],
+    ["no-tolerance", (each) => !cannotWrite(each) && has(each, "no-fault-tolerance")],
+  ];
+  return tests
+    .map(([code, test]) => ({ code, databases: databases.filter(test).map(({ database }) => database) }))
+    .filter((risk) => risk.databases.length > 0);
+}
+
+function cannotWrite(each: DatabaseVerdict): boolean {
+  return each.isStopped === true || has(each, "no-quorum", "quorum-lost-to-dead-ids", "no-leader", "no-active-server");
+}
+
+function has({ findings }: DatabaseVerdict, ...codes: readonly string[]): boolean {
+  return findings.some((finding) => codes.includes(finding.code) && weightOf(finding) !== "info");
+}
+
+/** The keeper's request for help follows from another fault. */
+function criticalNotices({ notices }: OutageFacts): FoundNotice[] {
+  return notices.filter(({ code, severity }) => severity === "critical" && code !== "keeper-needs-person");
+}
