@@ -58,7 +58,16 @@ export function unmark(transport: Transport, result: RunResult): Unmarked {
 export function reasonOf({ stderr, signal }: RunResult): string {
   // ssh ends its lines with CR LF. kubectl logs each failed attempt before it prints the reason.
   const lines = stderr.replace(/\r\n?/g, "\n").replace(/^[EW]\d{4} .*\n(?=.)/gm, "");
+  if (lines.includes("REMOTE HOST IDENTIFICATION HAS CHANGED") && lines.includes("Host key verification failed"))
+    return changedHostKey(lines);
   // The URL of a kubelet that does not answer has the whole command in it.
   const text = lines.replace(/\?command=[^"\s]*/g, "");
   return text.trim().slice(-1000) || (signal === undefined ? "no error output" : `terminated by ${signal}`);
+}
+
+/** Keeps the two facts of OpenSSH's long warning that an operator needs. */
+function changedHostKey(warning: string): string {
+  const fingerprint = /SHA256:[\w+/=]{1,100}/.exec(warning)?.[0] ?? "the new key";
+  const entry = /^Offending \S+ key in (.{1,300})/m.exec(warning)?.[1] ?? "known_hosts";
+  return `Host key verification failed, because the key has changed. Verify ${fingerprint} on the host before you replace the old key in ${entry}`;
 }
