@@ -231,6 +231,7 @@ async function bareFile(path: string, { nowMs, signal }: TimedOptions): Promise<
     term: found.lastTerm,
     uncommitted: found.uncommitted,
     left: found.left,
+    electionTimerMs: found.electionTimerMs,
   };
 }
 

@@ -65,3 +65,9 @@ test.each([
   );
   expect((await replay(to)).content.size).toBe(rows);
 });
+
+test("a member's file keeps its election timer as a source", async () => {
+  const path = join(folder, "timer.db");
+  await createCluster({ path, schema: SCHEMA, localAddress: "tcp:10.0.0.1:6643", electionTimerMs: 3_000 });
+  expect(await readSource(path)).toMatchObject({ kind: "clustered file", electionTimerMs: 3_000 });
+});
