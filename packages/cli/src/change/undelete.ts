@@ -98,7 +98,8 @@ function planText({ found, rows, references, blockers, warnings, next }: Undelet
         ...grouped(references, ({ table, column }) => `${table} (${column})`),
       );
   }
-  lines.push(...warnings.map((text) => `warning: ${text}`));
+  // The error of an unreadable file can have indented lines, such as the command that unpacks it.
+  lines.push(...warnings.flatMap((text) => `warning: ${text}`.split(/\n(?= {2})/)));
   if (next !== undefined) lines.push(`warning: ${next.text}`);
   for (const { code, text, remedy } of blockers) lines.push(`REFUSED ${code}: ${text}`, `  remedy: ${remedy}`);
   if (blockers.length > 0) lines.unshift(REFUSED_HEADLINE);

@@ -15,6 +15,10 @@ describe.skipIf(realOvs() === "skip")("undelete", { timeout: 60_000 }, () => {
     await write(site, "lr-del edge");
     await refused(site, "Logical_Router edge --at 2020-01-01T09:00", "no file has its state at 2020");
     await refused(site, `Logical_Router edge --from ${site.at("m1", "none.db")}`, "no readable backup");
+    writeFileSync(site.at("m1", "packed.db.xz"), Buffer.from("fd377a585a0000", "hex"));
+    const packed = await site.ovnha("undelete", "Logical_Router", "edge", "--from", site.at("m1", "packed.db.xz"));
+    expect(packed.out).toMatch(/:\n +\S.*xz/);
+    expect(packed.out).not.toContain("\\n");
     await write(site, "lr-add edge");
     expect(await refused(site, "Logical_Router edge", "NAME_TAKEN")).toMatch(
       /deleted at 20.* by ovn-nbctl.*lr-del edge/,
