@@ -154,7 +154,7 @@ function checkFolder(rule: DirectoryRule, directory: DirectoryFacts, hasDatabase
   });
   switch (directory.state) {
     case "missing":
-      return [one("MISSING", severity, "does not exist", missingRemedy(rule))];
+      return rule.isOptional === true ? [] : [one("MISSING", severity, "does not exist", missingRemedy(rule))];
     case "not a folder":
       return [one("NOT_A_FOLDER", severity, `is ${directory.what}, not a directory`, "replace it with a directory")];
     case "unreadable":

@@ -7,7 +7,7 @@ import {
   type DirectoryFacts,
   checkFolders,
 } from "../../src/directories/verdict.ts";
-import type { DirectoryRule } from "@ovnha/cluster/core";
+import { type DirectoryRule, findProfile } from "@ovnha/cluster/core";
 
 const GIBI = 2 ** 30;
 const mount = (type: string, readOnly = false): Mount => ({
@@ -211,4 +211,11 @@ describe("a database file", () => {
     expect(findings.find(({ code }) => code === "WIPED")?.message).toMatch(new RegExp(`OVN_Northbound .*${SID}`));
     expect(findings.find(({ code }) => code === "STALE_PID")?.severity).toBe("note");
   });
+});
+
+test("a Kolla controller needs no Open vSwitch volume", () => {
+  const rules = findProfile("kolla").directories.filter(({ holds }) => holds === "node database");
+  const directories = rules.map(({ path }): DirectoryFacts => ({ state: "missing", path }));
+  const facts = { host: "h1", directories, files: [], stalePids: [] } as unknown as CheckFacts;
+  expect([rules.length, checkFolders(rules, facts).findings]).toEqual([1, []]);
 });

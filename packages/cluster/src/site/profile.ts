@@ -88,6 +88,8 @@ export interface DirectoryRule {
   readonly persistent: boolean;
   /** Without it the server must not be started. Otherwise its absence is a warning. */
   readonly required: boolean;
+  /** Only some hosts have it, so its absence is not reported. */
+  readonly isOptional?: boolean | undefined;
   readonly owner?: Owner | undefined;
   /** Permission bits that must not be set, such as 0o022. */
   readonly forbiddenMode: number;

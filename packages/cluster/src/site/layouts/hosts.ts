@@ -260,7 +260,8 @@ export const KOLLA: LayoutProfile = {
   directories: [
     databaseDirectory("/var/lib/docker/volumes/ovn_nb_db/_data"),
     databaseDirectory("/var/lib/docker/volumes/ovn_sb_db/_data"),
-    nodeDatabase("/var/lib/docker/volumes/openvswitch_db/_data"),
+    // Only hosts with Kolla's `openvswitch` role have this volume.
+    { ...nodeDatabase("/var/lib/docker/volumes/openvswitch_db/_data"), isOptional: true },
     runDirectory("/run/ovn"),
     runDirectory("/run/openvswitch"),
   ],
