@@ -3,18 +3,32 @@ import { ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { Target } from "../steps/context.ts";
 import { hostFacts, type RestoreFacts } from "../survey/facts.ts";
 
+const CHECK_KOLLA: Sentences = [
+  "if kolla-ansible is running, wait for it to finish.",
+  { text: "Otherwise, first check that the disk with the container volumes is mounted.", protects: "data" },
+];
+const CONTAINERS_ONLY =
+  "`kolla-ansible genconfig` and then `kolla-ansible deploy-containers`, both with `--tags ovn-db --limit HOSTS` for only the affected hosts";
+
 /**
  * The first two commands create the containers, but no listener. `deploy` would open one, also on an empty Southbound.
  * Without `--limit`, Kolla would restart all surviving containers whose image or settings differ.
  */
 const REDEPLOY_KOLLA: Sentences = [
-  { text: "first check that the disk with the container volumes is mounted.", protects: "data" },
-  "If it is, run `kolla-ansible genconfig` and then `kolla-ansible deploy-containers`, both with `--tags ovn-db --limit HOSTS` for only the affected hosts.",
+  CHECK_KOLLA,
+  `If it is, run ${CONTAINERS_ONLY}.`,
   { text: "Then run {command}.", command: ovnha("recover"), needs: "earlier-steps" },
   {
     text: "Run `kolla-ansible deploy` only after the recovery, because it could serve an empty Southbound to the chassis",
     protects: "traffic",
   },
+];
+
+/** Kolla finds a working cluster, and replaces the lost member in it. */
+const REPLACE_WITH_KOLLA: Sentences = [
+  CHECK_KOLLA,
+  "If it is, run `kolla-ansible deploy`, which replaces the member while both databases have a quorum.",
+  `If a quorum is lost before then, run only ${CONTAINERS_ONLY}`,
 ];
 
 const INSTALL: Sentences = [
@@ -26,6 +40,7 @@ const INSTALL: Sentences = [
 export function whyCannotStart(
   hosts: Pick<RestoreFacts, "members"> | undefined,
   { member, key }: Target,
+  isSiteServing = false,
 ): { readonly reason: string; readonly remedy: Sentences } | undefined {
   const obstacle = hostFacts(hosts, member.name, key)?.startObstacle;
   if (obstacle === undefined) return undefined;
@@ -48,8 +63,10 @@ export function whyCannotStart(
     };
   if (member.databases[key].service?.container !== undefined)
     return {
-      reason: because(`${kind === "no-unit" ? "its Kolla unit" : `the container ${name}`} does not exist`),
-      remedy: REDEPLOY_KOLLA,
+      reason: because(
+        `${kind === "no-unit" ? "its Kolla unit" : `the container ${name}`} does not exist, which is normal only while Kolla recreates it`,
+      ),
+      remedy: isSiteServing ? REPLACE_WITH_KOLLA : REDEPLOY_KOLLA,
     };
   return {
     reason: because(`${name} ${kind === "no-unit" ? "does not exist" : "is not an executable"}`),

@@ -2,6 +2,7 @@
 import {
   DATABASE_KEYS,
   DATABASE_NAMES,
+  databasesOf,
   type DatabaseKey,
   type DatabaseObservation,
   majorityOf,
@@ -51,6 +52,8 @@ export interface Situation extends Identity {
   /** The valid list of members: that of the leader, or else that of the newest log. */
   readonly listed: readonly Listed[];
   readonly timerMs: number;
+  /** Every database of the site has a quorum, and no critical finding. */
+  readonly isSiteServing?: boolean | undefined;
 }
 
 /** Returns the situation of each of OVN's databases that was observed, Northbound first. */
@@ -68,7 +71,15 @@ export function situationsOf(site: Site, observation: Observation, evidence: Evi
     const lineage = new Lineage(options.hosts?.records, key, past?.ancestors === undefined ? siteRecordOf(seen) : past);
     return [{ key, seen, servers: serversOf(site, key, seen, options), lineage, options, abandoned }];
   });
-  return identify(databases, observation.endedMs).flatMap((database) => situationOf(marked, database, prepared) ?? []);
+  const situations = identify(databases, observation.endedMs).flatMap(
+    (database) => situationOf(marked, database, prepared) ?? [],
+  );
+  const isSiteServing = databasesOf(site).every((key) => situations.some((one) => one.key === key && isServing(one)));
+  return situations.map((situation) => ({ ...situation, isSiteServing }));
+}
+
+function isServing({ leader, judged }: Situation): boolean {
+  return leader !== undefined && judged.verdict.health !== "critical";
 }
 
 function serversOf(site: Site, key: DatabaseKey, seen: DatabaseObservation, options: Evidence): Server[] {

@@ -54,6 +54,24 @@ test("a rejoin, a replacement and a restore are refused too", () => {
   expect(codes(planRestore(site, { ...hosts, sources: spares({}) }).blockers)).toContain("CANNOT_START");
 });
 
+test("Kolla's deploy is advised only while both databases have a quorum", () => {
+  const service = { unit: "kolla.service", container: "ovn_db" };
+  const members = site.members.map(({ databases: { nb, sb }, ...member }) => ({
+    ...member,
+    databases: { nb: { ...nb, service }, sb: { ...sb, service } },
+  }));
+  const warnsOfTraffic = (...wiped: number[]): boolean | undefined => {
+    const survey = withoutUnits(
+      "m3",
+      surveyOf((state) => state.with("wiped", ...wiped)),
+    );
+    return planRecovery({ ...site, members }, survey).blockers[0]?.advice?.some(
+      ({ protects }) => protects === "traffic",
+    );
+  };
+  expect([warnsOfTraffic(3), warnsOfTraffic(2, 3)]).toEqual([false, true]);
+});
+
 test("a running member without a unit does not delay the repair of another", () => {
   const survey = surveyOf((state) => state.with("wiped", 3));
   expect(planRecovery(site, withoutUnits("m1", survey))).toEqual(planRecovery(site, survey));

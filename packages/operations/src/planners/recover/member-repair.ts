@@ -41,9 +41,9 @@ export function chooseRepair(situation: Situation, server: Server): MemberRepair
 }
 
 /** Leaves a member to the operator if its start command would fail. A second cluster on it is still stopped. */
-export function requireStart({ key, options }: Situation, repair: MemberRepair): MemberRepair {
+export function requireStart({ key, options, isSiteServing }: Situation, repair: MemberRepair): MemberRepair {
   const { server, discards } = repair;
-  const obstacle = whyCannotStart(options.hosts, { member: server.member, key });
+  const obstacle = whyCannotStart(options.hosts, { member: server.member, key }, isSiteServing);
   if (obstacle === undefined) return repair;
   return { ...ask(server, "cannot be started", "CANNOT_START", obstacle.remedy, obstacle.reason), discards };
 }
