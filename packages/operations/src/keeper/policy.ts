@@ -104,7 +104,7 @@ const PRECEDENCE: readonly KeeperDecision["state"][] = ["acting", "stopped", "ne
 
 function choose(context: KeeperContext, needs: Needs, evidence: KeeperEvidence): KeeperDecision {
   const { urgent, repairs, problem, danger } = needs;
-  const { otherOperation, isGateHeld } = context.facts;
+  const { otherOperation, unfinishedRemedy, isGateHeld } = context.facts;
   const decisions = [...urgent, ...nextRepair(context, repairs)].map((candidate) =>
     authorize(context, candidate, evidence),
   );
@@ -126,7 +126,10 @@ function choose(context: KeeperContext, needs: Needs, evidence: KeeperEvidence):
     const text = `${blocked}, and the keeper cannot stop it while ${otherOperation}. Cancel the reservation with \`ovnha gate --release\``;
     return { state: "needs-person", code: "other-operation", text, nextCommand: "doctor" };
   }
-  return { state: "waiting", code: "other-operation", text: otherOperation, obstacle: otherOperation };
+  const waiting = { state: "waiting", obstacle: otherOperation } as const;
+  return unfinishedRemedy === undefined
+    ? { ...waiting, code: "other-operation", text: otherOperation }
+    : { ...waiting, code: "plan-unfinished", text: `${otherOperation}; ${unfinishedRemedy}` };
 }
 
 /** Picks one repair. If an earlier repair did not help, the cause is unknown, so that repair comes first and stops the others. */

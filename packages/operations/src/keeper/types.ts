@@ -29,6 +29,8 @@ export type KeeperFacts = Omit<RecoveryFacts, "hosts"> & {
   readonly isRebuildUnsafe?: boolean | undefined;
   /** A description of whatever holds the operation lock or the gate. */
   readonly otherOperation?: string | undefined;
+  /** Set if that operation was abandoned after it had moved files: how to finish or undo it. */
+  readonly unfinishedRemedy?: string | undefined;
   /** That operation is a hold of the gate, and not a plan. */
   readonly isGateHeld?: boolean | undefined;
   /** The IDs of keeper plans that have moved files and still hold the operation lock. They do not count as another operation. */

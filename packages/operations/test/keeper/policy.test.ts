@@ -10,7 +10,7 @@ const ALL: KeeperLimits = { may: ["start", "remove-ids", "rejoin", "hand-over"],
 /** In `SITE`, one process serves both databases. */
 const APART = siteWith((member, database) => (database === "nb" ? { control: `/run/${member}-nb.ctl` } : {}));
 
-type Case = Partial<Pick<KeeperFacts, "actions" | "otherOperation" | "rows">> & {
+type Case = Partial<Pick<KeeperFacts, "actions" | "otherOperation" | "unfinishedRemedy" | "rows">> & {
   readonly keeper?: KeeperLimits;
   readonly site?: Site;
   readonly size?: number;
@@ -31,7 +31,12 @@ function decisions(fault: Fault, given: Case = {}): KeeperDecision[] {
     const site = { ...whole, members: whole.members.slice(0, wanted), expected: undefined, keeper };
     const databases = facts.observation.databases.map((one) => ({ ...one, members: one.members.slice(0, wanted) }));
     const observation = { ...facts.observation, databases };
-    const next = decideKeeper(site, { observation, history, actions, otherOperation, rows: given.rows }, evidence);
+    const { rows, unfinishedRemedy } = given;
+    const next = decideKeeper(
+      site,
+      { observation, history, actions, otherOperation, unfinishedRemedy, rows },
+      evidence,
+    );
     history = track(history, observation).history;
     evidence = next.evidence;
     return next.decision;
@@ -143,6 +148,28 @@ describe("evidence", () => {
       state: "waiting",
       text: "the gate is held",
     });
+  });
+
+  test("an abandoned operation has a code of its own, and the keeper names the command that ends it", () => {
+    expect(last(down, { otherOperation: "files were moved", unfinishedRemedy: "run `ovnha recover`" })).toMatchObject({
+      state: "waiting",
+      code: "plan-unfinished",
+      text: expect.stringContaining("ovnha recover"),
+    });
+  });
+
+  test("announces a time only for a repair that will follow", () => {
+    const first = (given: Case): KeeperDecision | undefined =>
+      decisions(down, given).find(({ code, state }) => state === "waiting" && code === undefined);
+    expect(first({})).toMatchObject({ dueMs: expect.any(Number) });
+    const actions = [
+      { key: "start m9", outcome: "done", ageMs: 1_000 },
+      { key: "rejoin m9", outcome: "done", ageMs: 1_000 },
+    ] as const;
+    for (const given of [{ keeper: { may: [] } }, { keeper: { ...ALL, actionsPerDay: 1 }, actions }]) {
+      expect(first(given)).toMatchObject({ obstacle: expect.any(String) });
+      expect(first(given)).not.toHaveProperty("dueMs");
+    }
   });
 });
 

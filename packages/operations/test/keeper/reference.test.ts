@@ -75,6 +75,7 @@ change a server or a file. The keeper finishes an interrupted action even after 
 | code | meaning |
 |---|---|
 | \`other-operation\` | An operator or another keeper holds the operation lock, or a member is reserved for maintenance with \`ovnha gate\`. If a reservation blocks \`contain\`, the keeper alerts immediately. |
+| \`plan-unfinished\` | An interrupted operation has left the site half changed. The keeper names the command that finishes it. |
 | \`unsafe-plan\` | The [plan simulation](../design/recovery.md#plan-simulation), which runs before every action, found the repair unsafe. |
 | \`already-tried\` | The action is needed again, but has reached its attempt limit for the last 24 hours. If it is a repair, no other repair runs either. |
 | \`daily-limit\` | The keeper has reached the \`actionsPerDay\` limit. |

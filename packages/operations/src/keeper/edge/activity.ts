@@ -8,7 +8,10 @@ import type { KeeperFacts } from "../types.ts";
 import { type Entry, readLedger } from "./ledger.ts";
 import { pastRebuilds, type SavedState } from "./saved-state.ts";
 
-export type Activity = Pick<KeeperFacts, "otherOperation" | "isGateHeld" | "halfDone" | "cleanedUp" | "endedStops"> & {
+export type Activity = Pick<
+  KeeperFacts,
+  "otherOperation" | "unfinishedRemedy" | "isGateHeld" | "halfDone" | "cleanedUp" | "endedStops"
+> & {
   readonly actions: readonly Entry[];
 };
 
@@ -34,6 +37,7 @@ export async function readActivity(site: Site, state: SavedState): Promise<Activ
     cleanedUp: saved.cleanedUp,
     endedStops: saved.endedStops,
     otherOperation: other?.text,
+    unfinishedRemedy: other?.state === "unfinished" ? other.remedy : undefined,
     isGateHeld: other?.state === "holding",
     halfDone: own.flatMap(({ plan }) => plan ?? []),
   };
