@@ -128,7 +128,8 @@ function peerCells(
   if (line === undefined || line.isSelf) return { behind: "", heard: "" };
   const last = (leader?.log?.end ?? 0) - 1;
   return {
-    behind: line.matchIndex === undefined ? "" : String(Math.max(0, last - line.matchIndex)),
+    // A leader starts with 0 for each member, until that member answers.
+    behind: line.matchIndex === undefined || line.matchIndex === 0 ? "" : String(Math.max(0, last - line.matchIndex)),
     heard: line.lastMessageMs === undefined ? "" : duration(line.lastMessageMs),
   };
 }

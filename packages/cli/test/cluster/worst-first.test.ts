@@ -4,6 +4,7 @@ import { parseSite, withRelayStarts, worstCauses } from "@ovnha/cluster/internal
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, it } from "vitest";
 import { printHeadline } from "../../src/report/headline.ts";
+import { memberRows } from "../../src/report/member-rows.ts";
 import { fakeTerminal } from "../support/terminal.ts";
 
 const FILE = { path: "/db", format: "clustered", sizeBytes: 1_000 } as const;
@@ -82,4 +83,21 @@ it("the loss of all relays outranks a stopped member, and names Kolla's unit", (
   expect(remedyFor("kolla")).toContain("systemctl start kolla-ovn_sb_db_relay_1-container.service");
   // The profile's own command would start a Raft member.
   expect(remedyFor("debian")).not.toContain("systemctl");
+});
+
+it("a member whose host refuses the login is not called hung", () => {
+  const built = new SampleCluster(3).line(3, () => ({ lastMessageMs: 9_000, matchIndex: 90 }));
+  const error = { code: "UNREACHABLE", message: "Host key verification failed.", isDenied: true } as const;
+  const denied = { ok: false, error, via: "ssh", atMs: 0, tookMs: 1 } as const;
+  Object.assign(built.at(3), { server: denied, status: denied, storage: undefined });
+  expect(codesOf(assess(built.observation()))).toEqual(["peer-down"]);
+});
+
+it("a member that this leader has never heard is not shown as behind by the whole log", () => {
+  const observation = new SampleCluster(3)
+    .kill(3)
+    .line(3, () => ({ matchIndex: 0 }))
+    .observation();
+  const [seen] = observation.databases;
+  expect(seen && memberRows(seen, assess(observation).databases[0]).map(({ behind }) => behind)).toEqual(["", "0", ""]);
 });

@@ -22,8 +22,16 @@ export function silentServers({ view, quorum }: Context, reason: Silence): Subje
     const voter = quorum.voters[index];
     if (voter === undefined || voter.isGhost || voter.liveness !== "silent") return [];
     if (reasonOf(view, server) !== reason) return [];
-    return [{ members: [nameOf(server)], servers: [server.key], evidence: evidenceOf(view, server, reason) }];
+    const subject = { members: [nameOf(server)], servers: [server.key], evidence: evidenceOf(view, server, reason) };
+    return [isLoginDenied(server.view) ? { ...subject, title: DENIED_TITLE } : subject];
   });
+}
+
+const DENIED_TITLE = "a member is not responding, and its host refuses ovnha's login";
+
+function isLoginDenied(view: MemberView | undefined): boolean {
+  const status = view?.seen.status;
+  return view?.isUnreachable === true && status?.ok === false && status.error.isDenied === true;
 }
 
 function reasonOf(view: DatabaseView, server: ConfiguredServer): Silence {
@@ -39,6 +47,8 @@ function reasonOf(view: DatabaseView, server: ConfiguredServer): Silence {
   const disk = server.view?.seen.disk;
   const runs = server.view?.isUnreachable === true && disk?.ok === true && disk.value.process === "running";
   if (runs || isFrozen(server.view)) return "hung";
+  // A connection outlives a host that was reinstalled, so it does not show that the process exists.
+  if (isLoginDenied(server.view)) return "down";
   if (link === "down" || (view.leader === undefined && link !== "up")) return "down";
   const isUnreachable = server.view?.isUnreachable === true;
   const line = view.leader === undefined ? undefined : lineOf(view.leader, server);
@@ -79,7 +89,7 @@ function evidenceOf(view: DatabaseView, server: ConfiguredServer, reason: Silenc
       line.lastMessageMs === undefined ? "no message yet" : `last message ${formatDuration(line.lastMessageMs)} ago`;
     const age = isListener ? `${heard}, ` : "";
     const match =
-      line.matchIndex === undefined
+      line.matchIndex === undefined || line.matchIndex === 0
         ? ""
         : `acknowledged entry ${line.matchIndex} of ${(voice.status?.log?.end ?? 0) - 1}, `;
     evidence.push(

@@ -238,8 +238,8 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     title: "the keeper has stopped checking the cluster",
     explanation: "The keeper (ovnha keep) has exited or is hung, so it is not making automatic repairs.",
     remedy:
-      "Check the keeper's log, and restart the keeper. If you no longer use it, delete keeper.json under ~/.local/state/ovnha instead.",
-    command: ["ovnha", "keep"],
+      "Check the keeper's log, and restart its service (ovnha-keep under systemd). If you no longer use it, delete keeper.json under ~/.local/state/ovnha instead.",
+    command: ["ovnha", "protect", "--check"],
     alerts: { OvnKeeperSilent: Object.values(KEEPER_SILENT_S).map((limit) => `_timestamp_seconds > ${limit}`) },
     check(facts) {
       const silentMs = keeperSilentMs(facts);
