@@ -90,7 +90,7 @@ export { comparedMasters } from "./notices/masters.ts";
 export { readNodeAddresses } from "./reach/kubernetes/edge/read-masters.ts";
 export { parseSite } from "./site/parse.ts";
 export { withoutSecrets } from "./site/without-secrets.ts";
-export { connectionCause, isSameCause, urgentRemedy, worstCauses } from "./verdict/causes.ts";
+export { connectionCause, isCostly, isSameCause, urgentRemedy, worstCauses } from "./verdict/causes.ts";
 export { withRelayStarts } from "./verdict/relay-starts.ts";
 export { BACKUP_LAG_S, isKeeperSilent, isUploadLate } from "./notices/upkeep.ts";
 export { runnerOf } from "./reach/edge/runners.ts";

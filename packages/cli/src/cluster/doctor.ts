@@ -3,7 +3,7 @@ import type { Site, Verdict } from "@ovnha/cluster/core";
 import { urgentRemedy, worstCauses } from "@ovnha/cluster/internal";
 import { outlineRecovery } from "@ovnha/operations/core";
 import { type AdvisedExamination, adviseNextStep, type Examination } from "@ovnha/operations/site";
-import { checkProtection, summarizeOutage } from "@ovnha/operations/watch";
+import { checkProtection, type OutageSummary, summarizeOutage } from "@ovnha/operations/watch";
 import type { Command } from "commander";
 import { printSummary } from "../report/summary.ts";
 import { shortenForRecovery, shortenNotice } from "../report/outage.ts";
@@ -135,7 +135,8 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
       printSummary(terminal, outage, {
         warnings: risks,
         losses: endsWithRecovery ? (nextStep?.losses ?? []) : [],
-        remedy: conclusion.headline === "What to do" ? undefined : distantRemedy(withSiteOptions(verdict, flags)),
+        remedy:
+          conclusion.headline === "What to do" ? undefined : distantRemedy(withSiteOptions(verdict, flags), outage),
         hasTasks: tasks.length > 0,
       });
     printLastLines(terminal, report, conclusion, `(checked ${count(samples, "time")}).`);
@@ -146,9 +147,10 @@ async function doctor(flags: Flags, terminal: Terminal): Promise<number> {
 }
 
 /** Returns the remedy of the worst cause, if the report on a later database has pushed it off the screen. */
-function distantRemedy(verdict: Verdict): string | undefined {
+function distantRemedy(verdict: Verdict, { causes }: OutageSummary): string | undefined {
   const [worst] = worstCauses(verdict);
-  if (worst === undefined || worst.weight === "info" || worst.finding.remedy.kind === "none") return undefined;
+  if (worst === undefined || worst.finding.code !== causes[0]?.code || worst.finding.remedy.kind === "none")
+    return undefined;
   if (worst.finding.database === verdict.databases.at(-1)?.database) return undefined;
   return [worst.finding.remedy.text, urgentRemedy(worst) ?? []].flat().join(" ");
 }
@@ -189,7 +191,7 @@ function replacementStep(notices: readonly Notice[]): NextStep | undefined {
   return notice && { text: notice.remedy, commands: notice.command === "" ? [] : [notice.command] };
 }
 
-function recoveryStep({ nextStep }: AdvisedExamination, flags: Flags): NextStep | undefined {
+function recoveryStep({ nextStep, causes }: AdvisedExamination, flags: Flags): NextStep | undefined {
   if (nextStep === undefined || nextStep.state === "nothing") return undefined;
   const { state, prerequisites, chores = [], actions } = nextStep;
   if (state === "refused")
@@ -204,7 +206,14 @@ function recoveryStep({ nextStep }: AdvisedExamination, flags: Flags): NextStep 
       ? "run this command to plan a repair. It will tell you if it needs more information."
       : `run the command below for this repair: ${actions.join("; ")}`;
   const text = [...prerequisites, repair].join("; ");
-  const before =
-    chores.length === 0 ? "" : `${actions.length === 0 ? "" : "."} Before you run it, ${chores.join("; ")}.`;
-  return { text: text + before, commands: [`ovnha recover${siteArguments(flags)}`] };
+  // A recovery does not start relays.
+  const lacksRelays = causes.some(({ finding, weight }) => finding.code === "no-working-relay" && weight !== "info");
+  const more = [
+    ...chores.map((chore) => `Before you run it, ${chore}.`),
+    ...(lacksRelays ? ["Afterwards, follow the advice under no-working-relay."] : []),
+  ];
+  return {
+    text: more.length === 0 ? text : [text.replace(/\.?$/, "."), ...more].join(" "),
+    commands: [`ovnha recover${siteArguments(flags)}`],
+  };
 }

@@ -35,9 +35,9 @@ export function printSummary(terminal: Terminal, outage: OutageSummary, extras: 
 }
 
 function causesText(causes: readonly OutageCause[]): string {
-  const shown = causes.slice(0, CAUSES_MAX).map(({ title, members, databases }) => {
+  const shown = causes.slice(0, CAUSES_MAX).map(({ title, members, databases, effect }) => {
     const where = [members.join(", "), databases.join(" and ")].filter((part) => part !== "").join(" in ");
-    return where === "" ? title : `${title} (${where})`;
+    return `${title}${where === "" ? "" : ` (${where})`}${effect === undefined ? "" : `, so ${effect}`}`;
   });
   const more = causes.length - shown.length;
   const text = [...shown, ...(more > 0 ? [`${more} more above`] : [])].join("; ");

@@ -186,6 +186,11 @@ function stakeOf({ finding, consequences }: FindingCause): number {
   return rank < 0 ? STAKES.length : rank;
 }
 
+/** Returns whether a cause is critical, or has cost data, the service or a member. */
+export function isCostly(cause: FindingCause): boolean {
+  return cause.weight === "critical" || stakeOf(cause) < STAKES.length;
+}
+
 function compareCauses(one: FindingCause, other: FindingCause): number {
   return compareSeverity(one.weight, other.weight) || stakeOf(one) - stakeOf(other);
 }

@@ -33,7 +33,7 @@ export function withRelayStarts(site: Site, verdict: Verdict): Verdict {
 function startOf({ members, profile }: Site, name: string, database: string): readonly Command[] {
   const key = DATABASE_KEYS.find((each) => DATABASE_NAMES[each] === database);
   const own = key && members.find((member) => member.name === name)?.databases[key];
-  if (key === undefined || own === undefined) return [];
+  if (key === undefined || own === undefined || profile.pods !== undefined) return [];
   const voters = members.filter((member) => member.name !== name && member.relays?.includes(key) !== true);
   const inherited = [profile, ...voters].map(({ databases }) => databases[key]);
   if (inherited.every(({ start }) => `${start}` !== `${own.start}`)) return own.start;

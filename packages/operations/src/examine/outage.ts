@@ -1,12 +1,14 @@
 /** The few facts about an outage that an operator needs first: its causes, and what it puts at risk. */
 import { type DatabaseVerdict, type FoundNotice, type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
-import { NOTICES, worstCauses } from "@ovnha/cluster/internal";
+import { isCostly, NOTICES, worstCauses } from "@ovnha/cluster/internal";
 import type { NextStep } from "./next-step.ts";
 
 export interface OutageCause {
   /** The code of a finding or a notice. */
   readonly code: string;
   readonly title: string;
+  /** The title of its worst consequence, if that is more severe. */
+  readonly effect?: string | undefined;
   /** Both lists are empty for a notice. */
   readonly databases: readonly string[];
   readonly members: readonly string[];
@@ -39,14 +41,19 @@ export function isOutage(facts: OutageFacts): boolean {
 
 /** Returns the confirmed causes, the worst first. A cause that several databases share is listed once. */
 export function outageCauses(facts: OutageFacts): OutageCause[] {
-  const causes = worstCauses(facts.verdict).filter(({ weight }) => weight !== "info");
+  const confirmed = worstCauses(facts.verdict).filter(({ weight }) => weight !== "info");
+  const causes = confirmed.some(isCostly) ? confirmed.filter(isCostly) : confirmed;
   const merged = new Map<string, OutageCause>();
-  for (const { code, title, database, members } of causes.map(({ finding }) => finding)) {
-    const key = JSON.stringify([code, title, members]);
+  for (const { finding, consequences, weight } of causes) {
+    const { code, title, database } = finding;
+    const members = finding.members.toSorted();
+    const effect = weightOf(finding) === weight ? undefined : consequences[0]?.title;
+    const key = JSON.stringify([code, title, members, effect]);
     merged.set(key, {
       code,
       title,
       members,
+      effect,
       databases: [...new Set([...(merged.get(key)?.databases ?? []), database])],
     });
   }
