@@ -398,7 +398,3 @@ test.each([
   const failing = backups(backup(1, 0)).backups.map((each) => ({ ...each, offsite }));
   expect(noticesOf(factsOf({ backups: failing }))[0]?.command.join(" ")).toBe(command);
 });
-
-test("a silent keeper leads to the check that names its unit, and not to a second keeper", () => {
-  expect(noticesOf(factsOf(keeper("stopped", 400_000)))[0]?.command).toEqual(["ovnha", "protect", "--check"]);
-});

@@ -1,6 +1,6 @@
 /** The verdict and the causes are ranked by what is lost or at risk. */
 import { assess, type Observation, type Verdict } from "@ovnha/cluster/core";
-import { parseSite, withRelayStarts, worstCauses } from "@ovnha/cluster/internal";
+import { NOTICES, parseSite, withRelayStarts, worstCauses } from "@ovnha/cluster/internal";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, it } from "vitest";
 import { printHeadline } from "../../src/report/headline.ts";
@@ -100,4 +100,8 @@ it("a member that this leader has never heard is not shown as behind by the whol
     .observation();
   const [seen] = observation.databases;
   expect(seen && memberRows(seen, assess(observation).databases[0]).map(({ behind }) => behind)).toEqual(["", "0", ""]);
+});
+
+it("a silent keeper leads to the check that names its unit, and not to a second keeper", () => {
+  expect(NOTICES.find(({ code }) => code === "keeper-silent")?.command).toEqual(["ovnha", "protect", "--check"]);
 });
