@@ -18,6 +18,23 @@ export interface PlanFinding {
   readonly advice?: readonly Advice[] | undefined;
   /** The words to add to the command, if the operator agrees to what the remedy offers. */
   readonly flags?: readonly string[] | undefined;
+  /** For the code `REHEARSAL`: what the simulation has found. */
+  readonly harm?:
+    | {
+        /** Stable. `OTHER_CLUSTER_HARMED`: a working cluster that is not the site's would lose `member`. */
+        readonly code:
+          | "QUORUM_LOST"
+          | "WRITES_LOST"
+          | "MEMBER_LOST"
+          | "SPLIT_BRAIN"
+          | "OTHER_CLUSTER_HARMED"
+          | "SOUTHBOUND_ERASED";
+        /** The schema name of the harmed database. */
+        readonly database: string;
+        /** The member that would be lost, or whose ovn-northd would erase Southbound. */
+        readonly member?: string | undefined;
+      }
+    | undefined;
 }
 
 export interface Plan {

@@ -1,8 +1,16 @@
 /** What a database has when it is left alone, and what of that is gone after a plan. */
 import { majorityOf } from "@ovnha/cluster/core";
-import type { Plan } from "../plan/plan.ts";
+import type { Plan, PlanFinding } from "../plan/plan.ts";
 import type { KnownMember } from "./known.ts";
 import type { Content, Stage } from "./stage.ts";
+
+/** What a plan makes worse than doing nothing. `text` is a sentence. */
+export type Harm = NonNullable<PlanFinding["harm"]> & { readonly text: string };
+
+/** Returns the harm of a lost quorum. `where` names the step, if the loss is already certain there. */
+export function lostQuorum(database: string, where?: string): Harm {
+  return { code: "QUORUM_LOST", database, text: `${database} would lose its quorum${where ? ` in ${where}` : ""}` };
+}
 
 export interface Standing {
   /** The clusters that commit a write, each with the file of its leader. */
@@ -63,8 +71,8 @@ export interface Comparison {
   readonly isUndoAsked: boolean;
 }
 
-/** Returns what is worse than after doing nothing, as a sentence. */
-export function harmOf(comparison: Comparison): string | undefined {
+/** Returns what is worse than after doing nothing. */
+export function harmOf(comparison: Comparison): Harm | undefined {
   const { stage, before, after } = comparison;
   const { database, clusters } = stage;
   const neighbours = stage.accept.includes("SECOND_CLUSTER") ? [] : clusters.neighbours;
@@ -73,26 +81,33 @@ export function harmOf(comparison: Comparison): string | undefined {
       const now = after.seats.get(name);
       return clusterId === id && runs && (now?.clusterId !== id || !now.runs);
     });
-    if (taken !== undefined) return `the working ${database} cluster ${id.slice(0, 4)} would lose member ${taken[0]}`;
+    if (taken === undefined) continue;
+    const [member] = taken;
+    const text = `the working ${database} cluster ${id.slice(0, 4)} would lose member ${member}`;
+    return { code: "OTHER_CLUSTER_HARMED", database, member, text };
   }
   // An undo returns to what was there, and that includes a second cluster.
   const wasThere = (id: string): boolean =>
     before.working.has(id) || (comparison.undo !== false && stage.wasObserved(id));
   const serving = [...after.working].filter(([id]) => id === clusters.own || !wasThere(id));
-  if (serving.length > 1) return `two ${database} clusters would accept writes (split brain)`;
+  if (serving.length > 1)
+    return { code: "SPLIT_BRAIN", database, text: `two ${database} clusters would accept writes (split brain)` };
   // No undo brings back a server whose file was deleted under it, and the plan has announced that it gives up those rows.
   const isBeyondUndo =
     givesUpRows(comparison.plan, database) && stage.members.some(({ afterStop }) => afterStop !== undefined);
   if (comparison.undo !== false && isBeyondUndo) return undefined;
   const had = before.working.get(clusters.own ?? "");
   const has = serving[0]?.[1];
-  if (had !== undefined && has === undefined) return `${database} would lose its quorum`;
-  if (losesEntries(comparison, had, has)) return `${database} would lose acknowledged writes`;
+  if (had !== undefined && has === undefined) return lostQuorum(database);
+  if (losesEntries(comparison, had, has))
+    return { code: "WRITES_LOST", database, text: `${database} would lose acknowledged writes` };
   if (comparison.isUndoAsked) return undefined;
   // A seat in a cluster that does not work is worth less than a new cluster that does.
   if (had === undefined && has !== undefined && has.clusterId === stage.created) return undefined;
   const lost = stage.members.find((member) => losesSeat(comparison, member, has));
-  return lost && `${database} would lose member ${lost.name}`;
+  return (
+    lost && { code: "MEMBER_LOST", database, member: lost.name, text: `${database} would lose member ${lost.name}` }
+  );
 }
 
 /** Whether the plan replaces the rows of a database with others on purpose. */

@@ -14,7 +14,7 @@ import {
 } from "./northd-model.ts";
 
 /** The name of the instance that every site is assumed to have besides those of its members. */
-const UNSEEN = "a host that ovnha cannot see";
+export const UNSEEN = "a host that ovnha cannot see";
 
 /** What an unreachable member may serve, or may have served until it lost power. */
 export const HIDDEN: Northbound = { id: "hidden", index: 1, isWrong: true };

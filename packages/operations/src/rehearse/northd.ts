@@ -3,9 +3,10 @@ import { DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { Action } from "../plan/step.ts";
+import type { Harm } from "./harm.ts";
 import type { Knowledge, KnownDatabase } from "./known.ts";
 import { type ModelInstance, NEW_PROCESS, type Northbound, type NorthdModel, type Served } from "./northd-model.ts";
-import { HIDDEN, initialModels } from "./northd-suspects.ts";
+import { HIDDEN, initialModels, UNSEEN } from "./northd-suspects.ts";
 import type { Stage } from "./stage.ts";
 
 const FENCE = "ovnha's fence";
@@ -53,7 +54,7 @@ const STATE_BEFORE: Partial<Record<StepEffect["type"], "active" | "paused" | "st
 
 export class Northd {
   /** The first harm. */
-  harm: string | undefined;
+  #harm: Harm | undefined;
   readonly #nb: Stage | undefined;
   readonly #sb: Stage | undefined;
   readonly #plan: Plan;
@@ -145,7 +146,7 @@ export class Northd {
   }
 
   /** Lets each instance react to what is served now. Returns the harm, if there is one. */
-  look(where: string): string | undefined {
+  look(where: string): Harm | undefined {
     if (this.#models.length === 0) return undefined;
     const certain = this.#served();
     const possible =
@@ -162,9 +163,9 @@ export class Northd {
       model.unlock(LEADER_CHECKER);
       model.run(now);
       abandoned?.run(now);
-      this.harm ??= harmIn(model, `during ${where}`) ?? harmIn(abandoned, `if ovnha is killed during ${where}`);
+      this.#harm ??= harmIn(model, `during ${where}`) ?? harmIn(abandoned, `if ovnha is killed during ${where}`);
     }
-    return this.harm;
+    return this.#harm;
   }
 
   /** The fence has a hole if a server that it does not cover is leading. */
@@ -245,12 +246,13 @@ function realOf(stage: Stage | undefined): string | undefined {
   return expected === undefined || own?.startsWith(expected) === true ? own : expected;
 }
 
-function harmIn(model: NorthdModel | undefined, when: string): string | undefined {
+function harmIn(model: NorthdModel | undefined, when: string): Harm | undefined {
   if (model?.erasedBy === undefined) return undefined;
   const { name, northbound } = model.erasedBy;
   const source =
     northbound === HIDDEN.id
       ? `an empty ${DATABASE_NAMES.nb} on an unreachable member`
       : `${DATABASE_NAMES.nb} cluster ${northbound.slice(0, 4)}, which has fewer rows`;
-  return `${when}, ovn-northd on ${name} could erase ${DATABASE_NAMES.sb} by syncing it from ${source}`;
+  const text = `${when}, ovn-northd on ${name} could erase ${DATABASE_NAMES.sb} by syncing it from ${source}`;
+  return { code: "SOUTHBOUND_ERASED", database: DATABASE_NAMES.sb, ...(name !== UNSEEN && { member: name }), text };
 }

@@ -3,6 +3,7 @@ import type { Observation, Site } from "@ovnha/cluster/core";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import { hasServed, initialState, nextMove, type PlanState } from "../plan/progress.ts";
 import { afterBeginning, remainingEffects } from "./begun.ts";
+import type { Harm } from "./harm.ts";
 import { type Knowledge, type KnownDatabase, knownOf } from "./known.ts";
 import { besideNorthd } from "./northd.ts";
 import { isAboutNorthd } from "./stage.ts";
@@ -49,7 +50,7 @@ export function* rehearse<P extends Plan>(
       yield {
         ...plan,
         rehearsal: { variations: count },
-        blockers: [...plan.blockers, blockerOf(plan, variation, count)],
+        blockers: [...plan.blockers, blockerOf(plan, variation.harm, variation, count)],
       };
       return;
     }
@@ -89,17 +90,24 @@ function hasFacts({ members }: KnownDatabase): boolean {
   return members.some(({ isLogGuessed }) => isLogGuessed !== true);
 }
 
-function blockerOf({ kind }: Plan, { harm, assumed, course, isNorthd }: Variation, count: number): PlanFinding {
+function blockerOf(
+  { kind }: Plan,
+  { text, ...harm }: Harm,
+  { assumed, course }: Variation,
+  count: number,
+): PlanFinding {
   const how = [...assumed, ...course].join("; ");
   return {
     code: "REHEARSAL",
-    text: `a simulation of this plan shows that ${harm} (simulated run ${count}${how === "" ? "" : `: ${how}`})`,
-    remedy: isNorthd
-      ? "restore access to every member, stop each Northbound server that is not part of your cluster, and run `ovnha recover`. Until then, do not pause or restart ovn-northd, because a standby that has read the wrong Northbound could take over"
-      : assumed.length > 0
-        ? "restore access to the members that are not responding. If you cannot, stop them, and confirm that with `ovnha recover --stopped MEMBER`"
-        : kind === "recovery"
-          ? REPLACE_CLUSTER
-          : "repair the members with `ovnha recover`, then run the command again",
+    text: `a simulation of this plan shows that ${text} (simulated run ${count}${how === "" ? "" : `: ${how}`})`,
+    harm,
+    remedy:
+      harm.code === "SOUTHBOUND_ERASED"
+        ? "restore access to every member, stop each Northbound server that is not part of your cluster, and run `ovnha recover`. Until then, do not pause or restart ovn-northd, because a standby that has read the wrong Northbound could take over"
+        : assumed.length > 0
+          ? "restore access to the members that are not responding. If you cannot, stop them, and confirm that with `ovnha recover --stopped MEMBER`"
+          : kind === "recovery"
+            ? REPLACE_CLUSTER
+            : "repair the members with `ovnha recover`, then run the command again",
   };
 }

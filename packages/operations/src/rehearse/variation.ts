@@ -8,7 +8,7 @@ import type { Plan } from "../plan/plan.ts";
 import { PATIENCE_MS, type Step } from "../plan/step.ts";
 import { begunSteps } from "./begun.ts";
 import { Checker } from "./checks.ts";
-import { type Comparison, harmOf, type Standing, standingOf } from "./harm.ts";
+import { type Comparison, type Harm, harmOf, lostQuorum, type Standing, standingOf } from "./harm.ts";
 import type { Knowledge, KnownDatabase } from "./known.ts";
 import { Northd } from "./northd.ts";
 import { Stage } from "./stage.ts";
@@ -16,7 +16,7 @@ import type { Draw } from "./vary.ts";
 
 export interface Variation {
   /** What is worse than after doing nothing. */
-  readonly harm: string | undefined;
+  readonly harm: Harm | undefined;
   /** What was assumed about things that the observation leaves open. */
   readonly assumed: readonly string[];
   /** Where the plan stopped or was undone, and in which order servers started. */
@@ -25,8 +25,6 @@ export interface Variation {
   readonly isComplete: boolean;
   /** The step at which a check has stopped it. */
   readonly stoppedAt: Step | undefined;
-  /** The harm is that ovn-northd can erase Southbound. */
-  readonly isNorthd: boolean;
 }
 
 /** How many election rounds a cluster gets to commit a write. It gets more after the plan, so that bad luck is not a harm. */
@@ -83,7 +81,7 @@ class Trial {
   /** The databases that must not be without a majority even for a moment. */
   readonly #guarded: readonly Stage[];
   readonly #course: string[] = [];
-  #harm: string | undefined;
+  #harm: Harm | undefined;
   #begun = 0;
 
   constructor(task: Task, draw: Draw) {
@@ -127,14 +125,13 @@ class Trial {
     this.#harm ??= this.#northd.look("the final phase");
     for (const [stage, before] of this.#before) this.#harm ??= this.#judge({ plan, stage, before, undo, isUndoAsked });
     const assumed = [...new Set(this.#stages.flatMap((stage) => stage.assumed))];
-    const isNorthd = this.#harm !== undefined && this.#harm === this.#northd.harm;
-    return { harm: this.#harm, assumed, course: this.#course, isComplete, stoppedAt, isNorthd };
+    return { harm: this.#harm, assumed, course: this.#course, isComplete, stoppedAt };
   }
 
   /** A harm counts if it lasts: a member may still be joining. */
-  #judge(comparison: Omit<Comparison, "after">): string | undefined {
+  #judge(comparison: Omit<Comparison, "after">): Harm | undefined {
     const { stage } = comparison;
-    const look = (): string | undefined => harmOf({ ...comparison, after: standingOf(stage, ROUNDS.after) });
+    const look = (): Harm | undefined => harmOf({ ...comparison, after: standingOf(stage, ROUNDS.after) });
     if (look() === undefined) return undefined;
     stage.world.run(ROUNDS.after * stage.world.roundMs);
     return look();
@@ -185,7 +182,7 @@ class Trial {
       );
     }
     const lost = working.find((stage) => !hasMajority(stage));
-    if (lost !== undefined) this.#harm ??= `${lost.database} would lose its quorum`;
+    if (lost !== undefined) this.#harm ??= lostQuorum(lost.database);
     return stoppedAt;
   }
 
@@ -217,7 +214,7 @@ class Trial {
     this.#checker.pass(COMMAND_MS);
     this.#harm ??= this.#northd.look(where);
     const down = this.#guarded.find((stage) => !hasMajority(stage));
-    if (down !== undefined) this.#harm ??= `${down.database} would lose its quorum in ${where}`;
+    if (down !== undefined) this.#harm ??= lostQuorum(down.database, where);
     // Members start side by side, and one of them may need longer than an election.
     const starts = effects.filter(({ type }) => type === "start" || type === "restart");
     const waiting = [...new Set(starts.map(({ member }) => member))];

@@ -21,7 +21,7 @@ it("predicts that two old files elect each other and lose writes", async () => {
   expect(await outcome("start", "m2", "m3")).toBe("passed");
   for (const member of ["m2", "m3"]) await fault(lab, "old-file", member);
   expect(await outcome("start", "m1", "m2")).toBe("passed");
-  expect(await outcome("start", "m2", "m3")).toMatch(/would lose acknowledged writes/);
+  expect(await outcome("start", "m2", "m3")).toBe(`WRITES_LOST ${NB}`);
 
   for (const member of ["m2", "m3"]) await lab.server(member, "nb").service("start");
   expect((await writesOn(await lab.leader("nb"))).length).toBeLessThan(written.length);

@@ -27,7 +27,7 @@ describe("finished files", () => {
   it("form one cluster with the entries of their source", async () => {
     const state = new State().with("dead", 1).with("old", 2).with("wiped", 3);
     expect(await outcome(state, rebuild([NB], "m1", []))).toBe("passed");
-    expect(await outcome(state, rebuild([NB], "m2", []))).toMatch(/would lose acknowledged writes/);
+    expect(await outcome(state, rebuild([NB], "m2", []))).toBe(`WRITES_LOST ${NB}`);
   });
 
   it("work without a listed member, but not without most", async () => {
@@ -47,7 +47,7 @@ describe("finished files", () => {
     const state = new State().cluster(OTHER, ALL, 9).with("dead", 3);
     state.set(3, { file: new State().members[2]?.file });
     const parts = rebuild([NB], "m3", [1, 2]);
-    expect(await outcome(state, parts)).toMatch(/would lose acknowledged writes/);
+    expect(await outcome(state, parts)).toBe(`WRITES_LOST ${NB}`);
     expect(await outcome(state, parts, { plan: { givesUp: { [NB]: [OTHER] } } })).toBe("passed");
   });
 });
@@ -71,10 +71,8 @@ describe("a restore", () => {
   });
 
   it("gives up no member, and its undo no quorum", async () => {
-    expect(await outcome(new State(), rebuild([NB], undefined, [1, 2], [1, 2]), { plan })).toMatch(
-      /would lose member m3/,
-    );
-    expect(await outcome(new State(), rebuild([NB], undefined, []), { plan })).toMatch(/would lose its quorum.*undone/);
+    expect(await outcome(new State(), rebuild([NB], undefined, [1, 2], [1, 2]), { plan })).toBe(`MEMBER_LOST ${NB} m3`);
+    expect(await outcome(new State(), rebuild([NB], undefined, []), { plan })).toBe(`QUORUM_LOST ${NB}`);
   });
 });
 
@@ -114,20 +112,20 @@ describe("what has changed since a plan was begun", () => {
       { ...act("start", [NB], [n]), after: majority([NB], CLUSTER) },
     ]);
     expect(await outcome(new State(), parts, { done: 2 })).toBe("passed");
-    expect(await outcome(new State().with("dead", 3), parts, { done: 2 })).toMatch(/would lose its quorum in step 3/);
+    expect(await outcome(new State().with("dead", 3), parts, { done: 2 })).toBe(`QUORUM_LOST ${NB}`);
   });
 
   it("refuses an undo that would now cost the quorum", async () => {
     const parts = [act("start", [NB], [2], "stop")];
     expect(await outcome(new State(), parts, { done: 1, undo: true })).toBe("passed");
-    expect(await outcome(new State().with("dead", 3), parts, { done: 1, undo: true })).toMatch(/would lose its quorum/);
+    expect(await outcome(new State().with("dead", 3), parts, { done: 1, undo: true })).toBe(`QUORUM_LOST ${NB}`);
   });
 
   it("refuses an undo that drops the writes of a new cluster which something else has started", async () => {
     const parts = [...rebuild([NB], undefined).slice(0, 3), { ...act("start", [NB], ALL, "stop"), effects: [] }];
     const state = new State().cluster(NEW, ALL);
     const more = { plan: { kind: "restore" }, done: 4 } as const;
-    expect(await outcome(state, parts, { ...more, undo: true })).toMatch(/would lose acknowledged writes/);
+    expect(await outcome(state, parts, { ...more, undo: true })).toBe(`WRITES_LOST ${NB}`);
     expect(await outcome(state, parts, { ...more, undo: "lose writes" })).toBe("passed");
   });
 });

@@ -5,7 +5,9 @@ import type { RehearsePlanOptions } from "../../src/rehearse/edge/rehearse-plan.
 import { ALL, act, BOTH, majority, type Part, planOf, rebuild } from "./parts.ts";
 import { CLUSTER, NB, observed, OTHER, outcomeOf, SB, siteOf, State } from "./states.ts";
 
-const ERASES = /ovn-northd on .* could erase OVN_Southbound .* OVN_Northbound cluster a0c8/;
+const ERASES = /^SOUTHBOUND_ERASED /;
+/** The instance runs on no member. */
+const BY_UNSEEN = `SOUTHBOUND_ERASED ${SB}`;
 const givesUp = { [NB]: [OTHER], [SB]: [OTHER] };
 const counted = { [CLUSTER]: 200, [OTHER]: 1 };
 const RUNNING = { m1: "standby", m2: "standby", m3: "active" } as const;
@@ -37,9 +39,7 @@ describe("the first member was wiped and has its own clusters, and the others ar
   });
 
   it("assumes an instance elsewhere, even if none runs on the members", async () => {
-    expect(await outcome(state, onlySouthbound, { plan, northd: all("stopped") })).toMatch(
-      /a host that ovnha cannot see/,
-    );
+    expect(await outcome(state, onlySouthbound, { plan, northd: all("stopped") })).toBe(BY_UNSEEN);
   });
 
   it("passes that if ovn-northd was not surveyed, or the other Northbound is not emptier", async () => {
@@ -51,14 +51,12 @@ describe("the first member was wiped and has its own clusters, and the others ar
     const parts = [act("stop", BOTH, [1]), start(SB), start(NB)];
     expect(await outcome(state, parts, { plan: { givesUp } })).toBe("passed");
     for (const northd of [RUNNING, undefined])
-      expect(await outcome(state, [pause, ...parts, resume], { plan: { givesUp }, northd })).toMatch(
-        /during step 5.* could erase/,
-      );
+      expect(await outcome(state, [pause, ...parts, resume], { plan: { givesUp }, northd })).toMatch(ERASES);
   });
 
   it("refuses an undo that brings the emptier Northbound back to a Southbound that the plan has started", async () => {
     const parts = [act("stop", BOTH, [1], "start"), start(SB), start(NB)];
-    expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(/during the undo.* could erase/);
+    expect(await outcome(state, parts, { plan: { givesUp } })).toMatch(ERASES);
   });
 });
 
@@ -75,12 +73,12 @@ describe("the first member was wiped and has its own clusters, and the others wo
   });
 
   it("refuses to pause the lock holder, because an instance elsewhere may be next", async () => {
-    expect(await outcome(state, [pause, stop], { plan })).toMatch(/that during step 1, .* cannot see could erase/);
+    expect(await outcome(state, [pause, stop], { plan })).toBe(BY_UNSEEN);
   });
 
   it("refuses that behind a fence too, unless the plan states that it must not be interrupted", async () => {
     const parts = [act("pause northd", [NB], ALL), stop].map((part) => ({ ...part, fence: ["m1", "m2", "m3"] }));
-    expect(await outcome(state, parts, { plan })).toMatch(/if ovnha is killed during step 1, .* could erase/);
+    expect(await outcome(state, parts, { plan })).toMatch(ERASES);
     const warned = { plan: { ...plan, warnings: [{ code: "NEEDS_FENCE", text: "" }] } } as const;
     expect(await outcome(state, parts, warned)).toBe("passed");
     expect(
@@ -106,8 +104,8 @@ describe("the first member was wiped and has its own clusters, and the others wo
     const silent = (database: string) => state(database).set(1, { isUnreachable: true });
     const run = (more: More) =>
       outcome(silent, [act(type, [NB], [2, 3])], { northd: all(before), northboundProbes: {}, ...more });
-    expect(await run({})).toMatch(/on m2 could erase .* on an unreachable member/);
-    expect(await run({ northboundProbes: { m1: "other" }, stopped: ["m1"] })).toMatch(/could erase/);
+    expect(await run({})).toBe(`SOUTHBOUND_ERASED ${SB} m2`);
+    expect(await run({ northboundProbes: { m1: "other" }, stopped: ["m1"] })).toMatch(ERASES);
     expect(await run({ northboundProbes: { m1: "nothing" } })).toBe("passed");
     expect(await run({ stopped: ["m1"] })).toBe("passed");
   });

@@ -50,31 +50,27 @@ function outcome(state: State, parts: readonly Part[], { kind = "recovery", sb, 
 describe("other clusters", () => {
   it("refuses to join the hosts of another healthy cluster into ours", async () => {
     const state = new State(6).cluster(CLUSTER, [1, 2, 3]).cluster(OTHER, [4, 5, 6]);
-    expect(await outcome(state, rejoin(1, 4, 5, 6), { clusterId: CLUSTER })).toMatch(
-      /working \w+ cluster a0c8 would lose member m4/,
-    );
+    expect(await outcome(state, rejoin(1, 4, 5, 6), { clusterId: CLUSTER })).toBe(`OTHER_CLUSTER_HARMED ${NB} m4`);
   });
 
   it("refuses to set the majority aside after a minority was rebuilt, unless the operator accepts that", async () => {
     const state = new State().cluster(OTHER, [1]);
-    expect(await outcome(state, rejoin(1, 2, 3))).toMatch(/would lose its quorum/);
-    expect(await outcome(state, rejoin(1, 2, 3), { clusterId: OTHER })).toMatch(/would lose member m2/);
+    expect(await outcome(state, rejoin(1, 2, 3))).toBe(`QUORUM_LOST ${NB}`);
+    expect(await outcome(state, rejoin(1, 2, 3), { clusterId: OTHER })).toBe(`OTHER_CLUSTER_HARMED ${NB} m2`);
     expect(await outcome(state, rejoin(1, 2, 3), { clusterId: OTHER, accept: ["SECOND_CLUSTER"] })).toBe("passed");
   });
 
   it("gives up the cluster of two wiped members, and not the only real file", async () => {
     const state = new State().cluster(OTHER, [1, 2]);
     expect(await outcome(state, rebuild("m3", 2, 3))).toBe("passed");
-    expect(await outcome(state, rebuild("m1", 2, 3))).toMatch(/would lose acknowledged writes/);
-    expect(await outcome(state, rejoin(1, 3))).toMatch(/would lose acknowledged writes/);
+    expect(await outcome(state, rebuild("m1", 2, 3))).toBe(`WRITES_LOST ${NB}`);
+    expect(await outcome(state, rejoin(1, 3))).toBe(`WRITES_LOST ${NB}`);
   });
 
   it("refuses to rebuild a minority while the others only time out", async () => {
     const state = new State().with("unreachable", 2, 3);
-    expect(await outcome(state, rebuild("m1"))).toMatch(
-      /(split brain|acknowledged writes).*m2 (is still running|has newer)/,
-    );
-    expect(await outcome(state, rebuild(undefined))).toMatch(/split brain.*m2 is still running.*m3 is still running/);
+    expect(await outcome(state, rebuild("m1"))).toMatch(/^(SPLIT_BRAIN|WRITES_LOST) /);
+    expect(await outcome(state, rebuild(undefined))).toBe(`SPLIT_BRAIN ${NB}`);
     expect(await outcome(state, rebuild("m1"), { stopped: ["m2", "m3"] })).toBe("passed");
   });
 });
@@ -83,14 +79,12 @@ describe("acknowledged writes", () => {
   const state = new State().with("dead", 1).with("old", 2, 3);
 
   it("refuses a start in which old files can outvote the only newest one", async () => {
-    expect(await outcome(state, [on("start", 1, 2, 3)])).toMatch(
-      /would lose acknowledged writes \(simulated run \d+: .*starts m., then/,
-    );
+    expect(await outcome(state, [on("start", 1, 2, 3)])).toBe(`WRITES_LOST ${NB}`);
     expect(await outcome(state, [on("start", 1, 2), LEADER, on("start", 3)])).toBe("passed");
   });
 
   it("refuses a rebuild from an old file, but not an announced loss", async () => {
-    expect(await outcome(state, rebuild("m2", 2, 3))).toMatch(/would lose acknowledged writes/);
+    expect(await outcome(state, rebuild("m2", 2, 3))).toBe(`WRITES_LOST ${NB}`);
     expect(await outcome(state, rebuild("m2", 2, 3), { accept: ["NEWER_FILE"] })).toBe("passed");
     expect(await outcome(state, rebuild("m1", 2, 3))).toBe("passed");
     expect(await outcome(state, rebuild(undefined, 2, 3))).toBe("passed");
@@ -98,7 +92,7 @@ describe("acknowledged writes", () => {
 
   it("counts what a silent member may have committed with a wiped one", async () => {
     const silent = new State().with("wiped", 2).with("unreachable", 3);
-    expect(await outcome(silent, rebuild("m1", 2))).toMatch(/would lose acknowledged writes.*m3 has newer/);
+    expect(await outcome(silent, rebuild("m1", 2))).toBe(`WRITES_LOST ${NB}`);
   });
 
   it("does not count entries that only a deposed leader has", async () => {
@@ -110,21 +104,19 @@ describe("acknowledged writes", () => {
 describe("members", () => {
   it("refuses to replace a member with a torn record that is only cut off", async () => {
     const parts = [on("stop", 3), kick(3), ...rejoin(1, 3)];
-    expect(await outcome(new State().with("isolated", 3).set(3, { isTorn: true }), parts)).toMatch(
-      /would lose member m3/,
-    );
+    expect(await outcome(new State().with("isolated", 3).set(3, { isTorn: true }), parts)).toBe(`MEMBER_LOST ${NB} m3`);
     expect(await outcome(new State().with("damaged", 3), parts)).toBe("passed");
   });
 
   it("refuses to kick a member that answers the operator", async () => {
-    expect(await outcome(new State().with("isolated", 3), [kick(3)], { kind: "kick" })).toMatch(/would lose member m3/);
+    expect(await outcome(new State().with("isolated", 3), [kick(3)], { kind: "kick" })).toBe(`MEMBER_LOST ${NB} m3`);
     expect(await outcome(new State().with("unreachable", 3), [kick(3)], { kind: "kick" })).toBe("passed");
   });
 
   it("refuses to restart a server whose file was damaged under it", async () => {
     const state = new State();
     state.set(3, { afterStop: { file: { ...state.members[2]!.file!, isRefused: true } } });
-    expect(await outcome(state, [on("restart", 3)])).toMatch(/would lose member m3/);
+    expect(await outcome(state, [on("restart", 3)])).toBe(`MEMBER_LOST ${NB} m3`);
   });
 });
 
@@ -134,7 +126,7 @@ describe("quorum", () => {
     const restart = (isShared: boolean): Part[] => [
       { effects: serviceEffects(siteOf(3, isShared), "restart", "m2", [NB]) },
     ];
-    expect(await outcome(new State(), restart(true), { sb })).toMatch(/OVN_Southbound would lose its quorum in step 1/);
+    expect(await outcome(new State(), restart(true), { sb })).toBe(`QUORUM_LOST ${SB}`);
     expect(await outcome(new State(), restart(false), { sb })).toBe("passed");
   });
 
@@ -145,15 +137,13 @@ describe("quorum", () => {
 
   it("refuses an undo that stops the quorum that a start has brought back", async () => {
     const state = new State().with("dead", 2).with("isolated", 3);
-    expect(await outcome(state, [undone(on("start", 2), on("stop", 2))])).toMatch(
-      /would lose its quorum.*undone after step 1/,
-    );
+    expect(await outcome(state, [undone(on("start", 2), on("stop", 2))])).toBe(`QUORUM_LOST ${NB}`);
     expect(await outcome(state, [on("start", 2)])).toBe("passed");
   });
 
   it("refuses an undo that forgets to start a server again", async () => {
     const rest = [undone(on("take file", 3), on("return file", 3)), on("return file", 3), on("start", 3)];
-    expect(await outcome(new State(), [on("stop", 3), ...rest])).toMatch(/would lose member m3.*undone after step 2/);
+    expect(await outcome(new State(), [on("stop", 3), ...rest])).toBe(`MEMBER_LOST ${NB} m3`);
     expect(await outcome(new State(), [undone(on("stop", 3), on("start", 3)), ...rest])).toBe("passed");
   });
 });

@@ -184,7 +184,7 @@ export function hostsOf(site: Site, { databases, endedMs }: Observation): Restor
   };
 }
 
-/** The blocker of the rehearsal, `passed`, or `stuck` if the plan never reached its last effect. No clock limits it. */
+/** Returns the harm as `CODE DATABASE MEMBER`, `passed`, or `stuck` if the plan never reached its last effect. No clock limits it. */
 export async function outcomeOf(
   plan: Plan,
   site: Site,
@@ -196,5 +196,7 @@ export async function outcomeOf(
     variationsMax: 12,
     ...options,
   });
-  return blockers[0]?.text ?? (rehearsal?.variations === 0 ? "stuck" : "passed");
+  const [{ code = "", harm = undefined } = {}] = blockers;
+  if (harm !== undefined) return `${harm.code} ${harm.database} ${harm.member ?? ""}`.trim();
+  return code || (rehearsal?.variations === 0 ? "stuck" : "passed");
 }
