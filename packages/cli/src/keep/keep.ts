@@ -120,7 +120,7 @@ async function keep(first: Site, flags: Flags, terminal: Terminal): Promise<void
       podRejection = notices.find(({ code }) => code === "pods-rejected")?.text;
     },
     onProgress: (progress) => {
-      if (progress.type === "step") log.line("step", progress.step.title);
+      if (progress.type === "step") log.line("step", progress.step.title, { step: progress.step.id });
     },
   });
   let rights: string | undefined;

@@ -17,6 +17,12 @@ import type { ProtectionEvent } from "./protection.ts";
 import { type FailedDelivery, Receiver } from "./receiver.ts";
 
 type LogFlags = SiteFlags & { readonly json?: boolean };
+type Details = Pick<KeeperEvent, "action" | "setAside"> & {
+  /** The rule that keeps the keeper from acting. */
+  readonly code?: string | undefined;
+  /** The ID of a step that begins. */
+  readonly step?: string | undefined;
+};
 
 /** A lasting error is printed again after this time, in ms. */
 const REPEAT_MS = 600_000;
@@ -69,7 +75,8 @@ export class KeeperLog {
       this.error(text);
       return;
     }
-    this.line(event, text, decision?.code);
+    const action = decision !== undefined && "action" in decision ? decision.action : reported.action;
+    this.line(event, text, { code: decision?.code, action, setAside: reported.setAside });
     if (isRepeat || event === "waiting" || (event === "idle" && !this.#hasPostedProblem)) return;
     const warning = lossWarning(reported);
     if (warning !== undefined) this.#kubernetes.add({ at: new Date().toISOString(), ...warning });
@@ -138,12 +145,12 @@ export class KeeperLog {
     this.#post("error", text);
   }
 
-  /** Prints one line. `code` names the rule that keeps the keeper from acting. */
-  line(event: string, text: string, code?: string): void {
+  /** Prints one line. In text, it shows the name under which the manual lists its rule or action. */
+  line(event: string, text: string, details: Details = {}): void {
     const at = new Date().toISOString();
-    const rule = code === undefined ? "" : `(${code}) `;
-    if (this.#flags.json === true) printJsonLine(this.#terminal, { at, event, text, code });
-    else print(this.#terminal, `${at} ${event}: ${rule}${visibleLine(text)}\n`);
+    const name = details.code ?? details.action;
+    if (this.#flags.json === true) printJsonLine(this.#terminal, { at, event, text, ...details });
+    else print(this.#terminal, `${at} ${event}: ${name === undefined ? "" : `(${name}) `}${visibleLine(text)}\n`);
   }
 
   async flush(site: Site): Promise<void> {
