@@ -1,5 +1,6 @@
 /** The API server rejects new pods during an outage. */
 import { RECOVER } from "../lab/interruptions.ts";
+import { mustHaveCode } from "../lab/json-report.ts";
 import { NAMESPACE } from "./api.ts";
 import { foundingStory } from "./damage.ts";
 import { mustShow } from "./held.ts";
@@ -34,7 +35,7 @@ export const ADMISSION: Trial = {
     using _suspended = suspendDeletions(lab);
     await lab.operator.must("backup", "take", "--into", "backups");
     await lab.apply([DEAD_WEBHOOK]);
-    const whileHealthy = await lab.colleague.ovnha(["doctor"]);
+    const whileHealthy = await lab.colleague.ovnha(["doctor", "--json"]);
     const restart = await lab.colleague.ovnha(["restart", "--dry-run"]);
     await foundingStory(lab);
     oracle.before();
@@ -42,7 +43,7 @@ export const ADMISSION: Trial = {
     const commands = [RECOVER, ["restore", "backups", "--yes"], ["doctor"]];
     await Promise.all(commands.map((command) => mustReport(lab, command, WEBHOOK_ANSWER)));
     mustShow(restart.output, WEBHOOK_ANSWER);
-    mustShow(whileHealthy.output, /webhook-fail-closed.*validatingwebhookconfiguration\/policy/);
+    mustHaveCode(whileHealthy, "webhook-fail-closed", "validatingwebhookconfiguration/policy");
     await lab.kubectl("delete", "validatingwebhookconfiguration", "policy");
 
     await lab.kubectl("label", "namespace", NAMESPACE, `${POD_SECURITY}=baseline`);
@@ -51,7 +52,7 @@ export const ADMISSION: Trial = {
 
     await lab.kubectl("create", "quota", "few-pods", "--hard=pods=1");
     await lab.kubectl("wait", "quota/few-pods", "--for=jsonpath={.status.used.pods}", "--timeout=200s");
-    await mustReport(lab, RECOVER, /Cause pods-rejected.*exceeded quota: few-pods/);
+    await mustReport(lab, RECOVER, /pods-rejected.*exceeded quota: few-pods/);
     await lab.kubectl("delete", "quota", "few-pods");
 
     // The controller has kept writing to the new cluster. On a slow machine it is now too large to be discarded without consent.

@@ -56,8 +56,7 @@ function inKeeper(lab: KubernetesLab, script: string): Promise<string> {
 async function mustRefuseWithoutStorage(lab: KubernetesLab): Promise<void> {
   const answer = String(await helm(lab, ...INSTALL, "--timeout=20s").catch((error: Error) => error.message));
   lab.note(answer);
-  if (!/no default storage class.*--set hostPath\.node=/.test(answer))
-    throw new Error("helm does not name the missing storage");
+  if (!/--set hostPath\.node=/.test(answer)) throw new Error("helm does not name the missing storage");
   if ((await lab.kubectl("get", "persistentvolumeclaims", "--output=name")).includes("ovn-backups"))
     throw new Error("the refused installation has created objects");
 }

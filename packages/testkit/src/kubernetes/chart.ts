@@ -137,7 +137,7 @@ async function heal(lab: KubernetesLab, outage: Outage, oracle: Oracle, other: O
   if (complaints.length > 0) throw new Error(complaints.join("; "));
   await lab.until("the keeper to be idle again", () => keeperState(lab) === "idle");
   if (pidOf(lab.node(NODE), KEEPER) !== keeper) throw new Error("the keeper was restarted");
-  if (!/ done: .*rebuild/.test(keeperLog(lab))) throw new Error("the keeper reports no rebuild");
+  if (!/ done: \(rebuild\)/.test(keeperLog(lab))) throw new Error("the keeper reports no rebuild");
   return seconds;
 }
 

@@ -23,7 +23,8 @@ export const DEPLOYED: Readonly<Record<string, Trial>> = {
       const complaints = await oracle.judge(KEEPER_MS);
       const log = await lab.kubectl("logs", "deployment/ovnha", "--container=keeper");
       lab.note(log);
-      if (complaints.length > 0 || !/ done: .*master3/.test(log)) throw new Error("the keeper did not repair master3");
+      if (complaints.length > 0 || !/ done: \(rejoin\).*master3/.test(log))
+        throw new Error("the keeper did not repair master3");
       await mustUseExactly(lab, "ovnha-keeper");
     },
   },

@@ -79,7 +79,7 @@ async function mustLetFirstMasterJoin(lab: KubernetesLab, oracle: Oracle): Promi
   const bootedMs = Date.now();
   await boot(lab);
   oracle.before();
-  const done = await keeper.says(/^done: .*remove/, bootedMs);
+  const done = await keeper.says(/^done: \(remove-ids\)/, bootedMs);
   await keeper.says(/^idle/, done.atMs);
   const complaints = [...(await oracle.judge(TIDY_MS)), ...oracle.emptyClusters()];
   assert.deepEqual(complaints, [], complaints.join("; "));

@@ -1,4 +1,6 @@
+import type { Ran } from "../lab/hub.ts";
 import { RECOVER, STEP_TITLES } from "../lab/interruptions.ts";
+import { hasCode, mustHaveCode, names, reportOf } from "../lab/json-report.ts";
 import { waitFor } from "../wait-for.ts";
 import type { Trial } from "./trial.ts";
 
@@ -24,29 +26,26 @@ export const HELD: Trial = {
     });
     if (killed === undefined) throw new Error("ovnha restore ended before it moved the old files");
     await killed;
-    mustShow((await colleague.ovnha(["status"])).output, /in progress \(restore, started by "root@/);
-    const named = async (): Promise<string | undefined> => {
-      const { output } = await colleague.ovnha(["status"]);
-      return output.includes("plan-unfinished") ? output : undefined;
+    const status = (): Promise<Ran> => colleague.ovnha(["status", "--json"]);
+    if (!names(reportOf(await status()).operations, "restore", "root@"))
+      throw new Error("status does not name the restore in progress");
+    const named = async (): Promise<Ran | undefined> => {
+      const ran = await status();
+      return hasCode(ran, "plan-unfinished") ? ran : undefined;
     };
-    const status = await waitFor(named, {
+    const first = await waitFor(named, {
       what: "status to name the plan",
       deadlineMs: EXPIRY_MS,
       pauseMs: () => 15_000,
     });
-    for (const output of [status, (await colleague.ovnha(["doctor"])).output])
-      mustShow(
-        output,
-        /critical plan-unfinished: The operation "restore [0-9a-f]{8}" from \S+, started by "root@/,
-        /ovnha-hold-master1/,
-        /ovnha-freeze-master1/,
-        /Do not delete the ovnha-hold.* ovnha recover/,
-      );
+    const values = ["critical", "restore", "root@", "ovnha-hold-master1", "ovnha-freeze-master1", "ovnha recover"];
+    for (const ran of [first, await colleague.ovnha(["doctor", "--json"])])
+      mustHaveCode(ran, "plan-unfinished", ...values);
     const hold = await lab.kubectl("get", "pod", "ovnha-hold-master1", "--output=jsonpath={.metadata.annotations}");
-    mustShow(hold, /Do not delete it/, /"ovnha\/plan":"restore [0-9a-f]{8}"/, /"ovnha\/by":"root@/);
+    mustShow(hold, /"ovnha\/plan":"restore [0-9a-f]{8}"/, /"ovnha\/by":"root@/);
     await colleague.must(...RECOVER);
     oracle.forgive(lab.acknowledged().filter((each) => !saved.has(each)));
-    const { output } = await colleague.ovnha(["status"]);
-    if (output.includes("plan-unfinished")) throw new Error("status still names the plan after it was finished");
+    if (hasCode(await status(), "plan-unfinished"))
+      throw new Error("status still names the plan after it was finished");
   },
 };

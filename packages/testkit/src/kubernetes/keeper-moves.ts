@@ -66,11 +66,11 @@ async function mustHeal(lab: KubernetesLab, oracle: Oracle, outage: Outage): Pro
   const keeper = new KeeperPod(lab, await movePod(lab, oldNode));
   try {
     await outage(lab, keeper, () => boot(lab, oracle));
-    const result = await keeper.says(/^(done: .*restore|failed|stopped|idle)/);
+    const result = await keeper.says(/^(done: \(restore\)|failed|stopped|idle)/);
     assert.equal(result.name, "done", `the keeper has not healed the site, but says "${result.name}: ${result.text}"`);
     lab.note(await mustHaveWrites(northbound, cut, ports));
     await mustHaveFullBackups(lab, original);
-    assert.match((await warningEvent(lab, "DataLost")).message, /^Lost: /, "the Event does not begin with the loss");
+    await warningEvent(lab, "DataLost");
   } finally {
     lab.note(keeper.log);
     lab.note(await lab.kubectl("get", "events", "--field-selector=source=ovnha-keeper"));

@@ -53,7 +53,7 @@ export const KEEPER_REBOOTS_FIRST: Trial = {
     const cut = { writes: [], atMs: Date.now(), lossMs: 0 };
     await mustRestore(lab, oracle, keeper, cut, ports).finally(() => lab.note(keeper.log));
     assert.match(
-      (await keeper.says(/^done: .*restore/)).text,
+      (await keeper.says(/^done: \(restore\)/)).text,
       /\d+ committed Raft/,
       "the keeper does not report the loss",
     );
@@ -84,7 +84,7 @@ async function mustRestore(
   await lab.until("the agents", () => lab.nodes.every((node) => agentsOn(node).length === AGENTS.length));
   oracle.before();
 
-  const result = await keeper.says(/^(done: .*restore|failed|stopped|needs-person)/, cut.atMs);
+  const result = await keeper.says(/^(done: \(restore\)|failed|stopped|needs-person)/, cut.atMs);
   assert.equal(result.name, "done", `the keeper has not restored: ${result.text}`);
   lab.note(await mustHaveWrites(northbound(lab), cut, ports));
 

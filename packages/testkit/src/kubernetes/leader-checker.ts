@@ -1,10 +1,10 @@
 /** Trials for Kube-OVN's leader checker, which connects to a Raft port and in four versions deletes database files. */
 import { rmSync, writeFileSync } from "node:fs";
 import { RECOVER } from "../lab/interruptions.ts";
+import { mustBeRefused, mustHaveCode } from "../lab/json-report.ts";
 import { KEYS } from "../lab/server.ts";
 import { textOf } from "../processes.ts";
 import { NAMESPACE } from "./api.ts";
-import { mustShow } from "./held.ts";
 import type { KubernetesLab } from "./lab.ts";
 import { IMAGE, manifest } from "./manifests.ts";
 import type { Trial } from "./trial.ts";
@@ -14,7 +14,7 @@ const SUSPENDED = "var/log/ovn/checker-suspended";
 const DELETIONS = "var/log/ovn/checker-deletions";
 /** A command that should refuse, and runs its plan instead, is ended after this time. */
 const REFUSAL_LIMIT_S = 150;
-const UPGRADE = /upgrade Kube-OVN to v1\.15\.11/i;
+const FIXED_IN = "v1.15.11";
 
 export const LEADER_CHECKER: Readonly<Record<string, Trial>> = {
   "checker-dial": {
@@ -39,12 +39,11 @@ export const LEADER_CHECKER: Readonly<Record<string, Trial>> = {
         ["replace", "master3", "--yes", "--accept", "still-alive"],
         ["leave", "nb", "master3", "--yes"],
       ]) {
-        const { code, output } = await lab.operator.ovnha(command, undefined, REFUSAL_LIMIT_S);
+        const ran = await lab.operator.ovnha([...command, "--json"], undefined, REFUSAL_LIMIT_S);
         mustHaveNoDeletions(lab);
-        if (code !== 1) throw new Error(`ovnha ${command[0]} exited with ${code}, and must refuse with 1`);
-        mustShow(output, UPGRADE);
+        mustBeRefused(ran, "LEADER_CHECKER", FIXED_IN);
       }
-      mustShow((await lab.operator.ovnha(["doctor"])).output, /warning leader-checker-unsafe/, UPGRADE);
+      mustHaveCode(await lab.operator.ovnha(["doctor", "--json"]), "leader-checker-unsafe", "warning", FIXED_IN);
     },
   },
   "checker-aftermath": {

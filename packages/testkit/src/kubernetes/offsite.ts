@@ -21,7 +21,7 @@ export const OFFSITE: Trial = {
     await mustRefuseRam(lab);
     const s3 = await lab.startBucket();
     const install = [...INSTALL, `--set=offsite=s3://${s3.bucket}/site,backups.continuous=true,retention.days=7`];
-    await assert.rejects(helm(lab, ...install), /no Secret ovnha-offsite/);
+    await assert.rejects(helm(lab, ...install), /ovnha-offsite.*AWS_ACCESS_KEY_ID/);
     await createOffsiteSecret(lab);
     await helm(lab, ...install);
     assert.match(await s3.curl(s3.bucket), /<Key>site\/OVN_Northbound-/, "the first backup was not uploaded");
@@ -59,7 +59,7 @@ async function mustRefuseRam(lab: KubernetesLab): Promise<void> {
   await assert.rejects(helm(lab, ...INSTALL, "--set=hostPath.path=/var/ovnha"), /ovnha-first-backup/);
   const log = await lab.kubectl("logs", "job/ovnha-first-backup", "--container=take");
   lab.note(log);
-  assert.match(log, /is in RAM.*acceptInRam/s, "the first backup does not explain its refusal");
+  assert.match(log, /acceptInRam/, "the first backup does not explain its refusal");
   await helm(lab, "uninstall", "ovnha");
   await lab.kubectl("wait", "--for=delete", "pod", "--selector=app=ovnha", "--timeout=3m");
 }

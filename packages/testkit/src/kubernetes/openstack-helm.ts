@@ -1,6 +1,7 @@
 /** An imitation of the chart ovn of openstack-helm. It runs beside Kube-OVN, which the oracle expects to stay as it is. */
 import { rmSync } from "node:fs";
 import { KEYS, type Key } from "../lab/server.ts";
+import { mustBeRefused } from "../lab/json-report.ts";
 import { without } from "../lab/oracle/verdict.ts";
 import { pace } from "../pace.ts";
 import { claimTemplate, inNamespace, localVolume } from "./hosted.ts";
@@ -104,9 +105,9 @@ async function restartUnderWrites(lab: KubernetesLab): Promise<void> {
 async function mustRefuse(lab: KubernetesLab, ...args: readonly string[]): Promise<void> {
   const state = async (): Promise<string> => [await podIds(lab), await serverIds(lab)].join();
   const before = await state();
-  const { code, output, kubectlCalls } = await lab.operator.ovnha([...args, "--yes"]);
-  if (code === 0 || !/only\s+monitor/.test(output)) throw new Error(`ovnha ${args[0]} is not refused with its reason`);
-  const hasActed = kubectlCalls.some((call) =>
+  const ran = await lab.operator.ovnha([...args, "--yes", "--json"]);
+  mustBeRefused(ran, "NO_COMMANDS", "openstack-helm");
+  const hasActed = ran.kubectlCalls.some((call) =>
     /(^| )(delete|scale|apply|create|patch) /.test(call.split(" -- ")[0] ?? ""),
   );
   if (hasActed || (await state()) !== before) throw new Error(`ovnha ${args[0]} has changed a pod or a server`);

@@ -13,7 +13,7 @@ import type { Trial } from "./trial.ts";
 /** Only the writes of this last period before the power cut may be lost. */
 const LOSS_MS = 1_000;
 export const OUTAGE_PODS = 10;
-const VERDICT = /^(done: .*(restore|rebuild)|refused|failed|stopped|needs-person)/;
+const VERDICT = /^(done: \((restore|rebuild)\)|refused|failed|stopped|needs-person)/;
 
 /** Wipes masters during writes. It may leave some of them off. */
 type Wipe = (lab: KubernetesLab) => Promise<PowerCut>;

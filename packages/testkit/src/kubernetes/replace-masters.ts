@@ -66,7 +66,7 @@ export const NEW_FIRST_MASTER: Trial = {
   },
   async act(lab, oracle) {
     const keeper = new KeeperPod(lab, NODE);
-    await keeper.says(/^done: .*stop the newly bootstrapped/).finally(() => lab.note(keeper.log));
+    await keeper.says(/^done: \(contain\)/).finally(() => lab.note(keeper.log));
     // Only the operator knows that the vanished masters will not return with newer data.
     const { output } = await lab.operator.ovnha(["recover", "--namespace", NAMESPACE, "--dry-run"]);
     const stopped = [...new Set(output.match(/--stopped [\d.]+\d/g))].flatMap((flag) => flag.split(" "));

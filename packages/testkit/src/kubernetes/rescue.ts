@@ -32,9 +32,9 @@ async function loseAllAndRestore(lab: KubernetesLab, oracle: Oracle, keeper: Kee
   assert(backups !== "" && writes.some((name) => !backups.includes(name)), "no write is newer than a regular backup");
 
   await wipeTwo(lab);
-  const first = await keeper.says(/^(rescued|needs-person|acting: .*rebuild)/);
+  const first = await keeper.says(/^(rescued|needs-person|acting: \(rebuild\))/);
   assert.equal(first.name, "rescued", "the keeper did not save the surviving file");
-  await keeper.says(/^done: .*stop the newly bootstrapped/);
+  await keeper.says(/^done: \(contain\)/);
   await lab.wipe("master3");
   const wipedMs = Date.now();
   await lab.node("master3").powerOn();

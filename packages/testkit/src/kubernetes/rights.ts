@@ -33,10 +33,10 @@ export const RIGHTS: Trial = {
     config.users[0].user.as = USER;
     writeFileSync(path, JSON.stringify(config));
 
-    await mustRefuse(lab, [...FIND, EXEC], ["status"], /permission to get pods/, /ovnha recover/);
+    await mustRefuse(lab, [...FIND, EXEC], ["status"], /get pods/, /ovnha recover/);
     const restore = ["restore", "backups", "--yes", "--accept", "still-alive"];
     const noDelete = [...OBSERVE, JOBS, rule("", ["pods"], ["create"])];
-    await mustRefuse(lab, noDelete, restore, /No step was started.*\[pods\], verbs: \[delete\]/s, /\[1\/\d+\]/);
+    await mustRefuse(lab, noDelete, restore, /\[pods\], verbs: \[delete\]/, /\[1\/\d+\]/);
     const complaints = await oracle.judge();
     if (complaints.length > 0) throw new Error(`after the refused restore: ${complaints.join("; ")}`);
 

@@ -42,10 +42,10 @@ export const KEEPER_FENCES: Trial = {
     const earlier = lockLosses();
     await keeper.signal("CONT");
     try {
-      await keeper.says(/^done: .*stop the newly bootstrapped/);
+      await keeper.says(/^done: \(contain\)/);
       if (lockLosses() === earlier) throw new Error("the active ovn-northd was not fenced");
       for (const node of survivors(lab)) await node.run("nft", "delete table ip split");
-      const { atMs } = await keeper.says(/^done: .*replace master1/);
+      const { atMs } = await keeper.says(/^done: \(rejoin\).*master1/);
       await keeper.says(/^idle/, atMs);
     } finally {
       lab.note(keeperLog(lab));

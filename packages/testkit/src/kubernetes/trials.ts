@@ -1,5 +1,6 @@
 /** Situations of Kube-OVN, and what an operator with only a kubeconfig does in each. A new trial is one entry. */
 import { RECOVER, TAKE_OVER_MS } from "../lab/interruptions.ts";
+import { mustBeRefused, names, reportOf } from "../lab/json-report.ts";
 import type { Step } from "../lab/operator.ts";
 import { recordsBelow } from "../lab/oracle/evidence.ts";
 import { hashOf } from "../lab/pairs/cases.ts";
@@ -52,8 +53,7 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       "a power cut wipes master1 and master2, the controller refills their new cluster, and the CNI folders are empty",
     damage: foundingStory,
     async act(lab) {
-      const { code, output } = await lab.operator.ovnha(RECOVER);
-      mustShow(`${code} ${output}`, /^1 .*Nothing was changed.*ovnha recover --accept second-cluster/);
+      mustBeRefused(await lab.operator.ovnha([...RECOVER, "--json"]), "SECOND_CLUSTER", "second-cluster");
       await lab.pods.create("outage", 10);
       await lab.operator.must(...RECOVER, "--accept", "second-cluster");
     },
@@ -125,10 +125,8 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       const replace = ["replace", "master2", "--yes", "--accept", "still-alive"];
       await backUp(lab);
       await lab.kubectl("label", "node", "master2", "kube-ovn/role-");
-      for (const args of [replace, ["restore", "backups", "--yes", "--accept", "still-alive"]]) {
-        const { code, output } = await lab.operator.ovnha(args);
-        mustShow(`${code} ${output}`, /^1 .*master2: the server cannot be started/);
-      }
+      for (const args of [replace, ["restore", "backups", "--yes", "--accept", "still-alive"]])
+        mustBeRefused(await lab.operator.ovnha([...args, "--json"]), "CANNOT_START", "master2");
       await lab.kubectl("label", "node", "master2", "kube-ovn/role=master");
       await lab.operator.must(...replace);
     },
@@ -141,14 +139,18 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
       await lab.kubectl("wait", "node/master2", "--for=condition=Ready=Unknown", "--timeout=200s");
     },
     async act(lab, oracle) {
-      mustShow((await lab.operator.ovnha(["doctor"])).output, /Needs manual action:.*ovnha recover --stopped master2/);
-      const { code, output } = await lab.operator.ovnha([...RECOVER, "--stopped", "master2"]);
-      if (code !== 1 || !/Needs manual action:\n.*master2/.test(output))
-        throw new Error(`ovnha recover ended with exit code ${code}, and must leave master2 to the operator with 1`);
+      mustShow((await lab.operator.ovnha(["doctor"])).output, /ovnha recover --stopped master2/);
+      const ran = await lab.operator.ovnha([...RECOVER, "--stopped", "master2", "--json"]);
+      if (ran.code !== 1 || !names(reportOf(ran).plan?.questions, "master2"))
+        throw new Error(
+          `ovnha recover ended with exit code ${ran.code}, and must leave master2 to the operator with 1`,
+        );
       await mustBeHealthy(oracle, "while master2 is off");
       await lab.node("master2").powerOn();
       await lab.kubectl("wait", "node/master2", "--for=condition=Ready", "--timeout=200s");
-      mustShow((await lab.operator.ovnha(["doctor"])).output, /for this repair:.*master2/);
+      const { nextStep } = reportOf(await lab.operator.ovnha(["doctor", "--json"]));
+      if (nextStep?.state === "refused" || !names(nextStep?.actions, "master2"))
+        throw new Error("doctor does not offer to repair master2");
       await lab.operator.must(...RECOVER);
     },
   },

@@ -16,6 +16,7 @@ export type Ran = {
   readonly code: number | undefined;
   /** Standard output and standard error. */
   readonly output: string;
+  readonly stdout: string;
   readonly ms: number;
 };
 
@@ -34,17 +35,19 @@ export function enter(pid: number, command: readonly string[]): Child {
   return start(["nsenter", `--target=${pid}`, "--mount", "--net", "--uts", "--pid", ...command]);
 }
 
-/** Collects the output until the process has ended. `onOutput` gets all output so far. */
-export async function finished(child: Child, onOutput?: (output: string) => void): Promise<Ran> {
+/** Collects the output until the process has ended. `onOutput` gets all output so far, and the part of it on standard error. */
+export async function finished(child: Child, onOutput?: (output: string, stderr: string) => void): Promise<Ran> {
   const startMs = performance.now();
   let output = "";
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding("utf8").on("data", (text: string) => {
+  const texts = { stdout: "", stderr: "" };
+  for (const name of ["stdout", "stderr"] as const)
+    child[name].setEncoding("utf8").on("data", (text: string) => {
       output = (output + text).slice(-OUTPUT_MAX);
-      onOutput?.(output);
+      texts[name] = (texts[name] + text).slice(-OUTPUT_MAX);
+      onOutput?.(output, texts.stderr);
     });
   await once(child, "close");
-  return { code: child.exitCode ?? undefined, output, ms: performance.now() - startMs };
+  return { code: child.exitCode ?? undefined, output, stdout: texts.stdout, ms: performance.now() - startMs };
 }
 
 /** Returns the output of a command, and throws if it fails. */

@@ -3,6 +3,7 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path";
 import type { Host } from "./host.ts";
 import { type Child, finished, type Ran } from "./hub.ts";
+import { codedIn, reportOf } from "./json-report.ts";
 import { TLS_FILES } from "./tls.ts";
 
 export const SITE_FILE = "/root/.config/ovnha/site.yaml";
@@ -97,11 +98,17 @@ export class Operator {
   }
 }
 
-/** Reports each line that `ovnha` prints, and calls `onStep` when a step starts. */
-export function followSteps(child: Child, report: (text: string) => void, onStep?: (step: Step) => void): Promise<Ran> {
+/** Reports each line that `ovnha` prints, but of its JSON only a summary. Calls `onStep` when a step starts. */
+export async function followSteps(
+  child: Child,
+  report: (text: string) => void,
+  onStep?: (step: Step) => void,
+): Promise<Ran> {
   child.stdin.end();
   let reported = 0;
-  return finished(child, (output) => {
+  const isJson = child.spawnargs.includes("--json");
+  const ran = await finished(child, (both, stderr) => {
+    const output = isJson ? stderr : both;
     const end = output.lastIndexOf("\n");
     for (const line of end < reported ? [] : output.slice(reported, end).split("\n")) {
       report(`  ${line}`);
@@ -110,6 +117,12 @@ export function followSteps(child: Child, report: (text: string) => void, onStep
     }
     reported = end + 1;
   });
+  if (isJson && ran.code !== undefined) {
+    const json = reportOf(ran);
+    const parts = json.parts?.map(({ name, state }) => `${name} ${state}`) ?? [];
+    report(`  JSON: ${[...new Set(codedIn(json).map(({ code }) => code)), ...parts].join(", ")}`);
+  }
+  return ran;
 }
 
 /** The printed plan has the same titles, but only the line of a running step starts with a counter such as "[3/9]". */

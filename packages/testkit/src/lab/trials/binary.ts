@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync } from "node:fs";
 import { ovnhaBinary } from "../../ovnha-program.ts";
+import { mustBeRefused } from "../json-report.ts";
 import type { Lab } from "../lab.ts";
 import { KEEPER_RESTORE } from "./keeper-restore.ts";
+import { mustBeGuarded } from "./protect-check.ts";
 import { installedFiles } from "./protect-failures.ts";
 import type { Trial } from "./trial.ts";
 
@@ -27,8 +29,7 @@ async function switchBothWays(lab: Lab): Promise<void> {
 
   operator.variables = ["PATH=/root:/usr/sbin:/usr/bin"];
   await lab.member("m3").run("mount", "-o", "remount,bind,noexec", "/usr/local/lib");
-  const { code, output } = await operator.ovnha(["protect", "--yes"]);
-  assert.match(`${code} ${output}`, /^1 .*m3: .*noexec/s, "protect does not refuse m3");
+  mustBeRefused(await operator.ovnha(["protect", "--yes", "--json"]), "m3", "noexec");
   assert.deepEqual(await installed(), withNpm, "the refused update has changed a host");
   await lab.member("m3").run("mount", "-o", "remount,bind,exec", "/usr/local/lib");
 
@@ -52,9 +53,7 @@ export const BINARY_TRIALS: Readonly<Record<string, Trial>> = {
     setUp: removeNode,
     async act(lab) {
       await KEEPER_RESTORE.act?.(lab);
-      const { output } = await lab.operator.ovnha(["protect", "--check"]);
-      assert.match(output, /serves metrics/, "the check cannot scrape the exporter");
-      assert.match(output, /disk guards +on m\d, m\d, m\d/, "a guard is not active");
+      await mustBeGuarded(lab, "exporter");
     },
   },
   "binary-updates": {

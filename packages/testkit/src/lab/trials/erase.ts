@@ -1,6 +1,7 @@
 /** Trials in which `recover` meets an ovn-northd that can erase Southbound, or has erased it. */
 import assert from "node:assert/strict";
 import { readReply } from "../../advice/reply.ts";
+import { mustHaveCode } from "../json-report.ts";
 import { waitFor } from "../../wait-for.ts";
 import { PATHS } from "../guests.ts";
 import { RECOVER } from "../interruptions.ts";
@@ -23,8 +24,6 @@ import {
 } from "./split-brain.ts";
 import type { Trial } from "./trial.ts";
 
-/** The code, and m2 on the same line or one of the next two. */
-const NAMES_ERASER = /m2\b.*southbound-erased|southbound-erased(.*\n){0,2}.*\bm2\b/;
 const TRAFFIC_MS = 30_000;
 
 async function mustNotStartNorthd(lab: Lab, when: string): Promise<void> {
@@ -110,7 +109,7 @@ export const ERASE_TRIALS: Readonly<Record<string, Trial>> = {
       await setRouteToFirst(lab, "cut");
     },
     async act(lab) {
-      const { output } = await lab.operator.ovnha(["doctor"]);
+      const diagnosis = await lab.operator.ovnha(["doctor", "--json"]);
       await lab.operator.ovnha(RECOVER);
       const paths = await workingPaths(lab);
       const bindings = await realBindings(lab);
@@ -119,7 +118,7 @@ export const ERASE_TRIALS: Readonly<Record<string, Trial>> = {
       // The oracle compares with the erased Southbound, so it would accept a second outage.
       const harm = [...erasureOf(bindings, await realBindings(lab)), ...packetLosses(paths, await measurePaths(lab))];
       assert(harm.length === 0, `after the traffic had returned: ${harm.join("; ")}`);
-      assert.match(output, NAMES_ERASER, "doctor did not report southbound-erased for m2");
+      mustHaveCode(diagnosis, "southbound-erased", "m2");
     },
   },
 };

@@ -36,7 +36,7 @@ async function silenceDuringContainment(lab: Lab, keeper: RunningKeeper): Promis
   // A stop command that is faster than the packet filter must have no effect either.
   const allowStops = await refuseStops(lab);
   await keeper.start();
-  await waitFor(() => keeper.events.some((event) => /^step: (?!Pause)/.test(event)), {
+  await waitFor(() => keeper.events.some((event) => /^step: (?!\(pause\))/.test(event)), {
     what: "the keeper's first step",
     pauseMs: () => 10,
   });
@@ -129,7 +129,7 @@ export const KEEPER_ERASE_TRIALS: Readonly<Record<string, Trial>> = {
     async (lab, keeper) => {
       await using _thief = new LockThief(lab);
       await keeper.start();
-      await keeper.says(/^done: .*replace m1/, REPAIR_MS);
+      await keeper.says(/^done: \(rejoin\).*\bm1\b/, REPAIR_MS);
       await keeper.says(/^idle/, REPAIR_MS);
     },
   ),
@@ -143,8 +143,7 @@ export const KEEPER_ERASE_TRIALS: Readonly<Record<string, Trial>> = {
     async (lab, keeper) => {
       await using thief = new LockThief(lab);
       await keeper.start();
-      for (const event of [/^done: .*stop the newly bootstrapped/, /^done: .*rebuild/, /^idle/])
-        await keeper.says(event, REPAIR_MS);
+      for (const event of [/^done: \(contain\)/, /^done: \(rebuild\)/, /^idle/]) await keeper.says(event, REPAIR_MS);
       assert(thief.thefts > 0, "the leader checker never stole the lock");
     },
   ),

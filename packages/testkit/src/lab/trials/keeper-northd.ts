@@ -9,8 +9,7 @@ import { those } from "../oracle/measure.ts";
 import { keeperTrial, type RunningKeeper, SHORT_EVIDENCE_S } from "./running-keeper.ts";
 import type { Trial } from "./trial.ts";
 
-const CONTAINMENT_RESULT = /^(done|failed): .*stop the newly bootstrapped/;
-const SET_ASIDE = /(\d+) rows .*?saved in m1:(\/\S*[^\s.,;)])/;
+const CONTAINMENT_RESULT = /^(done|failed): \(contain\)/;
 
 async function signalNorthd(host: Host, signal: "STOP" | "CONT"): Promise<void> {
   await host.run("sh", "-c", `kill -${signal} $(cat /run/ovn/ovn-northd.pid)`);
@@ -33,16 +32,17 @@ export async function wipeFirst(lab: Lab): Promise<Host> {
 }
 
 /** Compares the keeper's report with the file that it names, and with the writes that the empty cluster acknowledged. */
-async function mustReportSetAside(lab: Lab, keeper: RunningKeeper, event: string): Promise<void> {
-  const [, count, path] = SET_ASIDE.exec(event) ?? [];
-  assert(count !== undefined && path !== undefined, "the keeper did not report the writes that it set aside");
+async function mustReportSetAside(lab: Lab, keeper: RunningKeeper): Promise<void> {
+  const [{ rows: count, member, path } = assert.fail("the keeper did not report the writes that it set aside")] =
+    keeper.records.flatMap(({ action, setAside = [] }) => (action === "rejoin" ? setAside : []));
+  assert.equal(member, "m1");
   const stored = new Set(recordsIn(lab.member("m1").path(path)).match(/\bwrite_\d+/g));
   const missing = lab.acknowledged("other").filter((name) => !stored.has(name));
   assert.deepEqual(missing, [], `m1:${path} lacks ${missing.length} acknowledged writes`);
-  assert.equal(Number(count), stored.size, `${count} rows reported for ${stored.size} writes`);
+  assert.equal(count, stored.size, `${count} rows reported for ${stored.size} writes`);
   // Earlier alerts name the path that the file had before it was moved.
   const isCurrent = (alert: string): boolean =>
-    alert.startsWith(`OvnKeeperWritesSetAside: ${count} rows`) && alert.includes(`m1:${path}`);
+    alert.startsWith("OvnKeeperWritesSetAside:") && alert.split(" ").includes(`${count}`) && alert.includes(path);
   await waitFor(() => keeper.alerts.some(isCurrent), { what: `OvnKeeperWritesSetAside to name ${path}`, pauseMs });
 }
 
@@ -72,8 +72,9 @@ export const KEEPER_NORTHD_TRIALS: Readonly<Record<string, Trial>> = {
         "the frozen instance has kept the empty Southbound running",
       );
       for (const host of lab.members.slice(1)) await signalNorthd(host, "CONT");
-      await mustReportSetAside(lab, keeper, await keeper.says(/^done: .*nb.*replace m1/));
+      await keeper.says(/^done: \(rejoin\)/);
       await keeper.says(/^idle/);
+      await mustReportSetAside(lab, keeper);
       assert.deepEqual(await those(lab.members, runsNorthd), lab.members, "an ovn-northd was left paused");
       const { code, output } = await lab.operator.ovnha(["doctor"]);
       assert(code === 0 || code === 1, `doctor exited with ${code} on the repaired site`);

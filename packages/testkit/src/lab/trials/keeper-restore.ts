@@ -53,7 +53,7 @@ export async function expectHealing(lab: Lab, operator: Operator, pattern: RegEx
 
 /** Waits until the keeper on this operator's host has restored the site, and verifies the writes and the continuous backup. */
 export async function expectRestore(lab: Lab, operator: Operator, { writes, clusterIds }: BeforeCut): Promise<void> {
-  await expectHealing(lab, operator, /done: .*restore the continuous backup.* idle/s);
+  await expectHealing(lab, operator, /done: \(restore\).* idle/s);
   assert.match(
     await journal(operator),
     /refusing to back up cluster/,

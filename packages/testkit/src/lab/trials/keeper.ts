@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { settle } from "../damage.ts";
 import type { Host } from "../host.ts";
-import { STEP_TITLES } from "../interruptions.ts";
 import type { Lab } from "../lab.ts";
 import { keeperTrial, RunningKeeper, SHORT_EVIDENCE_S } from "./running-keeper.ts";
 import type { Trial } from "./trial.ts";
@@ -36,8 +35,8 @@ function healing(...wiped: readonly string[]): Trial {
     async (lab, keeper) => {
       const startMs = performance.now();
       await keeper.start();
-      if (wiped.includes("m1")) await keeper.says(/done: .*stop the newly bootstrapped/);
-      await keeper.says(/done: .*rebuild/);
+      if (wiped.includes("m1")) await keeper.says(/done: \(contain\)/);
+      await keeper.says(/done: \(rebuild\)/);
       await lab.moreWrites();
       lab.note(`writes are back ${Math.round((performance.now() - startMs) / 1_000)} s after the keeper's start`);
       await keeper.says(/^idle/);
@@ -55,7 +54,7 @@ async function foundingWithStandby(lab: Lab): Promise<void> {
 }
 
 function neverRebuilt({ events }: RunningKeeper): void {
-  if (events.some((event) => /^acting: .*rebuild/.test(event))) throw new Error("the keeper has begun a rebuild");
+  if (events.some((event) => /^acting: \(rebuild\)/.test(event))) throw new Error("the keeper has begun a rebuild");
 }
 
 export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
@@ -73,8 +72,8 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async (_lab, keeper) => {
       await keeper.start();
-      await keeper.says(/done: .*stop the newly bootstrapped/);
-      await keeper.says(/done: .*replace m1/);
+      await keeper.says(/done: \(contain\)/);
+      await keeper.says(/done: \(rejoin\).*\bm1\b/);
     },
   ),
   "keeper-late-mount": keeperTrial(
@@ -83,7 +82,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     (lab) => powerCut(lab, (host) => host.unmountDisk(), ["m1", "m2"]),
     async (lab, keeper) => {
       await keeper.start();
-      await keeper.says(/needs-person: .*disk is mounted/);
+      await keeper.says(/needs-person: \((same-file-systems|no-unmounted-disk)\)/);
       for (const host of ["m1", "m2"].map((name) => lab.member(name))) {
         await host.powerOff();
         await host.mountDisk();
@@ -104,7 +103,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async (lab, keeper) => {
       await keeper.start();
-      await keeper.says(/needs-person: .*saw entry/);
+      await keeper.says(/needs-person: \(source-has-last-commit\)/);
       neverRebuilt(keeper);
       await lab.operator.must("recover", "--yes");
     },
@@ -120,7 +119,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
     async (lab, keeper) => {
       await keeper.says(/needs-person/);
       await lab.member("m2").plug();
-      await keeper.says(/done: .*replace m1/);
+      await keeper.says(/done: \(rejoin\).*\bm1\b/);
       neverRebuilt(keeper);
     },
   ),
@@ -132,7 +131,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       await lab.member("m2").service("stop", "ovn-nb-ovsdb", "ovn-sb-ovsdb");
     },
     async (lab, keeper) => {
-      await keeper.says(/done: .*start m2/);
+      await keeper.says(/done: \(start\).*\bm2\b/);
       await lab.moreWrites();
       await keeper.says(/needs-person: .*m3/);
       await bringBack(lab.member("m3"));
@@ -148,10 +147,10 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       await lab.member("m1").boot();
     },
     async (lab, keeper) => {
-      await keeper.says(/done: .*stop the newly bootstrapped/);
+      await keeper.says(/done: \(contain\)/);
       await keeper.says(/needs-person: .*m3/);
       await bringBack(lab.member("m3"));
-      await keeper.says(/done: .*replace m1/);
+      await keeper.says(/done: \(rejoin\).*\bm1\b/);
       await keeper.says(/^idle/);
       neverRebuilt(keeper);
     },
@@ -166,12 +165,12 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       const { siteText } = lab.colleague;
       lab.colleague.siteText = siteText.replace(/evidenceSeconds: \d+/, "evidenceSeconds: 900");
       await Promise.all([keeper.start(), second.start()]);
-      await keeper.says(new RegExp(`step: ${STEP_TITLES.put}`));
+      await keeper.says(/^step: \(place\b/);
       await lab.operator.host.powerOff();
       assert.notDeepEqual(keeper.workDirectories, [], "the killed keeper left no database copies to clean up");
       lab.colleague.siteText = siteText;
       // If the new files were in place before the power went, only their servers are left to start.
-      await second.says(/done: .*(rebuild|start m)/);
+      await second.says(/done: \((rebuild|start)\)/);
       await second.says(/^idle/);
       await keeper.start();
       await keeper.says(/^idle/);
@@ -187,9 +186,7 @@ export const KEEPER_TRIALS: Readonly<Record<string, Trial>> = {
       const both = [keeper, new RunningKeeper(lab, lab.colleague)];
       await Promise.all(both.map((one) => one.start()));
       for (const one of both) for (const pattern of [/^no-quorum/, /^idle/]) await one.says(pattern);
-      const rebuilds = both
-        .flatMap(({ events }) => events)
-        .filter((event) => event.startsWith(`step: ${STEP_TITLES.move}`));
+      const rebuilds = both.flatMap(({ events }) => events).filter((event) => /^step: \(move\b/.test(event));
       if (rebuilds.length !== 1) throw new Error(`the old files were moved ${rebuilds.length} times`);
     },
   ),

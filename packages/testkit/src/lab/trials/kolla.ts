@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
+import { hasCode, mustBeRefused, mustHaveCode, reportOf } from "../json-report.ts";
 import { settle } from "../damage.ts";
 import type { Host } from "../host.ts";
+import type { Ran } from "../hub.ts";
 import { RECOVER } from "../interruptions.ts";
 import {
   convertToKolla,
@@ -20,6 +22,7 @@ import { type Lab, pauseMs } from "../lab.ts";
 import { KEYS } from "../server.ts";
 import { expectHealing } from "./keeper-restore.ts";
 import { recoverAndUndo } from "./misled-standby.ts";
+import { mustBeGuarded } from "./protect-check.ts";
 import type { Trial } from "./trial.ts";
 
 const ON_KOLLA = { needsDocker: true, losesNoPacket: true, setUp: convertToKolla } as const;
@@ -35,8 +38,8 @@ async function useUpStarts(host: Host, name: string): Promise<void> {
 async function recoverWithWrongPaths({ operator }: Lab): Promise<void> {
   const { siteText } = operator;
   operator.siteText = siteText.replaceAll(VOLUMES, "/var/tmp/volumes");
-  const { code, output } = await operator.ovnha([...RECOVER, "--accept", "second-cluster", "--accept", "newer-file"]);
-  assert.match(`${code} ${output}`, /^1 .*Nothing was changed.*m1, m[23], m[23]: [^\n]*file \/var\/tmp\/volumes\//s);
+  const ran = await operator.ovnha([...RECOVER, "--json", "--accept", "second-cluster", "--accept", "newer-file"]);
+  mustBeRefused(ran, "m1", "m2", "m3", "/var/tmp/volumes/");
   operator.siteText = siteText;
 }
 
@@ -45,8 +48,7 @@ async function followAdvice(lab: Lab): Promise<void> {
   const { output } = await lab.operator.ovnha(["doctor"]);
   assert.match(output, /ovnha recover/, "doctor does not name the recovery");
   if (/genconfig.*deploy-containers/s.test(output)) {
-    const early = await lab.operator.ovnha(RECOVER);
-    assert.match(`${early.code} ${early.output}`, /^1 .*Nothing was changed/s, "recover does not wait for Kolla");
+    mustBeRefused(await lab.operator.ovnha([...RECOVER, "--json"]));
     await settle(lab, await deployContainers(lab));
   }
   assert.match(await lab.operator.must(...RECOVER), /relays: /, "recover does not report the relays");
@@ -82,8 +84,9 @@ async function replaceLikeKolla(lab: Lab, host: Host): Promise<void> {
 
 async function stopRelays(lab: Lab): Promise<void> {
   for (const host of lab.members) await host.run("systemctl", "stop", unitOf(RELAY));
-  const { code, output } = await lab.operator.ovnha(["doctor"]);
-  assert.match(`${code} ${output}`, /^1 .*relay-disconnected.*m3-relay1/s, "doctor misses the stopped relays");
+  const ran = await lab.operator.ovnha(["doctor", "--json"]);
+  assert.equal(ran.code, 1, "doctor misses the stopped relays");
+  mustHaveCode(ran, "relay-disconnected", "m3-relay1");
   for (const host of lab.members) await host.run("systemctl", "start", unitOf(RELAY));
 }
 
@@ -100,15 +103,16 @@ async function expectNorthdEverywhere({ members }: Lab): Promise<void> {
 async function loseNorthd(lab: Lab): Promise<void> {
   const { operator } = lab;
   await operator.must("backup", "take");
-  const doctor = async (): Promise<string> => {
-    const { code, output } = await operator.ovnha(["doctor"]);
-    return `${code} ${output}`;
-  };
+  const doctor = (): Promise<Ran> => operator.ovnha(["doctor", "--json"]);
   await lab.member("m1").run("systemctl", "stop", unitOf("ovn_northd"));
-  assert.match(await operator.must(...RECOVER), /Nothing to recover/, "recover starts a standby");
+  const idle = await operator.ovnha([...RECOVER, "--json"]);
+  assert.deepEqual([idle.code, reportOf(idle).plan?.steps], [0, []], "recover starts a standby");
   await stopEverywhere(lab, unitOf("ovn_northd"));
-  assert.doesNotMatch(await doctor(), /northd-down/, "doctor reports a short stop");
-  const isReported = async (): Promise<boolean> => /^2 .*critical northd-down.*ovnha recover/s.test(await doctor());
+  assert(!hasCode(await doctor(), "northd-down"), "doctor reports a short stop");
+  const isReported = async (): Promise<boolean> => {
+    const ran = await doctor();
+    return ran.code === 2 && hasCode(ran, "northd-down", "critical", "ovnha recover");
+  };
   await waitFor(isReported, { what: "doctor to report northd-down", deadlineMs: 180_000, pauseMs: () => 10_000 });
   await operator.must(...RECOVER);
   await expectNorthdEverywhere(lab);
@@ -125,11 +129,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
       await stopRelays(lab);
       await lab.operator.must("protect", "--yes");
       await replaceLikeKolla(lab, lab.member("m3"));
-      assert.match(
-        (await lab.operator.ovnha(["protect", "--check"])).output,
-        /disk guards +on m\d, m\d, m\d/,
-        "a guard is not active",
-      );
+      await mustBeGuarded(lab);
       const wiped = lab.members.slice(1);
       await Promise.all(wiped.map(wipeVolumes));
       for (const host of wiped) {
@@ -139,7 +139,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async act(lab) {
       lab.operator.siteText += "keeper: { may: [start, contain, rebuild], evidenceSeconds: 10 }\n";
-      await expectHealing(lab, lab.operator, /done: .*rebuild.* idle/s);
+      await expectHealing(lab, lab.operator, /done: \(rebuild\).* idle/s);
       await lab.operator.must("doctor");
     },
   },
@@ -153,7 +153,7 @@ export const KOLLA_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async act(lab) {
       lab.operator.siteText += "keeper: { may: [start], evidenceSeconds: 5 }\n";
-      await expectHealing(lab, lab.operator, /Start ovn-northd on .*done: .* idle/s);
+      await expectHealing(lab, lab.operator, /done: \(start\).* idle/s);
       await expectNorthdEverywhere(lab);
     },
   },

@@ -44,10 +44,10 @@ function staged(about: string, lose: Trial["damage"], command: readonly string[]
       const { operator } = lab;
       const before = await aliveLatePath(lab);
       const lost = async (): Promise<number> => lostSince([before], await aliveLatePath(lab)).length;
-      if (!/add\s+--northbound-first/.test((await operator.ovnha([...command, "--dry-run"])).output))
+      if (!(await operator.ovnha([...command, "--dry-run"])).output.includes("--northbound-first"))
         throw new Error("the plan does not offer to restore Northbound first");
       const { output } = await operator.ovnha([...command, "--northbound-first", "--yes"]);
-      const next = /When that is done, run:\n {2}ovnha (.*--resynchronized.*)/.exec(output)?.[1]?.split(" ");
+      const next = /^ +ovnha (.*--resynchronized.*)/m.exec(output)?.[1]?.split(" ");
       if (next === undefined) throw new Error("the first stage does not end with the command for the second");
       if (!(await operator.ovnha(["doctor"])).output.includes("recover --resynchronized"))
         throw new Error("doctor does not say what the site waits for");

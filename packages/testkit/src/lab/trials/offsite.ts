@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import type { S3Server } from "../../s3.ts";
+import { names, partOf } from "../json-report.ts";
 import { assignments, OFFSITE_LOSS_MS } from "../bucket.ts";
 import { reinstall } from "../damage.ts";
 import type { Lab } from "../lab.ts";
@@ -67,9 +68,9 @@ async function install({ operator }: Lab, s3: S3Server): Promise<void> {
 }
 
 async function mustDoubtEditedKeys({ operator }: Lab): Promise<void> {
-  await untilCheck(operator, 0, /^Protected.*a backup was read back/s);
+  await untilCheck(operator, 0, (report) => partOf(report, "offsite")?.state === "working");
   appendFileSync(operator.host.path(KEY_FILE), "AWS_ACCESS_KEY_ID=mistyped\n");
-  await untilCheck(operator, 3, /has changed since its keys were tested/);
+  await untilCheck(operator, 3, (report) => names(partOf(report, "offsite"), "unknown", KEY_FILE));
 }
 
 /** The running services keep their keys, so only the nightly job fails to upload. */
@@ -78,5 +79,8 @@ async function mustRotateWithoutKeys(lab: Lab): Promise<void> {
   rmSync(host.path(KEY_FILE));
   const log = await host.run("sh", "-c", "systemctl start ovnha-backup; journalctl -o cat -u ovnha-backup");
   lab.note(log);
-  assert.match(log, /AWS_ACCESS_KEY_ID.*to keep/s, "a failed upload has prevented the local rotation");
+  assert.match(log, /AWS_ACCESS_KEY_ID/, "the upload has not failed");
+  // systemd records an exit for each command of the unit that has run.
+  const commands = await host.run("systemctl", "show", "--value", "-p", "ExecStart", "ovnha-backup");
+  assert.match(commands, /backup rotate.*code=exited/, "a failed upload has prevented the local rotation");
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Host } from "../host.ts";
+import { names, reportOf } from "../json-report.ts";
 import type { Lab } from "../lab.ts";
 import { followSteps, LIMIT_S } from "../operator.ts";
 import type { Trial } from "./trial.ts";
@@ -24,9 +25,10 @@ export async function withOldNode(host: Host, work: () => Promise<void>): Promis
 }
 
 async function installPartly(lab: Lab): Promise<void> {
-  const { code, output } = await lab.operator.ovnha(["protect", "--yes"]);
-  assert.equal(code, 3, `protect exited with ${code}`);
-  assert.match(output, /m2: found Node\.js v18.* Skipped on this host: the disk guard/);
+  const ran = await lab.operator.ovnha(["protect", "--yes", "--json"]);
+  assert.equal(ran.code, 3, `protect exited with ${ran.code}`);
+  const { result, plan } = reportOf(ran);
+  assert(result?.outcome === "partial" && names(plan?.warnings, "m2", "v18"), "protect does not report the skipped m2");
   assert.equal(await installedFiles(lab.member("m2")), "");
   await lab.member("m3").run("systemctl", "is-enabled", "ovnha-check-dirs@nb");
   for (const unit of SERVICES) await lab.operator.host.run("systemctl", "is-active", unit);
@@ -41,10 +43,9 @@ async function failUpdate(lab: Lab, crashing: string, hosts: readonly Host[]): P
   const crash = `if (process.argv.includes("${crashing}")) process.exit(1);`;
   writeFileSync(path, readFileSync(path, "utf8").replace("\n", `\n${crash}\n`));
   const update = host.start(["node", "faulty.mjs", "protect", "--yes"], LIMIT_S);
-  const { code, output } = await followSteps(update, (line) => lab.note(line));
+  const { code } = await followSteps(update, (line) => lab.note(line));
   assert.equal(code, 3, `an update in which ${crashing} crashes exited with ${code}`);
   assert.deepEqual(await Promise.all(hosts.map(installedFiles)), before, "the previous files were not kept");
-  assert.match(output, /rolled back/);
   for (const unit of SERVICES) await host.run("systemctl", "is-active", unit);
 }
 

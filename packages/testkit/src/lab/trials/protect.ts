@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { waitFor } from "../../wait-for.ts";
+import { type JsonReport, mustBeRefused, names, reportOf } from "../json-report.ts";
 import { reinstall } from "../damage.ts";
 import type { Host } from "../host.ts";
+import { finished, type Ran } from "../hub.ts";
 import { type Lab, pauseMs } from "../lab.ts";
 import { followSteps, LIMIT_S, SITE_FILE } from "../operator.ts";
 import { mustMeetOutageGoal } from "../outage-goal.ts";
@@ -45,7 +47,7 @@ function healing(...wiped: readonly string[]): Trial {
         await waitFor(() => lab.acknowledged().length > before, { what: "a write", deadlineMs: PATIENCE_MS, pauseMs });
         seconds = Math.ceil((performance.now() - (boots.get(lab) ?? 0)) / 1_000);
         lab.note(`writes are back ${seconds} s after the last boot`);
-        const isIdle = async (): Promise<boolean> => /done: .*rebuild.* idle/s.test(await keeperLog());
+        const isIdle = async (): Promise<boolean> => /done: \(rebuild\).* idle/s.test(await keeperLog());
         await waitFor(isIdle, { what: "the keeper to be idle", deadlineMs: PATIENCE_MS, pauseMs: () => 2_000 });
       } finally {
         lab.note(await keeperLog());
@@ -57,11 +59,18 @@ function healing(...wiped: readonly string[]): Trial {
   };
 }
 
+/** Returns the codes of what doctor finds unprotected. That of the disk guards comes first, with its members. */
 async function unprotected(lab: Lab): Promise<string[]> {
-  const { output } = await lab.operator.ovnha(["doctor"]);
-  return [/guard is not active on [\w, ]+/, /No backup directory/, /No keeper/, /contain and rebuild/].flatMap(
-    (pattern) => pattern.exec(output)?.[0] ?? [],
-  );
+  const { unprotected = [], lostProtection = [] } = reportOf(await lab.operator.ovnha(["doctor", "--json"]));
+  const guards = [
+    ...unprotected.filter(({ code }) => code === "no-guard"),
+    ...lostProtection.filter(({ name, state }) => name === "disk-guards" && state === "failing"),
+  ];
+  const members = lab.members.map(({ name }) => name).filter((name) => names(guards, name));
+  const codes = unprotected
+    .map(({ code }) => code)
+    .filter((code) => /^(no-backups|no-keeper|keeper-rights)$/.test(code));
+  return [...(guards.length === 0 ? [] : [["no-guard", ...members].join(" ")]), ...codes];
 }
 
 /** The processes of OVN, which no run of protect may replace. */
@@ -87,14 +96,27 @@ async function expectNothingInstalled(lab: Lab): Promise<void> {
   }
 }
 
-async function ends(lab: Lab, args: readonly string[], code: number, pattern: RegExp): Promise<void> {
-  const ran = await lab.operator.ovnha(args);
+/** Runs a command with `--json`, which must exit with this code, and name these members, paths or commands. */
+async function ends(lab: Lab, args: readonly string[], code: number, ...values: string[]): Promise<JsonReport> {
+  const ran = await lab.operator.ovnha([...args, "--json"]);
   assert.equal(ran.code, code, `ovnha ${args.join(" ")} ended with ${ran.code}`);
-  assert.match(ran.output, pattern, `ovnha ${args.join(" ")} did not print ${pattern}`);
+  const report = reportOf(ran);
+  assert(names(report.error ?? report, ...values), `ovnha ${args.join(" ")} did not name ${values.join(", ")}`);
+  return report;
+}
+
+async function mustBeIdle(lab: Lab, args: readonly string[]): Promise<JsonReport> {
+  const report = await ends(lab, args, 0);
+  assert.deepEqual(report.plan?.steps, []);
+  return report;
+}
+
+async function mustRefuse(lab: Lab, ...values: readonly string[]): Promise<void> {
+  mustBeRefused(await lab.operator.ovnha([...PROTECT, "--json"]), ...values);
 }
 
 /** With a drop-in, a unit fails only when systemd runs it, which no plan can foresee. */
-async function breaking(host: Host, unit: string, work: () => Promise<void>): Promise<void> {
+async function breaking(host: Host, unit: string, work: () => Promise<unknown>): Promise<void> {
   const folder = `/etc/systemd/system/${unit}.d`;
   await host.run("sh", "-c", 'mkdir "$0"; printf "[Service]\\nExecStartPre=/bin/false\\n" >"$0/fail.conf"', folder);
   await work();
@@ -104,12 +126,12 @@ async function breaking(host: Host, unit: string, work: () => Promise<void>): Pr
 async function refusals(lab: Lab): Promise<void> {
   const m3 = lab.member("m3");
   writeFileSync(m3.path(GUARD), "[Service]\nExecStart=/bin/true\n");
-  await ends(lab, PROTECT, 1, /m3: \S+ was created or edited/s);
+  await mustRefuse(lab, "m3", GUARD);
   rmSync(m3.path(GUARD));
 
   const sudoers = readFileSync(m3.path("etc/sudoers"));
   writeFileSync(m3.path("etc/sudoers"), "");
-  await ends(lab, PROTECT, 1, /Cannot inspect m3: .*sudo/);
+  await mustRefuse(lab, "m3", "sudo");
   writeFileSync(m3.path("etc/sudoers"), sudoers);
 
   // The guard would refuse a file whose member is remembered with another cluster.
@@ -119,19 +141,16 @@ async function refusals(lab: Lab): Promise<void> {
     "-c",
     `${remember}; sed -i -E 's/("cid": ")[0-9a-f]{8}/\\100000000/' /var/lib/ovnha/identity.json`,
   );
-  await ends(lab, PROTECT, 1, /m3: .*check failed: .*previously had 00000000/);
+  await mustRefuse(lab, "m3", "00000000");
   await m3.run("rm", "-r", "/var/lib/ovnha");
 
-  const shell = (script: string): Promise<string> => lab.operator.host.run("sh", "-c", `${script}; true`);
-  const onlyInAgent = "ssh-add .ssh/id_ed25519; mv .ssh/id_ed25519 key; ovnha protect --yes; mv key .ssh/id_ed25519";
-  assert.match(await shell(`ssh-agent sh -c '${onlyInAgent}'`), /Refused.*ssh agent/s, "an agent was trusted");
-  const asUser = "setpriv --reuid 1500 --regid 1500 --clear-groups ovnha protect --yes --site /tmp/site.yaml";
-  assert.match(
-    await shell(`install -m 644 ${SITE_FILE} /tmp; cd /tmp; ${asUser}`),
-    /Only root/,
-    "root was not demanded",
-  );
-  await ends(lab, ["protect", "--dry-run"], 0, /Plan:/);
+  const shell = (script: string): Promise<Ran> => finished(lab.operator.host.start(["sh", "-c", script], LIMIT_S));
+  const onlyInAgent = "ssh-add .ssh/id_ed25519; mv .ssh/id_ed25519 key; ovnha protect --yes --json";
+  mustBeRefused(await shell(`ssh-agent sh -c '${onlyInAgent}'`), "agent");
+  await lab.operator.host.run("mv", "key", ".ssh/id_ed25519");
+  const asUser = "setpriv --reuid 1500 --regid 1500 --clear-groups ovnha protect --yes --json --site /tmp/site.yaml";
+  mustBeRefused(await shell(`install -m 644 ${SITE_FILE} /tmp; cd /tmp; ${asUser}`), "sudo ovnha protect");
+  await ends(lab, ["protect", "--dry-run"], 0, "ovnha-keep.service");
   await expectNothingInstalled(lab);
 }
 
@@ -140,12 +159,12 @@ async function addContinuousBackup(lab: Lab): Promise<void> {
   const { host } = lab.operator;
   const unit = "ovnha-continuous-backup.service";
   const command = [...PROTECT, "--continuous"];
-  await breaking(host, unit, () => ends(lab, command, 3, /"Back up every change.* failed/s));
+  await breaking(host, unit, () => ends(lab, command, 3, "TOOL_FAILED", unit));
   assert(!existsSync(host.path(`etc/systemd/system/${unit}`)), "a continuous backup that cannot run was left");
-  await ends(lab, ["doctor"], 0, /ovnha protect --continuous/);
-  await ends(lab, command, 0, /Back up every change.*Done/s);
+  await ends(lab, ["doctor"], 0, "ovnha protect --continuous");
+  await ends(lab, command, 0, unit);
   await host.run("systemctl", "stop", unit);
-  await ends(lab, PROTECT, 0, /Back up every change.*Done/s);
+  await ends(lab, PROTECT, 0, unit);
   const scrape = 'fetch("http://127.0.0.1:9476/metrics").then((reply) => reply.text()).then(console.log)';
   const hasLags = async (): Promise<boolean> =>
     (await host.run("node", "-e", scrape)).match(/^ovn_backup_continuous_lag_seconds\S+ \d/gm)?.length === KEYS.length;
@@ -160,67 +179,71 @@ async function lifeCycle(lab: Lab): Promise<void> {
   await refusals(lab);
 
   const m2 = lab.member("m2");
-  await breaking(m2, "ovnha-check-dirs@sb.service", () => ends(lab, PROTECT, 3, /m2: "Enable the disk guard.* failed/));
+  await breaking(m2, "ovnha-check-dirs@sb.service", () =>
+    ends(lab, PROTECT, 3, "TOOL_FAILED", "m2", "ovnha-check-dirs@sb"),
+  );
   assert.equal(await m2.run("find", "/etc/systemd/system", "-name", "ovnha*"), "", "a guard that cannot run was left");
   // The plan follows the site file, in which init lists the members in the order of their random ids.
-  const unarmed = site.indexOf("name: m2") < site.indexOf("name: m3") ? "m2, m3" : "m2";
-  assert.equal((await unprotected(lab))[0], `guard is not active on ${unarmed}`);
+  const unarmed = site.indexOf("name: m2") < site.indexOf("name: m3") ? "m2 m3" : "m2";
+  assert.equal((await unprotected(lab))[0], `no-guard ${unarmed}`);
   const killed = await operator.ovnha(PROTECT, { at: ({ number }) => number === 2, make: () => operator.kill() });
   assert(killed.isInterrupted);
-  await ends(lab, PROTECT, 0, /Done.*keeper: \{ may: .*contain, rebuild/s);
-  await ends(lab, PROTECT, 0, /^Nothing to do/m);
-  assert.deepEqual(await unprotected(lab), ["contain and rebuild"]);
+  await ends(lab, PROTECT, 0, "keeper-rights");
+  await mustBeIdle(lab, PROTECT);
+  assert.deepEqual(await unprotected(lab), ["keeper-rights"]);
   await operator.host.run("systemctl", "start", "ovnha-rehearse.service");
   await addContinuousBackup(lab);
 
   await withOldNode(m2, async () => {
     await m2.run("systemctl", "start", "ovn-ovsdb-server-nb");
-    assert.equal((await unprotected(lab))[0], "guard is not active on m2");
+    assert.equal((await unprotected(lab))[0], "no-guard m2");
   });
 
   const written = readFileSync(m2.path(GUARD));
   appendFileSync(m2.path(GUARD), "# mine\n");
-  await ends(lab, PROTECT, 0, /m2: \S+ was created or edited.*Nothing to do/s);
-  await ends(lab, UNDO, 0, /m2: \S+ was created or edited/);
+  assert(names((await mustBeIdle(lab, PROTECT)).plan?.warnings, "m2", GUARD), "protect ignores the edited guard");
+  assert(names((await ends(lab, UNDO, 0)).plan?.warnings, "m2", GUARD), "the undo ignores the edited guard");
   await m2.run("systemctl", "start", "ovnha-check-dirs@nb");
   assert.match(await m2.run("systemctl", "show", "-P", "ConditionResult", "ovnha-check-dirs@nb"), /yes/);
   writeFileSync(m2.path(GUARD), written);
   const mine = m2.path("etc/systemd/system/mine.service");
   writeFileSync(mine, "[Unit]\nRequires=ovnha-check-dirs@nb.service\n");
-  await ends(lab, UNDO, 3, /mine\.service:Requires=.*Remove that line first/s);
+  await ends(lab, UNDO, 3, "TOOL_FAILED", "mine.service:Requires=");
   assert(existsSync(m2.path(GUARD)), "a guard that a unit of the operator requires was removed");
   rmSync(mine);
   await m2.service("stop", "ssh");
-  await ends(lab, UNDO, 3, /Cannot inspect m2.*Not finished/s);
+  const { result, plan } = await ends(lab, UNDO, 3);
+  assert(result?.outcome === "partial" && names(plan?.warnings, "m2"), "the undo does not report the skipped m2");
   await m2.service("start", "ssh");
-  await ends(lab, UNDO, 0, /Done/);
-  await ends(lab, UNDO, 0, /^Nothing to do/m);
+  await ends(lab, UNDO, 0, "ovnha-check-dirs");
+  await mustBeIdle(lab, UNDO);
   await expectNothingInstalled(lab);
   assert.equal(operator.siteText, site);
   await operator.host.run("test", "-e", "/var/backups/ovn/continuous/stopped");
   assert.deepEqual(await processes(lab), before, "a process of OVN was replaced");
-  await ends(lab, ["backup", "list", "/var/backups/ovn"], 0, /OVN_Northbound/);
-  await ends(lab, ["doctor"], 0, /Nothing is wrong/);
+  await ends(lab, ["backup", "list", "/var/backups/ovn"], 0, "OVN_Northbound");
+  assert.equal((await ends(lab, ["doctor"], 0)).health, "ok");
   await lab.member("m3").service("restart", "ovn-central");
 }
 
 /** A member is also the machine that runs the keeper, and gets a newer program. */
 async function onMember(lab: Lab): Promise<void> {
   const [m1, before] = [lab.member("m1"), await processes(lab)];
-  const run = async (...command: readonly string[]): Promise<string> => {
+  const run = async (...command: readonly string[]): Promise<Ran> => {
     lab.note(`m1$ ${command.join(" ")}`);
-    const { code, output } = await followSteps(m1.start(command, LIMIT_S), (line) => lab.note(line));
-    assert.equal(code, 0, `${command.join(" ")} ended with ${code ?? "a signal"}`);
-    return output;
+    const ran = await followSteps(m1.start(command, LIMIT_S), (line) => lab.note(line));
+    assert.equal(ran.code, 0, `${command.join(" ")} ended with ${ran.code ?? "a signal"}`);
+    return ran;
   };
   await run("ovnha", "init", "/etc/ovnha/site.yaml", "--ssh", `root@${m1.address}`);
-  await ends(lab, ["protect", "--check"], 1, /^NOT PROTECTED/);
+  await ends(lab, ["protect", "--check"], 1);
   await run("ovnha", ...PROTECT, "--continuous");
   await loseProtection(lab);
   const keeper = (): Promise<string> => m1.run("systemctl", "show", "-P", "MainPID", "ovnha-keep");
   const first = await keeper();
   await m1.run("sh", "-c", "{ cat /usr/local/lib/ovnha/ovnha.mjs; echo // newer; } >newer.mjs");
-  assert.equal((await run("node", "newer.mjs", ...PROTECT)).match(/^ +\d+\. .*Update ovnha \d/gm)?.length, 3);
+  const { steps = [] } = reportOf(await run("node", "newer.mjs", ...PROTECT, "--json")).plan ?? {};
+  assert.equal(steps.filter(({ input }) => input?.endsWith("newer.mjs")).length, 3, "a member lacks the newer program");
   assert.notEqual(await keeper(), first);
   await run("node", "newer.mjs", ...UNDO);
   await expectNothingInstalled(lab);
@@ -246,7 +269,7 @@ export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
     },
     async act(lab) {
       await lab.operator.must("recover", "--yes");
-      assert.deepEqual(await unprotected(lab), ["contain and rebuild"], "the guards have not learned the new servers");
+      assert.deepEqual(await unprotected(lab), ["keeper-rights"], "the guards have not learned the new servers");
     },
   },
   "protect-and-undo": {
@@ -266,7 +289,7 @@ export const PROTECT_TRIALS: Readonly<Record<string, Trial>> = {
     about: "m1 has created a cluster of its own, and protect refuses to remember it",
     damage: (lab) => reinstall(lab, "m1"),
     async act(lab) {
-      await ends(lab, PROTECT, 1, /is not healthy/);
+      await mustRefuse(lab, "ovnha doctor");
       await expectNothingInstalled(lab);
       await lab.operator.must("recover", "--yes");
     },

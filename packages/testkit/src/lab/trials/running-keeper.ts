@@ -14,6 +14,16 @@ export const SHORT_EVIDENCE_S = 15;
 /** The least that a site file allows. A keeper with this setting also checks every 2 s instead of every 10 s. */
 export const MINIMUM_EVIDENCE_S = 5;
 
+/** A line of `ovnha keep --json`. */
+type KeeperRecord = {
+  readonly event: string;
+  readonly text: string;
+  readonly code?: string;
+  readonly action?: string;
+  readonly step?: string;
+  readonly setAside?: readonly { readonly rows: number; readonly member: string; readonly path: string }[];
+};
+
 export class RunningKeeper {
   readonly #lab: Lab;
   readonly #operator: Operator;
@@ -26,13 +36,17 @@ export class RunningKeeper {
     this.#operator = operator;
   }
 
-  /** Every event so far, in the form "name: text". Other output, such as a stack trace, is included unchanged. */
-  get events(): string[] {
+  /** Every event so far. Other output, such as a stack trace, has the name `output`. */
+  get records(): KeeperRecord[] {
     const lines = textOf(this.#operator.host.path("log/keeper")).split("\n").slice(0, -1);
-    return lines.map((line) => {
-      if (!line.startsWith('{"')) return line;
-      const { event, text } = JSON.parse(line) as { readonly event: string; readonly text: string };
-      return `${event}: ${text}`;
+    return lines.map((text) => (text.startsWith('{"') ? JSON.parse(text) : { event: "output", text }));
+  }
+
+  /** Every event so far, as "name: (CODE) text". The code is that of its rule, action or step. */
+  get events(): string[] {
+    return this.records.map(({ event, code, action, step, text }) => {
+      const name = code ?? action ?? step;
+      return `${event}: ${name === undefined ? "" : `(${name}) `}${text}`;
     });
   }
 

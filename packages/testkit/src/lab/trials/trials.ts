@@ -1,5 +1,6 @@
 /** Situations that real sites get into, and what an operator does in each. A new trial is one entry. */
 import { BINARY_TRIALS } from "./binary.ts";
+import { hasCode, reportOf } from "../json-report.ts";
 import { randomUUID } from "node:crypto";
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -143,8 +144,8 @@ export const TRIALS: Readonly<Record<string, Trial>> = {
     damage: loseQuorumAfterColleaguesBackup,
     async act(lab) {
       await lab.operator.must(...RECOVER);
-      const status = await lab.colleague.must("status");
-      if (status.match(/^OVN_\w+ +ok /gm)?.length !== 2 || status.includes("content-lost"))
+      const status = await lab.colleague.ovnha(["status", "--json"]);
+      if (status.code !== 0 || reportOf(status).health !== "ok" || hasCode(status, "content-lost"))
         throw new Error("the colleague's status is not clean");
       await touchingNothing(lab, () => lab.colleague.must(...RECOVER));
     },
