@@ -146,10 +146,10 @@ export class KeeperLog {
   }
 
   /** Prints one line. In text, it shows the name under which the manual lists its rule or action. */
-  line(event: string, text: string, details: Details = {}): void {
+  line(event: string, text: string, { code, ...details }: Details = {}): void {
     const at = new Date().toISOString();
-    const name = details.code ?? details.action;
-    if (this.#flags.json === true) printJsonLine(this.#terminal, { at, event, text, ...details });
+    const name = code ?? details.action;
+    if (this.#flags.json === true) printJsonLine(this.#terminal, { at, event, text, code, ...details });
     else print(this.#terminal, `${at} ${event}: ${name === undefined ? "" : `(${name}) `}${visibleLine(text)}\n`);
   }
 
