@@ -24,6 +24,7 @@ import { idleInstances, isStale, membersOf, namesOf, NO_CHANGE, readLog } from "
 import { NORTHD_RISKS } from "./northd-risks.ts";
 import { northdStale } from "./northd-stale.ts";
 import {
+  hasAdvanced,
   isBehind,
   isRunning,
   isWorking,
@@ -34,6 +35,7 @@ import {
   reachedCfg,
   spanMs,
   stalled,
+  writerOf,
 } from "./readings.ts";
 import type { NoticeDefinition, NoticeFacts, Occurrence } from "./types.ts";
 import type { MemberClients } from "../observe/surroundings/types.ts";
@@ -289,12 +291,15 @@ const commitFails: NoticeDefinition = {
   inLog: repeatedCommitErrorIn,
   check(facts) {
     const { readings = [] } = facts;
-    const [last, worker] = [lastReadings(readings), membersOf(facts).find(isWorking)];
-    if (last === undefined || worker === undefined || !bothWork(facts) || !keepsFailing(last)) return undefined;
-    const found = commitErrorIn(`ovn-northd on ${worker.member}`, worker.northdLog);
-    const severity = stalled(readings) === undefined ? "warning" : "critical";
-    if (found === undefined) return undefined;
+    const [last, worker] = [lastReadings(readings), writerOf(membersOf(facts))];
+    if (worker === undefined || !bothWork(facts)) return undefined;
     const rows = lookUpOf(readings, worker.northdLog);
+    // On a large site, each attempt takes longer than the readings, so only the rows show that the error still holds.
+    const isFailing =
+      (last !== undefined && keepsFailing(last)) || (rows?.isStillReferenced && !hasAdvanced(readings.slice(-2)));
+    const found = isFailing ? commitErrorIn(`ovn-northd on ${worker.member}`, worker.northdLog) : undefined;
+    if (found === undefined) return undefined;
+    const severity = stalled(readings) === undefined ? "warning" : "critical";
     return { severity, command: readLog(worker), ...(rows === undefined ? found : withBlockingRows(found, rows)) };
   },
 };

@@ -96,15 +96,16 @@ export function needsAnotherReading(facts: Judged, readings: readonly ServiceRea
   return hasFailed && readings.length < READINGS_LEAST && keepsFailing(readings);
 }
 
-/** Returns the current transaction errors of the working ovn-northd and of the first ovn-controller that has one. */
-export function errorsToLookUp(readings: Readings): string[] {
-  const members = readings.at(-1)?.members ?? [];
-  const last = lastReadings(readings);
-  const ofNorthd = last && keepsFailing(last) ? members.find(isWorking)?.northdLog : undefined;
+/** Returns the instance that writes to Southbound. On a large site, it is often too busy to answer. */
+export function writerOf(members: readonly MemberClients[]): MemberClients | undefined {
+  return members.find(isWorking) ?? members.find(({ state }) => state === "silent");
+}
+
+/** Returns the recent transaction errors of ovn-northd and of the first ovn-controller that has one. */
+export function errorsToLookUp(members: readonly MemberClients[]): string[] {
+  const ofNorthd = transactionError(writerOf(members)?.northdLog, 2 * REPEATS_MS);
   const [ofController] = members.flatMap(({ controllerLog }) => transactionError(controllerLog, REPEATS_MS) ?? []);
-  return [transactionError(ofNorthd, 2 * REPEATS_MS), ofController].flatMap((line) =>
-    line ? errorMessageOf(line.text) : [],
-  );
+  return [ofNorthd, ofController].flatMap((line) => (line ? errorMessageOf(line.text) : []));
 }
 
 /** Returns the look-up of the last transaction error in a log, if there is one. */

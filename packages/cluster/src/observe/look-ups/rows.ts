@@ -20,6 +20,8 @@ export type RowLookUp = {
   readonly named: readonly (FoundRow & { readonly referrers: readonly FoundRows[] })[];
   /** The Northbound rows that have a value from the error, or from which one of those Southbound rows seems to be made. */
   readonly sources: readonly FoundRow[];
+  /** The error is about a row that could not be deleted, and that row and a source of its referrers still exist. */
+  readonly isStillReferenced: boolean;
   /** False if a table was not searched, so that an empty list proves nothing. */
   readonly isComplete: boolean;
 };
@@ -28,6 +30,8 @@ export type Search = { readonly table: TableSchema; readonly where: readonly Jso
 
 export type ErrorSubjects = {
   readonly rows: readonly { readonly table: string; readonly uuid: string }[];
+  /** The transaction tried to delete the row. */
+  readonly isDeletion?: boolean | undefined;
   /** The strings that would occur twice in an index, and its table. */
   readonly duplicate?: { readonly table: string; readonly values: readonly string[] } | undefined;
 };
@@ -49,7 +53,9 @@ export function subjectsOf(error: string): ErrorSubjects {
   // The values of an index can be references themselves.
   const uuids = new Set(details.replace(list ?? "", "").match(UUID));
   const rows = [...uuids].slice(0, SUBJECTS_MAX).map((uuid) => ({ table, uuid }));
-  return list === undefined ? { rows } : { rows, duplicate: { table, values: stringsIn(list) } };
+  return list === undefined
+    ? { rows, isDeletion: details.startsWith("cannot delete") }
+    : { rows, duplicate: { table, values: stringsIn(list) } };
 }
 
 /** The server prints a string without quotes if it looks like an identifier, and joins the values with commas and "and". */

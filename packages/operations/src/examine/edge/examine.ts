@@ -86,6 +86,7 @@ export class Examiner implements Disposable {
     const { depth, samples = depth === "glance" ? 1 : SAMPLES.usual, onProgress } = this.#options;
     await this.#updateMembers();
     const context = this.#context;
+    context.rowLookUps.clear();
     const isGlance = depth === "glance";
     for (let number = 1; ; number++) {
       if (!isGlance) onProgress?.(`querying the members … ${number} of ${Math.max(number, samples)}`);

@@ -26,7 +26,7 @@ import type { SiteMemory, Tracked } from "../../memory/edge/site-memory.ts";
 import { readBackups } from "./backups.ts";
 import { withDatapaths } from "./datapaths.ts";
 import type { ExamineOptions } from "./examination.ts";
-import { withNamedRows } from "./named-rows.ts";
+import { type RowLookUps, withNamedRows } from "./named-rows.ts";
 import { recentObstacles } from "./obstacles.ts";
 import { within } from "./source.ts";
 
@@ -50,8 +50,7 @@ export interface SourceContext {
   readonly options: Pick<ExamineOptions, "depth" | "env">;
   isChanging: Promise<boolean>;
   readings: readonly ServiceReading[];
-  /** The look-ups of the current transaction errors, by their message. */
-  readonly rowLookUps: Parameters<typeof withNamedRows>[3];
+  readonly rowLookUps: RowLookUps;
   /** When the last change reached Southbound. */
   translatedMs: Promise<number | undefined>;
   /** An earlier observation, which shows whether Southbound is changing. */

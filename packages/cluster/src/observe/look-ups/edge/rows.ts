@@ -33,7 +33,7 @@ export async function lookUpRows(
   observation: Observation,
   error: string,
 ): Promise<RowLookUp | undefined> {
-  const { rows, duplicate } = subjectsOf(error);
+  const { rows, duplicate, isDeletion = false } = subjectsOf(error);
   if (rows.length === 0 && duplicate === undefined) return undefined;
   const [north, south] = await Promise.all(
     [DATABASE_OF.nb, DATABASE_OF.sb].map((name) => open(reach, observation, name)),
@@ -46,7 +46,7 @@ export async function lookUpRows(
   const named: RowLookUp["named"][number][] = [];
   for (const row of rowsOf(await find(south, byUuid)))
     named.push({ ...row, referrers: await find(south, searchesForReferrers(south.schema, row)) });
-  if (north === undefined) return { error, named, sources: [], isComplete: false };
+  if (north === undefined) return { error, named, sources: [], isStillReferenced: false, isComplete: false };
   // A duplicate comes from its own values. A row that cannot be deleted is held by its referrers.
   const referrers = duplicate === undefined ? named.flatMap((row) => row.referrers) : [];
   const made = duplicate === undefined ? rowsOf(referrers) : [duplicateRow(south.schema, duplicate), ...named];
@@ -55,7 +55,7 @@ export async function lookUpRows(
   const sources = [...new Map(rowsOf(found).map((row) => [row.uuid, row])).values()];
   const isSkipped = ({ table, rows }: FoundRows): boolean => rows.length === 0 && north.schema.tables.has(table);
   const isComplete = searches.length <= SEARCHES_MAX && ![...referrers, ...found].some(isSkipped);
-  return { error, named, sources, isComplete };
+  return { error, named, sources, isStillReferenced: isDeletion && sources.length > 0, isComplete };
 }
 
 function rowsOf(found: readonly FoundRows[]): FoundRow[] {
