@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { installChart, KeeperPod, type KubernetesLab, startKubernetes } from "@ovnha/testkit/kubernetes";
-import { BASELINE, type Baseline, findBaseline } from "./support/baseline.ts";
+import { type Baseline, findBaseline } from "./support/baseline.ts";
 import { atMost, roundsRow, seconds } from "./support/rounds.ts";
 import type { Row } from "./support/table.ts";
 
@@ -12,6 +12,7 @@ const RATIO_MAX = 1.2;
 const INTERVAL_MS = 10_000;
 /** Of each fault. With 0, only the idle cost is measured. */
 const REPETITIONS = Number(process.env["ROUNDS"] ?? 1);
+const BASELINE = "974982f";
 const BASELINE_NODE = "master2";
 const rival = `the keeper of ${BASELINE}`;
 
@@ -25,7 +26,7 @@ const FAULTS: readonly Fault[] = [
 ];
 
 export async function run(): Promise<Row[]> {
-  const baseline = findBaseline();
+  const baseline = findBaseline(BASELINE);
   await using lab = await startKubernetes({ onLine: console.error });
   const ours = await installChart(lab);
   const theirs = await installBaseline(lab, baseline);

@@ -22,6 +22,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   failover: 240,
   hostile: 540,
   observe: 90,
+  doctor: 1_800,
   ssh: 180,
   inspect: 90,
   convert: 300,
