@@ -241,7 +241,7 @@ describe.skipIf(realOvs() === "skip")("layouts that are no cluster", { timeout: 
     await waitFor(async () => (await judged(all)) === "ok", { what: "connected relays" });
     expect((await run("status", ...all)).out).toMatch(/relay +connected.*not-judged/s);
     expect((await backup("--nb", `${all[1]},${lost.remote}`)).code).toBe(0);
-    expect(await judged(["--nb", `${members},${lost.remote}`])).toBe("warning no-working-relay relay-disconnected");
+    expect(await judged(["--nb", `${members},${lost.remote}`])).toBe("warning relay-disconnected");
     for (const server of [one, lost]) expect((await backup(...addresses(server))).err).toContain("relay");
     expect(await judged(addresses(one))).toBe("unknown");
     await source.start();
