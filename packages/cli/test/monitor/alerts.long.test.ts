@@ -71,7 +71,7 @@ test.skipIf(!canRun)(
     expect([0, 3], stderr).toContain(status);
 
     const { output } = await operator.ovnha(["doctor"]);
-    for (const words of ["peer-down", "file-missing", "disk-full", "northd-down", "ovnha backup take"])
+    for (const words of ["peer-down", "file-missing", "disk-full", "northd-down", "backup-stale"])
       expect(output).toContain(words);
   },
 );
