@@ -31,7 +31,7 @@ export function printLogErrors(
     print(terminal, `  ${origin} on ${members}, ${count(total, "time")}${age}:\n    ${visibleLine(text)}\n`);
   }
   if (groups.length > KINDS_MAX)
-    print(terminal, `  and ${count(groups.length - KINDS_MAX, "more kind")} (use --json to list them)\n`);
+    print(terminal, `  and ${count(groups.length - KINDS_MAX, "more kind")} (--json lists ten for each log)\n`);
   if (routineWarnings.length > 0)
     print(
       terminal,

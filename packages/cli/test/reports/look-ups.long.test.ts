@@ -43,6 +43,32 @@ describe.skipIf(realOvs() === "skip")("look-ups", { timeout: 240_000 }, () => {
     await nb(lab, `--wait=sb destroy Static_MAC_Binding ${leftover}`);
   });
 
+  test("an ovn-northd that was blocked only while a router was disabled is not reported", async () => {
+    const lab = await startOvn();
+    const { log } = startNorthd(lab, "m1");
+    await nb(lab, "lr-add edge -- lrp-add edge uplink 02:00:00:00:00:01 192.0.2.1/24");
+    await nb(lab, "--wait=sb static-mac-binding-add uplink 192.0.2.254 02:00:00:00:00:fe");
+    await nb(lab, "set Logical_Router edge enabled=false");
+    await logs(log, /referential integrity/);
+    await nb(lab, "--wait=sb set Logical_Router edge enabled=true");
+
+    const { notices } = await examine(await readSite(lab.path));
+    expect(notices.map(({ code }) => code)).not.toContain("northd-commit-fails");
+  });
+
+  test("the setting whose value Southbound rejects is named", async () => {
+    const lab = await startOvn();
+    const { log } = startNorthd(lab, "m1");
+    await nb(lab, "--wait=sb ls-add fine -- set Logical_Switch fine other_config:requested-tnl-key=77");
+    await nb(lab, "ls-add huge -- set Logical_Switch huge other_config:requested-tnl-key=99999999");
+    await logs(log, /not in the valid range/);
+
+    const { notices } = await examine(await readSite(lab.path));
+    const remedy = notices.find(({ code }) => code === "northd-commit-fails")?.remedy;
+    expect(remedy).toContain('(name="huge", other_config:requested-tnl-key="99999999")');
+    expect(remedy).not.toContain('"fine"');
+  });
+
   test("a duplicate value leads to the row that has it, to its referrers, and to its source", async () => {
     const lab = await startOvn();
     await nb(lab, "ls-add s -- lsp-add s and -- create Address_Set name=web/1");

@@ -1,5 +1,5 @@
 /** Compares the address that clients use with the listeners of a running server. */
-import { endpointOf, networkEndpoint } from "../address.ts";
+import { endpointOf, isSameAddress, networkEndpoint } from "../address.ts";
 import type { DatabaseView, MemberView } from "../quorum/view.ts";
 import { advice, type Subject } from "./definition.ts";
 import { explainConnectError, explainTlsError, PROTOCOL_MISMATCH } from "./socket-errors.ts";
@@ -9,7 +9,7 @@ export const USE_CLIENT_PORT = "Use the client port, usually 6641 for Northbound
 export const CHECK_LISTENERS =
   "Check the server's listeners (`ovs-appctl -t SOCKET ovsdb-server/list-remotes`), its certificates, and the firewall rules for the client port.";
 export const MALFORMED_LISTENER =
-  "The listener is malformed. Its port must come before its address, as in ptcp:6642:10.0.0.1.";
+  "The listener is malformed. It must have the form ptcp:PORT:ADDRESS or pssl:PORT:ADDRESS, as in ptcp:6642:10.0.0.1.";
 
 const CHANGE_LISTENER = "Change the --remote option or the Connection row that defines the listener.";
 const FIXES = {
@@ -78,11 +78,13 @@ const PRINTABLE = /^[\w.:%[\]-]{1,300}$/;
 
 /** Returns whether a target is meant to be a network listener, but has no valid port. */
 export function isMalformedListener(target: string): boolean {
-  return /^p(?:tcp|ssl):(?!\d{0,5}(?::|$))/.test(target) && PRINTABLE.test(target);
+  const port = /^p(?:tcp|ssl):([^:]*)/.exec(target)?.[1];
+  return port !== undefined && !(/^\d*$/.test(port) && Number(port) <= 65_535) && PRINTABLE.test(target);
 }
 
-function malformedListeners({ seen: { listeners = [] } }: MemberView): string[] {
-  return listeners.filter(isMalformedListener);
+/** A remote without its leading "p" makes the server connect to its own client address instead of listening there. */
+function malformedListeners({ seen: { listeners = [], server } }: MemberView): string[] {
+  return listeners.filter((target) => isMalformedListener(target) || isSameAddress(target, server?.via));
 }
 
 function networkListeners({ seen: { listeners } }: MemberView): Listener[] | undefined {

@@ -192,7 +192,7 @@ export const clientReconnects: FindingDefinition<"client-reconnects"> = {
     "The server drops clients that do not answer its inactivity probe in time. Each client then downloads the whole database again, which slows the server further.",
   remedy: {
     kind: "repair",
-    text: "Raise the inactivity probe interval on the clients (ovn-remote-probe-interval) and on the server (Connection.inactivity_probe). Reconnect the clients in batches, or through relays.",
+    text: "Check that those hosts are up and reachable. If they are, raise the inactivity probe interval on the clients (ovn-remote-probe-interval) and on the server (Connection.inactivity_probe). Reconnect the clients in batches, or through relays.",
   },
   sources: ["log"],
   sightings: 1,

@@ -12,7 +12,7 @@ export const clusterIdMismatch: FindingDefinition<"cluster-id-mismatch"> = {
   severity: "critical",
   title: "a split brain has left members in different clusters",
   explanation:
-    "A server lost its database file and bootstrapped a new cluster. Clients are now divided between two clusters, and writes to one never reach the other.",
+    "Usually a server lost its database file and bootstrapped a new cluster. Clients are now divided between two clusters, and writes to one never reach the other.",
   remedy: defineRemedy({
     kind: "stop",
     text: [

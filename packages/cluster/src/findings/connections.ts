@@ -7,9 +7,9 @@ import { failureText, type MemberView } from "../quorum/view.ts";
 import { USE_CLIENT_PORT } from "./client-address.ts";
 import { type Context, defineRemedy, type FindingDefinition } from "./definition.ts";
 import { unanswered } from "./evidence.ts";
-import { explainHostName, RESTORE_DNS } from "./host-names.ts";
+import { explainAttempt, explainHostName, RESTORE_DNS } from "./host-names.ts";
 import { namesOf } from "./logs.ts";
-import { explainConnectError, RELOAD_KEYS } from "./socket-errors.ts";
+import { RELOAD_KEYS } from "./socket-errors.ts";
 
 const BROKEN_LINKS = [
   "network-split",
@@ -103,7 +103,7 @@ export const connectFailed: FindingDefinition<"connect-failed"> = {
     advise(context, member, matching) {
       const last = matching.at(-1);
       const { target, error = "" } = attemptIn(last);
-      const cause = (last && explainHostName(last, namesOf(context, member))) ?? explainConnectError(error);
+      const cause = last && explainAttempt(last, error, namesOf(context, member));
       const own = serverOf(context, member);
       const peers = matching.map((line) => attemptIn(line).target).map((address) => hostOf(address) ?? address);
       if (own !== undefined && (own.status !== undefined || (!isClient(own) && isRaftAddress(context, target))))

@@ -7,9 +7,9 @@ const WORDS: Readonly<Record<ElectionCause, { readonly seen: string; readonly ad
     seen: "followed a start of the server itself",
     advice: "find out what restarts the server, such as a liveness probe or a crash",
   },
-  "own-stall": {
-    seen: "followed a stall of the server itself",
-    advice: "check the CPU and disk load on the host of the stalling server",
+  stall: {
+    seen: "happened during a stall of a member",
+    advice: "check the CPU and disk load on the host that logs a long poll interval",
   },
   "peer-closed": {
     seen: "followed a closed Raft connection",
@@ -25,12 +25,15 @@ const WORDS: Readonly<Record<ElectionCause, { readonly seen: string; readonly ad
 export function explainElections(
   logs: readonly (readonly Line[])[],
 ): { readonly seen: string; readonly advice: string } | undefined {
-  const ofLogs = logs.map(lookUpElections);
+  const ofLogs = lookUpElections(logs);
   const found = (Object.keys(WORDS) as ElectionCause[])
-    .map((cause) => ({ ...WORDS[cause], count: ofLogs.reduce((sum, causes) => sum + causes[cause], 0) }))
+    .map((cause) => ({ ...WORDS[cause], cause, count: ofLogs.reduce((sum, causes) => sum + causes[cause], 0) }))
     .filter(({ count }) => count > 0)
     .sort((one, other) => other.count - one.count);
   if (found.length === 0) return undefined;
+  // Every server starts once, so that alone is no reason to look for restarts.
+  const hasRestarts = ofLogs.some(({ start }) => start > 1);
+  const faults = found.filter(({ cause }) => cause !== "start" || hasRestarts || found.length === 1);
   const parts = found.map(({ count, seen }) => `${count} ${count === 1 ? "election" : "elections"} ${seen}`);
-  return { seen: new Intl.ListFormat("en").format(parts), advice: `${found.map(({ advice }) => advice).join("; ")}.` };
+  return { seen: new Intl.ListFormat("en").format(parts), advice: `${faults.map(({ advice }) => advice).join("; ")}.` };
 }

@@ -1,7 +1,13 @@
 /** Explains why a program has no address for a host name, from its log and from a look-up on its host. */
 import type { Line } from "../observe/log-lines.ts";
-import { FAILED_TO_RESOLVE, failedNameIn, type ResolvedNames } from "../observe/look-ups/host-names.ts";
+import {
+  FAILED_TO_RESOLVE,
+  failedNameIn,
+  type ResolvedNames,
+  unreachableNameIn,
+} from "../observe/look-ups/host-names.ts";
 import { numberOf } from "../observe/quoted-text.ts";
+import { explainConnectError } from "./socket-errors.ts";
 
 export type NameEvidence = {
   readonly resolved?: ResolvedNames | undefined;
@@ -40,4 +46,15 @@ export function explainHostName(line: Line, { resolved = {}, log }: NameEvidence
   return hasQueryFailed
     ? `${fact}, but the process could not resolve it. ${OWN_RESOLVER}`
     : `${fact}, and no query of the process has failed. If the error repeats, the likely cause is that ${SHORT_TTL}`;
+}
+
+/** Returns the cause and remedy of a failed connection, with what its host name resolves to. */
+export function explainAttempt(line: Line, error: string, names: NameEvidence): string | undefined {
+  const ofName = explainHostName(line, names);
+  if (ofName !== undefined) return ofName;
+  const [, addresses = []] =
+    Object.entries(names.resolved ?? {}).find(([name]) => name === unreachableNameIn(line)) ?? [];
+  const cause = explainConnectError(error);
+  if (addresses.length === 0) return cause;
+  return `${unreachableNameIn(line)} resolves to ${addresses.join(", ")} on that host; check that this is the right address. ${cause ?? ""}`.trim();
 }

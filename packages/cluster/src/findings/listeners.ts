@@ -69,7 +69,7 @@ function listenRemedy(line: Line, names: NameEvidence): string {
   const cause =
     malformed ?? explainHostName(line, names) ?? explainListenError(error) ?? "Fix the cause given in the log message.";
   if (isOfRaft(line))
-    return `The Raft port is not open, so other members cannot connect to this server. ${cause} The server retries automatically.`;
+    return `The Raft port is not open, so other members cannot connect to this server. ${cause} The server keeps retrying.`;
   const source = /in use|assign requested|Address not available/.test(error)
     ? "Every member opens each row of the replicated Connection table, so a row must not name one member's IP address or repeat the port of a --remote option. Give every member its own listener before you delete such a row."
     : "The listener comes from a --remote option or a Connection row.";

@@ -111,7 +111,8 @@ export const foreignServerAtAddress: FindingDefinition<"foreign-server-at-addres
   area: "identity",
   severity: "warning",
   title: "the wrong server is responding at a member's address",
-  explanation: "DNS or routing is sending Raft connections to a server with a different server ID or cluster ID.",
+  explanation:
+    "Raft connections reach a server with a different server ID or cluster ID. DNS or routing may lead to the wrong host, or the member may have lost its database file.",
   remedy: {
     kind: "repair",
     text: "Make sure that each member's name resolves to the right host. Then reset the Raft connections to the wrong server, which Open vSwitch 3.7 and later do automatically.",

@@ -77,7 +77,7 @@ export const slowPoll: FindingDefinition<"slow-poll"> = {
     "The server sends no heartbeats or votes while its main loop is stalled, so each stall can trigger an election.",
   remedy: {
     kind: "repair",
-    text: "If the server is short of CPU or memory, give it more. Otherwise check whether the database has grown too large.",
+    text: "If the logged user time is close to the stall, check whether the database has grown too large. Otherwise the server was waiting, so check for a CPU limit, a loaded host, or swapping.",
   },
   sources: ["log"],
   sightings: 1,

@@ -44,6 +44,10 @@ const LISTEN: Explanations = [
 
 const TLS: Explanations = [
   [/must be configured to use SSL|Protocol not available/, MISSING_KEY],
+  [
+    /:https? (?:proxy )?request/,
+    "The peer sends HTTP, as an HTTP health check or a metrics scraper does. This port does not serve HTTP, so correct that peer's configuration.",
+  ],
   [/wrong.version.number|not speak TLS| data on \S{1,10} channel|not look like a TLS handshake/i, PROTOCOL_MISMATCH],
   [
     /certificate (?:has )?expired|expired certificate|CERT_HAS_EXPIRED/,

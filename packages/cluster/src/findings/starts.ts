@@ -82,7 +82,7 @@ export const stalePidFile: FindingDefinition<"stale-pid-file"> = {
   severity: "warning",
   title: "a stopped server has a stale PID file",
   explanation:
-    "The server crashed, and an unrelated process now has its PID. ovn-ctl can mistake that process for the server, and report success without starting anything.",
+    "The server did not remove its PID file, and an unrelated process now has its PID. ovn-ctl can mistake that process for the server, and report success without starting anything.",
   remedy: defineRemedy({
     kind: "repair",
     text: [

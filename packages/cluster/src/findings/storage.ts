@@ -224,10 +224,10 @@ export const sendBacklog: FindingDefinition<"send-backlog"> = {
   area: "storage",
   severity: "warning",
   title: "messages to a slow member are piling up",
-  explanation: "A member is not reading its messages fast enough, so the leader queues them in memory.",
+  explanation: "A member or a client is not reading its messages fast enough, so the server queues them in memory.",
   remedy: {
     kind: "repair",
-    text: "Check the lagging member for an overloaded host or a slow network. Before Open vSwitch 2.15, the backlog can grow without limit.",
+    text: "Check the peer that the log message names for an overloaded host or a slow network. Before Open vSwitch 2.15, the backlog can grow without limit.",
   },
   sources: ["log", "memory"],
   sightings: 1,
@@ -251,7 +251,8 @@ export const schemaDiffers: FindingDefinition<"schema-differs"> = {
   area: "storage",
   severity: "warning",
   title: "a server is logging schema or version mismatch errors",
-  explanation: "The members are running different versions, or the database schema is older than a client expects.",
+  explanation:
+    "The members may be running different versions, the database schema may be older than a client expects, or a client may have misspelled a column.",
   remedy: defineRemedy({
     kind: "repair",
     text: [

@@ -54,12 +54,12 @@ function explainHandshakes(context: Context, member: string, matching: readonly 
   if (!matching.every(({ text }) => CLOSED.test(text))) return { seen };
   const isPeriodic = peers.length > 0 && peers.every(({ intervalMs }) => intervalMs !== undefined);
   const guess = isPeriodic
-    ? "The fixed interval suggests a health check that only opens the port, which is harmless."
-    : "The peer may be a health check or a port scanner, which is harmless.";
+    ? "The fixed interval suggests a health check that only opens the port, or a client that keeps retrying."
+    : "The peer may be a health check, a port scanner, or a client that gives up.";
   return {
     seen,
     title: "a peer closes its connections during the TLS handshake",
-    remedy: `The server logs no certificate error. ${guess} If the peer is meant to stay connected, its own log has the reason.`,
+    remedy: `The server logs no certificate error. ${guess} Only a client needs attention: it may not trust the server, and its own log has the reason.`,
     // Such lines cannot explain a broken link between members unless a member causes them.
     ...(peers.length > 0 && !peers.some((peer) => isOtherMember(context, member, peer)) && { severity: "info" }),
   };

@@ -39,7 +39,7 @@ export function withBlockingRows(notice: Occurrence, { named, sources, isComplet
   if (first !== undefined)
     return {
       text,
-      remedy: `The likely cause is in Northbound: ${describeRows(suspects)}. If such a row is left over or has the wrong name, delete or rename it. ovn-northd then continues automatically.`,
+      remedy: `The likely cause is in Northbound: ${describeRows(suspects)}. If such a row is left over or has a wrong value, delete or correct it. ovn-northd then continues automatically. It logs the reason at most once a minute, so after a change, wait that long before you check again.`,
       command: ["ovn-nbctl", "list", first.table, first.uuid],
     };
   const [row] = named;

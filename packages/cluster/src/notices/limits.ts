@@ -42,7 +42,7 @@ const schemaMismatch: NoticeDefinition = {
   severity: "warning",
   title: "a database's schema differs from what a member has installed or a client expects",
   explanation:
-    "An OVN upgrade is unfinished. A newer ovn-northd cannot use the older schema, and the start script of an older member may downgrade the schema.",
+    "Usually an OVN upgrade is unfinished. A newer ovn-northd cannot use the older schema, and the start script of an older member may downgrade the schema.",
   remedy: "Install the same OVN version on all members.",
   command: ["ovnha", "doctor"],
   inLog: (who, log) => missingSchemaIn(who, linesOf(log, Number.POSITIVE_INFINITY)),

@@ -1,5 +1,5 @@
 /** What the log of one ovn-northd shows alone. A live examination and a paste share these rules. `who` names the instance. */
-import { explainHostName } from "../findings/host-names.ts";
+import { explainAttempt } from "../findings/host-names.ts";
 import { describeRate } from "../findings/rates.ts";
 import { advised, ovnha, type Sentences } from "../advice/advice.ts";
 import { type CrashLoop, crashLoopOf, lastErrorOf } from "../observe/crashes.ts";
@@ -18,7 +18,7 @@ import {
   transactionError,
 } from "./client-logs.ts";
 import type { Occurrence } from "./types.ts";
-import { explainConnectError, explainTlsError } from "../findings/socket-errors.ts";
+import { explainTlsError } from "../findings/socket-errors.ts";
 import type { Line } from "../observe/log-lines.ts";
 
 /** So many lost connections or locks within this time, in ms, are a pattern. */
@@ -62,7 +62,7 @@ export function remedyFor(
   if (reason === "tls") return `${explainTlsError(line?.text ?? "") ?? ""} ${CURES.tls}`.trim();
   if (reason !== "address" || line === undefined) return CURES[reason];
   const names = { resolved: resolvedNames, log: linesOf(northdLog, Number.POSITIVE_INFINITY) };
-  const cause = explainHostName(line, names) ?? explainConnectError(line.text);
+  const cause = explainAttempt(line, line.text, names);
   return cause === undefined ? CURES[reason] : `${cause} Also check --ovnnb-db and --ovnsb-db.`;
 }
 

@@ -163,9 +163,9 @@ const hung: NoticeDefinition = {
   code: "northd-hung",
   severity: "critical",
   title: "ovn-northd is not responding, and no other instance is active",
-  explanation: `ovn-northd is frozen, blocked on disk I/O, or stuck in a computation. While it is using CPU, this is reported as info for the first ${SILENT_MINUTES} minutes.`,
+  explanation: `ovn-northd may be frozen, blocked on disk I/O or a DNS query, or stuck in a computation. While it is using CPU, this is reported as info for the first ${SILENT_MINUTES} minutes.`,
   ...advised([
-    "Find out what is blocking the ovn-northd process. If you cannot unblock it, restart it.",
+    "Find out what is blocking the ovn-northd process, such as its disk or a DNS server. If you cannot unblock it, restart it.",
     RESTART_NORTHD,
   ]),
   command: DOCTOR,
@@ -245,7 +245,8 @@ const cutOff: NoticeDefinition = {
       ...(refusal === undefined ? [] : [`The log on ${first.member} shows ${quoteOf(refusal.line)}.`]),
     ].join(" ");
     const reason = refusal === undefined || refusal.reason === "stale" ? "address" : refusal.reason;
-    const maySearch = hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
+    const hasBadName = Object.values(first.resolvedNames ?? {}).some(({ length }) => length === 0);
+    const maySearch = !hasBadName && hasNewLeader(facts) && !hasTriedAll(first.northdLog, leaderAgeMs(facts));
     if (maySearch && ["follower", "probe", "address"].includes(reason)) return waitForLeader(text);
     const cure = `${remedyFor(reason, refusal?.line, first)} The affected instance is on ${first.member}.`;
     const remedy = reason === "probe" ? cure : [cure, RESTART_NORTHD];
@@ -286,7 +287,7 @@ const commitFails: NoticeDefinition = {
   explanation:
     "ovn-northd writes all changes in one transaction, so one rejected row blocks them all. The severity drops to warning if the log is the only evidence.",
   remedy:
-    "Check Northbound for a row that duplicates a name in the error, or that is left over from a deleted switch or router. If you rename or delete that row, ovn-northd continues automatically.",
+    "Check Northbound for a row or setting with a value from the error, or for a row that is left over from a deleted switch or router. If you correct it, ovn-northd continues automatically.",
   command: DOCTOR,
   inLog: repeatedCommitErrorIn,
   check(facts) {
@@ -309,7 +310,7 @@ const behind: NoticeDefinition = {
   severity: "warning",
   title: "a change has not reached Southbound",
   explanation: `A client incremented nb_cfg in Northbound, and ovn-northd has not caught up. This is reported as info until the change is known to have waited ${BEHIND_MINUTES} minute.`,
-  remedy: "ovn-northd is overloaded, disconnected or stopped. Check its status and log on the host where it runs.",
+  remedy: "ovn-northd may be overloaded, or unable to commit. Check its status and log on the host where it runs.",
   command: ["ovn-appctl", "-t", "ovn-northd", "status"],
   alerts: { OvnNorthdBehind: [`offset ${BEHIND_MINUTES}m`] },
   check(facts) {

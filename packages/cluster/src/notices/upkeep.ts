@@ -44,8 +44,9 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     code: "write-slow",
     severity: "warning",
     title: `test writes take more than ${SLOW_WRITE_MS / 1_000} s`,
-    explanation: "A majority of the members has slow disks, or the leader is busy.",
-    remedy: "Check disk latency on the members and the load on the leader.",
+    explanation: "A majority of the members may have slow disks, the leader may be busy, or the network may be slow.",
+    remedy:
+      "Check disk latency on the members, the load on the leader, and the network latency from this machine and between the members.",
     command: ["ovnha", "doctor", "--probe"],
     alerts: { OvnClusterWriteSlow: [`ovn_cluster_probe_seconds > ${SLOW_WRITE_MS / 1_000}`] },
     check: (facts) =>

@@ -73,6 +73,11 @@ export const MEANINGS: readonly Meaning[] = [
       "The process was told to stop. If that was not planned, check the events of its service manager or pod, such as a failed liveness probe.",
   },
   {
+    pattern: /received add_server_reply even though we're already part of the cluster/,
+    meaning:
+      "The server asked several members to add it, and received a second answer after it had joined. This is harmless.",
+  },
+  {
     pattern: /ignoring vote request received (?:after only|as leader)/,
     meaning:
       "Another member started an election while this server still had a leader. The other member may have just started, be missing the leader's heartbeats, or be short of CPU. Check its log and cluster/status output.",
@@ -119,7 +124,7 @@ export const MEANINGS: readonly Meaning[] = [
   },
   {
     pattern:
-      /\|(?:jsonrpc|reconnect|stream\w{0,4}|unixctl)\|WARN\|.{0,400}(?:Connection reset by peer|Broken pipe|unexpected eof|(?:receive|send) error: (?:Protocol|Input\/output) error|connection dropped)/,
+      /\|(?:jsonrpc|reconnect|stream\w{0,4}|unixctl)\|WARN\|.{0,400}(?:Connection reset by peer|Broken pipe|unexpected eof|(?:receive|send) error: (?:Protocol|Input\/output) error|connection dropped \((?:Protocol error|Input\/output error|End of file))/,
     codes: ["tls-error"],
     meaning: "A connection ended without an orderly close.",
     lookUp: "peers",

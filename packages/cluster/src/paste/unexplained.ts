@@ -56,6 +56,8 @@ const COMPANION = anyOf(
 
 const KINDS_MAX = 10;
 const QUOTED_MAX = 400;
+/** A notice quotes at least this much of a message. It includes the value in an error about a duplicate. */
+const NOTICE_START = 140;
 
 /** What the diagnosis says about one log. */
 export type Explained = Pick<PastedLog, "findings"> & { readonly notices?: PastedLog["notices"] | undefined };
@@ -88,14 +90,31 @@ export function groupUnexplained({ findings, notices }: Explained, lines: readon
   const others = lines.filter(
     ({ text }) => isReported(text) && !hasNotice(notices, text) && !patterns.some((pattern) => pattern.test(text)),
   );
-  const group = (keyOf: (message: string) => string): Kind[] =>
-    [...groupBy(others.toReversed(), ({ text }) => keyOf(messageOf(text))).values()]
-      .map((newestFirst) => ({ lines: newestFirst.toReversed(), last: newestFirst[0] }))
-      .filter(({ last }) => !COMPANION.test(last.text) && !quoted.includes(messageOf(last.text)))
-      .reverse();
-  const kinds = group(kindOfMessage);
-  // One warning about many named rows must not displace all the others.
-  return kinds.length <= KINDS_MAX ? kinds : group((message) => kindOfMessage(message).split(" ", 2).join(" "));
+  const keyed = others.map((line) => ({ line, key: kindOfMessage(messageOf(line.text)) }));
+  const floods = floodsIn([...new Set(keyed.map(({ key }) => key))]);
+  return [...groupBy(keyed.reverse(), ({ key }) => (floods.has(familyOf(key)) ? familyOf(key) : key)).values()]
+    .map((newestFirst) => ({ lines: newestFirst.map(({ line }) => line).reverse(), last: newestFirst[0].line }))
+    .filter(({ last }) => !COMPANION.test(last.text) && !quoted.includes(messageOf(last.text)))
+    .reverse();
+}
+
+/** Returns the module, the level and the first words of a message. */
+function familyOf(message: string): string {
+  return message.split(" ", 2).join(" ");
+}
+
+/** Returns the largest families, which are merged so that one warning about many named rows does not displace all the others. */
+function floodsIn(kinds: readonly string[]): Set<string> {
+  const floods = new Set<string>();
+  let left = kinds.length;
+  for (const [family, { length }] of [...groupBy(kinds, familyOf)].sort(
+    ([, one], [, other]) => other.length - one.length,
+  )) {
+    if (left <= KINDS_MAX) break;
+    floods.add(family);
+    left -= length - 1;
+  }
+  return floods;
 }
 
 /** Returns the text that all messages of one kind share. */
@@ -121,8 +140,10 @@ export function summarize<More extends object>(
 function hasNotice(notices: PastedLog["notices"], line: string): boolean {
   return (notices ?? []).some(({ code, text }) => {
     if (code === "schema-mismatch") return reportsMissingSchema(line);
-    const part = TAKEN_ADDRESS.exec(line)?.[1] ?? errorMessageOf(line).slice(0, 100);
-    return part !== "" && text.includes(part);
+    const address = TAKEN_ADDRESS.exec(line)?.[1];
+    if (address !== undefined) return text.includes(address);
+    const start = kindOfMessage(errorMessageOf(line)).slice(0, NOTICE_START);
+    return start !== "" && kindOfMessage(text).includes(start);
   });
 }
 

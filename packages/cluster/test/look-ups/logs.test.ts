@@ -3,6 +3,7 @@ import { AT_MS, addressOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { assess } from "../../src/core.ts";
+import { explainElections } from "../../src/findings/election-causes.ts";
 import { linesOf } from "../../src/observe/log-lines.ts";
 import { lookUpElections } from "../../src/observe/look-ups/elections.ts";
 import { failedNamesIn } from "../../src/observe/look-ups/host-names.ts";
@@ -86,7 +87,7 @@ describe("elections", () => {
   const ELECTED = "raft|INFO|server 1a2b is leader for term 7";
   const BEFORE = {
     start: [STARTED],
-    "own-stall": ["timeval|WARN|Unreasonably long 4000ms poll interval (9ms user, 0ms system)"],
+    stall: ["timeval|WARN|Unreasonably long 4000ms poll interval (9ms user, 0ms system)"],
     "peer-closed": [`reconnect|INFO|${addressOf(1)}: connection closed by peer`],
     unknown: [],
   };
@@ -98,14 +99,25 @@ describe("elections", () => {
     fc.assert(
       fc.property(causes, fc.integer({ min: 1, max: 4 }), (all, attempts) => {
         const expected = Object.keys(BEFORE).map((cause) => [cause, all.filter((one) => one === cause).length]);
-        expect(lookUpElections(linesOf(logWith(all, attempts)))).toEqual(Object.fromEntries(expected));
+        expect(lookUpElections([linesOf(logWith(all, attempts))])).toEqual([Object.fromEntries(expected)]);
       }),
     );
   });
 
+  test("a stall of the leader explains the election of another member, whose first start needs no advice", () => {
+    const candidate = logOf([
+      [0, STARTED, TIMEOUT, ELECTED],
+      [60_000, TIMEOUT],
+      [2_000, ELECTED],
+    ]);
+    const found = explainElections([candidate, logOf([[0, ...BEFORE.stall]])].map(linesOf));
+    expect(found?.advice).toContain("CPU");
+    expect(found?.advice).not.toMatch(/restart|packet loss/);
+  });
+
   test.each([
     ["start", false],
-    ["own-stall", false],
+    ["stall", false],
     ["peer-closed", false],
     ["unknown", true],
   ] as const)("after %s, packet loss is offered: %s", (cause, isOffered) => {

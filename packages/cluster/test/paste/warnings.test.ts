@@ -54,12 +54,17 @@ test("the lines of a finding are listed until it fires", () => {
 test("closed connections are routine", () => {
   const log = timedLog(["jsonrpc|WARN|unix#9: receive error: Connection reset by peer"], 1_000);
   expect(examined(log)).toMatchObject({ logErrors: [], routineWarnings: [{ count: 1 }] });
+  const lost = timedLog(["reconnect|WARN|tcp:10.0.0.3:6643: connection dropped (No route to host)"], 1_000);
+  expect(examined(lost)).toMatchObject({ logErrors: [{ count: 1 }], routineWarnings: [] });
 });
 
 test("a flood about many named rows does not displace another warning", () => {
   const flood = [..."ghijklmnopqrstuvwxyz"].map((name) => `northd|WARN|duplicate logical port ${name}`);
-  const [found] = examined("", timedLog([NO_ROUTE, ...flood], 1_000)).logErrors;
-  expect(found).toMatchObject({ program: "ovn-northd", kinds: [{ text: NO_ROUTE }, { count: 20 }] });
+  const [found] = examined(
+    "",
+    timedLog([NO_ROUTE, "northd|WARN|No path for routing policy", ...flood], 1_000),
+  ).logErrors;
+  expect(found).toMatchObject({ program: "ovn-northd", kinds: [{ text: NO_ROUTE }, { count: 1 }, { count: 20 }] });
 });
 
 test("an old warning of ovn-northd is listed as minor", () => {

@@ -174,7 +174,9 @@ export async function observeMember(
 /** Returns whether a running server may lack a listener, or a connection to a peer or to its source. */
 function lacksConnection(seen: MemberObservation): boolean {
   const status = statusOf(seen);
-  const isLinked = status?.connections?.every(({ isConnected }) => isConnected) ?? true;
+  const links = status?.connections?.filter(({ isConnected }) => isConnected).length ?? 0;
+  // A member has one connection to each peer, and one from it.
+  const isLinked = links >= 2 * ((status?.servers?.length ?? 1) - 1) && links === (status?.connections?.length ?? 0);
   const row = serverRowOf(seen);
   // A standby reports that it is connected whether or not it reaches the active server.
   return answered(seen) && (row?.connected !== true || row.model === "standalone" || !isLinked);

@@ -20,7 +20,7 @@ export type RowLookUp = {
   readonly named: readonly (FoundRow & { readonly referrers: readonly FoundRows[] })[];
   /** The Northbound rows that have a value from the error, or from which one of those Southbound rows seems to be made. */
   readonly sources: readonly FoundRow[];
-  /** The error is about a row that could not be deleted, and that row and a source of its referrers still exist. */
+  /** The error is about a row that could not be deleted, which still exists without a source, while a referrer has one. */
   readonly isStillReferenced: boolean;
   /** False if a table was not searched, so that an empty list proves nothing. */
   readonly isComplete: boolean;
@@ -32,6 +32,8 @@ export type ErrorSubjects = {
   readonly rows: readonly { readonly table: string; readonly uuid: string }[];
   /** The transaction tried to delete the row. */
   readonly isDeletion?: boolean | undefined;
+  /** A value that a column does not allow. */
+  readonly rejected?: string | undefined;
   /** The strings that would occur twice in an index, and its table. */
   readonly duplicate?: { readonly table: string; readonly values: readonly string[] } | undefined;
 };
@@ -42,11 +44,17 @@ const DETAILS = /"details":("(?:[^"\\]|\\.){0,4096}")/;
 const REFERENCE = /^(?:cannot delete|Table|Deletion of \d+ weak .{0,200}? from column "\w+" in) "?(\w{1,80})"? /;
 const DUPLICATE =
   /^Transaction causes multiple rows in "?(\w{1,80})"? table to have identical values \((.*?)\) for index/;
+/** The forms of lib/ovsdb-data.c, for a number and for a string. */
+const REJECTED =
+  /^(-?\d{1,20}|"(?:[^"\\]|\\.){1,300}"|[\w.-]{1,300}) (?:is (?:not in the valid|not one of|less than|greater than)|length \d)/;
+const SETTINGS = ["options", "other_config"];
 const SUBJECTS_MAX = 2;
 
 /** Returns the rows and values that a logged transaction error names. */
 export function subjectsOf(error: string): ErrorSubjects {
   const details = parsedString(DETAILS.exec(error)?.[1]) ?? "";
+  const rejected = REJECTED.exec(details)?.[1];
+  if (rejected !== undefined) return { rows: [], rejected: parsedString(rejected) ?? rejected };
   const [, duplicateTable, list] = DUPLICATE.exec(details) ?? [];
   const table = duplicateTable ?? REFERENCE.exec(details)?.[1];
   if (table === undefined) return { rows: [] };
@@ -92,13 +100,49 @@ export function columnsToRead(table: TableSchema): string[] {
 /** Converts a selected row. */
 export function toFoundRow(table: string, row: Readonly<Record<string, unknown>>): FoundRow {
   const { _uuid: uuid, external_ids: ids, ...columns } = row;
-  const secondOf = (tagged: unknown): unknown => (Array.isArray(tagged) ? tagged[1] : undefined);
-  const pairs = secondOf(ids);
-  const name = Array.isArray(pairs) ? secondOf(pairs.find((pair) => pair?.[0] === "name")) : undefined;
+  const name = pairsOf(ids).find(([key]) => key === "name")?.[1];
   const names = Object.entries({ ...columns, "external_ids:name": name }).filter(
     ([, value]) => typeof value === "string",
   );
-  return { table, uuid: String(secondOf(uuid)), names: Object.fromEntries(names) as FoundRow["names"] };
+  return {
+    table,
+    uuid: String(Array.isArray(uuid) ? uuid[1] : uuid),
+    names: Object.fromEntries(names) as FoundRow["names"],
+  };
+}
+
+function pairsOf(map: unknown): unknown[][] {
+  const pairs: unknown = Array.isArray(map) ? map[1] : undefined;
+  return Array.isArray(pairs) ? pairs.filter(Array.isArray) : [];
+}
+
+/** Returns one search for the rows that have any entry in a column of free-form settings. */
+export function searchesForSettings(schema: DatabaseSchema): (Search & { readonly column: string })[] {
+  return [...schema.tables.values()].flatMap((table) =>
+    SETTINGS.filter((column) => table.columns.get(column)?.type.value !== undefined).map((column) => ({
+      table,
+      column,
+      where: [[column, "!=", ["map", []]]],
+    })),
+  );
+}
+
+/** Converts a selected row if one of its settings has a value, and adds that setting to its names. */
+export function withSetting(
+  table: string,
+  row: Readonly<Record<string, unknown>>,
+  column: string,
+  value: string,
+): FoundRow | undefined {
+  const key = pairsOf(row[column]).find((pair) => pair[1] === value)?.[0];
+  return key === undefined
+    ? undefined
+    : toFoundRow(table, {
+        ...row,
+        [`${column}:${String(key)
+          .replace(/[^\w.-]/g, "?")
+          .slice(0, 80)}`]: value,
+      });
 }
 
 /** Returns one search for each column that can hold a strong reference to a row. Only such a reference blocks a deletion. */
