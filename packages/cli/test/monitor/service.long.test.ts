@@ -97,7 +97,7 @@ describe.skipIf(realOvs() === "skip")("the databases work", { timeout: 240_000 }
     await waitFor(hasFailed, { what: "the error" });
     await only(site, "status", "northd-commit-fails", "warning", "web_ip4");
     await site.nbctl("set", "NB_Global", ".", "nb_cfg=100");
-    await only(site, "doctor", "northd-commit-fails", "critical", "rename or delete");
+    await only(site, "doctor", "northd-commit-fails", "critical", "Address_Set");
     await site.nbctl("destroy", "Address_Set", "web_ip4");
     await site.nbctl("--wait=sb", "sync");
     // The error is still the last one in the log.

@@ -87,7 +87,7 @@ describe.skipIf(realOvs() === "skip")("reports about what happens over time", { 
     const refused = await recover(lab, "--yes");
     expect(refused.code).not.toBe(0);
     expect(refused.said).toMatch(/truncated to entry.*backup-.*ovnha restore \S+\/m1\/log\//);
-    const [, offered = ""] = /restore it, run `ovnha (restore \S+ --accept [\w-]+)/.exec(refused.said) ?? [];
+    const [, offered = ""] = /run `ovnha (restore \S+ --accept [\w-]+)/.exec(refused.said) ?? [];
     const way = wayOut === "restore" ? [...offered.split(" "), "--yes"] : ["doctor", "--accept", "content-lost"];
     const { output } = await ovnha(lab, way);
     expect((await doctor(lab)).said, output).not.toContain("content-lost");
