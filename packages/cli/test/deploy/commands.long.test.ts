@@ -28,7 +28,9 @@ const FOR_WEBHOOKS = [
 const FOR_WORKLOADS = ["get deployments", "get statefulsets", "get daemonsets"];
 /** The mock has no workload that selects nodes. Only a keeper in a pod creates Events, and checks the chart's objects. */
 const FOR_A_REAL_CLUSTER = ["list nodes everywhere", "create events", "get cronjobs", "get poddisruptionbudgets"];
-const NOT_ALWAYS_USED = [FOR_A_CRASH, ...FOR_WEBHOOKS, ...FOR_WORKLOADS, ...FOR_A_REAL_CLUSTER];
+/** Only the check of the protection reads the disk guard's script and record. */
+const FOR_THE_GUARD = "get configmaps";
+const NOT_ALWAYS_USED = [FOR_A_CRASH, FOR_THE_GUARD, ...FOR_WEBHOOKS, ...FOR_WORKLOADS, ...FOR_A_REAL_CLUSTER];
 
 /** What kubectl needs for a call. `api-server.long.test.ts` compares the roles with a real API server. */
 function needsOf(call: string): string[] {
@@ -36,6 +38,8 @@ function needsOf(call: string): string[] {
   if (/^--namespace=kube-system get pods --selector=/.test(call)) return ["list pods"];
   if (/^--namespace=kube-system exec (--stdin )?ovn-central-/.test(call))
     return ["get pods", "get pods/exec", "create pods/exec"];
+  if (/^--namespace=kube-system get \w+\/ovnha/.test(call))
+    return [...call.matchAll(/ (\w+)\/ovnha/g)].map(([, kind]) => `get ${kind}s`);
   if (/^--namespace=kube-system get validatingwebhookconfigurations,/.test(call)) return FOR_WEBHOOKS;
   if (/^--namespace=kube-system get deployment\/ovn-central /.test(call)) return FOR_WORKLOADS;
   // Every authenticated user may create a SelfSubjectAccessReview.

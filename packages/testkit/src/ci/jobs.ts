@@ -82,8 +82,12 @@ const SUITES = [HOSTS, PAIRS, KUBERNETES];
 /** The cases of one job share a build of the command, and on Kubernetes also a lab. */
 const CASES_PER_JOB = 3;
 
-/** Kubernetes and 100 MB databases use both cores, and the simulator is compared with servers in real time. */
-const NEEDS_WHOLE_MACHINE = /\/kubernetes\/|\/deploy\/api-server\.|\/backup\/real\/live\.|\/simulator\/test\/real\//;
+/**
+ * Kubernetes and 100 MB databases use both cores, and the simulator is compared with servers in real time. Beside a host
+ * lab, whose containers have database files of the same names, ovnha cannot tell that a local server is stopped.
+ */
+const NEEDS_WHOLE_MACHINE =
+  /\/kubernetes\/|\/reports\/servers\.|\/deploy\/api-server\.|\/backup\/real\/live\.|\/simulator\/test\/real\//;
 
 /** Returns the jobs that every commit must pass. `release` is the directory with the newer Open vSwitch. */
 export function essentialJobs(release: string): Job[] {

@@ -48,7 +48,7 @@ describe.skipIf(realOvs() === "skip")("an accidental cluster that grows", { time
     expect(written.filter((name) => !kept.includes(`"${name}"`) && !present.includes(name))).toEqual([]);
   });
 
-  it("stays given up on any machine, after a plan that has changed nothing yet", async () => {
+  it("needs new consent if it has stayed in service after an abandoned plan", async () => {
     const lab = await founding();
     startWriter(lab.server("m1"), "steady");
     const { plan, site } = await prepare(lab);
@@ -56,7 +56,8 @@ describe.skipIf(realOvs() === "skip")("an accidental cluster that grows", { time
     // A plan that was only shown is no agreement.
     expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
     expect(await execute(plan, { site, confirm: () => false })).toMatchObject({ outcome: "declined" });
-    expect(await expectRun(lab, "recover --yes", 0)).toMatch(/the 2\d{3} rows that clients wrote to it/);
+    expect(await expectRun(lab, "recover --yes", 1)).toContain("--accept second-cluster");
+    await expectRun(lab, "recover --yes --accept second-cluster", 0);
     await expectRealRows(lab);
   });
 });
