@@ -67,6 +67,9 @@ describe("a check of the folders of a member", () => {
   test("looks for all volumes of kolla where its databases are", async () => {
     const [nb, sb] = ["nb", "sb"].map((key) => ({ file: `${root}/ovn_${key}_db/_data/ovn${key}.db` }));
     const site = parseSite(JSON.stringify({ profile: "kolla", nb, sb, members: [{ name: "a" }] }), "site.yaml");
+    // This volume may be missing, so only a damaged one is reported.
+    mkdirSync(`${root}/openvswitch_db`);
+    writeFileSync(`${root}/openvswitch_db/_data`, "");
     const result = JSON.stringify(await checkDirectories({ site }));
     expect(result).toContain(`${root}/openvswitch_db/_data`);
     expect(result).not.toContain("/var/lib/docker");
