@@ -18,9 +18,9 @@ const EXAMPLES = {
   "library-test-server-1": { prints: /sw0/ },
   "library-test-server-2": { prints: /p0 is up after \d{4} ms/ },
   "library-ovn-2": { prints: /vm1 came up and went down/ },
-  "library-client-12": { prints: /initial vm1 on hv1 at 192\.0\.2\.1\nupdate vm1 on hv1 at 192\.0\.2\.9/ },
+  "library-client-13": { prints: /initial vm1 on hv1 at 192\.0\.2\.1\nupdate vm1 on hv1 at 192\.0\.2\.9/ },
   // The transaction's parent is the span of the request, which ends last.
-  "library-client-13": {
+  "library-client-14": {
     prints:
       /parentSpanContext: \{[^}]*spanId: '(\w+)'.*name: 'transact OVN_Northbound'.*'ovnha.client': 'api'.*'ovnha.endpoint': 'tcp:.*name: 'request',\s+id: '\1'/s,
   },
@@ -36,14 +36,15 @@ const EXAMPLES = {
   "ovnha-1": { prints: /^initial blog$/m, servers: true, endless: true },
   "ovsdb-1": { prints: /sw0/, servers: true },
   "ovnha-3": { prints: /^OVN_Northbound$/m, servers: true },
-  "library-client-11": { prints: /br-int/ },
+  "library-client-12": { prints: /br-int/ },
   "library-client-3": { prints: /^web Set\(0\) \{\}\n$/ },
   "library-client-5": { prints: /^vm1 is on web$/m },
   "library-client-6": { prints: /^\[ 'web' \]\n\[ 'db', 'old' \]$/m },
   "library-client-7": { prints: /^would delete 1$/m },
   "library-client-8": { prints: /^1 switch$/m },
   "library-client-9": { prints: /^held: true standby: undefined$/m },
-  "library-client-10": { prints: /^committed: true$/m },
+  "library-client-10": { prints: /^1 switch$/m },
+  "library-client-11": { prints: /^committed: true$/m },
   "library-client-4": {
     nbctl: ["ls-add web -- lsp-add web web-1"],
     prints: /^initial web 1$/m,
@@ -55,7 +56,7 @@ const EXAMPLES = {
   "client-tutorial-1": { prints: /^connected to tcp:10\.0\.0\.\d:6641\nswitches: \[/m, servers: true },
   "client-tutorial-2": { prints: /^created switch red [\da-f]{8}-/m, servers: true },
   "client-tutorial-3": { prints: /^initial red ports: 1 from tcp:/m, servers: true, endless: true },
-  "client-tutorial-4": { prints: /red; committed: true\n.*green; committed: false\nswitches: \[ 'green', 'red' \]/ },
+  "client-tutorial-4": { prints: /^switches: \[ 'green', 'red' \]$/m },
   "library-cookbook-1": { prints: /^\[ 'web' \]\nzone a -> b$/m },
   "library-cookbook-2": { prints: /^1 web$/m },
   "library-cookbook-3": { prints: /^moved: true switches: 1$/m },
