@@ -146,9 +146,12 @@ export function hasRecordedConsent(database: Database, id: string, servers: read
   });
 }
 
-/** Returns whether clients have written to a cluster after a plan last acted. For a stopped one, that may be a difference of clocks. */
-export function wasWrittenSince({ atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
-  const marginMs = hasLeader(servers) ? 0 : CLOCK_MARGIN_MS;
+/**
+ * Returns whether clients have written to a cluster after a plan last acted. If the plan has stopped it and it has no leader, a
+ * slightly later write may be a difference of clocks. A plan that has stopped nothing has left clients free to write.
+ */
+export function wasWrittenSince({ stage, atMs, updatedMs = atMs }: PlanRecord, servers: readonly Server[]): boolean {
+  const marginMs = stage === "prepared" || hasLeader(servers) ? 0 : CLOCK_MARGIN_MS;
   return (lastWriteOn(servers) ?? updatedMs) > updatedMs + marginMs;
 }
 
