@@ -73,7 +73,7 @@ export function copyOf(
     clientRows: options.rows?.[key]?.[id] ?? backups?.clientRows,
     // The continuous backup ends the file of a cluster that it has found to replace the site's, and stores no row counts.
     size: sizeOf(situation, id) ?? (!isInFiles && backups?.isRejected ? 0 : undefined),
-    isLossAccepted: hasRecordedConsent(situation, id, servers, nowMs),
+    isLossAccepted: hasRecordedConsent(situation, source, id, servers, nowMs),
   };
 }
 
@@ -118,15 +118,26 @@ function isSameLine(situation: Database, source: string, id: string): boolean {
  *
  * For example, a recovery stops an empty cluster and is interrupted. The servers restart, and a controller fills that cluster.
  * Nobody has agreed to lose those rows, so the next plan is judged by their number.
+ *
+ * A plan that rebuilds a cluster from that cluster's own file keeps its data, so it is no consent to continue with a `source` on
+ * another line. For example, such a rebuild is interrupted, and then a disk of an earlier installation returns.
  */
-export function hasRecordedConsent(database: Database, id: string, servers: readonly Server[], nowMs: number): boolean {
+export function hasRecordedConsent(
+  database: Database,
+  source: string,
+  id: string,
+  servers: readonly Server[],
+  nowMs: number,
+): boolean {
   const { key, options, abandoned = [] } = database;
   const records = options.hosts?.records ?? [];
   const unfinished = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
   return records.some((record) => {
     const { stage, atMs, successions, accidental = [], awaitsResync } = record;
     const isUnfinished = unfinished.includes(record);
-    const isReplaced = successions.some(({ database, from }) => database === key && from.includes(id));
+    const succession = successions.find(({ database }) => database === key);
+    if (succession?.source?.clusterId === id && !isSameLine(database, source, id)) return false;
+    const isReplaced = succession?.from.includes(id) === true;
     if (!accidental.includes(id) && !(isUnfinished && isReplaced)) return false;
     // An acceptance withdraws the verdict of a plan that took the cluster for a wipe bootstrap.
     if (accidental.includes(id) && options.accepted?.includes(id) === true) return false;

@@ -55,7 +55,7 @@ export function identify(databases: readonly SurveyedDatabase[], nowMs: number):
     const discardable = discardableBootstraps(database, choice, key === "sb" ? northbound : undefined, nowMs);
     northbound = discardable;
     const consented = [...clustersOf(servers)].filter(
-      ([id, own]) => hasFiles(database, clusterId) && hasRecordedConsent(database, id, own, nowMs),
+      ([id, own]) => hasFiles(database, clusterId) && hasRecordedConsent(database, clusterId, id, own, nowMs),
     );
     return {
       ...database,
