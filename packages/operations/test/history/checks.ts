@@ -100,9 +100,17 @@ export class Checks {
       .filter((line) => line !== outcomes.nb.kept?.data.line);
     const warnsOfRestore = plan.warnings.some(({ text }) => /restore of .* was interrupted/.test(text));
     const isVisible = ({ kind }: Copy): boolean => kind !== "dump" && !(kind === "prepared" && warnsOfRestore);
+    const isNamed = ({ plan: id, path }: Copy): boolean =>
+      id !== undefined && plan.warnings.some(({ remedy }) => remedy?.includes(path));
     for (const key of DATABASE_KEYS) {
       const { kept, removed, isRebuilt } = outcomes[key];
-      const copies = this.copies(key).filter(isVisible);
+      // The files that a rebuild has made stay on the members, so it is enough that a warning names one of them.
+      const named = this.copies(key)
+        .filter(isNamed)
+        .map(({ clusterId }) => clusterId);
+      const copies = this.copies(key).filter(
+        (copy) => isVisible(copy) && !(copy.plan && named.includes(copy.clusterId)),
+      );
       const choice = { world: this.#world, key, kept, copies, discardedNorthbound };
       const isRollback = ({ clusterId }: Copy): boolean => command === "restore" && clusterId === kept?.clusterId;
       const losses = forbiddenLosses(choice, settles(key) ? copies : removed.filter((copy) => !isRollback(copy)));

@@ -1,4 +1,4 @@
-/** Histories that have misled version 0.5.0 on real servers, and three that must need no question. */
+/** Histories that have misled ovnha on real servers or in the random sample, and three that must need no question. */
 import { ALL, BOTH, type Databases, type Event, type History, type Members, type SourceName } from "./events.ts";
 import type { Progress } from "./execution.ts";
 import { DAY_MS, HOUR_MS } from "./world.ts";
@@ -84,6 +84,22 @@ export const EXAMPLES: Readonly<Record<string, History>> = {
   "chassis refill the Southbound of a wipe before a restore is killed": history(
     [write(10), dump, hours(1)],
     [wipe(ALL), bootstrap(["sb"]), write(40, ["sb"]), hours(1 / 6), bootstrap(["nb"]), restore("dump", "the upload")],
+  ),
+  "clients fill a wipe bootstrap in the minutes after a restore was cancelled": history(
+    [write(10), backup, hours(1)],
+    [wipe(ALL), bootstrap(), restore("last backup", "the upload"), write(30), wipe([2, 3])],
+  ),
+  "a disk of an earlier installation returns while a rebuild is interrupted": history(
+    [write(500), snapshot, uninstall, install, write(4), days(5), write(5)],
+    [wipe([2, 3]), recover("the first stop command"), returnDisks(3)],
+  ),
+  "the last copy of the data is a file that an interrupted rebuild has prepared": history(
+    [write(40), days(90)],
+    [wipe([1, 2]), bootstrap(), recover("the start of the move"), wipe([1, 3]), bootstrap()],
+  ),
+  "the last copy of the data is a file of a rebuild that was undone": history(
+    [write(20), wipe([2, 3]), recover("the end"), { type: "undo" }],
+    [{ type: "wipe", members: [1, 2], databases: BOTH, keepsLockFiles: true }, bootstrap()],
   ),
 
   "control: two members of a site without ovnha are wiped": {

@@ -5,13 +5,13 @@ import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
-import { isAbandonedRestore } from "../../survey/commit-point.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { backupWithLostEntries } from "../../survey/lost-entries.ts";
 import { timeText } from "./time-text.ts";
 import { ask, type MemberRepair, manualRemedy } from "./repair.ts";
 import type { Situation } from "../../survey/situation.ts";
+import { unusedFiles } from "./unused-files.ts";
 
 /** The rows were deleted, or all disks were wiped and only a backup shows that there was another cluster. */
 export function lostContent(situation: Situation): PlanFinding[] {
@@ -28,7 +28,7 @@ export function lostContent(situation: Situation): PlanFinding[] {
   const backup = options.backups?.find((one) => one.database === key && one.cid !== clusterId);
   const rows = clientRows(key, backup?.rows ?? {});
   if (options.rows?.[key]?.[clusterId] !== 0) return [];
-  if (backup === undefined || rows === 0) return key === "nb" ? unfinishedRestore(situation) : [];
+  if (backup === undefined || rows === 0) return key === "nb" ? unusedFiles(situation) : [];
   const text = `the database is empty, but its newest backup has ${plural(rows, "row")} and a different cluster ID`;
   const remedy = [
     {
@@ -53,23 +53,6 @@ function withBackup(remedy: Sentences, backup: SourceFacts | undefined): Sentenc
   const isRestore = (part: Advice): boolean => part.command?.name === "restore";
   if (!parts.some(isRestore)) return [parts, found, { text: "To restore it, run {command}", command }];
   return parts.map((part) => (isRestore(part) ? [found, { ...part, command }] : part));
-}
-
-/** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
-export function unfinishedRestore({ key, options, abandoned = [] }: Situation): PlanFinding[] {
-  const last = (options.hosts?.records ?? [])
-    .filter((record) => record.kind === "restore" || !abandoned.includes(record))
-    .find(({ successions }) => successions.some((one) => one.database === key));
-  if (last === undefined || last.stage === "undone" || !isAbandonedRestore(last, abandoned)) return [];
-  const name = last.successions.find(({ database }) => database === key)?.source?.name;
-  const remedy = { text: "if you still want that data, repeat {command}", command: ovnha("restore", "FILE") };
-  return [
-    {
-      code: "NOT_HEALTHY",
-      text: `the restore of ${name} was interrupted before it replaced any data`,
-      ...advised(remedy),
-    },
-  ];
 }
 
 /** Returns a warning if only the off-site copy could show whether a working cluster has replaced the site's own, and it was not read. */

@@ -14,7 +14,7 @@ import { clientRows } from "../../survey/client-rows.ts";
 import { type Diagnosis, refuse } from "./diagnosis.ts";
 import { askAboutEmptyBackup } from "./empty-backup.ts";
 import { ask, isBlockedBy, type MemberRepair, questionsOf } from "./repair.ts";
-import { unfinishedRestore } from "./lost-content.ts";
+import { unusedFiles } from "./unused-files.ts";
 import { guardNewerFile } from "./newer-file.ts";
 import { backupLocation } from "./replaced-cluster.ts";
 import { chooseSource, type Chosen } from "./source.ts";
@@ -40,7 +40,7 @@ export function rebuildCluster(diagnosis: Diagnosis): Outcome {
   const hasWrongHost = foreign.some(({ server }) => included.length === 0 || idsAt(diagnosis, server).length > 0);
   if (doubts.length > 0 || hasWrongHost) return refuseFor(doubts);
   if (source === undefined || included.length === 0)
-    return refuseFor([...unfinishedRestore(diagnosis), noContent(diagnosis)]);
+    return refuseFor([...unusedFiles(diagnosis), noContent(diagnosis)]);
   const backup = asBackup(source);
   const objections = backup ? [...laterBackup(diagnosis, backup), ...askAboutEmptyBackup(diagnosis, backup)] : [];
   if (objections.length > 0) return refuseFor(objections);

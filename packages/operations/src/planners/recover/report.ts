@@ -9,7 +9,7 @@ import type { Situation } from "../../survey/situation.ts";
 import { CONVERT_TO_CLUSTER, whyNoCluster } from "../../survey/unclustered.ts";
 import { comparisonOf } from "./comparison.ts";
 import { type Diagnosis, isUnidentified } from "./diagnosis.ts";
-import { unfinishedRestore } from "./lost-content.ts";
+import { unusedFiles } from "./unused-files.ts";
 import { aboutMembers, manualRemedy, type MemberRepair } from "./repair.ts";
 import { askAboutUnlistedLeader, findStaleIds } from "./stale-ids.ts";
 
@@ -20,7 +20,7 @@ export function reportOf(diagnosis: Diagnosis, outcome: Outcome): Report {
       ...NO_REPORT,
       comparison,
       problems: problemsOf(diagnosis, outcome),
-      warnings: outcome.kind === "repair" || outcome.kind === "rebuild" ? unfinishedRestore(diagnosis) : [],
+      warnings: outcome.kind === "repair" || outcome.kind === "rebuild" ? unusedFiles(diagnosis) : [],
     };
   return {
     problems: [],
@@ -28,7 +28,7 @@ export function reportOf(diagnosis: Diagnosis, outcome: Outcome): Report {
     clientOutages: findingsOf(diagnosis, "critical", (code) => code === "client-port-silent"),
     warnings: [
       ...(outcome.kind === "healthy" ? [] : [skipped(diagnosis)]),
-      ...unfinishedRestore(diagnosis),
+      ...unusedFiles(diagnosis),
       ...findingsOf(diagnosis, "warning"),
     ],
   };
