@@ -51,6 +51,7 @@ export class Checks {
     const asks = plan.blockers.length + plan.questions.length > 0;
     const outcomes = this.outcomesOf(plan);
     if (plan.blockers.length === 0) this.#judge("recover", machine, plan, (key) => !asks || outcomes[key].isRebuilt);
+    this.#checkHints(plan);
     this.reached.add(`recover ${asks ? "asks" : summaryOf(plan, outcomes)}`);
 
     const decision = withKeeper ? machine.decideKeeper(survey) : undefined;
@@ -131,6 +132,14 @@ export class Checks {
           `It loses ${batches.map(({ name }) => name).join(" ")} of ${describe(copy)}.`,
       );
     }
+  }
+
+  /** A file that a plan has left may be older than the site's data, so no hint may skip the refusals of `restore` for it. */
+  #checkHints({ warnings, questions }: RecoveryPlan): void {
+    const left = DATABASE_KEYS.flatMap((key) => this.copies(key)).filter(({ plan }) => plan !== undefined);
+    for (const { remedy = "" } of [...warnings, ...questions])
+      if (remedy.includes("--accept still-alive") && left.some(({ path }) => remedy.includes(path)))
+        this.#report("a hint replaces a working cluster with a file that a plan has left", remedy);
   }
 
   #compareMachines(withState: Recovery, without: Recovery): void {

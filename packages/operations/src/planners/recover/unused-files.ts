@@ -16,6 +16,9 @@ export function unusedFiles(situation: Situation): PlanFinding[] {
  *
  * A rebuild makes its files from the site's own data, so they can be the last copy. For example, an operator undoes a rebuild, and
  * then the member with the only original file is wiped too.
+ *
+ * Clients may have written to the present cluster since. So the remedy has no `--accept` flag for `restore`, which then refuses to
+ * replace a working cluster and says what that would lose.
  */
 function unusedRebuild(situation: Situation): PlanFinding[] {
   const { key, clusterId = "", options, lineage, abandoned = [], prepared = [] } = situation;
@@ -28,10 +31,10 @@ function unusedRebuild(situation: Situation): PlanFinding[] {
   const text = `${file.at} has a file from an unfinished or undone rebuild, which may have data that the site lacks`;
   const remedy = [
     {
-      text: `to replace the present data with it, copy ${file.path} to this machine, and run {command}.`,
-      command: ovnha("restore", "FILE", "--accept", "source-cluster", "--accept", "still-alive"),
+      text: `if rows are missing, copy ${file.path} to this machine, and run {command} to see what a restore would lose.`,
+      command: ovnha("restore", "FILE"),
     },
-    { text: "Otherwise, run {command}", command: ovnha("doctor", "--accept", "content-lost") },
+    { text: "If the present data is right, run {command}", command: ovnha("doctor", "--accept", "content-lost") },
   ];
   return [{ code: "NOT_HEALTHY", text, ...advised(remedy) }];
 }
