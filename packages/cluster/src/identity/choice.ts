@@ -202,15 +202,15 @@ function isPresent({ members }: Cluster): boolean {
 
 /**
  * Returns the cluster with which ovnha works until a question is answered. On the members, that is the one that lists most of them,
- * then the one with most files. If two are equal, there is none. Among backups alone, it is the latest confirmed one,
- * or else the latest.
+ * then the one with most files, then one with rows before an empty one. If two are equal, there is none. Among backups alone, it is
+ * the latest confirmed one, or else the latest.
  */
 function presume(clusters: readonly Cluster[]): string | undefined {
   const present = clusters.filter(isPresent);
   const latestFirst = clusters.toSorted((a, b) => (b.lastMs ?? 0) - (a.lastMs ?? 0));
   if (present.length === 0) return (latestFirst.find(isApproved) ?? latestFirst[0])?.clusterId;
   const compare = (a: Cluster, b: Cluster): number =>
-    b.listed.length - a.listed.length || b.members.length - a.members.length;
+    b.listed.length - a.listed.length || b.members.length - a.members.length || Number(a.isEmpty) - Number(b.isEmpty);
   const [best, second] = present.toSorted(compare);
   return best !== undefined && second !== undefined && compare(best, second) === 0 ? undefined : best?.clusterId;
 }

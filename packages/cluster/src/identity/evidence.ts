@@ -56,6 +56,7 @@ export type Cluster = ClusterEvidence & {
   readonly members: readonly string[];
   readonly listed: readonly string[];
   readonly places: readonly string[];
+  readonly isEmpty: boolean;
 };
 
 /** A time that is further in the future than this comes from a wrong clock. In ms. */

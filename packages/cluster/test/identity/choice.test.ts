@@ -156,6 +156,17 @@ const HISTORIES: [string, DatabaseEvidence, clusterId: string | undefined, rule:
     undefined,
     "question",
   ],
+  [
+    "each host has bootstrapped its own cluster, and clients have used only one",
+    {
+      clusters: [
+        cluster("used", 2, 0, { ...on(["m1"], ["m1"]), places: ["m1"] }),
+        cluster("unused", 1, 1, { ...on(["m2"], ["m2"]), places: ["m2"], isEmpty: true }),
+      ],
+    },
+    "used",
+    "question",
+  ],
 ];
 
 test.each(HISTORIES)("%s", (_name, evidence, clusterId, rule) => {
