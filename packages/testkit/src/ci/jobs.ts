@@ -87,7 +87,7 @@ const CASES_PER_JOB = 3;
  * lab, whose containers have database files of the same names, ovnha cannot tell that a local server is stopped.
  */
 const NEEDS_WHOLE_MACHINE =
-  /\/kubernetes\/|\/reports\/servers\.|\/deploy\/api-server\.|\/backup\/real\/live\.|\/simulator\/test\/real\//;
+  /\/kubernetes\/|\/reports\/servers\.|\/last-screen\.|\/deploy\/api-server\.|\/backup\/real\/live\.|\/simulator\/test\/real\//;
 
 /** Returns the jobs that every commit must pass. `release` is the directory with the newer Open vSwitch. */
 export function essentialJobs(release: string): Job[] {
