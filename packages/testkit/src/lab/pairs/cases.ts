@@ -108,6 +108,12 @@ export function needsPerson({ hits }: Case): boolean {
   return hits.some(({ fault }) => faultOf(fault).lasts || fault === "ghost");
 }
 
+/** Whether a link is broken while all servers are stopped, so that nothing shows the fault until they are started. */
+export function hidesBrokenLink({ hits, restarts }: Case): boolean {
+  const has = (name: FaultName): boolean => hits.some(({ fault }) => fault === name);
+  return has("power-cut") && !restarts && (has("cut-one-way") || has("cut-both-ways"));
+}
+
 /** Returns what is possible without a person. A database must work if a majority has good files, disks and links. */
 export function demandOf(one: Case): Demand {
   if (!needsPerson(one)) return "healthy";

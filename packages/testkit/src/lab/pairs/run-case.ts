@@ -8,7 +8,7 @@ import { type Oracle, startOracle } from "../oracle/oracle.ts";
 import type { Verdict } from "../oracle/verdict.ts";
 import { KEYS, type Server } from "../server.ts";
 import { complaintsOf } from "../trials/run-trial.ts";
-import { type Case, demandOf, needsPerson } from "./cases.ts";
+import { type Case, demandOf, hidesBrokenLink, needsPerson } from "./cases.ts";
 import { faultOf, type Scene } from "./faults.ts";
 
 export const OUTCOMES = ["healthy", "works", "waits", "FAILED", "WORSE"] as const;
@@ -17,12 +17,13 @@ export type CaseResult = Verdict & {
   readonly name: string;
   /** docs/reference/pairs.md explains the words. */
   readonly outcome: (typeof OUTCOMES)[number];
-  /** The duration of the first command, or of both commands around an interruption. */
+  /** The duration of the first command, or of both commands if an interruption or a hidden fault needs two. */
   readonly ms: number;
 };
 
+const STOPPED = 3;
 /** Healthy; refused, or a person must act; stopped. */
-const EXIT_CODES: readonly (number | undefined)[] = [0, 1, 3];
+const EXIT_CODES: readonly (number | undefined)[] = [0, 1, STOPPED];
 /** The writer gets this long for one more write after a fault, which the member with the fault then misses. */
 const WRITE_MS = 4_000;
 
@@ -61,7 +62,7 @@ async function recover({ lab, repairs, ghosts }: Scene, oracle: Oracle, one: Cas
     return toHealth(recoverInterrupted(lab, interruption.name, interruption.at, interruption.member));
   if (!needsPerson(one)) return toHealth(lab.operator.must(...RECOVER));
 
-  const { code, ms } = await lab.operator.ovnha(RECOVER);
+  const { code, ms } = await recoverBeforeRepairs(lab, one);
   // With a fault that lasts, a forced change of the leader could itself do harm.
   const first = await oracle.judge(code === 0 ? "healthy" : demandOf(one), { isQuick: true });
   const works = oracle.state?.databases.every(({ serving }) => serving.length > 0);
@@ -75,6 +76,19 @@ async function recover({ lab, repairs, ghosts }: Scene, oracle: Oracle, one: Cas
     worse: [...first.worse, ...later(second.worse)],
     short: [...(EXIT_CODES.includes(code) ? [] : [`the exit code is ${code}`]), ...first.short, ...later(second.short)],
   };
+}
+
+/**
+ * Runs the command once, or twice if the first plan could not know of a broken link and has stopped without a leader. If the cut-off
+ * member has the newest log, that plan must not start a majority of the others. The next one sees the link, and may start them.
+ */
+async function recoverBeforeRepairs(lab: Lab, one: Case): Promise<{ code: number | undefined; ms: number }> {
+  const first = await lab.operator.ovnha(RECOVER);
+  if (first.code !== STOPPED || !hidesBrokenLink(one)) return first;
+  const leaders = await Promise.all(KEYS.map((key) => lab.leader(key)));
+  if (!leaders.includes(undefined)) return first;
+  const { code, ms } = await lab.operator.ovnha(RECOVER);
+  return { code, ms: first.ms + ms };
 }
 
 async function makeFaults(lab: Lab, { hits, restarts, isKnown, hasBackup, interruption }: Case): Promise<Scene> {

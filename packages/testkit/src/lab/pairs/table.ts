@@ -15,6 +15,7 @@ If no fault needs manual action, that one run must restore full health.
 
 Some faults, such as a powered-off host, do need manual action. The first run must still make a database writable if the site file is
 correct and a majority of the servers have intact files, working disks and network connectivity.
+If a link is broken while all servers are stopped, and that run stops without a leader, the command may run once more to achieve this.
 The lab then repairs the hosts, network, disks and site file, and runs the command again,
 with \`--stopped\` for each stale server ID. This second run must restore full health.
 
