@@ -1,4 +1,5 @@
 /** All masters are wiped under the chart's keeper, and the operator's machine has never seen the site. */
+import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { RECOVER } from "../lab/interruptions.ts";
 import { AGENTS, agentsOn } from "./agents.ts";
@@ -29,15 +30,16 @@ export const ALL_WIPED: Trial = {
     for (const { name } of lab.nodes) await lab.wipe(name);
     await Promise.all(lab.nodes.map((node) => node.powerOn()));
     await lab.until("the agents", () => lab.nodes.every((node) => agentsOn(node).length === AGENTS.length));
-    await untilContained(lab).finally(() => lab.note(keeperLog(lab)));
+    await mustOnlyAlert(lab).finally(() => lab.note(keeperLog(lab)));
     // With a backup in reach, recover would rebuild from it. Without one, only the members' records show the loss.
     moveFiles(lab, BACKUPS, HIDDEN);
   },
   async act(lab, oracle) {
+    const emptyClusters = await servingClusters(lab);
     const refusal = await lab.colleague.ovnha(RECOVER);
     if (refusal.code === 0) throw new Error("ovnha recover reports success, although no member has the data");
     if (!/ovnha\s+restore/.test(refusal.output)) throw new Error("ovnha recover does not name ovnha restore");
-    if (await isServing(lab)) throw new Error("ovnha recover has started the empty cluster");
+    assert.deepEqual(await servingClusters(lab), emptyClusters, "ovnha recover has changed what the members serve");
 
     moveFiles(lab, HIDDEN, BACKUPS);
     const { output } = await lab.operator.must("restore", "backups", "--work", "work", "--yes");
@@ -67,16 +69,17 @@ function moveFiles(lab: KubernetesLab, from: string, to: string): void {
   for (const name of readdirSync(source)) renameSync(`${source}/${name}`, `${target}/${name}`);
 }
 
-/** A member that joins the empty cluster late is stopped by a second action. */
-async function untilContained(lab: KubernetesLab): Promise<void> {
-  await lab.until("the keeper to act", () => / acting: /.test(keeperLog(lab)));
-  await lab.until(
-    "the keeper to stop the empty cluster and raise an alert",
-    async () => keeperState(lab) === "needs-person" && !(await isServing(lab)),
-  );
+/** This keeper may `contain` but not `restore`, so it must leave the empty cluster in service for the controller to refill. */
+async function mustOnlyAlert(lab: KubernetesLab): Promise<void> {
+  await lab.until("the keeper to raise an alert", () => keeperState(lab) === "needs-person");
+  if (/ acting: /.test(keeperLog(lab))) throw new Error("the keeper has acted, although no restore can follow");
+  await lab.until("all members to serve the empty cluster", async () => {
+    return (await servingClusters(lab)).every((clusterId) => clusterId !== undefined);
+  });
 }
 
-async function isServing(lab: KubernetesLab): Promise<boolean> {
+/** Returns the ID of the Northbound cluster that each member serves. */
+async function servingClusters(lab: KubernetesLab): Promise<(string | undefined)[]> {
   const rows = await Promise.all(lab.servers("nb").map((server) => server.row()));
-  return rows.some((row) => row?.connected === true);
+  return rows.map((row) => (row?.connected === true ? row.cid : undefined));
 }
