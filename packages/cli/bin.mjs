@@ -4,6 +4,13 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
+// An older Node.js cannot parse the program, or lacks functions that it calls in the middle of a plan.
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(`ovnha: Node.js 26 or newer is required, but this is ${process.version}.`);
+  console.error("Upgrade Node.js, or use the single executable of ovnha, which contains it.");
+  process.exit(1);
+}
+
 const program = new URL("dist/ovnha.mjs", import.meta.url);
 if (!existsSync(program)) {
   const build = fileURLToPath(new URL("../../scripts/build.mjs", import.meta.url));

@@ -18,7 +18,7 @@ export type HostSystem = {
   readonly mountOptions: readonly string[];
 };
 
-/** The official builds of Node.js 20 to 24 need this version. */
+/** The official builds of Node.js 26 need this version. */
 const GLIBC_MIN = "2.28";
 /** The packages of Debian and of RPM distributions for the libraries that a minimal host can lack. */
 const PACKAGES: Readonly<Record<string, string>> = {

@@ -47,7 +47,7 @@ export type HostState = {
   readonly isRoot: boolean;
   /** The same for two ways to one host. Undefined if the host has no systemd; nothing else is known then. */
   readonly machine: string | undefined;
-  /** Such as `v20.19.0`. */
+  /** Such as `v26.0.0`. */
   readonly node: string | undefined;
   /** The SHA-256 of the installed program. */
   readonly program: string | undefined;
@@ -106,8 +106,7 @@ export function readHostState(output: string): HostState {
 
 /** Returns whether systemd finds a Node.js that can run the program. */
 export function hasNode({ node }: HostState): boolean {
-  const [major = 0, minor = 0] = node?.match(/\d+/g)?.map(Number) ?? [];
-  return major > 20 || (major === 20 && minor >= 19);
+  return Number(node?.match(/\d+/)?.[0] ?? 0) >= 26;
 }
 
 /** Returns whether the host has the single executable, or the Node.js that the npm package's program needs. */

@@ -29,7 +29,7 @@ const MEMBERS = [1, 2, 3].map((n) => `  - { name: node${n}, address: 10.0.0.${n}
 /** Three members that serve Southbound, and this machine. Nothing is installed. */
 function factsOf(lines = "backups: /srv/ovn\n", cluster = new SampleCluster()): InstallFacts {
   const site = { ...parseSite(`members:\n${MEMBERS.join("")}${lines}`, "site"), path: "/etc/ovnha/other.yaml" };
-  const state = { ...readHostState("user 0\nmachine one\nnode v20.19.0\n"), active: SERVERS };
+  const state = { ...readHostState("user 0\nmachine one\nnode v26.0.0\n"), active: SERVERS };
   const members = site.members.map((member) => ({ ...state, name: member.name, member, isHere: false }));
   const observation = cluster.observation();
   return {
@@ -217,7 +217,7 @@ describe("a later run", () => {
 describe("a host without a recent Node.js", () => {
   test.each([
     ["node2", undefined, /node2: found no Node.*: the disk guard\. Install/],
-    ["here", "v20.18.9", /here: found Node.js v20.18.9.*: the keeper, backups, restore tests, the exporter\./],
+    ["here", "v25.9.0", /here: found Node.js v25.9.0.*: the keeper, backups, restore tests, the exporter\./],
   ])("is skipped and named, and the others are protected: %s", (name, node, warning) => {
     expect(planInstall(changing(factsOf(""), name, { node }))).toEqual({
       blockers: [],

@@ -16,7 +16,7 @@ vi.mock("../../src/protect/edge/hosts.ts", { spy: true });
 const folder = temporaryFolder();
 afterAll(() => removeFolder(folder));
 
-describe.sequential("on hosts that answer as given", () => {
+describe("on hosts that answer as given", () => {
   const path = join(folder, "my site.yaml");
   const text = "members: [{ name: m1, address: 192.0.2.1, ssh: m1, nb: false }]\n";
   writeFileSync(path, text);
@@ -61,10 +61,10 @@ describe.sequential("on hosts that answer as given", () => {
   });
 
   test.each([
-    ["node v20.19.0\nprogram ab\n", false],
+    ["node v26.0.0\nprogram ab\n", false],
     ["node v18.20.5\nprogram ab\n", true],
     ["program ab\n", true],
-    ["node v22.0.0\n", true],
+    ["node v27.0.0\n", true],
   ])("with %j, a guard counts as missing: %s", async (state, isMissing) => {
     const server = "active ovn-ovsdb-server-sb.service\nidentity /var/lib/ovn/ovnsb_db.db\n";
     answer(`${SYSTEMD}${server}enabled ovnha-check-dirs@sb.service\ntext:ovnha-check-dirs@.service [Unit]\n${state}`);
