@@ -9,19 +9,18 @@ catalog:
   "@grafana/schema": 13.2.3
   aws4fetch: ^1.0.20
   cli-table3: ^0.6.5
-  commander: ^14.0.3
+  commander: ^15.1.0
   dockerfile-utils: 0.16.3
-  fast-check: 4.10.2
+  fast-check: 5.0.1
   https-proxy-agent: ^9.1.2
   jsonrpc-lite: ^2.2.0
-  # Version 5 needs Node.js 22.
-  kubernetes-models: 4.5.0
-  log-update: ^6.1.0
+  kubernetes-models: 5.1.0
+  log-update: ^8.0.0
   picocolors: ^1.1.1
-  preact: 10.29.8
+  preact: 11.3.0
   prom-client: ^15.1.3
   yaml: ^2.9.1
-  zod: ^4.6.7
+  zod: ^4.7.3
 
-onlyBuiltDependencies:
-  - esbuild
+allowBuilds:
+  esbuild: true

@@ -108,7 +108,7 @@ export default defineConfig(({ mode }) => {
       maxWorkers: isLong ? 2 : 3,
       execArgv: sharesProcesses ? V8_FLAGS : [],
       // Without this cache, both projects would transform the same sources, in every run.
-      experimental: { fsModuleCache: sharesProcesses },
+      fsModuleCache: sharesProcesses,
       ...test,
       exclude: [
         ...configDefaults.exclude,

@@ -53,15 +53,19 @@ if [ ! -e "$tools/minio/complete" ]; then
     touch "$tools/minio/complete"; } >/dev/null || give_up "MinIO could not be installed from conda-forge."
 fi
 
-# Debian 12 has Node.js 18. Its npm can install a newer one, for this user alone.
-if ! node -e 'process.exit(Number(process.versions.node.split(".")[0]) >= 20 ? 0 : 1)' 2>/dev/null; then
+# Installs a copy of the official build for this user alone. The labs and the single executable copy the one file `node`, so the
+# build of conda-forge, which needs its own shared libraries, does not serve.
+install_node() {
   case "$(uname -m)" in aarch64) machine=arm64 ;; *) machine=x64 ;; esac
-  echo "Installing Node.js 22 to $tools …"
+  echo "Installing Node.js 26 to $tools …"
   command -v npm >/dev/null || as_root apt-get install -y -qq --no-install-recommends npm >/dev/null ||
     give_up "The Debian package npm could not be installed."
-  npm install --silent --prefix "$tools" "node-linux-$machine@22.24.0" npm@11 || give_up "Node.js could not be installed with npm."
+  npm install --silent --prefix "$tools" "node-linux-$machine@26.15.1" npm@11 || give_up "Node.js could not be installed with npm."
   PATH="$tools/node_modules/.bin:$PATH"
-fi
+}
+
+# Debian 12 has Node.js 18.
+node -e 'process.exit(Number(process.versions.node.split(".")[0]) >= 26 ? 0 : 1)' 2>/dev/null || install_node
 
 # Property tests draw the same cases in every run of CI: what passed once passes again.
 export OVNHA_SEED="${OVNHA_SEED:-1}"

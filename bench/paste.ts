@@ -20,7 +20,7 @@ function writeLogs(parent: string, files: number, megabytes: number): string {
   const folder = join(parent, `${files}-of-${megabytes}`);
   mkdirSync(folder);
   for (let file = 0; file < files; file++)
-    for (let bytes = 0, number = 10_000; bytes < megabytes * 1e6; ) {
+    for (let bytes = 0, number = 10_000; bytes < megabytes * 1e6;) {
       const lines = Array.from({ length: 500 }, () => {
         const time = new Date(1.7e12 + ++number * 100).toISOString();
         return `${time}|${number}|${MESSAGES[number % MESSAGES.length]}\n`;

@@ -59,7 +59,7 @@ async function inProject(place, npm, source, ...flags) {
 }
 
 function waysOf(archive, scratch) {
-  const [npm10, npm11, npm12] = [npmOf("10.9.11", "20.19.0"), npmOf("11.19.1", "22.24.0"), npmOf("12.2.3", "24.24.0")];
+  const [npm11, npm12] = [npmOf("11.21.3", "26.0.0"), npmOf("12.2.3", "26.15.1")];
   const clone = snapshot(join(scratch, "clone"));
   const url = `git+file://${clone}`;
   // The build takes most of the time, and is the same with every npm. In this repository, `prepare` finds it done.
@@ -69,9 +69,8 @@ function waysOf(archive, scratch) {
   const hasVersion = (printed) => assert.equal(printed, version);
   const askVersion = (command) => hasVersion(output(command, ["--version"]));
   return {
-    "git URL, global, npm 10, NODE_ENV=production": (place) =>
-      globally(place, npm10, [...global, url], { env: { NODE_ENV: "production" } }),
-    "git URL, global, npm 11": (place) => globally(place, npm11, [...global, builtUrl]),
+    "git URL, global, npm 11, NODE_ENV=production": (place) =>
+      globally(place, npm11, [...global, url], { env: { NODE_ENV: "production" } }),
     "git URL, global, npm 12": (place) => globally(place, npm12, [...global, allowGit, builtUrl]),
     "git URL, project, npm 12, --omit=dev": (place) => inProject(place, npm12, url, allowGit, "--omit=dev"),
     "git URL, npx": async (place) => hasVersion(await npm11(["exec", "--yes", "--", builtUrl, "--version"], place)),
@@ -80,10 +79,10 @@ function waysOf(archive, scratch) {
       await assert.rejects(globally(place, npm11, [...global, url, "--ignore-scripts"]), /npm error code EISDIR/);
     },
     "archive, global, --ignore-scripts": (place) => globally(place, npm12, [...global, archive, "--ignore-scripts"]),
-    "archive, project": (place) => inProject(place, npm10, archive),
+    "archive, project": (place) => inProject(place, npm11, archive),
     // npm 12 runs no script of a linked folder, so the command builds it. The ways after this one find it built.
     "folder, global, npm 12": (place) => globally(place, npm12, [...global, clone], { before: askVersion }),
-    "folder, project": (place) => inProject(place, npm10, clone),
+    "folder, project": (place) => inProject(place, npm11, clone),
     "folder, npm link": (place) => globally(place, npm11, ["link", clone]),
   };
 }

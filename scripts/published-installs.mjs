@@ -58,7 +58,13 @@ async function installWithPlugAndPlay(command, cwd, { url, env }) {
   write(join(cwd, "yarn.lock"), "");
   write(
     join(cwd, ".yarnrc.yml"),
-    JSON.stringify({ npmRegistryServer: url, unsafeHttpWhitelist: ["127.0.0.1"], enableTelemetry: false }),
+    JSON.stringify({
+      npmRegistryServer: url,
+      unsafeHttpWhitelist: ["127.0.0.1"],
+      enableTelemetry: false,
+      // Yarn refuses a release in its first day, and these were published a moment ago.
+      npmPreapprovedPackages: ["@ovnha/*"],
+    }),
   );
   addScripts(cwd, "spellings.mjs");
   const yarn = (...args) => outputAsync(command, args, { cwd, env });
@@ -78,7 +84,7 @@ async function installGlobally(prefix, { url, env }) {
 /** Returns the installs as steps. `entries` are the import paths of the top package. */
 export function registryInstalls(scratch, registry, entries) {
   const commands = { npm: "npm", pnpm: download(pnpm, "pnpm"), yarn: download("yarn@1.22.22", "yarn") };
-  const yarn4 = download("@yarnpkg/cli-dist@4.10.3", "yarn");
+  const yarn4 = download("@yarnpkg/cli-dist@4.19.0", "yarn");
   return [
     ...MANAGERS.map((name) => [
       `${name}: every path, the command, and one copy of each class`,

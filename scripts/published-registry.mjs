@@ -10,7 +10,7 @@ import { publishArchives } from "./release-publish.mjs";
 import { mainPackage, manifestOf, publicPackages, root } from "./setup.mjs";
 import { download, output } from "./steps.mjs";
 
-const VERDACCIO = "verdaccio@6.2.1";
+const VERDACCIO = "verdaccio@6.10.4";
 const START_MS = 120_000;
 
 function verdaccioConfig(directory) {

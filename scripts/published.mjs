@@ -11,18 +11,17 @@ import { startRegistry } from "./published-registry.mjs";
 import { bin, examples, manifestOf, publicPackages, root, setup, withoutNpmOptions } from "./setup.mjs";
 import { concurrentSteps, download, downloadNode, output, outputAsync, step as tryStep } from "./steps.mjs";
 
-const TOOLS = ["typescript@7.0.2", "@types/node@26.6.12", "tsx@4.23.16", "vitest@4.1.12"];
+const TOOLS = ["typescript@7.1.2", "@types/node@26.6.13", "tsx@4.23.18", "vitest@5.1.2"];
 /** The manual's tracing example needs these. They take 19 MB, so they are not dependencies of the workspace. */
-const OPENTELEMETRY = ["@opentelemetry/api@1.9.0", "@opentelemetry/sdk-trace-node@2.12.2"];
+const OPENTELEMETRY = ["@opentelemetry/api@1.9.1", "@opentelemetry/sdk-trace-node@2.12.2"];
 
 /** The first is the oldest Node.js that the packages promise to support. */
 function downloadRuntimes() {
   return [
-    { name: "Node.js 20", path: downloadNode("20.19.0") },
-    { name: "Node.js 22", path: downloadNode("22.24.0") },
-    { name: "Node.js 24", path: downloadNode("24.24.0") },
-    { name: "Bun", path: download("bun@1.4.5", "bun") },
-    { name: "Deno", path: download("deno@2.9.6", "deno"), args: ["run", "--allow-all"] },
+    { name: "Node.js 26.0", path: downloadNode("26.0.0") },
+    { name: "Node.js 26.15", path: downloadNode("26.15.1") },
+    { name: "Bun", path: download("bun@1.5.0", "bun") },
+    { name: "Deno", path: download("deno@2.9.10", "deno"), args: ["run", "--allow-all"] },
   ];
 }
 
@@ -126,15 +125,15 @@ function checkRuntimes({ project, fromRegistry, entries, runtimes, step }) {
 }
 
 /** Returns the checks that run the manual's programs in each project, the longest first. */
-function manualSteps(scratch, [oldest, , newest]) {
-  const tsx = ["tsx on Node.js 20", oldest.path, join(scratch, "node_modules/tsx/dist/cli.mjs")];
+function manualSteps(scratch, [oldest, newest]) {
+  const tsx = [`tsx on ${oldest.name}`, oldest.path, join(scratch, "node_modules/tsx/dist/cli.mjs")];
   const tsc = join(scratch, "node_modules", ".bin", "tsc");
   const namespaces = unshare();
   const long = [];
   const short = [];
   for (const name of [...MANAGERS, "top"]) {
     const cwd = join(scratch, name);
-    const [runtime, ...command] = name === "npm" ? tsx : ["Node.js 24", newest.path];
+    const [runtime, ...command] = name === "npm" ? tsx : [newest.name, newest.path];
     const withServers = () =>
       outputAsync("unshare", [...namespaces, "./lab.sh", "node", "examples.mjs", "servers", ...command], { cwd });
     const withoutServers = () => outputAsync("node", ["examples.mjs", "no-servers", ...command], { cwd });
@@ -171,7 +170,7 @@ export async function checkPublished(archives, chosen = /./) {
     const entries = offeredPaths(project);
     for (const name of ["top", ...MANAGERS]) addPrograms(join(scratch, name), entries);
 
-    registry = await startRegistry(join(scratch, "registry"), runtimes[2].path);
+    registry = await startRegistry(join(scratch, "registry"), runtimes[1].path);
     if (!tryStep("Publish to the registry, and resume after a failure", () => registry.publish(archives))) return 1;
     if (!(await concurrentSteps(registryInstalls(scratch, registry, entries), 2))) return 1;
     // The README of a package imports that package by its own name.

@@ -96,7 +96,18 @@ export function withoutNpmOptions() {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => isKept(name)));
 }
 
+/** Ends the process on an older Node.js, where the tools would fail with errors that do not name the cause. */
+function requireNode() {
+  const oldest = Number(read("package.json").engines.node.slice(">=".length));
+  if (Number.parseInt(process.versions.node, 10) >= oldest) return;
+  console.error(
+    `ovnha needs Node.js ${oldest} or newer, but this is ${process.version}.\nInstall it from https://nodejs.org, and run the command again.`,
+  );
+  process.exit(1);
+}
+
 export function setup() {
+  requireNode();
   const wanted = state();
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
   console.log(`Installing the project's tools with ${pnpm} (only when they change) …`);
@@ -112,14 +123,14 @@ export function setup() {
     process.exit(done.status || 1);
   }
   // This cache holds resolved imports, and vitest does not notice when a package's `exports` change.
-  rmSync(join(root, "node_modules", ".experimental-vitest-cache"), { recursive: true, force: true });
+  rmSync(join(root, "node_modules", ".vitest-cache"), { recursive: true, force: true });
   mkdirSync(dirname(stamp), { recursive: true });
   writeFileSync(stamp, wanted);
 }
 
 /** The path of a tool that the project has installed. */
 export function bin(name) {
-  // Version 7 checks and declares types. Version 5 is only a library for tsup, typedoc and the tests, which need its API.
+  // Version 7 checks and declares types. Version 6 is only a library for tsup, typedoc and the tests, which need its API.
   if (name === "tsc") return join(root, "node_modules", "typescript-native", "bin", "tsc");
   return join(root, "node_modules", ".bin", name);
 }

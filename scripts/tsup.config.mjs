@@ -53,7 +53,7 @@ const forBundlers = {
 export default {
   entry,
   format: ["esm", "cjs"],
-  target: "node20",
+  target: "node26",
   shims: true,
   // The entries share chunks, so that an error class is the same in all of them.
   splitting: Object.keys(entry).length > 1,

@@ -34,7 +34,7 @@ jobs:
           - --shard 8/8
     # The labs create namespaces, cgroups and loop devices.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged --cgroupns=host
       # ovnha does not trust a database on overlayfs or tmpfs, so the temporary directories are volumes.
       volumes: ["/dev:/dev", /tmp, /var/tmp]

@@ -24,13 +24,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { node: 20, command: npm test && npm run test:integration }
-          - { node: 24, command: npm test && npm run test:integration }
-          - { node: 24, command: npm run check }
+        command:
+          - npm test && npm run test:integration
+          - npm run check
     # Debian 12 has the same Open vSwitch as .ci/run. Some tests create network namespaces and mount file systems.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --init --privileged
       # ovnha does not trust a database on overlayfs or tmpfs, so the temporary directories are volumes.
       volumes: [/tmp, /var/tmp]

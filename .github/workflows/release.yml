@@ -37,7 +37,7 @@ jobs:
         with: { persist-credentials: false }
       # The executable contains this Node.js, so keep it at a supported release.
       - uses: actions/setup-node@v5
-        with: { node-version: 24, check-latest: true, package-manager-cache: false }
+        with: { node-version: 26, check-latest: true, package-manager-cache: false }
       - run: npm run build:binary
       - run: OVNHA_BINARY=$(echo "$PWD"/release/ovnha-linux-*) npm run test:long -- cli/test/binary
       - uses: actions/upload-artifact@v7
@@ -55,7 +55,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: npm run release -- --pack
       - uses: actions/download-artifact@v7
         with: { pattern: "binary-*", merge-multiple: true, path: release/ }
@@ -77,9 +77,9 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      # Trusted publishing needs npm 11.5.1 or later, which current releases of Node.js 24 include.
+      # Trusted publishing needs npm 11.5.1 or later, which current releases of Node.js 26 include.
       - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - uses: actions/download-artifact@v7
         with: { name: release, path: release/ }
       - run: npm run release -- --publish

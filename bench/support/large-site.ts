@@ -86,7 +86,7 @@ async function startServers(lab: Lab, key: DatabaseKey, electionTimerMs: number)
   const starts = lab.site.members.map(({ databases }) => databases[key].start[0]?.slice(1) ?? []);
   await Promise.all(starts.map((words) => runCommand("sh", words, LIMIT_MS)));
   // With the long timer in the files, the first election would wait for it. A server at most doubles its timer.
-  for (let timerMs = 1_000; timerMs < electionTimerMs; ) {
+  for (let timerMs = 1_000; timerMs < electionTimerMs;) {
     timerMs = Math.min(2 * timerMs, electionTimerMs);
     const change = async (): Promise<boolean> => {
       const control = ["-t", (await leaderOf(lab, key)).databases[key].controlSocket];

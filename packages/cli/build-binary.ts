@@ -2,30 +2,14 @@
  * `npm run build:binary [-- DIRECTORY]`: writes `ovnha-linux-ARCH`, which contains the command and the Node.js that runs this script.
  * V8's code cache works only with the Node.js that wrote it, so each architecture is built on its own machine.
  */
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { build, type Plugin } from "rolldown";
-import { download, output } from "../../scripts/steps.mjs";
+import { output } from "../../scripts/steps.mjs";
 import options, { licences, packagesOf, WORKER_PROGRAM_MODULE } from "./rolldown.config.ts";
 
 const TOP = join(import.meta.dirname, "../..");
-/** It is downloaded on demand, so that `npm start` does not have to install it. */
-const POSTJECT = "postject@1.0.0-alpha.6";
-/** The marker in Node.js that postject switches on; see "Single executable applications" in its manual. */
-const FUSE = "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2";
-/** The version of Node.js in the executables of a release; see release.yml. */
-const NODE_MAJOR = 24;
-const USE_OFFICIAL_BUILD = `Run this script with a Linux build of Node.js ${NODE_MAJOR} from nodejs.org.`;
+const USE_OFFICIAL_BUILD = "Run this script with a Linux build of Node.js from nodejs.org.";
 
 /** `fork` passes its module as the first argument. The executable ignores modules, and reads that argument as its command. */
 const forksItself: Plugin = {
@@ -69,19 +53,15 @@ async function bundle(directory: string): Promise<void> {
 function inject(cwd: string): string {
   const config = {
     main: "ovnha.cjs",
-    output: "ovnha.blob",
+    output: "ovnha",
     assets: { licenses: "licenses.txt" },
     useCodeCache: true,
     disableExperimentalSEAWarning: true,
   };
   writeFileSync(join(cwd, "sea.json"), JSON.stringify(config));
   // V8 rejects a code cache that was written with other flags, so NODE_OPTIONS must not apply.
-  output(process.execPath, ["--experimental-sea-config", "sea.json"], { cwd, env: {} });
-  const path = join(cwd, "ovnha");
-  copyFileSync(process.execPath, path);
-  chmodSync(path, 0o755);
-  output(download(POSTJECT, "postject"), [path, "NODE_SEA_BLOB", config.output, "--sentinel-fuse", FUSE], { cwd });
-  return path;
+  output(process.execPath, ["--build-sea", "sea.json"], { cwd, env: {} });
+  return join(cwd, config.output);
 }
 
 const [given = join(TOP, "release")] = process.argv.slice(2);
@@ -100,12 +80,6 @@ try {
   const path = join(directory, `ovnha-linux-${process.arch}`);
   renameSync(built, path);
   console.log(`Wrote ${path}: ovnha ${version} with Node.js ${process.version}.`);
-  const major = Number.parseInt(process.versions.node, 10);
-  const risk =
-    major < NODE_MAJOR
-      ? "The services run as root, and older versions of Node.js stop receiving security updates."
-      : "Newer versions of Node.js need libraries that minimal hosts lack, such as libatomic.";
-  if (major !== NODE_MAJOR) console.error(`warning: For production, build with Node.js ${NODE_MAJOR}. ${risk}`);
 } catch (error) {
   console.error(`build:binary: ${(error as Error).message}`);
   process.exitCode = 1;

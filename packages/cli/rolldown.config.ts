@@ -73,7 +73,7 @@ const options: RolldownOptions = {
   input: join(import.meta.dirname, "src/ovnha.ts"),
   platform: "node",
   resolve: { conditionNames: ["ovnha-source", "node", "default"] },
-  transform: { target: "node20" },
+  transform: { target: "node26" },
   ...quick,
   plugins: [oneFile, quick.plugins],
   output: {

@@ -40,6 +40,7 @@ const options = {
   allowImportingTsExtensions: true,
   noEmit: true,
   module: ts.ModuleKind.ESNext,
+  customConditions: ["ovnha-source"],
 };
 const host: CompilerHost = {
   ...ts.createCompilerHost(options),

@@ -29,7 +29,7 @@ case $* in
 *) exit 1 ;;
 esac`;
 
-describe.sequential("npm run release", { timeout: 120_000 }, () => {
+describe("npm run release", { timeout: 120_000 }, () => {
   let top: string;
   /** The commands that the last release has printed for npm's trusted publishing. */
   let trustCommands: string[] = [];

@@ -156,7 +156,7 @@ export function findComplaints(files: Files): Complaint[] {
 
 /** Every node that breaks a rule has one of these words. Without its words here, the planted violations of a rule fail. */
 const SUSPECT =
-  /\b(import|require|from\s*["'/]|setTimeout|setInterval|console|stdout|stderr)|\.\s*only\b|\b(only|retry)\s*[:/]|@ts-/g;
+  /\b(import|require|from\s*["'/]|setTimeout|setInterval|console|stdout|stderr)|\.\s*(only|assert)\b|\b(only|retry)\s*[:/]|@ts-/g;
 const SUSPECT_IF_PURE = new RegExp(`${SUSPECT.source}|\\b(Date|${[...IMPURE_NAMES].join("|")})\\b`, "g");
 
 /** The text up to the first statement at the top level that follows all suspect words. In most files, that is the imports. */
@@ -432,6 +432,7 @@ function checkTests(source: Source): Complaint[] {
     if (isOnly(node)) complain(line(), "only() leaves the other tests out");
     if (isRetry(node, isConfig)) complain(line(), "a test that needs a second try hides a fault");
     if (isSleep(node)) complain(line(), "a test waits for an event, not for time");
+    if (isUnawaitedProperty(node)) complain(line(), "without await, the test ends before its property is checked");
   }
   return complaints;
 }
@@ -445,6 +446,13 @@ function rootName(node: Node): string {
 function isOnly(node: Node): boolean {
   if (ts.isPropertyAssignment(node) && node.name.getText() === "only") return isTestOption(node);
   return ts.isPropertyAccessExpression(node) && node.name.text === "only" && TEST_FUNCTIONS.has(rootName(node));
+}
+
+/** `fc.assert(…)` as a statement of its own. It returns a promise, even if the property is synchronous. */
+function isUnawaitedProperty(node: Node): boolean {
+  if (!ts.isExpressionStatement(node) || !ts.isCallExpression(node.expression)) return false;
+  const callee = node.expression.expression;
+  return ts.isPropertyAccessExpression(callee) && callee.name.text === "assert" && rootName(callee) === "fc";
 }
 
 function isRetry(node: Node, isConfig: boolean): boolean {

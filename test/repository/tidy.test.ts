@@ -127,6 +127,7 @@ const planted: readonly Plant[] = [
   ["output", EDGE, "const write = process.stdout.write.bind(process.stdout);"],
   ["output", EDGE, "console.log(a);"],
   // Tests.
+  ["tests", TEST, "fc.assert(property);"],
   ["tests", TEST, 'test.only("a", () => {});'],
   ["tests", TEST, 'describe.concurrent.only("a", () => {});'],
   ["tests", TEST, 'it.only.each([1])("a", () => {});'],

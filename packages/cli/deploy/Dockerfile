@@ -5,7 +5,7 @@
 ARG KUBECTL_VERSION=v1.34.1
 FROM registry.k8s.io/kubectl:${KUBECTL_VERSION} AS kubectl
 
-FROM docker.io/library/node:24-bookworm-slim
+FROM docker.io/library/node:26-bookworm-slim
 # Shared ssh connections run in the background; tini collects their processes when they end.
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends openssh-client tini \

@@ -7,7 +7,7 @@ import { filesTls, openSession, type TlsSource } from "@ovnha/ovsdb";
 import { formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
 import { addressFault } from "@ovnha/raft";
 import { freePort, realOvs, removeFolder, SCHEMAS, startStandalone, temporaryFolder } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { comparable, hostOf, listenerOf } from "../src/address.ts";
 import { parseSite, tlsOf } from "../src/index.ts";
@@ -38,7 +38,7 @@ async function databasesAt(remote: string, tls?: TlsSource): Promise<unknown> {
   return await session.call("list_dbs", []);
 }
 
-test("a Raft address is a remote that has its port", () => {
+test("a Raft address is a remote that has its port", async () => {
   const junk = fc.string({ unit: fc.constantFrom(..."01a.:%[] /,+-"), maxLength: 8 });
   const host = perhapsBracketed(fc.oneof(fc.ipV4(), fc.ipV4Extended(), fc.ipV6(), fc.domain(), junk));
   const port = fc.oneof(fc.constantFrom(0, 1, 6643, 65_535, 65_536).chain(spelled), fc.constantFrom("x", "-1", "1 "));
@@ -51,7 +51,7 @@ test("a Raft address is a remote that has its port", () => {
       return false;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(host, port, (hostText, portText) => {
       const address = `tcp:${hostText}:${portText}`;
       expect(addressFault(address) === undefined, address).toBe(isRemote(address, hostText));
@@ -95,7 +95,7 @@ describe.skipIf(!has("ovn-nbctl"))("the real programs", () => {
       .map(([blank, remotes]) => blank + remotes.join(`,${blank}`));
     let accepted = 0;
     await fc.assert(
-      fc.asyncProperty(list, async (remotes) => {
+      fc.property(list, async (remotes) => {
         if (!(await nbctl(remotes))) return;
         accepted++;
         expect(await databasesAt(remotes)).toContain("OVN_Northbound");
@@ -112,7 +112,7 @@ describe.skipIf(!has("ovn-nbctl"))("the real programs", () => {
 
   test("ovsdb-server listens where we read that it listens", async () => {
     const forms = fc.tuple(spelled(1), perhapsBracketed(fc.constant("127.0.0.1")));
-    for (const [number, host] of fc.sample(forms, { numRuns: 5, seed: 25 })) {
+    for (const [number, host] of await fc.sample(forms, { numRuns: 5, seed: 25 })) {
       const listener = `ptcp:${number.replace("1", String(await freePort()))}:${host}`;
       await using _server = await startStandalone({ schemas, listen: "unix", extraArgs: [`--remote=${listener}`] });
       const [, port, address] = formatEndpoint(parseEndpoint(listener)).split(":");
@@ -124,7 +124,7 @@ describe.skipIf(!has("ovn-nbctl"))("the real programs", () => {
     const port = fc.oneof(fc.constantFrom(6643, 65_536).chain(spelled), fc.constantFrom("x", "1:2", "1 "));
     const host = fc.oneof(LOOPBACK, perhapsBracketed(fc.constant("::1")));
     await fc.assert(
-      fc.asyncProperty(host, port, async (hostText, portText) => {
+      fc.property(host, port, async (hostText, portText) => {
         const address = `tcp:${hostText}:${portText}`;
         rmSync(join(folder, "join.db"), { force: true });
         const isTaken = await succeeds("ovsdb-tool", "join-cluster", "join.db", "Db", address, "unix:other");

@@ -50,7 +50,7 @@ function rowsOf({ tables }: DatabaseContent): Rows {
 function bodies(file: string): unknown[] {
   const bytes = readFileSync(file);
   const found: unknown[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = bytes.indexOf(0x0a, at);
     const length = Number(bytes.toString("latin1", at, end).split(" ")[2]);
     const body = JSON.parse(bytes.toString("utf8", end + 1, end + 1 + length)) as Record<string, unknown>;

@@ -4,7 +4,7 @@
  * snapshot, leave, hand over, and lose their leader.
  */
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   decodeHeader,
@@ -182,13 +182,13 @@ describe("members of a configuration are read as ovsdb-server 3.1.0 reads them",
   });
 });
 
-test("any JSON is a message or a RaftError, and any record too", () => {
+test("any JSON is a message or a RaftError, and any record too", async () => {
   const pieces = fc.constantFrom(...exchange.slice(0, 40));
   const spoiled = fc.tuple(pieces, fc.string(), fc.jsonValue()).map(([json, name, value]) => {
     const { params, ...rest } = json as { params: [object] };
     return { ...rest, params: [{ ...params[0], [name]: value }] };
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.jsonValue(), spoiled), (json) => {
       for (const decode of [decodeRaftMessage, decodeRecord, decodeHeader])
         try {
@@ -201,7 +201,7 @@ test("any JSON is a message or a RaftError, and any record too", () => {
   );
 });
 
-test("records are the identity both ways", () => {
+test("records are the identity both ways", async () => {
   const uuid = fc.uuid();
   const number = fc.integer({ min: 1, max: 1e9 });
   const comment = fc.option(fc.string({ minLength: 1 }), { nil: undefined });
@@ -229,7 +229,7 @@ test("records are the identity both ways", () => {
         servers: undefined,
       })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(record, (each) => {
       expect(decodeRecord(JSON.parse(JSON.stringify(encodeRecord(each))) as Json)).toEqual(
         JSON.parse(JSON.stringify(each)) && each,

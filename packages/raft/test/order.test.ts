@@ -1,5 +1,5 @@
 /** Servers are kept in the order in which ovsdb-server's hash table has them (lib/hmap.c). */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { makePeer, type Peer } from "../src/node/node.ts";
 import { insertServer } from "../src/node/order.ts";
@@ -30,8 +30,8 @@ class Table {
   }
 }
 
-test("any ids, in the order in which they are added", () => {
-  fc.assert(
+test("any ids, in the order in which they are added", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.uuid(), { maxLength: 20 }), (sids) => {
       const table = new Table();
       const servers: Peer[] = [];

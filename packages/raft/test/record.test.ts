@@ -1,5 +1,5 @@
 /** Headers and records of a member's file: both ways, and what ovsdb-server refuses. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeHeader, decodeRecord, encodeHeader, type Header, type Json } from "../src/index.ts";
 
@@ -34,8 +34,8 @@ const header: fc.Arbitrary<Header> = fc.oneof(
   }),
 );
 
-test("headers are the same after both ways", () => {
-  fc.assert(
+test("headers are the same after both ways", async () => {
+  await fc.assert(
     fc.property(header, (each) => {
       expect(decodeHeader(encodeHeader(each))).toEqual(each);
     }),

@@ -1,5 +1,5 @@
 /** Each clever function beside one that is too dumb to be wrong. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   BEHAVIOUR_NAMES,
@@ -14,8 +14,8 @@ import { majorityIndex } from "../src/replication/quorum.ts";
 import { SINCE } from "../src/node/profile.ts";
 
 describe("quorum", () => {
-  test("a majority is the smallest number that two of them cannot both be without sharing one", () => {
-    fc.assert(
+  test("a majority is the smallest number that two of them cannot both be without sharing one", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 30 }), (n) => {
         let least = 0;
         while (least * 2 <= n) least++;
@@ -24,8 +24,8 @@ describe("quorum", () => {
     );
   });
 
-  test("the index that a majority has is found by trying every index from the top", () => {
-    fc.assert(
+  test("the index that a majority has is found by trying every index from the top", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(40), { minLength: 1, maxLength: 9 }), (matches) => {
         let dumb = Math.max(...matches);
         while (matches.filter((match) => match >= dumb).length * 2 <= matches.length) dumb--;
@@ -34,8 +34,8 @@ describe("quorum", () => {
     );
   });
 
-  test("what is at or below the floor is not looked for", () => {
-    fc.assert(
+  test("what is at or below the floor is not looked for", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(40), { minLength: 1, maxLength: 9 }), fc.nat(40), (matches, floor) => {
         const servers = matches.map((matchIndex) => ({ matchIndex }));
         expect(majorityIndex(servers, floor)).toBe(Math.max(floor, majorityIndex(servers)));
@@ -83,7 +83,7 @@ test("chance is spread evenly, and no draw depends on another stream", () => {
   for (const count of counts) expect(Math.abs(count - 1000)).toBeLessThan(200);
 });
 
-test("a file cut behind any record opens to a prefix, or is refused with the number of the record", () => {
+test("a file cut behind any record opens to a prefix, or is refused with the number of the record", async () => {
   const cid = "00000000-0000-4000-8000-0000000000c1";
   const sid = "00000000-0000-4000-8000-000000000001";
   const { header } = createClusterImage({
@@ -110,7 +110,7 @@ test("a file cut behind any record opens to a prefix, or is refused with the num
   const term = fc
     .integer({ min: 1, max: 5 })
     .map((each) => ({ type: "term" as const, term: each, comment: undefined }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(entry, commit, term), { maxLength: 12 }), (records) => {
       try {
         const node = openNode(

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RunnerError } from "../src/error.ts";
 import { kubectlLine, quote, sshLine } from "../src/command-line.ts";
@@ -26,10 +26,10 @@ const NASTY = [
 ];
 
 describe("quoting", () => {
-  it("gives a real shell the words as they were", () => {
+  it("gives a real shell the words as they were", async () => {
     const words = fc.array(fc.oneof(fc.constantFrom(...NASTY), fc.string({ unit: "grapheme" })), { maxLength: 6 });
     const clean = words.map((list) => list.map((word) => word.replaceAll("\0", "")));
-    fc.assert(
+    await fc.assert(
       fc.property(clean, (list) => {
         const script = `printf '%s\\0' ${["x", ...list].map(quote).join(" ")}`;
         const { stdout } = spawnSync("sh", ["-c", script], { encoding: "utf8" });

@@ -7,7 +7,7 @@ import { type Fault, faultySender } from "@ovnha/testkit/faulty-server";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import type { RawJson } from "@ovnha/testkit/raw-client";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { startServer } from "../src/index.ts";
 import { REQUEST_BYTES_MAX } from "../src/limits.ts";
@@ -90,7 +90,7 @@ test("every wrong value in every request", () =>
 test("texts that are not messages, halves of messages, and random faults", () =>
   withServer((remote) =>
     fc.assert(
-      fc.asyncProperty(anyFaults, fc.array(fc.constantFrom(...wrongRequests), { maxLength: 2 }), (faults, more) =>
+      fc.property(anyFaults, fc.array(fc.constantFrom(...wrongRequests), { maxLength: 2 }), (faults, more) =>
         attack(remote, [...faults, ...more]),
       ),
       { numRuns: sampleSize(150) },

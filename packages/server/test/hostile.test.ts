@@ -1,7 +1,7 @@
 /** Clients that send anything: the server answers an error, changes nothing, and serves the next request. */
 import type { Json } from "@ovnha/ovsdb/core";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { messagesOf, OwnPeer } from "./support/peer.ts";
 
@@ -100,8 +100,8 @@ const request = fc.oneof(
   ),
 );
 
-test("no request ends the server", () => {
-  fc.assert(
+test("no request ends the server", async () => {
+  await fc.assert(
     fc.property(fc.array(request, { minLength: 1, maxLength: 12 }), (requests) => {
       const { server, session } = new OwnPeer(SCHEMA);
       for (const [at, [method, params]] of requests.entries()) server.receive(session, { id: at, method, params }, at);

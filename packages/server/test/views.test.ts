@@ -1,6 +1,6 @@
 /** Views of the client on the embedded server. The twin computes every row again from a plain replica. */
 import { type Database, defineSchema, openDatabase, RemoteError } from "@ovnha/ovsdb";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { type RunningServer, startCluster, startServer } from "../src/index.ts";
 
@@ -142,7 +142,7 @@ test("a view equals its twin after each update, and reports exactly the rows tha
   const step = fc.tuple(fc.nat(15), fc.nat(11), fc.nat(11), fc.nat(11));
   const updates = fc.array(fc.array(fc.noBias(step), { minLength: 1, maxLength: 4 }), { minLength: 30, maxLength: 40 });
   const wheres = fc.constantFrom<true | { size: number; name?: string }>(true, { size: 0 }, { size: 0, name: "" });
-  const property = fc.asyncProperty(shapes("Port", 3), wheres, updates, async (shape, where, all) => {
+  const property = fc.property(shapes("Port", 3), wheres, updates, async (shape, where, all) => {
     await using server = await startServer({ schema: Lab, listen: [] });
     await using db = await openDatabase(Lab, { remote: server.remote, transport: server.transport });
     const replica = await db.replicate({ Port: true, Host: true, Address: true });

@@ -1,6 +1,6 @@
 /** The cause that is derived from a trace agrees with the state of the world that wrote the trace. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Cause, causeAt, causesOf, outageCauses, prepareWorld } from "../src/core.ts";
 import { findScenario, parseScenario, type Scenario, simulate } from "../src/index.ts";
@@ -50,9 +50,9 @@ const fault = fc.oneof(
   fc.constant({ heal: "all" }),
 );
 
-test("at every moment, the numbers and the leader are those of the world", () => {
+test("at every moment, the numbers and the leader are those of the world", async () => {
   const seen = { short: 0, ghosts: 0, electing: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 3, max: 5 }), fc.array(fault, { minLength: 2, maxLength: 6 }), (members, faults) => {
       const steps = faults.map((each, i) => ({ at: `${1 + 3 * i}s`, ...each }));
       const world = prepareWorld(scenarioOf(members, steps));
@@ -121,10 +121,10 @@ function checkSentence(world: World, { text, seenBy }: Cause): string {
   return session === undefined ? "no session" : waitedFor === undefined ? "slow" : "stranded";
 }
 
-test("every outage has a cause, and each claim of it is true of the world during that outage", () => {
+test("every outage has a cause, and each claim of it is true of the world during that outage", async () => {
   const kinds = new Set<string>();
   const faults = fc.array(anyFault, { minLength: 2, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 3, max: 5 }), faults, fc.constantFrom("any", "leader", "m2"), (members, some, to) => {
       const steps = some.map((each, i) => ({ at: `${1 + 3 * i}s`, ...each }));
       const scenario = scenarioOf(members, steps, to);

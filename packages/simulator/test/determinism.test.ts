@@ -1,6 +1,6 @@
 /** A run is a function of (profile, scenario, seed), and what is looked at changes nothing. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findScenario, shippedScenarios, simulate } from "../src/index.ts";
 
@@ -16,9 +16,8 @@ test("the same seed gives the same trace, whatever is traced; another seed anoth
 });
 
 /**
- * Seed 1 of what happens to real clusters, under three releases. Node.js 20, 22 and 24 print these alike: `npm run bench --
- * simulator` asks all three, and whatever runs this test asks itself. A change of meaning changes them; a faster way to the
- * same must not.
+ * Seed 1 of what happens to real clusters, under three releases. Every version of Node.js must print these alike. A change of
+ * meaning changes them; a faster way to the same must not.
  */
 test.each([
   ["s1", "2.13.0", "c0613cfb2e3c9843"],
@@ -46,8 +45,8 @@ test.each([
   expect(simulate(findScenario(name), { seed: 1, profile, trace: "none" }).traceHash).toBe(traceHash);
 });
 
-test("a step that does nothing changes nothing but itself", () => {
-  fc.assert(
+test("a step that does nothing changes nothing but itself", async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...shippedScenarios().filter(({ name }) => !name.includes("swizzle"))),
       fc.nat(50),

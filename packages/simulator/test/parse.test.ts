@@ -1,6 +1,6 @@
 /** What is wrong in a scenario is told with its place; what is right is read as it is meant. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseScenario, ScenarioError } from "../src/index.ts";
 
@@ -93,8 +93,8 @@ test("a file with very many keys is refused before it is parsed", () => {
   expect(() => parseScenario(head + keys(5000), "plan.yaml")).toThrow('plan.yaml:4:1: key0: unknown key "key0"');
 });
 
-test("any text is a scenario or a ScenarioError", () => {
-  fc.assert(
+test("any text is a scenario or a ScenarioError", async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.string(),

@@ -1,5 +1,5 @@
 /** Random texts for property tests. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const SURROGATES = { first: 0xd800, count: 0x800 };
 

@@ -45,7 +45,7 @@ async function build(input: string, format: Format, file: string, more: InputOpt
     input,
     platform: "node",
     resolve: { conditionNames: ["ovnha-source", "node", "default"] },
-    transform: { target: "node20" },
+    transform: { target: "node26" },
     output: { file, format, strict: true, dynamicImportInCjs: false, codeSplitting: false, comments: false },
   });
 }

@@ -80,7 +80,7 @@ export class OvsdbCluster implements AsyncDisposable {
 
   /** Releases without the option accept a new timer only while the cluster runs, and at most twice the old value. */
   async #climbToTimer(): Promise<void> {
-    for (let ms = DEFAULT_TIMER_MS; ms !== this.#electionTimerMs; ) {
+    for (let ms = DEFAULT_TIMER_MS; ms !== this.#electionTimerMs;) {
       ms = Math.min(2 * ms, this.#electionTimerMs);
       const leader = await this.waitForLeader();
       await this.member(leader).appctl("cluster/change-election-timer", this.database, String(ms));

@@ -60,7 +60,7 @@ export async function fakeMember(row: FakeRow, reply?: Json): Promise<FakeMember
     sockets.add(socket);
     const reader = new FrameReader();
     socket.on("error", () => {});
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       reader.push(chunk);
       for (let frame = reader.next(); frame !== undefined; frame = reader.next()) {
         const method = String(frame["method"]);

@@ -1,5 +1,5 @@
 /** Faults for {@link serveFaults}: every wrong value in every message, and faults of all kinds at random. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { correctMessage, type Fault, type FaultEffect, FAULTY_METHODS } from "./faulty-server.ts";
 import type { RawJson } from "./raw-client.ts";
 

@@ -13,7 +13,7 @@ class Trap {
   readonly #spring: () => void;
 
   constructor(text: string) {
-    const { promise, resolve } = withResolvers();
+    const { promise, resolve } = Promise.withResolvers<void>();
     this.sprung = promise;
     this.#spring = resolve;
     this.#wanted = Buffer.from(text);
@@ -29,14 +29,6 @@ class Trap {
     this.#tails.set(socket, seen.subarray(Math.max(0, seen.length - this.#wanted.length + 1)));
     return false;
   }
-}
-
-function withResolvers(): { promise: Promise<void>; resolve: () => void } {
-  let resolve = (): void => {};
-  const promise = new Promise<void>((done) => {
-    resolve = done;
-  });
-  return { promise, resolve };
 }
 
 /** Forwards connections until a test interrupts them. */
@@ -156,7 +148,7 @@ export class CuttingProxy implements AsyncDisposable {
       server.destroy();
     };
     for (const socket of [client, server]) socket.on("error", end).on("close", end);
-    client.on("data", (data) => {
+    client.on("data", (data: Buffer) => {
       if (!this.#afterRequest?.springs(client, data)) {
         server.write(data);
         return;
@@ -167,7 +159,7 @@ export class CuttingProxy implements AsyncDisposable {
       server.removeAllListeners("data").once("data", end);
       server.write(data, () => client.resetAndDestroy());
     });
-    server.on("data", (data) => {
+    server.on("data", (data: Buffer) => {
       if (this.#beforeReply?.springs(server, data)) {
         this.#beforeReply = undefined;
         client.resetAndDestroy();

@@ -28,7 +28,7 @@ export function rawRequest(remote: string, request: string, timeoutMs = 10_000):
     const timer = setTimeout(() => end(new Error(`${about}: no reply within ${timeoutMs} ms`)), timeoutMs);
     socket.on("error", (error) => end(error));
     socket.on("close", () => end(new Error(`${about}: the connection was closed`)));
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       chunks.push(chunk);
       // A complete reply ends with a brace, and so do many incomplete ones.
       if (chunk[chunk.length - 1] !== 0x7d) return;

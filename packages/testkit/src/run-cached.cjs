@@ -1,5 +1,5 @@
 // Runs the CommonJS bundle that OVNHA_MAIN names, with the code that V8 has compiled for an earlier process. Tests start hundreds of
-// embedded servers, and compiling is a third of each start. Node.js 22 has NODE_COMPILE_CACHE for this; Node.js 20 does not.
+// embedded servers, and compiling is a third of each start. NODE_COMPILE_CACHE is written only at exit, and most are killed.
 const { existsSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
 const { Script } = require("node:vm");
 

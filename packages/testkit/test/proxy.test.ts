@@ -25,7 +25,7 @@ type Dialled = {
 function dial(proxy: CuttingProxy): Dialled {
   const socket = connect(Number(proxy.remote.split(":")[2]), "127.0.0.1").setNoDelay(true);
   const pieces: Buffer[] = [];
-  socket.on("data", (piece) => pieces.push(piece));
+  socket.on("data", (piece: Buffer) => pieces.push(piece));
   let how = "closed";
   socket.on("error", (error: NodeJS.ErrnoException) => {
     how = error.code ?? error.message;

@@ -1,5 +1,5 @@
 /** What every deletion plan guarantees, over generated histories with restores, undos, doubts and a second site. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type DeletionRequest, planDeletions } from "../../src/catalogue/deletion.ts";
 import { type CatalogueEntry, continuousEntry } from "../../src/catalogue/entry.ts";
@@ -72,7 +72,7 @@ function expectNoDisplacement(
   expect(deleted.filter((entry) => !deletedAnyway.includes(entry))).toEqual([]);
 }
 
-test("a plan spares other sites, other kinds of backup and the site's latest good data", () => {
+test("a plan spares other sites, other kinds of backup and the site's latest good data", async () => {
   const causes = new Set<string>();
   const property = fc.property(situations, ({ entries, expiry, shortage, rotation }) => {
     for (const request of [expiry, shortage, rotation]) {
@@ -84,11 +84,11 @@ test("a plan spares other sites, other kinds of backup and the site's latest goo
       if (deleted.length > 0) causes.add(request.cause);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
   expect(causes.size).toBe(3);
 });
 
-test("a doubtful backup displaces no other, and an emergency backup no monthly one", () => {
+test("a doubtful backup displaces no other, and an emergency backup no monthly one", async () => {
   const property = fc.property(situations, ({ entries, expiry, rotation }) => {
     expectNoDisplacement(entries, expiry, isTrusted);
     expectNoDisplacement(entries, rotation, isTrusted);
@@ -101,29 +101,29 @@ test("a doubtful backup displaces no other, and an emergency backup no monthly o
       expect(deleted.filter(isTrusted)).toEqual([]);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("while a doubtful file is being written, only doubtful files are deleted", () => {
+test("while a doubtful file is being written, only doubtful files are deleted", async () => {
   const property = fc.property(situations, ({ entries, expiry, shortage }) => {
     const current = entries.findLast((entry) => entry.state?.globalRow === "site" && !isTrusted(entry));
     fc.pre(current !== undefined);
     for (const request of [expiry, shortage])
       expect(planDeletions(entries, { ...request, currentPath: current.path }).deleted.filter(isTrusted)).toEqual([]);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("a full disk costs just enough, or nothing", () => {
+test("a full disk costs just enough, or nothing", async () => {
   const property = fc.property(situations, ({ entries, shortage }) => {
     expect([0, Math.ceil(shortage.missingBytes / FILE_BYTES)]).toContain(
       planDeletions(entries, shortage).deleted.length,
     );
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("no series of restores and undos expires the history of the incident", () => {
+test("no series of restores and undos expires the history of the incident", async () => {
   const attempts = fc.array(fc.constantFrom("first", "restored", "restored again"), { maxLength: 10 });
   const property = fc.property(drafts, attempts, limits, (before, later, policy) => {
     const file = { kind: "continuous", trust: "verified", clusterId: "first" } as const;
@@ -137,5 +137,5 @@ test("no series of restores and undos expires the history of the incident", () =
     for (let missingBytes = 1; missingBytes < entries.length * FILE_BYTES; missingBytes += FILE_BYTES)
       expect(planDeletions(entries, { cause: "disk-full", site, missingBytes }).deleted).not.toContain(original.at(-1));
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });

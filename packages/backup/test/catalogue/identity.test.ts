@@ -1,5 +1,5 @@
 /** The identity function, against a generator that knows which data is the site's. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type CatalogueEntry, continuousEntry, manifestEntry } from "../../src/catalogue/entry.ts";
 import { labelFor, type SiteRecords } from "../../src/catalogue/identity.ts";
@@ -36,8 +36,8 @@ function backup(
 
 const event = fc.constantFrom("nothing", "wipe", "restore", "manual restore", "reinstall", "second site", "clone");
 
-test("the bucket alone identifies every cluster and backup of a random history", () => {
-  fc.assert(
+test("the bucket alone identifies every cluster and backup of a random history", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.record({ event, isBucketDown: fc.boolean() }), { maxLength: 12 }), (steps) => {
       let running = { clusterId: "first", globalRow: "first", index: 1 };
       let siteRow = "first";

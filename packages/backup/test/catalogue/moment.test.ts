@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { temporaryFolder } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { covers } from "../../src/catalogue/coverage.ts";
 import { listRowsAt, readCatalogue, type RowsAtOptions, takeBackup } from "../../src/index.ts";
@@ -56,7 +56,7 @@ test("a moment of a copy that is cut at any byte is exact or refused", async () 
   const times = fc.array(fc.nat(9), { maxLength: 8 }).map((all) => all.toSorted());
   const missing = fc.oneof(fc.constant(0), fc.nat(600));
   await fc.assert(
-    fc.asyncProperty(times, missing, fc.boolean(), async (writes, missingBytes, isCompressed) => {
+    fc.property(times, missing, fc.boolean(), async (writes, missingBytes, isCompressed) => {
       const directory = writeCopy(writes, missingBytes, isCompressed);
       const { entries } = await readCatalogue(directory);
       for (let ms = -1; ms <= 11; ms++) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { classifyMount, mountOf, parseMounts } from "../../src/directories/mounts.ts";
 
@@ -56,7 +56,7 @@ describe("mountinfo", () => {
     expect(mount === undefined ? undefined : classifyMount(mount).kind).toBe(kind);
   });
 
-  test("any text is parsed without an error", () => {
-    fc.assert(fc.property(fc.string({ unit: "grapheme", maxLength: 200 }), (text) => void parseMounts(text)));
+  test("any text is parsed without an error", async () => {
+    await fc.assert(fc.property(fc.string({ unit: "grapheme", maxLength: 200 }), (text) => void parseMounts(text)));
   });
 });

@@ -14,7 +14,7 @@ import {
 } from "@ovnha/testkit";
 import { fillLab } from "@ovnha/testkit/lab-database";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { listStreams } from "../../src/internal.ts";
 import { expectCurrent, rowsOfFile, SCHEMA } from "./running.ts";
@@ -135,7 +135,7 @@ async function disturb(cluster: OvsdbCluster, fault: (typeof FAULTS)[number], mo
 }
 
 test.skipIf(realOvs() === "skip")("the file equals the server after each fault", { timeout: 600_000 }, async () => {
-  const property = fc.asyncProperty(schedule, async ({ transactions, faults, writesPerFault }) => {
+  const property = fc.property(schedule, async ({ transactions, faults, writesPerFault }) => {
     await using cluster = await startCluster({ schema: SCHEMA });
     const { remote } = cluster.member(await cluster.waitForLeader());
     await fillLab(remote);

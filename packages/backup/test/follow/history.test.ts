@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { covers } from "../../src/catalogue/coverage.ts";
 import { listRowsAt } from "../../src/catalogue/edge/moment.ts";
@@ -173,7 +173,7 @@ test.runIf(process.platform === "linux")("history survives every fault", { timeo
   vi.useFakeTimers({ toFake: ["Date", "performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const steps = fc.array(fc.tuple(step, upload), { minLength: 8, maxLength: 16 });
-  const property = fc.asyncProperty(fc.constantFrom(1_500, 3_000, 1e6), steps, async (bytesMax, schedule) => {
+  const property = fc.property(fc.constantFrom(1_500, 3_000, 1e6), steps, async (bytesMax, schedule) => {
     vi.setSystemTime("2026-01-01");
     const directory = temporaryFolder();
     const site = new TwinSite(join(directory, "backups"));

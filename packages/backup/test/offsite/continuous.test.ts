@@ -3,7 +3,7 @@ import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, expect, test, vi } from "vitest";
 import { BackupError, downloadBucket, listBucket } from "../../src/index.ts";
 import { readUploadLags } from "../../src/internal.ts";
@@ -39,7 +39,7 @@ test("after a crash at any request, the bucket restores, and never less than bef
   const step = fc.record({ action, failingHook: fc.nat({ max: 15 }) });
   const steps = fc.array(step, { minLength: 50, maxLength: 50 });
   let deletions = 0;
-  const property = fc.asyncProperty(steps, fc.nat({ max: 49 }), async (plan, newFileAt) => {
+  const property = fc.property(steps, fc.nat({ max: 49 }), async (plan, newFileAt) => {
     bucket = new MemoryBucket();
     site = new SimulatedSite(bucket);
     site.startFile();

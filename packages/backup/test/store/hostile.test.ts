@@ -7,7 +7,7 @@ import { damagedBytes, makeHostileFiles } from "@ovnha/testkit/hostile-files";
 import { namesIn } from "@ovnha/testkit/lab-database";
 import { writeMember } from "@ovnha/testkit/member-files";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { BackupError, listBackups, rotate, takeBackup, verifyBackup } from "../../src/index.ts";
 
@@ -70,7 +70,7 @@ describe("a hostile folder", () => {
     const path = join(own, basename(backup));
     copyFileSync(`${backup}.manifest.json`, `${path}.manifest.json`);
     await fc.assert(
-      fc.asyncProperty(damagedBytes(sample), fc.boolean(), async (bytes, isPacked) => {
+      fc.property(damagedBytes(sample), fc.boolean(), async (bytes, isPacked) => {
         fc.pre(!bytes.equals(sample));
         writeFileSync(path, isPacked ? gzipSync(bytes) : bytes);
         expect((await verifyBackup(path)).ok).toBe(false);
@@ -85,7 +85,7 @@ describe("a hostile folder", () => {
     copyFileSync(backup, path);
     const manifest = readFileSync(`${backup}.manifest.json`);
     await fc.assert(
-      fc.asyncProperty(damagedBytes(manifest), async (bytes) => {
+      fc.property(damagedBytes(manifest), async (bytes) => {
         writeFileSync(`${path}.manifest.json`, bytes);
         const { backups, broken } = await listBackups(own);
         expect(backups.length + broken.length).toBe(1);

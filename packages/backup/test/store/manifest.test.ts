@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { formatManifest, type Manifest, parseManifest, totalRows } from "../../src/store/manifest.ts";
 import { backupName, isPartialName, manifestName, partialName, timeStamp } from "../../src/store/names.ts";
@@ -63,8 +63,8 @@ describe("a manifest", () => {
     expect(() => parse(text)).toThrow(message);
   });
 
-  test("never throws anything but its own error, whatever the text", () => {
-    fc.assert(
+  test("never throws anything but its own error, whatever the text", async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.json(), fc.string()), (text) => {
         expect(() => parse(text)).toThrow(expect.objectContaining({ code: "MANIFEST" }));
       }),

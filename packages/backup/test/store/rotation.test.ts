@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   planRotation,
@@ -116,8 +116,8 @@ function keptByDefinition(all: readonly RotationSet[], policy: RotationPolicy): 
 }
 
 describe("a rotation", () => {
-  test("keeps what the definition keeps, and every set is either kept or removed", () => {
-    fc.assert(
+  test("keeps what the definition keeps, and every set is either kept or removed", async () => {
+    await fc.assert(
       fc.property(sets, policies, (all, policy) => {
         const { keep, remove, freedBytes } = planRotation(all, policy, NOW_MS);
         const ids = keep.map(({ set }) => set.id);
@@ -130,8 +130,8 @@ describe("a rotation", () => {
     );
   });
 
-  test("is stable: what it keeps, it keeps again", () => {
-    fc.assert(
+  test("is stable: what it keeps, it keeps again", async () => {
+    await fc.assert(
       fc.property(sets, policies, (all, policy) => {
         const rules = { last: 0, ...policy, bytesMax: undefined };
         const once = planRotation(all, rules, NOW_MS).keep.map(({ set }) => set);
@@ -140,7 +140,7 @@ describe("a rotation", () => {
     );
   });
 
-  test("removes nothing more because of a backup with a wrong date or a wrong index", () => {
+  test("removes nothing more because of a backup with a wrong date or a wrong index", async () => {
     const date = fc.oneof(fc.constantFrom(0, NOW_MS, 8.64e15), fc.integer({ min: 0, max: 2 * NOW_MS }));
     const index = fc.oneof(fc.constantFrom(0, Number.MAX_SAFE_INTEGER), fc.maxSafeInteger().map(Math.abs));
     const lie = fc.record({ isVerified: fc.boolean(), id: fc.constant("lie") }).chain((draft) =>
@@ -149,7 +149,7 @@ describe("a rotation", () => {
         index.map((wrong) => setAt(1, { ...draft, index: wrong })),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sets, policies, lie, (all, { bytesMax: _unused, ...policy }, wrong) => {
         const rules = { ...policy, last: policy.last ?? 1 };
         fc.pre(all.some(isVerified));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { PassThrough, Readable, Writable } from "node:stream";
 import { type OvsdbServer, SCHEMAS, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { chooseBackups, type DatabaseSource, takeArchive, verifyBackup } from "../../src/index.ts";
 import { receiveArchive } from "../../src/internal.ts";
@@ -70,7 +70,7 @@ test("a stream that is cut at any byte is refused, and leaves no file", async ()
   // Entries begin and end at multiples of 512, and 0 is the empty stream.
   for (let length = 0; length < whole.length; length += 512) await refused(length);
   for (const lost of [1, 511, 513, 1_023, 1_025]) await refused(whole.length - lost);
-  await fc.assert(fc.asyncProperty(fc.noBias(fc.nat(whole.length - 1)), refused), { numRuns: sampleSize(800) });
+  await fc.assert(fc.property(fc.noBias(fc.nat(whole.length - 1)), refused), { numRuns: sampleSize(800) });
 });
 
 test("a failed backup writes nothing", async () => {

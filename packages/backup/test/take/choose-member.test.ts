@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { ServerRow } from "@ovnha/cluster";
 import { chooseMembers } from "../../src/take/choose-member.ts";
@@ -46,8 +46,8 @@ const views: fc.Arbitrary<MemberAnswer[]> = fc
   );
 
 describe("the choice of a member", () => {
-  test("never takes what may be old, whatever the members say", () => {
-    fc.assert(
+  test("never takes what may be old, whatever the members say", async () => {
+    await fc.assert(
       fc.property(views, (all) => {
         const { candidates, refused } = chooseMembers(all);
         const newest = Math.max(0, ...candidates.map(({ row }) => row.index ?? 0));

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { headRoom, standaloneHead } from "../../src/take/head.ts";
 
@@ -31,8 +31,8 @@ function check(schemaJson: string, body: Buffer): void {
 }
 
 describe("the head of a standalone file", () => {
-  test("fits its room to the byte, whatever the lengths", () => {
-    fc.assert(
+  test("fits its room to the byte, whatever the lengths", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 12_000 }), fc.integer({ min: 1, max: 3_000 }), (pad, length) => {
         check(JSON.stringify({ name: "x".repeat(pad) }), Buffer.alloc(length, "a"));
       }),

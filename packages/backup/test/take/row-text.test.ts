@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { takeBackup } from "../../src/index.ts";
 import { initialText } from "../../src/take/rows.ts";
 
-test("a row's text is cut out of its update, whatever is in it", () => {
+test("a row's text is cut out of its update, whatever is in it", async () => {
   const rows = fc.dictionary(
     fc.stringMatching(/^[a-z_]{1,5}$/),
     fc.oneof(fc.string(), fc.constantFrom('},"', "}}", '{"initial":{', "\\"), fc.integer()),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (row) => {
       for (const text of [
         JSON.stringify({ initial: row }),

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { temporaryFolder } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { StandaloneWriter } from "../../src/take/edge/standalone-writer.ts";
 
@@ -33,7 +33,7 @@ test("a small database with a large schema shrinks as gzip(1) would shrink it", 
 test("compressed and not, the content is the same, whatever the size of schema and rows", async () => {
   const sizes = fc.record({ schema: fc.nat(120_000), rows: fc.nat(300), level: fc.integer({ min: 1, max: 9 }) });
   await fc.assert(
-    fc.asyncProperty(sizes, async ({ schema, rows, level }) => {
+    fc.property(sizes, async ({ schema, rows, level }) => {
       const json = schemaOf(schema);
       const packed = await written(json, rows, level);
       expect(gunzipSync(packed).equals(await written(json, rows, undefined))).toBe(true);

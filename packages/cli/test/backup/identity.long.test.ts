@@ -8,7 +8,7 @@ import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback } from "@ovnha/testkit/loopback";
 import { firstRows } from "@ovnha/testkit/loopback/content";
 import { realS3, startS3Server } from "@ovnha/testkit/s3";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runOvnha } from "../../src/program.ts";
 import { fakeTerminal, runWith } from "../support/terminal.ts";
@@ -213,7 +213,7 @@ const step = fc.record({
   // A command can leave state that the next one uses.
   checks: fc.shuffledSubarray(namesOf(CHECKS), { minLength: namesOf(CHECKS).length }),
 });
-const histories = fc.sample(fc.noBias(fc.array(step, { minLength: 3, maxLength: 3 })), HISTORIES);
+const histories = await fc.sample(fc.noBias(fc.array(step, { minLength: 3, maxLength: 3 })), { numRuns: HISTORIES });
 
 test
   .skipIf(realOvs() === "skip" || realS3() === "skip")

@@ -11,7 +11,7 @@ const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"];
 /** For a plan that is rehearsed at length when it is carried out. */
 const BRIEF = { variationsMax: 1 };
 
-describe.sequential("commands that change a cluster", () => {
+describe("commands that change a cluster", () => {
   let both: OvnClusters;
   let hands: ServiceCommands;
   let file: string;

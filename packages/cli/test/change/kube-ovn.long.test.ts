@@ -7,7 +7,7 @@ import { type KubeOvn, NODES, startKubeOvn } from "@ovnha/testkit/kube-ovn";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../support/terminal.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("Kube-OVN", { timeout: 600_000 }, () => {
+describe.skipIf(realOvs() === "skip")("Kube-OVN", { timeout: 600_000 }, () => {
   let kube: KubeOvn;
   let rows: string[];
 

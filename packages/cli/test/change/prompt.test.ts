@@ -38,7 +38,7 @@ class Session {
   }
 }
 
-describe.sequential("on a terminal", () => {
+describe("on a terminal", () => {
   let cluster: OvsdbCluster;
 
   /** Stands in for the service manager, and restarts nothing: each start of it is a line of `begun`, with its process id. */

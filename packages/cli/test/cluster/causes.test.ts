@@ -1,7 +1,7 @@
 /** One cause is one finding in the text and on the page. */
 import { assess, groupByCause, type Finding, type FindingCode, FINDINGS } from "@ovnha/cluster/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { renderStatus } from "../../src/report/render.ts";
 import { statusPage } from "../../src/page/status-page.ts";
@@ -66,7 +66,7 @@ it("a cause explains nothing about another member, and nothing before it is conf
   expect(outline([finding("no-quorum"), finding("network-split", [], false)])).toHaveLength(2);
 });
 
-it("no finding and no member is left out", () => {
+it("no finding and no member is left out", async () => {
   const codes = fc.constantFrom(...(Object.keys(FINDINGS) as FindingCode[]));
   const any = fc.tuple(codes, fc.subarray(["a", "b", "c"]), fc.boolean()).map((parts) => finding(...parts));
   const facts = (findings: readonly Finding[]): Set<string> =>
@@ -75,5 +75,5 @@ it("no finding and no member is left out", () => {
     const shown = groupByCause(findings).flatMap((cause) => [cause.finding, ...cause.consequences]);
     expect(facts(shown)).toEqual(facts(findings));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -2,7 +2,7 @@
 import { assess } from "@ovnha/cluster/core";
 import { diagnose } from "@ovnha/cluster/internal";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { conclude, printConclusion, type Report } from "../../src/report/conclusion.ts";
 import { printStatus } from "../../src/report/render.ts";
@@ -18,7 +18,7 @@ const notice = fc.record({
 });
 const next = fc.constantFrom(undefined, { commands: ["ovnha doctor"] });
 
-test("for any members that are down and any notices", () => {
+test("for any members that are down and any notices", async () => {
   const property = fc.property(
     fc.subarray([1, 2, 3]),
     fc.array(notice, { maxLength: 3 }),
@@ -45,7 +45,7 @@ test("for any members that are down and any notices", () => {
       expect(page).toContain(`<title>${["ok", "warning", "CRITICAL", "unknown"][conclusion.code]}:`);
     },
   );
-  fc.assert(property, { seed: 25, numRuns: 150 });
+  await fc.assert(property, { seed: 25, numRuns: 150 });
 });
 
 test("a site with an unconfirmed or unrecognized error is not called faultless", () => {

@@ -2,7 +2,7 @@
 import { assess, emptyHistory, type Observation, track } from "@ovnha/cluster/core";
 import { SampleCluster, AT_MS } from "@ovnha/testkit/sample-cluster";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type EventState, eventText, nextEvents } from "../../src/cluster/events.ts";
 
@@ -83,8 +83,8 @@ test("a member that goes and returns, and a finding when it is certain and when 
   expect(told[3]).toContainEqual(expect.stringMatching(/^warning peer-down: .*, resolved after 11 s$/));
 });
 
-test("nothing happens twice: the same observation again gives no event", () => {
-  fc.assert(
+test("nothing happens twice: the same observation again gives no event", async () => {
+  await fc.assert(
     fc.property(fc.subarray([2, 3]), fc.subarray([2, 3]), (down, later) => {
       const built = (dead: readonly number[]): SampleCluster =>
         dead.reduce((each, member) => each.kill(member), new SampleCluster(3));

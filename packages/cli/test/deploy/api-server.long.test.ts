@@ -14,7 +14,7 @@ const PROGRAMS = ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl"
 const isInstalled = PROGRAMS.every((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status === 0);
 const AS_OVNHA = "--as=system:serviceaccount:kube-system:ovnha";
 
-describe.skipIf(!isInstalled).sequential("on an API server", { timeout: 120_000 }, () => {
+describe.skipIf(!isInstalled)("on an API server", { timeout: 120_000 }, () => {
   let folder: string;
   const children: ChildProcess[] = [];
   const inside = (name: string): string => join(folder, name);

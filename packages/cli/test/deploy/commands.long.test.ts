@@ -47,7 +47,7 @@ function needsOf(call: string): string[] {
   return [`unknown call: ${call}`];
 }
 
-describe.skipIf(realOvs() === "skip").sequential("the command lines of deploy/", { timeout: 200_000 }, () => {
+describe.skipIf(realOvs() === "skip")("the command lines of deploy/", { timeout: 200_000 }, () => {
   let kube: KubeOvn | undefined;
   const inside = (...names: string[]): string => join(kube?.folder ?? "", ...names);
   let versions = 0;

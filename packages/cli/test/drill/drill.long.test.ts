@@ -14,7 +14,7 @@ import { runWith } from "../support/terminal.ts";
 
 const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"];
 
-describe.sequential("a drill", { timeout: 180_000 }, () => {
+describe("a drill", { timeout: 180_000 }, () => {
   let both: OvnClusters;
   let hands: ServiceCommands;
   let file: string;

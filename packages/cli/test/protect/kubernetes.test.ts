@@ -37,7 +37,7 @@ const podOf = (app: string, container: string): object => ({
 const budget = (minAvailable: number): object => ({ kind: "PodDisruptionBudget", spec: { minAvailable } });
 const deny = (): void => writeFileSync(join(folder, "denied"), "yes");
 
-describe.sequential("on Kubernetes", { timeout: 60_000 }, () => {
+describe("on Kubernetes", { timeout: 60_000 }, () => {
   beforeEach(() => {
     writeFileSync(join(folder, "kubectl"), KUBECTL, { mode: 0o700 });
     for (const name of ["denied", "created", "service-files"]) writeFileSync(join(folder, name), "");

@@ -49,7 +49,7 @@ async function init(...args: readonly string[]): Promise<Site & { readonly text:
 
 const hasOwnServers = await siteHere().then(Boolean, () => false);
 
-describe.skipIf(hasOwnServers).sequential("with a kubeconfig", () => {
+describe.skipIf(hasOwnServers)("with a kubeconfig", () => {
   let path: Disposable | undefined;
   beforeEach(() => {
     writeFileSync(inside("kubectl"), KUBECTL, { mode: 0o700 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { shippedFiles } from "@ovnha/simulator";
 import { removeFolder, SCHEMAS, startCluster, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { bytes, time } from "../../src/terminal/arguments.ts";
 import { duration, size } from "../../src/terminal/text.ts";
@@ -18,8 +18,8 @@ const put = (content: string | Uint8Array): string => {
   return join(folder, "file");
 };
 
-test("what we print as a duration or a size is read again, up to its rounding", () => {
-  fc.assert(
+test("what we print as a duration or a size is read again, up to its rounding", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 2 ** 45 }), fc.nat(44), (large, shift) => {
       const value = Math.ceil(large / 2 ** shift);
       expect(Math.abs(time(duration(value)) / value - 1)).toBeLessThanOrEqual(0.25);

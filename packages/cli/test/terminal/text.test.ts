@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { explainError, UsageError } from "../../src/terminal/errors.ts";
 import { exitOfHealth } from "../../src/terminal/exit.ts";
@@ -25,8 +25,8 @@ test("times and sizes have one decimal where it says something", () => {
 describe("wrap", () => {
   const words = fc.array(fc.stringMatching(/^[a-z]{1,12}$/), { minLength: 1, maxLength: 40 });
 
-  test("no line is longer than the terminal, and no word is lost", () => {
-    fc.assert(
+  test("no line is longer than the terminal, and no word is lost", async () => {
+    await fc.assert(
       fc.property(words, fc.integer({ min: 0, max: 8 }), fc.integer({ min: 30, max: 100 }), (list, indent, columns) => {
         const text = `${" ".repeat(indent)}${list.join(" ")}`;
         const lines = wrap({ isTerminal: true, columns }, text).split("\n");

@@ -1,5 +1,5 @@
 import { anyText } from "@ovnha/testkit/any-text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { visible, visibleLine, writer } from "../../src/terminal/output.ts";
 
@@ -31,9 +31,9 @@ test("JSON stays JSON", () => {
   expect(JSON.parse(visible(JSON.stringify(value)))).toEqual(value);
 });
 
-test("whatever the text, nothing that controls a terminal is written but tabs, newlines and colours", () => {
+test("whatever the text, nothing that controls a terminal is written but tabs, newlines and colours", async () => {
   const piece = fc.oneof(anyText(), fc.constantFrom(ESC, "[", "0", "8", "m", "2K", "\r", "\n", "\u009B", `${ESC}[31m`));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       const written: string[] = [];
       writer({ write: (text) => written.push(text) })(pieces.join(""));

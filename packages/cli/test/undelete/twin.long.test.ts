@@ -1,6 +1,6 @@
 /** After an undelete, real OVN has the rows and the verdicts of a twin in which nothing was deleted. */
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { OvnSite } from "../monitor/ovn-site.ts";
 import { compact, rowsOf, startSite, write } from "./site.ts";
@@ -104,7 +104,7 @@ test.skipIf(realOvs() === "skip")(
     });
     const sources = new Set<string>();
     let run = 0;
-    const check = fc.asyncProperty(scene, async ({ victim: [table, verb, name], ports, later, compacted }) => {
+    const check = fc.property(scene, async ({ victim: [table, verb, name], ports, later, compacted }) => {
       const n = `n${++run}`;
       await both(network(run, ports));
       await both([

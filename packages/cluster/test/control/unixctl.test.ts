@@ -15,11 +15,7 @@ import { unixctl, unixctlThrough } from "../../src/index.ts";
 
 type Request = { readonly id: number; readonly method: string; readonly params: readonly string[] };
 type Reply =
-  | { readonly result: unknown }
-  | { readonly error: string }
-  | "hang up"
-  | "silence"
-  | { readonly raw: string };
+  { readonly result: unknown } | { readonly error: string } | "hang up" | "silence" | { readonly raw: string };
 
 const open: { server: Server; dir: string }[] = [];
 afterEach(() => {

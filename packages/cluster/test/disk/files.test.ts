@@ -8,7 +8,7 @@ import { type Inspection, inspect, inspectAppended } from "@ovnha/dbfile";
 import { formatRecord } from "@ovnha/dbfile/core";
 import { localRunner, RunnerError } from "@ovnha/runner";
 import { addressOf, CLUSTER_ID, idOf } from "@ovnha/testkit/sample-cluster";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { readHostReport } from "../../src/observe/disk/host-report.ts";
 import { observe } from "../../src/index.ts";
@@ -97,7 +97,7 @@ describe.skipIf(process.platform !== "linux").each(["local", "ssh"])("a disk, th
 it("a file that is read piece by piece gives what the whole file gives", async () => {
   const path = put();
   const ends = fc.array(fc.integer({ min: HEADER.length, max: WHOLE.length }), { maxLength: 4 });
-  const property = fc.asyncProperty(ends, async (sizes) => {
+  const property = fc.property(ends, async (sizes) => {
     writeFileSync(path, HEADER);
     let found: Inspection | undefined = await inspect(path);
     for (const size of sizes.sort((one, other) => one - other)) {

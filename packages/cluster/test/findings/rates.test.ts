@@ -1,6 +1,6 @@
 /** Repeated events are judged over all members, and load by its share of the time. */
 import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { assess } from "../../src/core.ts";
 import { timedLog } from "./log-cases.ts";
@@ -25,9 +25,9 @@ describe("events of the whole cluster", () => {
     ["info compaction-elections", 5, () => [TRANSFER]],
     ["warning frequent-elections", 5, election],
     ["info client-reconnects", 10, (host: number) => [dropped(host)]],
-  ])("%s follows from %i events, whichever members log them", (code, least, linesOf) => {
+  ])("%s follows from %i events, whichever members log them", async (code, least, linesOf) => {
     const authors = fc.array(fc.nat(2), { maxLength: 14, size: "max" });
-    fc.assert(
+    await fc.assert(
       fc.property(authors, fc.integer({ min: 3_000, max: 240_000 }), (members, everyMs) => {
         const logs = ["", "", ""];
         for (const [index, member] of members.entries())

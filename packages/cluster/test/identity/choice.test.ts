@@ -1,5 +1,5 @@
 /** One history for each rule of the choice. `packages/operations/test/history` tries random ones through the commands. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { chooseSiteData } from "../../src/identity/choice.ts";
 import type { ClusterEvidence, DatabaseEvidence } from "../../src/identity/evidence.ts";
@@ -169,9 +169,9 @@ const HISTORIES: [string, DatabaseEvidence, clusterId: string | undefined, rule:
   ],
 ];
 
-test.each(HISTORIES)("%s", (_name, evidence, clusterId, rule) => {
+test.each(HISTORIES)("%s", async (_name, evidence, clusterId, rule) => {
   const orders = fc.shuffledSubarray([...evidence.clusters], { minLength: evidence.clusters.length });
-  fc.assert(
+  await fc.assert(
     fc.property(orders, (clusters) => {
       expect(chooseSiteData({ nb: { ...evidence, clusters } }, 0).nb).toMatchObject({ clusterId, rule });
     }),

@@ -1,6 +1,6 @@
 /** The look-ups that need only a log: peers, elections, and the host names that a log complains about. */
 import { AT_MS, addressOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { assess } from "../../src/core.ts";
 import { explainElections } from "../../src/findings/election-causes.ts";
@@ -37,9 +37,9 @@ const handshake = (host: string, port: number, error = CLOSED): string[] => [
 const healthChecks = Array.from({ length: 8 }, (_, at) => [10_000, ...handshake("127.0.0.1", 40_000 + at)] as const);
 
 describe("peers", () => {
-  test("each connection counts once for its host, whichever of its lines match", () => {
+  test("each connection counts once for its host, whichever of its lines match", async () => {
     const hosts = fc.array(fc.constantFrom("10.0.0.7", "127.0.0.1", "[fd00::7]"), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(hosts, fc.constantFrom(/stream_ssl/, /Protocol error/, /./), (all, pattern) => {
         const log = linesOf(logOf(all.map((host, at) => [1_000, ...handshake(host, 40_000 + at)])));
         const matching = log.filter(({ text }) => pattern.test(text));
@@ -94,9 +94,9 @@ describe("elections", () => {
   const logWith = (causes: readonly (keyof typeof BEFORE)[], attempts = 1): string =>
     logOf(causes.map((cause) => [30_000, ...BEFORE[cause], ...Array(attempts).fill(TIMEOUT), ELECTED]));
 
-  test("each election gets the cause that precedes it, however many attempts it takes", () => {
+  test("each election gets the cause that precedes it, however many attempts it takes", async () => {
     const causes = fc.array(fc.constantFrom(...(Object.keys(BEFORE) as (keyof typeof BEFORE)[])));
-    fc.assert(
+    await fc.assert(
       fc.property(causes, fc.integer({ min: 1, max: 4 }), (all, attempts) => {
         const expected = Object.keys(BEFORE).map((cause) => [cause, all.filter((one) => one === cause).length]);
         expect(lookUpElections([linesOf(logWith(all, attempts))])).toEqual([Object.fromEntries(expected)]);

@@ -1,6 +1,6 @@
 /** Terminal escape sequences never change the result of a paste. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { explainPaste } from "../../src/core.ts";
 import { SESSIONS, STATUSES } from "./samples.ts";
@@ -27,9 +27,9 @@ const sequence = fc.oneof(
   fc.constantFrom("\u009B1;32m", "\u009D0;title\u009C", `${ESC}[m\u000F`, "^[[m^O", "ESC(BESC[m"),
 );
 
-test("any sequence at any position leaves the whole report unchanged", () => {
+test("any sequence at any position leaves the whole report unchanged", async () => {
   const texts = fc.oneof(fc.constantFrom(...SESSIONS, ...STATUSES), fc.constant(LOG));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.array(fc.tuple(fc.nat(), sequence), { minLength: 5, maxLength: 30 }), (text, insertions) => {
       const characters = [...text];
       for (const [position, inserted] of insertions) characters[position % characters.length] += inserted;

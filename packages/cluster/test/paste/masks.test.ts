@@ -1,6 +1,6 @@
 /** Masked addresses change the names of the members, and not the verdict. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { explainPaste } from "../../src/core.ts";
 import { codesOf, outputsOf, SESSIONS, STATUSES } from "./samples.ts";
@@ -16,13 +16,13 @@ function verdictOf(text: string): object {
   return { health: report.health, codes: codesOf(report).sort(), quorums, skipped };
 }
 
-test("masked addresses give the same verdict", () => {
+test("masked addresses give the same verdict", async () => {
   // Only the addresses show these two findings.
   const single = STATUSES.filter((text) => !/duplicate-address|mixed-/.test(codesOf(explainPaste(text)).join()));
   const parts = SESSIONS.slice(0, 2).map((session) =>
     fc.shuffledSubarray(outputsOf(session)).map((all) => all.join("")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.constantFrom(...single), ...parts), fc.constantFrom(...MASKS), (text, mask) => {
       expect(verdictOf(masked(text, mask))).toEqual(verdictOf(text));
     }),

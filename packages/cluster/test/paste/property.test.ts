@@ -1,6 +1,6 @@
 /** No disguise changes what a paste shows, and no cut makes it show something false. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { explainPaste, parseClusterStatus } from "../../src/core.ts";
 import { BREAKS, claimsOf, codesOf, ENCODINGS, LAYOUTS, outputsOf, PREFIXES, SESSIONS, STATUSES } from "./samples.ts";
@@ -15,9 +15,9 @@ test("a clean status is read as the parser reads it", () => {
   }
 });
 
-test("prefixes, layouts and encodings give the result of the clean text", () => {
+test("prefixes, layouts and encodings give the result of the clean text", async () => {
   const texts = fc.oneof(fc.constantFrom(...SESSIONS), fc.constantFrom(...STATUSES));
-  fc.assert(
+  await fc.assert(
     fc.property(keyOf(PREFIXES), keyOf(LAYOUTS), keyOf(ENCODINGS), texts, (prefix, layout, encoding, text) => {
       const steps = [PREFIXES[prefix], LAYOUTS[layout], ENCODINGS[encoding]];
       const disguised = steps.reduce((before, step) => step?.(before) ?? "", text);
@@ -37,8 +37,8 @@ test("a status on one line is read", () => {
       expect(claimsOf(explainPaste(line))).toEqual(claimsOf(explainPaste(text)));
 });
 
-test("a cut status shows nothing that the whole one does not show", () => {
-  fc.assert(
+test("a cut status shows nothing that the whole one does not show", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...STATUSES), fc.nat(900), fc.nat(400), fc.nat(2), (text, head, tail, kind) => {
       const whole = explainPaste(text);
       const cut = explainPaste(text.slice(kind === 0 ? 0 : head, kind === 1 ? undefined : -1 - tail));
@@ -51,10 +51,10 @@ test("a cut status shows nothing that the whole one does not show", () => {
   );
 });
 
-test("no part of the session of a healthy cluster shows a problem", () => {
+test("no part of the session of a healthy cluster shows a problem", async () => {
   const [healthy = ""] = SESSIONS;
   const length = outputsOf(healthy).slice(0, 4).join("").length;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(length), fc.nat(length), (one, other) => {
       expect(codesOf(explainPaste(healthy.slice(Math.min(one, other), Math.max(one, other))))).toEqual([]);
     }),
@@ -62,8 +62,8 @@ test("no part of the session of a healthy cluster shows a problem", () => {
   );
 });
 
-test("statuses of any clusters and times give no destructive advice", () => {
-  fc.assert(
+test("statuses of any clusters and times give no destructive advice", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...TEXTS), { maxLength: 4 }), (texts) => {
       const { verdict, logs } = explainPaste(texts.join(""));
       for (const { remedy } of [...verdict.databases, ...logs].flatMap(({ findings }) => findings)) {

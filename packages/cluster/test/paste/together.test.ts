@@ -1,6 +1,6 @@
 /** Pasted statuses and logs are evaluated together, as on a live cluster. */
 import { AT_MS, addressOf, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { assess, explainPaste, type Finding, formatClusterStatus, groupByCause, statusOf } from "../../src/core.ts";
 import { timedLog } from "../findings/log-cases.ts";
@@ -48,7 +48,7 @@ function numberedLog(lines: readonly string[], { first = 1, endMs = AT_MS, every
 const withLog = (built: SampleCluster, lines: string[], name = "ticket") =>
   explainPaste([statusesOf(built), { name, text: numberedLog(lines) }]);
 
-test("a paste has the findings, severities and causes of the live cluster", () => {
+test("a paste has the findings, severities and causes of the live cluster", async () => {
   const lines = fc.constantFrom(
     TLS,
     TRANSFER,
@@ -66,7 +66,7 @@ test("a paste has the findings, severities and causes of the live cluster", () =
     groupByCause(findings).map(({ finding, consequences }) =>
       [finding, ...consequences].map(({ severity, code, members }) => [severity, code, members.length]),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(healthy, partitioned), logs, (make, texts) => {
       const built = make();
       const files = texts.map((own, at) => ({

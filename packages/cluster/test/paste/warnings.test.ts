@@ -1,6 +1,6 @@
 /** No warning disappears, from a live log or from a pasted one. */
 import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { assess } from "../../src/core.ts";
 import { findLogWarnings } from "../../src/internal.ts";
@@ -25,11 +25,11 @@ function examined(serverLog: string, northdLog = "") {
   return { verdict, ...findLogWarnings(observation, { verdict, notices: [] }, [northd]) };
 }
 
-test("every unknown warning is counted, live and in a paste, and none changes the health", () => {
+test("every unknown warning is counted, live and in a paste, and none changes the health", async () => {
   const warnings = fc.array(fc.tuple(fc.constantFrom("lost a quoit", "has no sprong", "is twisty"), fc.nat()), {
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(warnings, (all) => {
       const log = timedLog(
         all.map(([words, number]) => `ovsdb_file|WARN|row ${number} ${words}`),

@@ -31,7 +31,7 @@ function memberIn(observation: Observation, database: string, index: number): Me
   return found;
 }
 
-describe.sequential("observing real clusters of both databases", () => {
+describe("observing real clusters of both databases", () => {
   let both: OvnClusters;
 
   beforeAll(async () => {

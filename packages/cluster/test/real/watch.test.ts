@@ -30,7 +30,7 @@ function termOf({ observation }: WatchUpdate, name?: string): number {
   return Math.max(0, ...asked.map((member) => Number(statusOf(member)?.term ?? 0)));
 }
 
-describe.sequential("watching real clusters", () => {
+describe("watching real clusters", () => {
   let both: OvnClusters;
 
   beforeAll(async () => {

@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { describeSite, type FoundServer, type FoundSite } from "../../src/site/describe.ts";
 import { formatSite } from "../../src/site/format.ts";
@@ -43,7 +43,7 @@ expected: { members: 3 }
 `);
   });
 
-  test("gives every address that was found, for any profile, scheme and port", () => {
+  test("gives every address that was found, for any profile, scheme and port", async () => {
     const port = fc.constantFrom(6641, 6642, 16641);
     const client = fc.option(fc.record({ scheme: fc.constantFrom("tcp" as const, "ssl" as const), port }), {
       nil: undefined,
@@ -66,7 +66,7 @@ expected: { members: 3 }
     const both = fc
       .tuple(found(6643, 7000), found(6644, 7001))
       .filter(([nb, sb]) => nb !== undefined || sb !== undefined);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...onHosts(PROFILES)), both, (profile, [nb, sb]) => {
         const of = (one: typeof nb): FoundServer | undefined =>
           one && { own: one.raft[0], members: one.raft, client: one.client, paths: {} };

@@ -1,5 +1,5 @@
 /** Site files as people write them: each mistake is named with its place, and nothing else ends the reading. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";
 import { ClusterError, parseSite } from "../../src/index.ts";
@@ -113,7 +113,7 @@ function expectPlaces(text: string): void {
   }
 }
 
-test("no edit of the text ends in another error, or in a raw control character", () => {
+test("no edit of the text ends in another error, or in a raw control character", async () => {
   const signs = [
     ..."*&!{}[]:,#\"'|>?%\t\n\u001B\u009B\0",
     "<<: ",
@@ -126,7 +126,7 @@ test("no edit of the text ends in another error, or in a raw control character",
     "",
   ];
   const edit = fc.tuple(fc.nat(GOOD.length), fc.nat(6), fc.constantFrom(...signs));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), (edits) =>
       expectPlaces(edits.reduce((text, [at, cut, put]) => text.slice(0, at) + put + text.slice(at + cut), GOOD)),
     ),
@@ -134,13 +134,13 @@ test("no edit of the text ends in another error, or in a raw control character",
   );
 });
 
-test("no value in any place ends in another error", () => {
+test("no value in any place ends in another error", async () => {
   const value = fc.oneof(
     fc.jsonValue({ maxDepth: 2 }),
     fc.constantFrom("constructor", "\u001B[31m", [[]], { kind: "ssh" }),
   );
   const key = fc.constantFrom(undefined, undefined, "runner", "layout", "constructor", "\u001B");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(), { minLength: 1, maxLength: 5 }), key, value, (steps, added, put) => {
       const changed = (node: unknown, [step, ...rest]: number[]): unknown => {
         if (typeof node !== "object" || node === null) return put;

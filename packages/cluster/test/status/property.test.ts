@@ -1,6 +1,6 @@
 import { anyText } from "@ovnha/testkit/any-text";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ClusterError, formatClusterStatus, parseClusterStatus, readStatusAnswer } from "../../src/core.ts";
 import { SAMPLES } from "@ovnha/testkit/status-samples";
@@ -22,8 +22,8 @@ function readOrRefuse(text: string): "status" | "refused" {
 }
 
 describe("properties of cluster/status", () => {
-  it("formatting, then parsing, is the identity on any status", () => {
-    fc.assert(
+  it("formatting, then parsing, is the identity on any status", async () => {
+    await fc.assert(
       fc.property(anyStatus, (status) => {
         expect(parseClusterStatus(formatClusterStatus(status))).toEqual(status);
       }),
@@ -31,9 +31,9 @@ describe("properties of cluster/status", () => {
     );
   });
 
-  it("formatting writes what is read back the same, or refuses, whatever the texts are", () => {
+  it("formatting writes what is read back the same, or refuses, whatever the texts are", async () => {
     const soup = fc.string({ unit: fc.constantFrom(..."a4 .:/()\n->[]=") });
-    fc.assert(
+    await fc.assert(
       fc.property(anyStatus, soup, soup, soup, (status, name, nickname, leader) => {
         const odd = { ...status, name, nickname, leader };
         let text: string;
@@ -49,7 +49,7 @@ describe("properties of cluster/status", () => {
     );
   });
 
-  it("any text is a status or an error that names the line", () => {
+  it("any text is a status or an error that names the line", async () => {
     const lines = SAMPLES.flatMap(({ text }) => text.split("\n"));
     const piece = fc.oneof(
       fc.constantFrom(...lines),
@@ -60,7 +60,7 @@ describe("properties of cluster/status", () => {
     );
     const text = fc.array(piece, { maxLength: 40 }).map((parts) => parts.join("\n"));
     const seen = { status: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(text, anyText()), (given) => {
         seen[readOrRefuse(given)]++;
       }),
@@ -71,10 +71,10 @@ describe("properties of cluster/status", () => {
     expect(seen.refused).toBeGreaterThan(50);
   });
 
-  it("what is parsed can be written, and is read the same again", () => {
+  it("what is parsed can be written, and is read the same again", async () => {
     const lines = SAMPLES.flatMap(({ text }) => text.split("\n"));
     const text = fc.array(fc.constantFrom(...lines), { minLength: 1, maxLength: 30 }).map((parts) => parts.join("\n"));
-    fc.assert(
+    await fc.assert(
       fc.property(text, (given) => {
         if (readOrRefuse(given) === "refused") return;
         const status = parseClusterStatus(given);
@@ -84,8 +84,8 @@ describe("properties of cluster/status", () => {
     );
   });
 
-  it("loses no line", () => {
-    fc.assert(
+  it("loses no line", async () => {
+    await fc.assert(
       fc.property(
         anyStatus,
         fc.array(fc.stringMatching(/^[a-z]{1,8}: [a-z]{0,8}$/), { maxLength: 5 }),

@@ -1,5 +1,5 @@
 /** Statuses of every kind that a server can print, for properties. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type {
   ClusterStatus,
   PeerConnection,

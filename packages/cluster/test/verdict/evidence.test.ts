@@ -1,7 +1,7 @@
 /** Evidence has a time, and a remedy fits the cause. */
 import { addressOf, AT_MS, changeRow, noAnswer, rowsOnly, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, type Finding, type History, type Observation, parseClusterStatus, track } from "../../src/index.ts";
 import { limitAfter } from "../../src/observe/patience.ts";
@@ -78,9 +78,9 @@ function leaderless(built: SampleCluster): void {
 }
 
 describe("answers of different ages", () => {
-  it("cause no alarm about a healthy, busy cluster", () => {
+  it("cause no alarm about a healthy, busy cluster", async () => {
     const answers = fc.array(fc.tuple(fc.boolean(), fc.boolean(), fc.boolean()), { minLength: 4, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(answers, fc.integer({ min: 1, max: 2_000 }), (steps, rate) => {
         let given = [0, 0, 0];
         const observations = steps.map((hasAnswered, second) => {
@@ -157,8 +157,8 @@ describe("slow members", () => {
     expect(found.filter(({ remedy }) => ["wait", "start"].includes(remedy.kind))).toEqual([]);
   });
 
-  it("a proposed timer is longer, at most 10 s, and ends the finding", () => {
-    fc.assert(
+  it("a proposed timer is longer, at most 10 s, and ends the finding", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: 9_000 }),
         fc.integer({ min: 500, max: 12_000 }),
@@ -252,9 +252,9 @@ describe("links", () => {
 });
 
 describe("partial views", () => {
-  it("never call a healthy cluster critical, whichever client ports are given or filtered", () => {
+  it("never call a healthy cluster critical, whichever client ports are given or filtered", async () => {
     const ways = fc.array(fc.constantFrom("asked", "filtered", "not given"), { minLength: 3, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(ways, fc.boolean(), (way, isExpected) => {
         const built = rowsOnly(new SampleCluster(way.length));
         for (const [index, member] of built.members.entries()) if (way[index] === "filtered") member.server = noAnswer;

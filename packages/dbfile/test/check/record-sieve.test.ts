@@ -1,6 +1,6 @@
 /** What is left of a record when its rows are dropped does not depend on how its bytes come. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { RecordSieve } from "../../src/check/record-sieve.ts";
 import { decodeHeader, decodeRecord, encodeHeader, encodeRecord } from "@ovnha/raft";
@@ -53,7 +53,7 @@ const record = fc.dictionary(
 );
 
 describe("RecordSieve", () => {
-  test("keeps what the twin keeps, however the bytes are cut", () => {
+  test("keeps what the twin keeps, however the bytes are cut", async () => {
     const sieve = new RecordSieve();
     const property = fc.property(
       record,
@@ -69,7 +69,7 @@ describe("RecordSieve", () => {
         expect(result).toEqual({ value: siftByParsing(text) });
       },
     );
-    fc.assert(property, { numRuns: sampleSize(1_000) });
+    await fc.assert(property, { numRuns: sampleSize(1_000) });
   });
 
   test("every cut of the planted records in two gives the same", () => {

@@ -1,6 +1,6 @@
 /** Rows of one index: texts are equal just where values are. */
 import { parseSchema } from "@ovnha/ovsdb/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { columnReferences, indexKey, referredUuids } from "../../src/content/column-values.ts";
 
@@ -56,8 +56,8 @@ function same(left: Row, right: Row, index: readonly string[]): boolean {
   );
 }
 
-test("two rows have one key just where they have the same values, in whatever order", () => {
-  fc.assert(
+test("two rows have one key just where they have the same values, in whatever order", async () => {
+  await fc.assert(
     fc.property(fc.subarray(INDEX, { minLength: 1 }), row, row, (index, left, right) => {
       expect(key(left, index) === key(right, index)).toBe(same(left, right, index));
     }),

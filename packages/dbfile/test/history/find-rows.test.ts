@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { findRows, type FoundRow } from "../../src/stream.ts";
 import { dbFile, fileBytes } from "../support/memory-file.ts";
@@ -14,7 +14,7 @@ const change = fc.record({
 test("rows are found by their last names, or else by the beginning of their uuids", async () => {
   const wanted = fc.constantFrom(...NAMES, "AAAA", "222", row("2"));
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { maxLength: 12 }), wanted, async (changes, text) => {
+    fc.property(fc.array(change, { maxLength: 12 }), wanted, async (changes, text) => {
       const twin = new Map<string, FoundRow>();
       const records = changes.map(({ uuid, name, deletes }, place) => {
         const old = twin.get(uuid)?.deleted === undefined ? twin.get(uuid) : undefined;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Value } from "@ovnha/ovsdb/core";
 import { realOvs, temporaryFolder } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type DbFileOrPath, openDbFile, replay } from "../../src/index.ts";
 import { changedRows, countRows, listRows } from "../../src/stream.ts";
@@ -56,7 +56,7 @@ test.skipIf(realOvs() !== "present")(
     const some = fc.array(operations, { maxLength: 20, size: "max" });
     const kinds = new Set<string>();
     let runs = 0;
-    const property = fc.asyncProperty(some, some, fc.boolean(), async (early, late, isCompacted) => {
+    const property = fc.property(some, some, fc.boolean(), async (early, late, isCompacted) => {
       const [a, b] = [join(folder, `a${++runs}`), join(folder, `b${runs}`)];
       await ovsdbTool("create", a, join(folder, "schema"));
       const before = await write(a, early);
@@ -89,7 +89,7 @@ test.each(["kick/end1.db", "leave/end0.db", "standalone/standalone.db"])(
     const path = fileURLToPath(new URL(`../fixtures/histories/${name}`, import.meta.url));
     using file = await openDbFile(path);
     const { firstDateMs: min, lastDateMs: max } = (await file.survey()) as { firstDateMs: number; lastDateMs: number };
-    const property = fc.asyncProperty(fc.integer({ min, max }), async (dateMs) => {
+    const property = fc.property(fc.integer({ min, max }), async (dateMs) => {
       const { content, index } = await replay(path, { dateMs });
       expect(await countRows(path, { dateMs })).toMatchObject({ index, rows: content.counts() });
       for (const [table, rows] of content.tables) {

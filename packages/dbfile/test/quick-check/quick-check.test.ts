@@ -1,6 +1,6 @@
 /** The quick check against its simple twin: `replay` and `checkContent`. */
 import type { Json } from "@ovnha/ovsdb/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { Budget } from "../../src/budget.ts";
 import { readSchema } from "../../src/content/content.ts";
@@ -158,7 +158,7 @@ test("the quick check accepts no changed file that the full check refuses", asyn
   const letter = fc.constantFrom(...'"\\,:[]{}-.019abcAeu/ é\u0000');
   const edit = fc.record({ at: place, kind: fc.nat(3), other: place, offset: fc.nat(9), letter });
   let accepted = 0;
-  const property = fc.asyncProperty(fc.array(edit, { minLength: 1, maxLength: 2 }), async (edits) => {
+  const property = fc.property(fc.array(edit, { minLength: 1, maxLength: 2 }), async (edits) => {
     const changed = [...tokens];
     for (const { at, kind, other, offset, letter } of edits) {
       const old = changed[at] ?? "";

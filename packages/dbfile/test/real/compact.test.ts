@@ -1,7 +1,7 @@
 /** Compacted files on real servers, and what is refused. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   rawCall,
@@ -40,7 +40,7 @@ describe("compact", () => {
   test("a standalone file becomes what ovsdb-tool compact makes of it", async () => {
     await using server = await startStandalone({ schemas: [LAB], listen: "unix" });
     const sure = [{ op: "insert", table: "Node", row: { name: "sure" } }];
-    for (const list of [...fc.sample(operations, { numRuns: 60 }), sure])
+    for (const list of [...(await fc.sample(operations, { numRuns: 60 })), sure])
       await rawCall(server.unix, "transact", ["Lab", ...list]);
     const source = server.spec.databases[0] ?? "";
     const target = join(folder, "standalone.db");
@@ -71,7 +71,7 @@ describe("compact", () => {
   test("members that were compacted while they were stopped form their cluster again, and take writes and a new member", async () => {
     await using cluster = await startCluster({ schema: LAB });
     const leader = await cluster.waitForLeader();
-    for (const list of fc.sample(operations, { numRuns: 150 }))
+    for (const list of await fc.sample(operations, { numRuns: 150 }))
       await rawCall(cluster.member(leader).unix, "transact", ["Lab", ...list]);
     // Whatever chance has left of the others, one row is there.
     const sure = { op: "insert", table: "Node", row: { name: "sure" } };

@@ -1,6 +1,6 @@
 /** Rows that break a rule together: what we refuse, Open vSwitch starts without; what it leaves out, we count. */
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { openRecording } from "@ovnha/testkit/recording";
 import { afterAll, describe, expect, test } from "vitest";
@@ -106,7 +106,7 @@ describe("rows that break a rule together", () => {
 
   test("the verdict is that of Open vSwitch", { timeout: 120_000 }, async () => {
     const seen = { refused: 0, "left out": 0, whole: 0 };
-    for (const rows of fc.sample(content, { seed: 5, numRuns: 60 })) {
+    for (const rows of await fc.sample(content, { seed: 5, numRuns: 60 })) {
       const verdict = await judge(rows);
       const theirs = await recorded(`rows ${digest(rows)}`, async () => {
         const made = await createStandalone({ path: path(), schema: SCHEMA, rows, check: "none" });

@@ -1,7 +1,7 @@
 /** Files that we make: ovsdb-server starts on them, ovsdb-tool reads them, and their rows are the rows that were given. */
 import { existsSync, readdirSync, readFileSync, renameSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   fileFact,
@@ -49,7 +49,7 @@ describe("files made for real servers", () => {
   beforeAll(async () => {
     folder = temporaryFolder();
     await using server = await startStandalone({ schemas: [LAB], listen: "unix" });
-    for (const list of fc.sample(operations, { seed: 11, numRuns: 80 }))
+    for (const list of await fc.sample(operations, { seed: 11, numRuns: 80 }))
       await rawCall(server.unix, "transact", ["Lab", ...list]);
     expected = await servedRows(server.unix, "Lab");
     rows = await selectAll(server.unix);

@@ -1,7 +1,7 @@
 /** Files of random histories on real servers, new and recorded: the same rows and the same verdicts as ovsdb-tool and ovsdb-server. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { openRecording } from "@ovnha/testkit/recording";
@@ -150,7 +150,7 @@ describe("random histories", () => {
         })),
       );
       const target = join(dir, "damaged.db");
-      const property = fc.asyncProperty(damage, async ({ what, bytes: damaged }) => {
+      const property = fc.property(damage, async ({ what, bytes: damaged }) => {
         writeFileSync(target, damaged);
         const all = [target, ...others];
         const theirs = await ask(what, exitOf(all));

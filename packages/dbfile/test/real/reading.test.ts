@@ -1,7 +1,7 @@
 /** Files that real servers wrote in random histories, read by us and by Open vSwitch: the same rows, the same records. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AnyRow } from "@ovnha/ovsdb/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ovsVersion, realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
@@ -52,7 +52,7 @@ function persistent(rows: Rows): Rows {
 function bodies(file: string): unknown[] {
   const bytes = readFileSync(file);
   const found: unknown[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = bytes.indexOf(0x0a, at);
     const length = Number(bytes.toString("latin1", at, end).split(" ")[2]);
     const body = JSON.parse(bytes.toString("utf8", end + 1, end + 1 + length)) as Record<string, unknown>;
@@ -116,7 +116,9 @@ describe("files of random histories", () => {
       const bytes = readFileSync(file);
       const schemaEnd = bytes.indexOf("\nOVSDB JSON") + 1 || bytes.length;
       const cut = join(folder(), "cut.db");
-      for (const part of isRecorded ? [0, 0.3, 0.6, 0.9] : fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), 1)) {
+      for (const part of isRecorded
+        ? [0, 0.3, 0.6, 0.9]
+        : await fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), { numRuns: 1 })) {
         writeFileSync(cut, bytes.subarray(0, schemaEnd + Math.floor((bytes.length - schemaEnd) * part)));
         const ours = rowsOf((await replay(cut)).content);
         const theirs = await ask(`rows when cut at ${part}`, async () => {
@@ -235,7 +237,7 @@ describe("files of random histories", () => {
       const source = join(dir, "damaged.db");
       const place = fc.tuple(fc.nat({ max: bytes.length - 1 }), fc.constantFrom("cut", "flip", "noise", "zeros"));
       let runs = 0;
-      const property = fc.asyncProperty(place, async ([at, how]) => {
+      const property = fc.property(place, async ([at, how]) => {
         const spoilt = Buffer.from(how === "cut" ? bytes.subarray(0, at) : bytes);
         if (how === "flip") spoilt[at] = (spoilt[at] as number) ^ 4;
         if (how === "noise") spoilt.fill('\u0000{"', at, Math.min(at + 9, spoilt.length));

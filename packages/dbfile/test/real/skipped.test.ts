@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Json, JsonObject } from "@ovnha/ovsdb/core";
 import { freePort, realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { rowsOf } from "../../src/create/edge/content-of.ts";
 import { createStandalone, type Replayed, replay } from "../../src/index.ts";
@@ -115,7 +115,7 @@ const anyEntry = fc.record(
 
 test.each([1, 2, 3, 7])("random entries, seed %i", async (seed) => {
   const entries: JsonObject[] = [];
-  for (const [at, tables] of fc.sample(anyEntry, { seed, numRuns: 60 }).entries()) {
+  for (const [at, tables] of (await fc.sample(anyEntry, { seed, numRuns: 60 })).entries()) {
     // A server pauses at each entry that it cannot read, and may not answer a client that asks meanwhile.
     const { content } = await replay(dbFile(memberFile(FIRST, entries)));
     for (const [table, rows] of Object.entries(tables))

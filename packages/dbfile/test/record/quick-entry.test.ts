@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeOutlined } from "../../src/record/file-record.ts";
 import { finish } from "../../src/scan/slices.ts";
@@ -21,15 +21,15 @@ function read(bytes: Uint8Array): { readonly quick: unknown; readonly strict: un
 const fileOf = (body: string): Buffer => fileBytes("CLUSTER", [HEADER, { body }]);
 const usual = fc.shuffledSubarray(MEMBERS, { minLength: 4 }).map((members) => `{${members.join()}}`);
 
-test("the short way reads a usual entry, with its members in any order", () => {
+test("the short way reads a usual entry, with its members in any order", async () => {
   const property = fc.property(usual, (body) => {
     const { quick, strict } = read(fileOf(body));
     expect(quick).toEqual(strict);
   });
-  fc.assert(property, { numRuns: sampleSize(50) });
+  await fc.assert(property, { numRuns: sampleSize(50) });
 });
 
-test("the short way says the same as the strict way of a changed entry, or nothing", () => {
+test("the short way says the same as the strict way of a changed entry, or nothing", async () => {
   const text = fc.constantFrom(
     "",
     ...'"\\,:[]{}01aA -.',
@@ -45,7 +45,7 @@ test("the short way says the same as the strict way of a changed entry, or nothi
     const { quick, strict } = read(fileOf(body.slice(0, at) + added + body.slice(at + removed)));
     if (quick !== undefined) expect(quick).toEqual(strict);
   });
-  fc.assert(property, { numRuns: sampleSize(1_000) });
+  await fc.assert(property, { numRuns: sampleSize(1_000) });
 });
 
 test("the short way reads each of many entries, wherever windows end", () => {

@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeOutlined, type FileRecord } from "../../src/record/file-record.ts";
 import type { RecordReader } from "../../src/record/record-reader.ts";
@@ -42,10 +42,10 @@ const usual = fc.nat({ max: 3 }).map((more) => ({
 }));
 
 describe("the short ways", () => {
-  test("say the same as the strict way, of any record", () => {
+  test("say the same as the strict way, of any record", async () => {
     const file = fc.array(fc.oneof(body, usual, fc.constant({ body: '{"commit_index":1}' })), { maxLength: 8 });
     const flip = fc.option(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 })), { nil: undefined });
-    fc.assert(
+    await fc.assert(
       fc.property(file, flip, fc.constantFrom(256, 1 << 20), (records, flipped, windowBytes) => {
         const bytes = fileBytes("CLUSTER", [HEADER, ...records]);
         if (flipped !== undefined) {

@@ -1,6 +1,6 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json } from "@ovnha/ovsdb/core";
 import { inspect } from "../../src/index.ts";
 import { dbFile, fileBytes } from "../support/memory-file.ts";
@@ -59,7 +59,7 @@ const standalone = transaction.map((change) => fileBytes("JSON", [SCHEMA, change
 
 describe("inspecting without a look at the rows", () => {
   test("says what a whole walk says", async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.oneof(clustered, standalone),
       fc.integer({ min: 127, max: 3000 }),
       async (bytes, windowBytes) => {

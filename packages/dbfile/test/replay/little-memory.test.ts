@@ -1,6 +1,6 @@
 /** What replays and checks do to need little memory, against the plain way. */
 import type { Json } from "@ovnha/ovsdb/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Budget } from "../../src/budget.ts";
 import { checkContent } from "../../src/core.ts";
@@ -52,10 +52,10 @@ test("the elements at the end of a long row are checked and counted", async () =
   expect(await faultsOf(50_000, 7)).toHaveLength(1);
 });
 
-test.each(["uuid", "text"] as const)("counts of %s keys are those of a Map, also beyond a byte", (kind) => {
+test.each(["uuid", "text"] as const)("counts of %s keys are those of a Map, also beyond a byte", async (kind) => {
   const keys = [uuid(1), uuid(2), "no uuid"];
   const step = fc.tuple(fc.constantFrom(...keys), fc.integer({ min: -300, max: 300 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const [counts, twin] = [new KeyCounts(kind, new Budget()), new Map(keys.map((key) => [key, 0]))];
       for (const [key, amount] of steps) {

@@ -9,7 +9,7 @@ import {
   type Value,
 } from "@ovnha/ovsdb/core";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkContent, type ContentFault, DatabaseContent } from "../../src/core.ts";
 import { decodeInSlices, diffInSlices, rowPieces, SLICE_ELEMENTS } from "../../src/rows/long-values.ts";
@@ -52,8 +52,8 @@ function steps<T>(work: Generator<unknown, T>): { readonly count: number; readon
 describe("long values", () => {
   const part = fc.tuple(fc.nat({ max: 6000 }), fc.integer({ min: 2, max: 6000 }));
 
-  test("of sets and maps change as the codec changes them", () => {
-    fc.assert(
+  test("of sets and maps change as the codec changes them", async () => {
+    await fc.assert(
       fc.property(part, part, fc.boolean(), ([from, count], [diffFrom, diffCount], isMap) => {
         const codec = codecOf(isMap ? "tags" : "numbers");
         const old = isMap ? mapOf(from, count, "a") : setOf(from, count);
@@ -84,7 +84,7 @@ describe("long texts", () => {
   );
   const object = fc.dictionary(fc.constantFrom("a", "é", "__proto__", '"', "1"), json, { maxKeys: 5 });
 
-  test("are parsed in steps to what JSON.parse gives, and compared in steps", () => {
+  test("are parsed in steps to what JSON.parse gives, and compared in steps", async () => {
     const property = fc.property(object, fc.array(json, { minLength: 1, maxLength: 5 }), (members, elements) => {
       const bytesEach = (stringifyJson(elements).length - 1) / elements.length;
       const many = Array.from(
@@ -102,7 +102,7 @@ describe("long texts", () => {
       expect([...rowPieces(value)].join("")).toBe(text);
       expect([...textPieces(bytes)].join("")).toBe(text);
     });
-    fc.assert(property, { numRuns: sampleSize(10) });
+    await fc.assert(property, { numRuns: sampleSize(10) });
   });
 
   test("that are not UTF-8 are refused, and text of any characters is not", () => {

@@ -1,6 +1,6 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Budget } from "../../src/budget.ts";
 import { RowMap } from "../../src/rows/row-map.ts";
 import { finish } from "../../src/scan/slices.ts";
@@ -18,8 +18,8 @@ const step = fc.record({ uuid: fc.nat({ max: 40 }), length: fc.nat({ max: 30 }),
 const uuidOf = (number: number): string => `0000000${number % 2}-0000-0000-0000-${String(number).padStart(12, "0")}`;
 
 describe("RowMap", () => {
-  test("is a Map", () => {
-    fc.assert(
+  test("is a Map", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: "max" }), (steps) => {
         const [map, twin] = [new RowMap(), new Map<string, string>()];
         for (const [at, { uuid, length, isDelete }] of steps.entries()) {
@@ -82,8 +82,8 @@ test("uuids that are made to share one hash are refused, and a row that is delet
 });
 
 describe("uuids", () => {
-  test("both ways, in lower case", () => {
-    fc.assert(
+  test("both ways, in lower case", async () => {
+    await fc.assert(
       fc.property(fc.uuid({ version: [1, 2, 3, 4, 5, 6, 7, 8] }), (uuid) => {
         const [a, b, c, d] = words(uuid.toUpperCase()) as unknown as [number, number, number, number];
         expect(uuidText(a, b, c, d)).toBe(uuid);

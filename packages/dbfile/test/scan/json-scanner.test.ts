@@ -1,6 +1,6 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DEPTH_MAX, JsonScanner, type JsonVisitor } from "../../src/scan/json-scanner.ts";
 
 /** Bytes beyond ASCII are whatever they are. */
@@ -99,8 +99,8 @@ const spoilt = fc
   });
 
 describe("JsonScanner", () => {
-  test("takes what JSON.parse takes, whole or with wrong bytes, wherever the pieces end", () => {
-    fc.assert(
+  test("takes what JSON.parse takes, whole or with wrong bytes, wherever the pieces end", async () => {
+    await fc.assert(
       fc.property(spoilt, fc.array(fc.nat(), { maxLength: 6 }), fc.nat({ max: 3 }), (bytes, places, depth) => {
         const cuts = places.map((place) => place % (bytes.length + 1));
         expect(scan(bytes, cuts, depth).ok).toBe(isJsonByDefinition(bytes));
@@ -109,8 +109,8 @@ describe("JsonScanner", () => {
     );
   });
 
-  test("tells the same whatever the pieces", () => {
-    fc.assert(
+  test("tells the same whatever the pieces", async () => {
+    await fc.assert(
       fc.property(bytesOf, fc.array(fc.nat(), { maxLength: 6 }), fc.nat({ max: 3 }), (bytes, places, depth) => {
         const cuts = places.map((place) => place % (bytes.length + 1));
         expect(scan(bytes, cuts, depth)).toEqual(scan(bytes, [], depth));
@@ -119,8 +119,8 @@ describe("JsonScanner", () => {
     );
   });
 
-  test("what it tells is the text again", () => {
-    fc.assert(
+  test("what it tells is the text again", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 5 }), fc.nat({ max: 4 }), (value, depth) => {
         const json = JSON.stringify(value);
         const { events } = scan(new TextEncoder().encode(json), [], depth);

@@ -1,7 +1,7 @@
 /** Real files from random histories: servers that are written to, converted, compacted, killed, cut off, kicked and rejoined. */
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type OvsdbCluster,
   ovsdbClient,

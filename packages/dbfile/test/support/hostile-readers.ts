@@ -3,7 +3,7 @@ import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { damagedBytes, makeHostileFiles } from "@ovnha/testkit/hostile-files";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   checkCluster,
@@ -86,7 +86,7 @@ export function testHostileFiles(isShort: boolean): void {
     test("damaged anywhere", async () => {
       const path = join(folder, "damaged.db");
       await fc.assert(
-        fc.asyncProperty(damagedBytes(sample), async (bytes) => {
+        fc.property(damagedBytes(sample), async (bytes) => {
           writeFileSync(path, bytes);
           await readAll(path, "damaged");
         }),

@@ -1,5 +1,5 @@
 /** A small schema with every kind of column, a later version of it, and random transactions on it. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { RawJson } from "@ovnha/testkit";
 
 const unlimited = { min: 0, max: "unlimited" } as const;

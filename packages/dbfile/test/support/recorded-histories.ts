@@ -6,7 +6,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { EMBEDDED_VERSION, ovsVersion, realOvs } from "@ovnha/testkit/environment";
 import type { Recording } from "@ovnha/testkit/recording";
 import {
@@ -52,14 +52,14 @@ export async function checkStandalones(
   numRuns: number,
   check: (made: Asked<Made>, isRecorded: boolean) => Promise<void>,
 ): Promise<void> {
-  const drawn = fc.sample(standaloneHistory, { seed: 1, numRuns: 5 }).flat();
+  const drawn = (await fc.sample(standaloneHistory, { seed: 1, numRuns: 5 })).flat();
   const writes = drawn.filter(({ type }) => type === "write");
   const part = (at: number) => writes.slice(12 * at, 12 * at + 12);
   const steps = [...part(0), { type: "convert" }, ...part(1), { type: "diffs" }, ...part(2)] as const;
   for (const made of await load("standalone", folder(), recorded, (home) => playStandalone(steps, home)))
     await check(made, true);
   if (realOvs() === "skip") return;
-  const property = fc.asyncProperty(standaloneHistory, async (history) =>
+  const property = fc.property(standaloneHistory, async (history) =>
     check({ ...(await playStandalone(history, folder())), ask: live }, false),
   );
   await fc.assert(property, { numRuns, endOnFailure: true });
@@ -69,10 +69,10 @@ export async function checkStandalones(
 export async function clusterHistories(folder: () => string, recorded: Recording): Promise<Asked<MadeCluster>[]> {
   const made: Asked<MadeCluster>[] = [];
   if (realOvs() === "present")
-    for (const steps of fc.sample(clusterHistory, { numRuns: 2 }))
+    for (const steps of await fc.sample(clusterHistory, { numRuns: 2 }))
       made.push({ ...(await playCluster(steps, folder())), ask: live });
   for (const [seed, type] of (["kick", "leave"] as const).entries()) {
-    const [steps = []] = fc.sample(clusterHistory, { seed, numRuns: 1 });
+    const [steps = []] = await fc.sample(clusterHistory, { seed, numRuns: 1 });
     made.push(
       ...(await load(type, folder(), recorded, (home) => playCluster([...steps.slice(0, -1), { type }], home))),
     );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BackupError } from "@ovnha/backup/core";
 import { type Plan, planReplace, planRestore } from "../../src/index.ts";
@@ -59,8 +59,8 @@ function play(
 describe("a restore", () => {
   const hopeful = fc.array(luck, { minLength: 1, maxLength: 12 }).filter((lucks) => lucks.includes("done"));
 
-  test("ends, whatever dies or fails on the way: restored, or undone from anywhere", () => {
-    fc.assert(
+  test("ends, whatever dies or fails on the way: restored, or undone from anywhere", async () => {
+    await fc.assert(
       fc.property(hopeful, fc.nat(60), (lucks, turnAt) => {
         expect(play(plan, lucks, Number.POSITIVE_INFINITY).end).toBe("done");
         const { end, events } = play(plan, lucks, turnAt);
@@ -78,8 +78,8 @@ describe("a restore", () => {
     );
   });
 
-  test("is what its journal says, read from any event on", () => {
-    fc.assert(
+  test("is what its journal says, read from any event on", async () => {
+    await fc.assert(
       fc.property(hopeful, fc.nat(60), fc.nat(1_000), (lucks, turnAt, cut) => {
         const { events } = play(plan, lucks, turnAt);
         const head = events.slice(0, cut % (events.length + 1));

@@ -15,7 +15,7 @@ const sshd = await startSshd();
 const NAMES = ["a", "b", "c"];
 const database = "OVN_Northbound";
 
-describe.skipIf(sshd === undefined).sequential("while ssh is lost", () => {
+describe.skipIf(sshd === undefined)("while ssh is lost", () => {
   const root = temporaryFolder();
   let [made, home] = [0, ""];
   let ports: CuttingProxy[];

@@ -1,5 +1,6 @@
 /** Random histories. Events come in episodes, such as a wipe and what follows it, because single events would seldom be possible. */
-import fc, { type Arbitrary } from "fast-check";
+import type { Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { ALL, BOTH, type Databases, type Event, type History, type Members, type SourceName } from "./events.ts";
 import { EXAMPLES } from "./examples.ts";
 import { PROGRESS, type Progress } from "./execution.ts";

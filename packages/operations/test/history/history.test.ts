@@ -3,7 +3,7 @@
  * random histories, and `OVNHA_SEED` selects other ones.
  */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import type { History } from "./events.ts";
 import { EXAMPLES } from "./examples.ts";
@@ -42,7 +42,7 @@ describe(`${COUNT} random histories with the seed ${SEED}`, () => {
   const played: (Result & { readonly history: History })[] = [];
 
   beforeAll(async () => {
-    for (const history of fc.sample(histories, { seed: SEED, numRuns: COUNT }))
+    for (const history of await fc.sample(histories, { seed: SEED, numRuns: COUNT }))
       played.push({ ...(await play(history)), history });
   }, TIMEOUT_MS);
 

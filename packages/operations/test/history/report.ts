@@ -12,7 +12,7 @@ export async function shrink(history: History, kind: string): Promise<History> {
       ? type !== "install"
       : ["wait", "compact", "doctor", "schedule backups"].includes(type);
   let { events } = history;
-  for (let before = Number.POSITIVE_INFINITY; events.length < before; ) {
+  for (let before = Number.POSITIVE_INFINITY; events.length < before;) {
     before = events.length;
     for (let at = events.length - 1; at >= 0; at--) {
       if (!isOptional(events[at]!)) continue;

@@ -74,7 +74,7 @@ export class Execution {
     const count = hasEffects(step) && !isDone ? this.#around.onStep(step) : undefined;
     if (!isDone && !(yield* this.#act(step.do, step.effects, count))) return false;
     const proofs = step.do.flatMap((action) => (action.kind === "prove" ? checksOf(action) : []));
-    for (let againMs = startMs + repeatMs; !this.#hold([...after, ...proofs]); ) {
+    for (let againMs = startMs + repeatMs; !this.#hold([...after, ...proofs]);) {
       if (this.#seen.endedMs >= startMs + waitMs) return false;
       const isDue = this.#seen.endedMs >= againMs && this.#hold(before);
       if (isDue) againMs = this.#seen.endedMs + repeatMs;

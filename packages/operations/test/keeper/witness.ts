@@ -5,13 +5,7 @@ import { clusterOf, endOf, type Hosts, type Image, type World } from "./hosts.ts
 
 /** `wrong rebuild`: see `judgeRebuild`. `interrupted`: the keeper has ended while it carried out a plan. */
 export type Deed =
-  | "contained"
-  | "rebuilt"
-  | "restored"
-  | "removed retired"
-  | "wrong rebuild"
-  | "interrupted"
-  | "interrupted rebuild";
+  "contained" | "rebuilt" | "restored" | "removed retired" | "wrong rebuild" | "interrupted" | "interrupted rebuild";
 type Write = World["clients"]["acknowledged"][number];
 
 export const numberOf = ({ eid }: Write): number => Number.parseInt(eid.slice(-8), 16);

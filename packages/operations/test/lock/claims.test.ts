@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { findProfile, type Site } from "@ovnha/cluster/core";
 import { localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { openJournal } from "../../src/execute/edge/journal-file.ts";
 import { initialState, type PlanState } from "../../src/plan/progress.ts";
@@ -20,7 +20,7 @@ const NAMES = ["a", "b '$(x)*", "c\n"] as const;
 const LOCKED = { code: "LOCKED" };
 const DOWN: Runner = { name: "ssh", run: () => Promise.reject(new RunnerError("UNREACHABLE", "no route to host")) };
 
-describe.skipIf(process.platform !== "linux").sequential("the operation lock", () => {
+describe.skipIf(process.platform !== "linux")("the operation lock", () => {
   const root = temporaryFolder();
   let [made, home] = [0, ""];
   let notes: string[];
@@ -208,9 +208,9 @@ test("a site with one database also claims the folder of the other", () => {
   expect(site.members.flatMap((member) => claimFolders(site, { ...member, serves: ["nb"] }))).toHaveLength(6);
 });
 
-test("no text makes a hold last longer than a day", () => {
+test("no text makes a hold last longer than a day", async () => {
   const hold = fc.double().map((forMs) => JSON.stringify({ kind: "gate", by: "", hold: { forMs, candidates: [] } }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(hold, fc.json(), fc.string()), (text) => {
       expect(parseCopies([`f 86401 ${text}`]).map((copy) => stateOf(copy, false))).toEqual([undefined]);
     }),

@@ -23,7 +23,7 @@ async function startingServer() {
       const reader = new FrameReader();
       let requests = 0;
       socket.on("error", () => {});
-      socket.on("data", (chunk) => {
+      socket.on("data", (chunk: Buffer) => {
         reader.push(chunk);
         for (let frame = reader.next(); frame !== undefined; frame = reader.next())
           socket.write(JSON.stringify({ id: frame["id"], result: answer(frame, ++requests === 1), error: null }));

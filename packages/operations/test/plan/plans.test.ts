@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, majorityOf, type Observation, toleranceOf } from "@ovnha/cluster/core";
 import {
@@ -30,8 +30,8 @@ function built(size: number, down: readonly number[]): SampleCluster {
 }
 
 describe("the arithmetic", () => {
-  it("is that of the dumb twin", () => {
-    fc.assert(
+  it("is that of the dumb twin", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 0, max: 50 }), (configured, live) => {
         let needed = 1;
         while (needed * 2 <= configured) needed++;
@@ -44,8 +44,8 @@ describe("the arithmetic", () => {
     );
   });
 
-  it("says no quorum exactly if fewer than a majority live", () => {
-    fc.assert(
+  it("says no quorum exactly if fewer than a majority live", async () => {
+    await fc.assert(
       fc.property(outage, ([size, down]) => {
         const quorum = assess(built(size, down).observation()).databases[0]?.quorum;
         const live = size - down.length;
@@ -56,8 +56,8 @@ describe("the arithmetic", () => {
     );
   });
 
-  it("a gate never lets go what a majority needs", () => {
-    fc.assert(
+  it("a gate never lets go what a majority needs", async () => {
+    await fc.assert(
       fc.property(outage, fc.integer({ min: 1, max: 9 }), ([size, down], index) => {
         const one = built(size, down);
         const member = nameOf(((index - 1) % size) + 1);
@@ -72,9 +72,9 @@ describe("the arithmetic", () => {
     );
   });
 
-  it("the ladder at most doubles, and ends where it should", () => {
+  it("the ladder at most doubles, and ends where it should", async () => {
     const ms = fc.integer({ min: 100, max: 600_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(ms, ms, (from, to) => {
         const rungs = [from, ...timerLadder(from, to)];
         expect(rungs.at(-1)).toBe(to);
@@ -169,14 +169,14 @@ describe("plans", () => {
     expect(renderPlan(planKick(built(3, [2, 3]).observation(), shortOf(2), { database }))).toContain("REFUSED");
   });
 
-  it("are the same again, and done once they are done", () => {
+  it("are the same again, and done once they are done", async () => {
     const observation = new SampleCluster().kill(3).observation();
     const options = { database, serverIds: { [keyOf(3)]: idOf(3) } };
     expect(planKick(observation, keyOf(3), options)).toEqual(planKick(observation, keyOf(3), options));
     const after = new SampleCluster(2).observation();
     expect(planKick(after, idOf(3), { database })).toMatchObject({ isDone: true, steps: [], blockers: [] });
     expect(planElectionTimer(after, 1_000, { database })).toMatchObject({ isDone: true, steps: [] });
-    fc.assert(
+    await fc.assert(
       fc.property(outage, ([size, down]) => {
         const seen = built(size, down).observation();
         expect(planRollingRestart(seen)).toEqual(planRollingRestart(seen));

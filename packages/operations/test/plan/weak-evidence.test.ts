@@ -2,7 +2,7 @@
 import { assess, FINDINGS, type Observation, ownWords, recentLines, track } from "@ovnha/cluster/core";
 import { addressOf, AT_MS, nameOf, noAnswer, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { gate } from "../../src/execute/gate/gate.ts";
 import { planRecovery } from "../../src/planners/recover/plan.ts";
@@ -138,11 +138,11 @@ it("an unknown error changes nothing while its server runs, and is the cause if 
 });
 
 describe("lines that anyone can cause", () => {
-  it("change neither health, nor gate, nor recovery, in a healthy cluster or in a broken one", () => {
+  it("change neither health, nor gate, nor recovery, in a healthy cluster or in a broken one", async () => {
     const clean = STATES.map((make) => outcome(make()));
     expect(clean[0]).toMatchObject({ health: "ok", gate: { isOpen: true } });
     const logs = fc.array(log, { minLength: 3, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(STATES.length - 1), logs, (state, texts) => {
         const built = STATES[state]!();
         for (const [index, logText] of texts.entries()) Object.assign(built.at(index + 1), { logText });

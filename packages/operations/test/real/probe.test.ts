@@ -6,7 +6,7 @@ import { probeWrite } from "../../src/index.ts";
 
 const NB = "OVN_Northbound";
 
-describe.sequential("the test write", () => {
+describe("the test write", () => {
   let cluster: OvsdbCluster;
   let session: RawSession;
 

@@ -31,7 +31,7 @@ import { hasty, runSteps } from "../support/proof.ts";
 
 const isBare = realOvs() === "skip";
 
-describe.sequential("the proof", { timeout: 120_000 }, () => {
+describe("the proof", { timeout: 120_000 }, () => {
   const folder = temporaryFolder();
   const inside = (name: string): string => join(folder, name);
   const remote = (key: DatabaseKey): string => `unix:${inside(`${key}.sock`)}`;

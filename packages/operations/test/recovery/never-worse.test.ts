@@ -1,6 +1,6 @@
 /** Situations in which the obvious recovery loses data or a quorum. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assess, emptyHistory, type FileFacts, type Observation, track } from "@ovnha/cluster/core";
 import { addressOf, AT_MS, changeRow, idOf, noAnswer, rowsOnly, SampleCluster } from "@ovnha/testkit/sample-cluster";
@@ -211,8 +211,8 @@ describe("a recovery", () => {
     expect([plan.steps, askedBy(plan)]).toEqual([[], ["SECOND_CLUSTER"]]);
   });
 
-  it("takes nothing from members that are only down, and is the same each time", () => {
-    fc.assert(
+  it("takes nothing from members that are only down, and is the same each time", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 9 }), (up) => {
         const one = new SampleCluster(up.length, up.indexOf(true) + 1);
         for (const [at, isUp] of up.entries()) if (!isUp) one.kill(at + 1);

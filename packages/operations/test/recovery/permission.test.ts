@@ -1,5 +1,5 @@
 /** Whatever the planner chooses, a plan leaves only dispensable data behind. The planner here always chooses the older cluster. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import type { RecoveryOptions } from "../../src/planners/recover/plan.ts";
 import type { ClusterBackups, ClusterFacts } from "../../src/survey/survey.ts";
@@ -42,8 +42,8 @@ describe("a second cluster with a quorum", () => {
     usedHours: fc.oneof(fc.integer({ min: 0, max: 23 }), fc.integer({ min: 24, max: 200 })),
   });
 
-  test("is discarded without a flag only if it is the small, recent result of a wipe", () => {
-    fc.assert(
+  test("is discarded without a flag only if it is the small, recent result of a wipe", async () => {
+    await fc.assert(
       fc.property(histories, ({ origin, isCompacted, rows, usedHours }) => {
         // A compaction hides that a cluster began with rows, so foreign data then looks like the result of a wipe.
         fc.pre(!(isCompacted && origin === "manual restore of another site"));

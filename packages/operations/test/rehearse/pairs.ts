@@ -1,5 +1,5 @@
 /** Two faults, the plan of `planRecovery` for them, and its rehearsal. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { planRecovery } from "../../src/planners/recover/plan.ts";
 import { CLUSTER, type Fault, FAULTS, hostsOf, idOf, NB, observed, outcomeOf, SB, siteOf, State } from "./states.ts";
 

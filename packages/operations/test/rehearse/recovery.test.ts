@@ -1,6 +1,6 @@
 /** The plans of `recover` pass the rehearsal, whichever two faults come together. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { outcomeOfPair, type Pair, pairs } from "./pairs.ts";
 
@@ -69,9 +69,9 @@ it.each(Object.entries(CASES))("%s", async (_name, { outcome = "passed", ...pair
   expect(await outcomeOfPair({ size: 3, version: "3.1.0", isShared: false, ...pair }, 8)).toBe(outcome);
 });
 
-it("finds no harm in the plan for a random pair of faults", () =>
-  fc.assert(
-    fc.asyncProperty(pairs, async (pair) => {
+it("finds no harm in the plan for a random pair of faults", async () =>
+  await fc.assert(
+    fc.property(pairs, async (pair) => {
       expect(await outcomeOfPair(pair, 4)).toMatch(/^(passed|asks|stuck)$/);
     }),
     { numRuns: sampleSize(30), seed: 1 },

@@ -1,6 +1,6 @@
 /** What the planners allow passes the rehearsal: a false refusal would block an operator in an outage. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { planKick } from "../../src/planners/kick.ts";
 import { planLeave } from "../../src/planners/leave.ts";
@@ -17,9 +17,9 @@ const clusters = fc.record({
 });
 const FEW = { variationsMax: 4 };
 
-it("passes restart, leave and timer on a healthy cluster", () =>
-  fc.assert(
-    fc.asyncProperty(clusters, fc.constantFrom(200, 16_000), async ({ size, version, n }, ms) => {
+it("passes restart, leave and timer on a healthy cluster", async () =>
+  await fc.assert(
+    fc.property(clusters, fc.constantFrom(200, 16_000), async ({ size, version, n }, ms) => {
       const [site, seen] = [siteOf(size), observed(new State(size, NB, version), new State(size, SB, version))];
       const plans = [
         planRestart(site, seen),
@@ -31,9 +31,9 @@ it("passes restart, leave and timer on a healthy cluster", () =>
     { numRuns: 3, seed: 1 },
   ));
 
-it("passes the kick of a server that is gone", () =>
-  fc.assert(
-    fc.asyncProperty(
+it("passes the kick of a server that is gone", async () =>
+  await fc.assert(
+    fc.property(
       clusters,
       fc.constantFrom("dead", "wiped", "unreachable", "damaged"),
       async ({ size, version, n }, fault) => {
@@ -44,9 +44,9 @@ it("passes the kick of a server that is gone", () =>
     { numRuns: sampleSize(8, 3), seed: 1 },
   ));
 
-it("passes the replacement of a broken member", () =>
-  fc.assert(
-    fc.asyncProperty(
+it("passes the replacement of a broken member", async () =>
+  await fc.assert(
+    fc.property(
       clusters,
       fc.constantFrom("dead", "hung", "wiped", "old", "damaged", "bootstrap"),
       async ({ size, version, n }, fault) => {

@@ -80,7 +80,7 @@ async function script(world: World, words: readonly string[], options: RunOption
     lock: 1,
   };
   const lines: string[] = [];
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const verb = words[at] as FileOperation[0];
     const operation = words.slice(at, at + 1 + counts[verb]);
     at += operation.length;

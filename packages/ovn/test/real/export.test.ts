@@ -1,6 +1,6 @@
 /** A network that ovn-nbctl has made is exported and adopted. */
 import { realOvs } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { addVms, startOvn, vm } from "../support/ovn.ts";
 import { expectExport } from "../support/parties.ts";
@@ -39,7 +39,7 @@ describe.skipIf(realOvs() === "skip")("an export", () => {
   test("changes only marks when it is applied, and leaves no row without an owner but shared ones", async () => {
     await using ovn = await startOvn();
     await fc.assert(
-      fc.asyncProperty(fc.subarray(WORK), async (lines) => {
+      fc.property(fc.subarray(WORK), async (lines) => {
         await clearRows(ovn.remote);
         await ovn.nbctl(...(BASE[0] as string).split(" "));
         await ovn.nbctl("--wait=sb", "--", ...[BASE[1], ...lines].join(" -- ").split(" "));

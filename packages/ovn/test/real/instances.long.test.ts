@@ -1,7 +1,7 @@
 /** Three instances of one program on a real cluster whose leader is killed. */
 import { channel } from "node:diagnostics_channel";
 import { realOvs, startCluster, waitFor } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type DesiredState, openNorthbound } from "../../src/index.ts";
 import { factsOf, NEWEST } from "../support/ovn.ts";
@@ -24,9 +24,8 @@ test.skipIf(realOvs() === "skip").each(["apply", "keep"])(
     const onError = (error: unknown): void => void errors.push(error);
     const loops = method === "keep" ? instances.map((nb) => nb.keep(() => desired, { lock: "me", onError })) : [];
 
-    for (const [round, [state, messagesMax]] of fc
-      .sample(fc.tuple(states, fc.integer({ min: 3, max: 10 })), 24)
-      .entries()) {
+    const rounds = await fc.sample(fc.tuple(states, fc.integer({ min: 3, max: 10 })), { numRuns: 24 });
+    for (const [round, [state, messagesMax]] of rounds.entries()) {
       const leader = round % 6 === 3 ? cluster.member(await cluster.waitForLeader()) : undefined;
       desired = state;
       const expected = [...strangers, ...factsOfState(state)].sort();

@@ -1,7 +1,7 @@
 /** Random histories of several parties on real OVN. `parties.long.test.ts` runs many more. */
 import { realOvs } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { histories, type Step } from "../support/histories.ts";
 import { addVms, startOvn } from "../support/ovn.ts";
@@ -11,7 +11,7 @@ test.skipIf(realOvs() === "skip")("the rows and verdicts of others change only a
   await using ovn = await startOvn();
   let changed = 0;
   await fc.assert(
-    fc.asyncProperty(histories, async (steps) => {
+    fc.property(histories, async (steps) => {
       changed += await play(ovn, steps);
     }),
     { seed: Number(process.env["OVNHA_SEED"] ?? 1), numRuns: sampleSize(50, 3), endOnFailure: true },

@@ -1,5 +1,5 @@
 /** Random desired states, one after the other, beside the rows of other owners. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { DesiredState } from "../../src/index.ts";
 import { factsOf, startNorthbound } from "../support/ovn.ts";
@@ -20,7 +20,7 @@ test("any state after any other gives exactly that state, leaves other owners al
   const strangers = await factsOf(nb);
   const all = await nb.replicate({ NB_Global: true, Logical_Switch: true, Logical_Switch_Port: true, ACL: true });
   await fc.assert(
-    fc.asyncProperty(states, states, fc.subarray(["s1", "s2", "x-sw"]), async (first, second, visited) => {
+    fc.property(states, states, fc.subarray(["s1", "s2", "x-sw"]), async (first, second, visited) => {
       await nb.apply(guestIn([]));
       await nb.apply(first);
       // This plan fills the cache of rows that need no change, which the next state must not be misled by.

@@ -1,5 +1,5 @@
 /** Random histories of two owners and an operator with ovn-nbctl, which parties.ts plays and judges. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DesiredState } from "../../src/index.ts";
 import { addVms, vm } from "./ovn.ts";
 import { named, ownerOf, type RawRows, rowsIn } from "./raw.ts";

@@ -1,5 +1,5 @@
 /** Random desired states over few names, so that they meet each other, and the facts that each must lead to. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DesiredState, NorthboundDatabase } from "../../src/index.ts";
 import { labelOf } from "./ovn.ts";
 

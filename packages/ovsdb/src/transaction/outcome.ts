@@ -33,8 +33,7 @@ const ABSENCES_MIN = 2;
 const BETWEEN_ABSENCES_MS = 1_000;
 
 export type NextStep =
-  | { readonly ask: "leader" | "old server"; readonly afterMs: number }
-  | { readonly result: OutcomeResolution };
+  { readonly ask: "leader" | "old server"; readonly afterMs: number } | { readonly result: OutcomeResolution };
 
 /** Returns the next question, or the result. */
 export function nextStep({ hasEnded, sinceEnd, last }: Evidence): NextStep {

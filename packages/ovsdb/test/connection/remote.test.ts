@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isIP } from "node:net";
 import { describe, expect, test } from "vitest";
 import { ValueError } from "../../src/error/index.ts";
@@ -103,7 +103,7 @@ describe("lists", () => {
   });
 });
 
-test("IPv6 addresses are those that Node.js takes for one", () => {
+test("IPv6 addresses are those that Node.js takes for one", async () => {
   const group = fc.oneof(
     fc.constantFrom("", "0", "ffff", "10000", "g", "1.2.3.4", "1.2.3.256"),
     fc.integer({ min: 0, max: 0xffff }).map((number) => number.toString(16)),
@@ -112,7 +112,7 @@ test("IPv6 addresses are those that Node.js takes for one", () => {
     fc.ipV6(),
     fc.array(group, { maxLength: 9 }).map((groups) => groups.join(":")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (address) => isIpv6(address) === (isIP(address) === 6)),
     { numRuns: 2000, examples: [["1.2.3.4::"], ["::1.2.3.4"], ["1::1.2.3.4"], ["1.2.3.4::1.2.3.4"]] },
   );

@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ValueError } from "../../src/error/index.ts";
 import type { Json, JsonObject } from "../../src/wire/json.ts";
@@ -230,8 +230,8 @@ describe("mutations", () => {
 const RELATIONS = ["==", "!=", "<", "<=", ">", ">=", "includes", "excludes"];
 const MUTATORS = ["+=", "-=", "*=", "/=", "%=", "insert", "delete"];
 
-describe("the same verdict as ovsdb-server", () => {
-  const types = fc.sample(columnType, { numRuns: 40, seed: 5 });
+describe("the same verdict as ovsdb-server", async () => {
+  const types = await fc.sample(columnType, { numRuns: 40, seed: 5 });
   const columns = Object.fromEntries(
     types.map((type, index) => [`c${index}`, { name: `c${index}`, type, ephemeral: false, mutable: index % 9 !== 8 }]),
   );
@@ -259,7 +259,9 @@ describe("the same verdict as ovsdb-server", () => {
     const refusals = { condition: 0, mutation: 0 };
     for (const [index, type] of types.entries()) {
       const column = `c${index}`;
-      for (const [round, value] of fc.sample(nearValue(type), { numRuns: sampleSize(6), seed: index }).entries()) {
+      for (const [round, value] of (
+        await fc.sample(nearValue(type), { numRuns: sampleSize(6), seed: index })
+      ).entries()) {
         for (const relation of RELATIONS) {
           const isTaken = !(await isRefused(server, {
             op: "select",
@@ -295,7 +297,12 @@ describe("the same verdict as ovsdb-server", () => {
   test("on inserts that lean on defaults, column by column", async () => {
     await using server = await ExactServer.start(formatSchema(wide));
     const given = Object.fromEntries(
-      types.map((type, index) => [`c${index}`, fc.sample(fittingValue(type), { numRuns: 1, seed: index })[0]]),
+      await Promise.all(
+        types.map(async (type, index) => [
+          `c${index}`,
+          (await fc.sample(fittingValue(type), { numRuns: 1, seed: index }))[0],
+        ]),
+      ),
     );
     for (const [index] of types.entries()) {
       const { [`c${index}`]: _left, ...row } = given;

@@ -13,7 +13,9 @@ describe.skipIf(!canNetns()).concurrent("members in network namespaces, under th
   afterAll(() => cluster?.[Symbol.asyncDispose]());
   afterEach(expectNoStrayRejections);
 
-  test.sequential("the leader loses the others and keeps its clients: they leave it, and it comes back with nothing of its own", async () => {
+  test("the leader loses the others and keeps its clients: they leave it, and it comes back with nothing of its own", {
+    concurrent: false,
+  }, async () => {
     await using work = await startWork(cluster);
     await work.progress();
     const leader = await cluster.waitForLeader();
@@ -25,7 +27,7 @@ describe.skipIf(!canNetns()).concurrent("members in network namespaces, under th
     await work.audit();
   });
 
-  test.sequential("a follower loses the others: no client is affected, and it catches up", async () => {
+  test("a follower loses the others: no client is affected, and it catches up", { concurrent: false }, async () => {
     await using work = await startWork(cluster);
     const away = ((await cluster.waitForLeader()) + 1) % 3;
     await cluster.isolate(away);
@@ -35,7 +37,9 @@ describe.skipIf(!canNetns()).concurrent("members in network namespaces, under th
     await work.audit();
   });
 
-  test.sequential("every member is alone: writes end within their limit and report that nothing was sent, or an unknown outcome", async () => {
+  test("every member is alone: writes end within their limit and report that nothing was sent, or an unknown outcome", {
+    concurrent: false,
+  }, async () => {
     await using work = await startWork(cluster);
     await work.progress();
     for (const index of [0, 1, 2]) await cluster.isolate(index);
@@ -67,7 +71,7 @@ describe.concurrent("client links through proxies, under three writers and a fol
 
   const remotes = (): string => proxies.map(({ remote }) => remote).join(",");
 
-  test.sequential("the links are reset again and again while all clients write", async () => {
+  test("the links are reset again and again while all clients write", { concurrent: false }, async () => {
     await using work = await startWork(cluster, { remote: remotes() });
     for (let round = 0; round < 10; round++) {
       for (const proxy of proxies) proxy.cut();
@@ -77,7 +81,9 @@ describe.concurrent("client links through proxies, under three writers and a fol
     await work.audit();
   });
 
-  test.sequential("the links to the leader fall silent, though it leads on: what was under way is found out once they work again", async () => {
+  test("the links to the leader fall silent, though it leads on: what was under way is found out once they work again", {
+    concurrent: false,
+  }, async () => {
     await using work = await startWork(cluster, { remote: remotes() });
     await work.progress();
     const leader = await cluster.waitForLeader();
@@ -88,7 +94,7 @@ describe.concurrent("client links through proxies, under three writers and a fol
     await work.audit();
   });
 
-  test.sequential("all servers refuse for seconds: dials stay few, and work goes on after", async () => {
+  test("all servers refuse for seconds: dials stay few, and work goes on after", { concurrent: false }, async () => {
     await using work = await startWork(cluster, { remote: remotes() });
     await work.progress();
     const before = proxies.reduce((sum, { connections }) => sum + connections, 0);

@@ -1,5 +1,5 @@
 /** Random schemas and random writes by two clients: the replica is what the server holds, whatever they do. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { dumpRows, startStandalone } from "@ovnha/testkit";
 import { openDatabase } from "../../src/index.ts";
@@ -51,7 +51,7 @@ const story = kinds.chain((columns) =>
 describe("a replica beside a real server", () => {
   it("holds, row by row, what the server holds after any writes of any clients", async () => {
     await fc.assert(
-      fc.asyncProperty(story, async ({ columns, acts, rows }) => {
+      fc.property(story, async ({ columns, acts, rows }) => {
         const schema = {
           name: "Rnd",
           version: "1.0.0",

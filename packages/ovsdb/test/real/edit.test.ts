@@ -1,6 +1,6 @@
 /** Edits of several clients at once on a real cluster, and random edits on a real server against their dumb twin. */
 import { startCluster, startStandalone } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { defineSchema, openDatabase } from "../../src/index.ts";
 import type { EditBuilder, ReadableTable } from "../../src/transaction/edit-builder.ts";
@@ -103,7 +103,7 @@ describe("edits on real servers", { timeout: 120_000 }, () => {
     await using db = await openDatabase(HostsAndPorts, { remote: server.remote });
     await using lab = await db.replicate({ Host: true });
     await fc.assert(
-      fc.asyncProperty(fc.double({ noNaN: true, min: -1e300, max: 1e300 }), async (drawn) => {
+      fc.property(fc.double({ noNaN: true, min: -1e300, max: 1e300 }), async (drawn) => {
         const load = Math.abs(drawn) < 1e-290 ? 0 : drawn;
         await db.transact((tx) => {
           tx.where("Host", true).delete();
@@ -129,7 +129,7 @@ describe("edits on real servers", { timeout: 120_000 }, () => {
     await using replica = await db.replicate({ Port: true });
     const table = replica.Port as unknown as ReadableTable;
     await fc.assert(
-      fc.asyncProperty(steps, async (program) => {
+      fc.property(steps, async (program) => {
         const twin = twinOf(table);
         await db.edit(replica, (tx) => runProgram(tx as unknown as EditBuilder, table, program, twin));
         expect(textsOf(twinOf(table))).toEqual(textsOf(twin));

@@ -11,7 +11,7 @@ const seeds = Array.from({ length: given === undefined ? SCHEDULES : 1 }, (_none
 
 describe.skipIf(realOvs() === "skip")("a cluster under random faults, two or three at once", () => {
   test.each(seeds)("loses, doubles and invents nothing (OVNHA_SEED=%i)", { timeout: 600_000 }, async (seed) => {
-    const steps = scheduleOf(seed, STEPS);
+    const steps = await scheduleOf(seed, STEPS);
     console.log([`OVNHA_SEED=${seed}`, ...steps.map(describeStep)].join("\n  "));
     const { committed } = await runSchedule(steps);
     expect(committed).toBeGreaterThan(0);

@@ -8,7 +8,7 @@ import {
   startCluster,
   startProxy,
 } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expectNoStrayRejections, startWork, Work } from "./cluster-work.ts";
@@ -39,7 +39,7 @@ const step: fc.Arbitrary<Step> = fc
   .map(([faults, other, length]) => ({ faults: [...faults, other], length }));
 
 /** The same steps for the same seed. */
-export function scheduleOf(seed: number, steps: number): readonly Step[] {
+export function scheduleOf(seed: number, steps: number): Promise<readonly Step[]> {
   return fc.sample(step, { seed, numRuns: steps });
 }
 

@@ -1,5 +1,5 @@
 /** Random schemas and random transactions: what each kind of replica holds is what `select` on the server says. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { ExactServer } from "@ovnha/testkit/exact-server";
 import { ArithmeticError, ReferentialError } from "../../src/error/index.ts";
@@ -268,7 +268,7 @@ class World implements AsyncDisposable {
 /** Checks that every replica is what the server holds, after every transaction, in so many random databases. */
 export async function checkRandomDatabases(cases: { readonly numRuns: number; readonly seed?: number }): Promise<void> {
   const counted = { committed: 0, refused: 0, built: 0 };
-  const property = fc.asyncProperty(fc.gen(), async (gen) => {
+  const property = fc.property(fc.gen(), async (gen) => {
     await using world = await World.make(gen);
     for (let step = 0; step < STEPS; step++) {
       const kind = gen(anyOf, "build", "build", "build", "raw", "refilter");

@@ -1,7 +1,7 @@
 /** Compares every answer of `transact` and `resolve()` with what a real server holds afterwards. */
 import { type OvsdbServer, startStandalone } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Dialer } from "../../src/connection/connection.ts";
 import { socketDialer } from "../../src/connection/edge/socket.ts";
@@ -90,26 +90,20 @@ describe("random transactions", { timeout: 120_000 }, () => {
     const told = new Set<unknown>();
     const fault = fc.constantFrom<Fault>("none", "request lost", "reply lost");
     await fc.assert(
-      fc.asyncProperty(
-        programs,
-        fault,
-        fc.nat(3),
-        fc.constantFrom(undefined, true),
-        async (steps, drawn, skip, once) => {
-          const old = await reset();
-          await using db = await openWith(drawn, skip === 3 ? 1 : 0);
-          const { value, error } = await settle(db.transact((tx) => runSteps(tx, steps, old), { once }));
-          if (error instanceof OutcomeUnknownError) {
-            const { committed = "unknown" } = (await error.resolve?.()) ?? {};
-            told.add(committed);
-            if (committed !== "unknown") expect(await counted()).toBe(committed ? 1 : 0);
-          } else
-            expect(await counted()).toBe(
-              error === undefined || error.details?.startsWith("the transaction was committed") ? 1 : 0,
-            );
-          for (const { table, uuid } of value ?? []) expect(await exists(table, uuid)).toBe(true);
-        },
-      ),
+      fc.property(programs, fault, fc.nat(3), fc.constantFrom(undefined, true), async (steps, drawn, skip, once) => {
+        const old = await reset();
+        await using db = await openWith(drawn, skip === 3 ? 1 : 0);
+        const { value, error } = await settle(db.transact((tx) => runSteps(tx, steps, old), { once }));
+        if (error instanceof OutcomeUnknownError) {
+          const { committed = "unknown" } = (await error.resolve?.()) ?? {};
+          told.add(committed);
+          if (committed !== "unknown") expect(await counted()).toBe(committed ? 1 : 0);
+        } else
+          expect(await counted()).toBe(
+            error === undefined || error.details?.startsWith("the transaction was committed") ? 1 : 0,
+          );
+        for (const { table, uuid } of value ?? []) expect(await exists(table, uuid)).toBe(true);
+      }),
       { numRuns: sampleSize(300), seed: 26 },
     );
     expect([...told]).toEqual(expect.arrayContaining([true, false]));
@@ -117,7 +111,7 @@ describe("random transactions", { timeout: 120_000 }, () => {
 
   test("what the server alone commits with all returned rows is committed, and a dry run refuses nothing of that", async () => {
     await fc.assert(
-      fc.asyncProperty(programs, async (steps) => {
+      fc.property(programs, async (steps) => {
         const builder = new TransactionBuilder(new OperationEncoder(Family.parsed));
         const asked = runSteps(builder as never, steps, await reset());
         const reply = (await witness.transactRaw(builder.operations.map(({ json }) => json))) as { uuid?: string[] }[];

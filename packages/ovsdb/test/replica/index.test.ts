@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { ValueError } from "../../src/error/index.ts";
 import { IndexContent } from "../../src/replica/index-content.ts";
@@ -105,29 +105,29 @@ function checkAll(steps: readonly Step[], from: number, during: boolean): void {
 const anySteps = fc.array(step, { minLength: 1, maxLength: 6 });
 
 describe("an index", () => {
-  test("of every shape holds what a scan finds, whenever it was made, after every step", () => {
-    fc.assert(fc.property(anySteps, fc.nat({ max: 3 }), fc.boolean(), checkAll), { numRuns: sampleSize(CASES) });
+  test("of every shape holds what a scan finds, whenever it was made, after every step", async () => {
+    await fc.assert(fc.property(anySteps, fc.nat({ max: 3 }), fc.boolean(), checkAll), { numRuns: sampleSize(CASES) });
   });
 
-  test("planted bug: an old key that is not removed is caught", () => {
+  test("planted bug: an old key that is not removed is caught", async () => {
     const bug = vi.spyOn(IndexContent.prototype, "delete").mockImplementation(() => {});
-    expect(() =>
+    await expect(
       fc.assert(fc.property(anySteps, fc.constant(0), fc.constant(false), checkAll), {
         numRuns: CASES,
         endOnFailure: true,
       }),
-    ).toThrow();
+    ).rejects.toThrow();
     bug.mockRestore();
   });
 
-  test("planted bug: a key that changes without a move is caught", () => {
+  test("planted bug: a key that changes without a move is caught", async () => {
     const bug = vi.spyOn(IndexContent.prototype, "replace").mockImplementation(() => {});
-    expect(() =>
+    await expect(
       fc.assert(fc.property(anySteps, fc.constant(0), fc.constant(false), checkAll), {
         numRuns: CASES,
         endOnFailure: true,
       }),
-    ).toThrow();
+    ).rejects.toThrow();
     bug.mockRestore();
   });
 
@@ -246,8 +246,8 @@ function rangeByDefinition(
 }
 
 describe("an ordered index", () => {
-  test("gives any range of an optional column as filtering and sorting would", () => {
-    fc.assert(
+  test("gives any range of an optional column as filtering and sorting would", async () => {
+    await fc.assert(
       fc.property(content, content, bounds(tag), (first, second, range) => {
         const replica = filledReplica(first);
         const index = replica.table("Port").index({ column: "tag", ordered: true });
@@ -265,9 +265,9 @@ describe("an ordered index", () => {
     );
   });
 
-  test("gives any range of a compound key, whole or by its beginning", () => {
+  test("gives any range of a compound key, whole or by its beginning", async () => {
     const key = fc.oneof(fc.tuple(fc.constantFrom("a", "b", "")), fc.tuple(fc.constantFrom("a", "b", ""), tag));
-    fc.assert(
+    await fc.assert(
       fc.property(content, bounds(key as fc.Arbitrary<Value[]>), (rows, range) => {
         const replica = filledReplica(rows);
         const index = replica.table("Port").index({ columns: ["network", "tag"], ordered: true });
@@ -291,8 +291,8 @@ describe("an ordered index", () => {
     expect(() => table.index({ column: "tag", ordered: true }).prefix(1)).toThrow(ValueError);
   });
 
-  test("stays in order over many keys, added and removed in any order", () => {
-    fc.assert(
+  test("stays in order over many keys, added and removed in any order", async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.nat({ max: 5000 }), { minLength: 1500, maxLength: 1800 }),
         fc.boolean(),

@@ -1,6 +1,6 @@
 /** A replica whose snapshots stay packed, against the twin that decodes every row at once. A program cannot tell them apart. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import type { Batch } from "../../src/replica/batch.ts";
 import type { IndexDefinition } from "../../src/replica/index-definition.ts";
@@ -130,8 +130,8 @@ function play(steps: readonly Step[], packs: boolean): unknown[] {
 }
 
 describe("packed rows", () => {
-  it("look the same as decoded ones, through snapshots, updates, indexes and batches", () => {
-    fc.assert(
+  it("look the same as decoded ones, through snapshots, updates, indexes and batches", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 16, size: "max" }), (steps) => {
         expect(play(steps, true)).toEqual(play(steps, false));
       }),

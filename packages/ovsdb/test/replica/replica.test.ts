@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ClosedError, OvsdbError, ValueError } from "../../src/error/index.ts";
 import type { Json } from "../../src/wire/json.ts";
@@ -53,8 +53,8 @@ describe("an update that contradicts the replica", () => {
     expect(thrown).toMatchObject({ kind, uuid: two });
   });
 
-  test("leaves everything as it was: rows, objects, indexes, version, watchers", () => {
-    fc.assert(
+  test("leaves everything as it was: rows, objects, indexes, version, watchers", async () => {
+    await fc.assert(
       fc.property(
         content,
         content,
@@ -142,8 +142,8 @@ describe("a feed", () => {
     expect(replica.table("Port").size).toBe(2);
   });
 
-  test("finds the rows that are gone in slices of any size", () => {
-    fc.assert(
+  test("finds the rows that are gone in slices of any size", async () => {
+    await fc.assert(
       fc.property(
         content,
         content,

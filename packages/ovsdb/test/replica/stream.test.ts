@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { LimitError } from "../../src/error/index.ts";
 import type { Batch } from "../../src/replica/batch.ts";
@@ -139,7 +139,7 @@ async function foldsBatches(story: Story, overflow: "coalesce" | "error"): Promi
 }
 
 const holds = (check: (story: Story) => Promise<void>, how: fc.Parameters<[Story]> = {}): Promise<void> =>
-  fc.assert(fc.asyncProperty(story, check), { numRuns: sampleSize(CASES), ...how });
+  fc.assert(fc.property(story, check), { numRuns: sampleSize(CASES), ...how });
 /** Only a failed comparison counts. A planted bug that throws would show nothing about the property. */
 const isCaught = (check: (story: Story) => Promise<void>): Promise<void> =>
   expect(holds(check, { numRuns: CASES, endOnFailure: true })).rejects.toMatchObject({

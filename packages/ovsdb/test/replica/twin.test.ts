@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import type { Json } from "../../src/wire/json.ts";
 import { diffAgainst } from "../../src/replica/audit.ts";
@@ -15,8 +15,8 @@ const selected = (content: Content): Record<string, Json[]> =>
   );
 
 describe("the replica and its twin", () => {
-  test("hold the same after every step of every kind", () => {
-    fc.assert(
+  test("hold the same after every step of every kind", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
         const replica = emptyReplica();
         let now = EMPTY;
@@ -30,7 +30,7 @@ describe("the replica and its twin", () => {
     );
   });
 
-  test("planted bug: a delete that is told but not done is caught", () => {
+  test("planted bug: a delete that is told but not done is caught", async () => {
     const apply = TableStore.prototype.apply;
     const bug = vi.spyOn(TableStore.prototype, "apply").mockImplementation(function (this: TableStore, uuid, change) {
       if (change.after !== undefined) apply.call(this, uuid, change);
@@ -42,12 +42,12 @@ describe("the replica and its twin", () => {
       for (const one of taken) now = take(replica, now, one);
       expect(contentOf(replica)).toEqual(now);
     };
-    expect(() => fc.assert(fc.property(steps, follows), { numRuns: CASES, endOnFailure: true })).toThrow();
+    await expect(fc.assert(fc.property(steps, follows), { numRuns: CASES, endOnFailure: true })).rejects.toThrow();
     bug.mockRestore();
   });
 
-  test("a row that a step leaves as it was keeps its object", () => {
-    fc.assert(
+  test("a row that a step leaves as it was keeps its object", async () => {
+    await fc.assert(
       fc.property(
         content,
         content,
@@ -67,8 +67,8 @@ describe("the replica and its twin", () => {
     );
   });
 
-  test("the audit finds every planted difference", () => {
-    fc.assert(
+  test("the audit finds every planted difference", async () => {
+    await fc.assert(
       fc.property(content, content, (held, server) => {
         const replica = emptyReplica();
         take(replica, EMPTY, { kind: "resync", to: held });

@@ -1,5 +1,5 @@
 /** A random database with a dumb twin of the replica: plain maps, every rule applied by its definition. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json, JsonObject } from "../../src/wire/json.ts";
 import { Replica, type ReplicaOptions } from "../../src/replica/replica.ts";
 import type { TableSpec } from "../../src/replica/table-store.ts";

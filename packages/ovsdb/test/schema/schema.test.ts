@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SchemaError } from "../../src/error/index.ts";
 import { type Json, stringifyJson } from "../../src/wire/json.ts";
@@ -166,11 +166,11 @@ describe("the same verdict as ovsdb-tool create", () => {
         .tuple(fc.constantFrom(...bases), fc.nat(), fc.constantFrom(...SPANNERS))
         .map(([base, place, spanner]) => thrownInto(base, place, spanner));
     const good = GOOD.map(([, json]) => json);
-    for (const json of fc.sample(changed(good), { seed: 1, numRuns: 100 }))
+    for (const json of await fc.sample(changed(good), { seed: 1, numRuns: 100 }))
       expect(isTaken(json), stringifyJson(json)).toBe(await isTakenByTool(stringifyJson(json), json));
     // Only the program can judge cases that are new in every run.
     if (realOvs() === "present")
-      fc.assert(
+      await fc.assert(
         fc.property(changed([...good, ...BAD.map(([, json]) => json)]), (json) => {
           const verdict = toolVerdict(json);
           expect(isTaken(json), `${stringifyJson(json)} → ${verdict ?? "taken"}`).toBe(verdict === undefined);

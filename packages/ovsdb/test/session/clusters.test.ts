@@ -1,6 +1,6 @@
 /** Which server is taken, kept, left and refused, told on a fake clock. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { deadlineMs } from "../../src/session/index.ts";
 import { World, ZERO } from "./fake-servers.ts";
@@ -195,8 +195,8 @@ describe("whatever happens, in any order", () => {
     expect(new Set(ids).size).toBe(ids.length);
   }
 
-  it("links are few, calls end once, and the machine finds the leader when there is one", () => {
-    fc.assert(
+  it("links are few, calls end once, and the machine finds the leader when there is one", async () => {
+    await fc.assert(
       fc.property(acts, (story) => {
         const world = new World(3);
         const { tokens } = live(world, story);

@@ -1,5 +1,5 @@
 /** A server that sends nonsense loses its own link; every other server stays usable. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../src/wire/json.ts";
 import { notification } from "../../src/wire/message.ts";
@@ -28,9 +28,9 @@ describe("a malformed _Server row", () => {
     expect(world.state.status).toMatchObject({ state: "ready", reasons: [{ reason: "protocol" }] });
   });
 
-  it("whatever a column holds, the session goes on, and its status is made of plain values", () => {
+  it("whatever a column holds, the session goes on, and its status is made of plain values", async () => {
     const column = fc.constantFrom("name", "model", "connected", "leader", "schema", "cid", "sid", "index");
-    fc.assert(
+    await fc.assert(
       fc.property(column, fc.jsonValue(), fc.boolean(), (name, value, isLater) => {
         const world = worldWith(isLater ? {} : { [name]: value as Json });
         world.fake(0).lies = { [name]: value as Json };
@@ -77,8 +77,8 @@ describe("any message at any time", () => {
   const method = fc.constantFrom("update", "update2", "update3", "monitor_canceled", "locked", "stolen", "echo", "x");
   const ours = fc.constantFrom<Json>(["ovnha", 1, 1], ["ovnha", "_Server"], "job");
 
-  it("is handled or costs the link", () => {
-    fc.assert(
+  it("is handled or costs the link", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(method, fc.option(ours), fc.array(json, { maxLength: 3 }))), (messages) => {
         const world = worldWith({});
         world.feed({ type: "monitor", monitor: 1, tables: { Host: { columns: ["name"] } } });

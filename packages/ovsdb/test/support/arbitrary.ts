@@ -1,6 +1,6 @@
 /** Random column types, and values that fit them or nearly do. */
 import { anyText } from "@ovnha/testkit/any-text";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json } from "../../src/wire/json.ts";
 import {
   type AtomType,

@@ -1,5 +1,5 @@
 /** Random edits of a table "Port" (see replica/world.ts), and a dumb twin that executes them on plain objects. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { EditBuilder, ReadableTable } from "../../src/transaction/edit-builder.ts";
 import type { Row } from "../../src/value/row-codec.ts";

@@ -1,5 +1,5 @@
 /** A schema with every kind of parent, and random transactions on it. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { defineSchema, type Transaction } from "../../src/index.ts";
 
 const name = { type: "string" } as const;

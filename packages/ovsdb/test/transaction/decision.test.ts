@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { CanceledError, OutcomeUnknownError, TransportError } from "../../src/error/index.ts";
 import {
@@ -112,10 +112,10 @@ describe("the reply decides", () => {
     expect(decideByReply(transaction, reply)).toMatchObject(decision);
   });
 
-  test("a changing transaction counts as not committed only if the reply has an error", () => {
+  test("a changing transaction counts as not committed only if the reply has an error", async () => {
     const result = fc.constantFrom<Json>(INSERTED, { rows: [] }, { count: 1 }, {}, null, 7, "x", { error: "aborted" });
     const reply = fc.oneof(fc.array(result, { maxLength: 6 }), result);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(plain, guarded, insert, chosen), reply, (transaction, json) => {
         const hasError =
           Array.isArray(json) && json.some((part) => (part as JsonObject | null)?.["error"] !== undefined);

@@ -1,6 +1,6 @@
 /** What an edit reads, sends and verifies, without a server. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { OperationEncoder } from "../../src/operation/encoder.ts";
 import { EditBuilder, type ReadableTable } from "../../src/transaction/edit-builder.ts";
@@ -29,8 +29,8 @@ const wait = (where: unknown[], columns: string[], rows: object[]): object => ({
   rows,
 });
 
-test("reads include the writes that the edit has made before", () => {
-  fc.assert(
+test("reads include the writes that the edit has made before", async () => {
+  await fc.assert(
     fc.property(content, steps, (before, program) => {
       const table = filledReplica(before).table("Port") as unknown as ReadableTable;
       runProgram(new EditBuilder(encoder), table, program, twinOf(table));

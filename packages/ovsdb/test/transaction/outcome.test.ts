@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DuplicateUuidError, errorFromResult, type OutcomeResolution, TimedOutError } from "../../src/error/index.ts";
 import type { JsonObject } from "../../src/wire/json.ts";
@@ -28,13 +28,13 @@ describe("what became of a transaction whose reply was lost", () => {
   });
 
   /** A world in which the request is applied at some moment, or never, and the old server ends at another. */
-  test("an answer is never wrong, whenever the request is applied", () => {
+  test("an answer is never wrong, whenever the request is applied", async () => {
     const story = fc.record({
       endsAtMs: fc.integer({ min: 0, max: 20_000 }),
       /** Counted from the end: the old server applies nothing later than a forwarded request takes. */
       appliedMs: fc.option(fc.integer({ min: -20_000, max: 900 })),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(story, ({ endsAtMs, appliedMs }) => {
         const appliedAtMs = appliedMs === null ? Number.POSITIVE_INFINITY : endsAtMs + appliedMs;
         let evidence: Evidence = NO_EVIDENCE;

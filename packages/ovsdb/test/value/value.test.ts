@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseColumnType } from "../../src/schema/column-type.ts";
 import { IntegerRangeError, ProtocolError, ValueError } from "../../src/error/index.ts";
@@ -230,9 +230,9 @@ describe("encode refuses at the call, with place, value, reason and remedy", () 
   });
 });
 
-test("every value survives the wire", () => {
+test("every value survives the wire", async () => {
   const typed = columnType.chain((type) => fc.tuple(fc.constant(type), fittingValue(type)));
-  fc.assert(
+  await fc.assert(
     fc.property(typed, ([type, value]) => {
       const codec = columnCodec("T", column(type), "auto");
       expect(codec.decode(codec.encode(value))).toEqual(value);
@@ -258,9 +258,9 @@ function differenceByDefinition(type: ColumnType, a: Value, b: Value): Value {
 }
 
 describe("applyDiff", () => {
-  test("undoes and redoes every difference, and leaves the old value alone", () => {
+  test("undoes and redoes every difference, and leaves the old value alone", async () => {
     const pairs = columnType.chain((type) => fc.tuple(fc.constant(type), fittingValue(type), fittingValue(type)));
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, ([type, a, b]) => {
         const codec = columnCodec("T", column(type), "auto");
         const before = wire(type, a);
@@ -328,7 +328,7 @@ describe("applyDiff", () => {
 
 describe("against ovsdb-server", () => {
   test("what is encoded, stored and selected comes back equal; and both refuse the same values", async () => {
-    const types = fc.sample(columnType, { numRuns: 60, seed: 11 });
+    const types = await fc.sample(columnType, { numRuns: 60, seed: 11 });
     const schema = parseSchema(
       formatSchema({
         name: "Lab",
@@ -353,8 +353,8 @@ describe("against ovsdb-server", () => {
       const name = `T${index}`;
       const codec = columnCodec(name, column(type), "auto");
       const values = [
-        ...fc.sample(fittingValue(type), { numRuns: sampleSize(8, 3), seed: index }),
-        ...fc.sample(nearValue(type), { numRuns: sampleSize(8, 3), seed: index }),
+        ...(await fc.sample(fittingValue(type), { numRuns: sampleSize(8, 3), seed: index })),
+        ...(await fc.sample(nearValue(type), { numRuns: sampleSize(8, 3), seed: index })),
       ];
       for (const value of values) {
         const [insert, select] = (await server.call("transact", [

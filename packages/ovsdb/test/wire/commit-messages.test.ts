@@ -1,6 +1,6 @@
 /** The short ways for the two messages of a commit, against the general ones. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { IndexUpdate } from "../../src/wire/commit-messages.ts";
 import type { ReaderLimits } from "../../src/wire/frame-limits.ts";
@@ -45,7 +45,7 @@ test("the messages that ovsdb-server sends for a commit take the short way", () 
   expect(read([bytesOf(texts.join(""))], {}, true).short).toBe(texts.length);
 });
 
-test("any such messages, also damaged, cut or near a limit, are read as the general parser reads them", () => {
+test("any such messages, also damaged, cut or near a limit, are read as the general parser reads them", async () => {
   const number = fc.oneof(
     { weight: 9, arbitrary: fc.nat().map(String) },
     fc.constantFrom("0", "-0", "-1", "01", "1.5", "1e3", "999999999999999", "9007199254740993", "null", ""),
@@ -68,7 +68,7 @@ test("any such messages, also damaged, cut or near a limit, are read as the gene
     fc.record({ memoryMax: fc.integer({ min: 1, max: 1_000 }) }),
   );
   const stream = fc.array(message, { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(stream, fc.option(damage), place, limits, (texts, harm, cut, given) => {
       const characters = [...texts.join("")];
       if (harm !== null) characters.splice(harm[0] % characters.length, harm[1], harm[2]);
@@ -80,14 +80,14 @@ test("any such messages, also damaged, cut or near a limit, are read as the gene
   );
 });
 
-test("an index update changes the session as the same plain notification does", () => {
+test("an index update changes the session as the same plain notification does", async () => {
   const step = fc.record({
     link: fc.nat(3),
     row: fc.constantFrom(...ROWS),
     index: fc.integer({ min: 5, max: 20 }),
     isLeader: fc.option(fc.boolean(), { freq: 2 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
       const [short, general] = [new World(2).start(), new World(2).start()];
       for (const { link: position, row, index, isLeader } of steps) {

@@ -1,7 +1,7 @@
 import { deepStrictEqual } from "node:assert";
 import { anyText } from "@ovnha/testkit/any-text";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { FrameReader } from "../../src/wire/frame-reader.ts";
 import type { ReaderLimits } from "../../src/wire/frame-limits.ts";
@@ -253,8 +253,8 @@ describe("against JSON.parse", () => {
     return chunks;
   };
 
-  test("any messages, any chunks, any point of splitting", () => {
-    fc.assert(
+  test("any messages, any chunks, any point of splitting", async () => {
+    await fc.assert(
       fc.property(stream, sizes, fc.integer({ min: 1, max: 60 }), (texts, lengths, splitBytes) => {
         const read = readAll(cut(bytesOf(texts.join("")), lengths), { splitBytes });
         expect(read.map(plain)).toEqual(texts.map((source) => plain(JSON.parse(source) as Json)));
@@ -263,8 +263,8 @@ describe("against JSON.parse", () => {
     );
   });
 
-  test("the rows offered are those that the whole message has, in order", () => {
-    fc.assert(
+  test("the rows offered are those that the whole message has, in order", async () => {
+    await fc.assert(
       fc.property(text, sizes, (source, lengths) => {
         const offered: string[] = [];
         readAll(cut(bytesOf(source), lengths), { splitBytes: 1 }, (_context, table, uuid, row) => {

@@ -1,5 +1,5 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { OvsdbSyntaxError } from "../../src/error/index.ts";
 import { isJsonInteger, type Json, stringifyJson } from "../../src/wire/json.ts";
@@ -92,7 +92,7 @@ describe("parseJsonExact", () => {
     else expect(parseJsonExact(text)).toEqual(value);
   });
 
-  test("reads or refuses any text as JSON.parse does, and never changes a prototype", () => {
+  test("reads or refuses any text as JSON.parse does, and never changes a prototype", async () => {
     const piece = fc.oneof(
       fc.constantFrom(...'{}[]:,"\\ -+.eE0'),
       fc.constantFrom(
@@ -126,7 +126,7 @@ describe("parseJsonExact", () => {
             : atom.includes("\0") || /[\ud800-\udbff](?![\udc00-\udfff])/.test(atom),
         );
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 8 }), (pieces) => {
         const text = pieces.join("");
         const expected = parse(text);
@@ -141,10 +141,10 @@ describe("parseJsonExact", () => {
     expect(Object.keys(Object.prototype)).toEqual([]);
   });
 
-  test("agrees with JSON.parse wherever that is exact", () => {
+  test("agrees with JSON.parse wherever that is exact", async () => {
     const positive = (value: unknown): unknown =>
       JSON.parse(JSON.stringify(value), (_name, inner: unknown) => (inner === 0 ? 0 : inner));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.json({ maxDepth: 5 }), (text) => {
         const exact = parseJsonExact(text);
         const doubles = JSON.parse(stringifyJson(exact)) as unknown;
@@ -154,8 +154,8 @@ describe("parseJsonExact", () => {
     );
   });
 
-  test("64-bit integers go through both ways", () => {
-    fc.assert(
+  test("64-bit integers go through both ways", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })), (integers) => {
         const json: Json = integers.map((integer) =>
           Number.isSafeInteger(Number(integer)) ? Number(integer) : integer,

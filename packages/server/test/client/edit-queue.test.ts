@@ -1,6 +1,6 @@
 /** One client's concurrent edits. */
 import { startServer } from "../../src/index.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { defineSchema, openDatabase } from "@ovnha/ovsdb";
 import { channel } from "node:diagnostics_channel";
@@ -127,7 +127,7 @@ test("an edit that gives up its place, or fails in its turn, lets the next one r
 test("any mix of overlapping edits commits, each with one transaction", async () => {
   const { addOne, counter, sent } = await stage(4);
   const hosts = fc.uniqueArray(fc.nat(3), { minLength: 1 });
-  const property = fc.asyncProperty(fc.array(hosts, { maxLength: 30, size: "max" }), async (edits) => {
+  const property = fc.property(fc.array(hosts, { maxLength: 30, size: "max" }), async (edits) => {
     const expected = range(4).map((at) => counter(at) + edits.filter((each) => each.includes(at)).length);
     const before = sent();
     await Promise.all(edits.map((each) => addOne(each)));

@@ -13,7 +13,7 @@ import {
 } from "@ovnha/raft";
 import { dialRemote, rawCall, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { memoryDisk } from "../../src/cluster/edge/disk.ts";
 import { EmbeddedMember } from "../../src/cluster/edge/member.ts";
@@ -97,7 +97,7 @@ test("no Raft message ends a member, or makes it write a message or a file that 
     size: "max",
   });
   const version = fc.constantFrom("2.13.11", "3.1.0", "3.7.1");
-  const property = fc.asyncProperty(version, fc.boolean(), steps, async (release, isLeader, all) => {
+  const property = fc.property(version, fc.boolean(), steps, async (release, isLeader, all) => {
     const { member, clock, disk, send, received } = await victim(release);
     await using _member = member;
     if (isLeader) {
@@ -173,7 +173,9 @@ test("a member survives any bytes on its Raft port and its control socket", asyn
   );
   const calls = fc.tuple(fc.constantFrom("constructor", ...commands), fc.array(words, { maxLength: 3 }));
   // These are meant to end the member or its membership.
-  for (const [command, args] of fc.sample(calls, 150).filter(([name]) => !/^exit|leave|kick/.test(name)))
+  for (const [command, args] of (await fc.sample(calls, { numRuns: 150 })).filter(
+    ([name]) => !/^exit|leave|kick/.test(name),
+  ))
     await rawCall(control, command, args as never).catch((error: Error) =>
       expect(error.message).not.toMatch(/undefined/),
     );

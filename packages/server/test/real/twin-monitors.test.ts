@@ -9,7 +9,7 @@ import {
   ZERO_UUID,
 } from "@ovnha/ovsdb/core";
 import { ovsVersion } from "@ovnha/testkit/environment";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { startCluster } from "../../src/index.ts";
 import { comparable, ordered } from "../support/comparable.ts";
@@ -122,7 +122,7 @@ test.skipIf(ovsVersion() === undefined)(
   `${RUNS} random histories with new conditions and resumed monitors`,
   async () => {
     const { seed = Date.now() } = fc.readConfigureGlobal();
-    for (const all of fc.sample(steps, { numRuns: RUNS, seed })) {
+    for (const all of await fc.sample(steps, { numRuns: RUNS, seed })) {
       const [own, theirs] = [await dialogue("embedded", all), await dialogue("ovsdb-server", all)];
       for (const [at, each] of theirs.entries()) expect(own[at], `OVNHA_SEED=${seed}, step ${at}`).toEqual(each);
     }

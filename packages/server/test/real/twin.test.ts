@@ -1,7 +1,7 @@
 /** Random transactions on our server and on ovsdb-server: the same answers, updates and rows. */
 import { ovsVersion } from "@ovnha/testkit/environment";
 import { startStandalone } from "@ovnha/testkit/server";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Json, type JsonObject, parseSchema, stringifyJson } from "@ovnha/ovsdb/core";
 import { expect, test } from "vitest";
 import { comparable, ordered } from "../support/comparable.ts";
@@ -49,14 +49,13 @@ test.skipIf(ovsVersion() === undefined)(
   async () => {
     const { seed = Date.now() } = fc.readConfigureGlobal();
     // Drawn beforehand, because the real server needs all schemas when it starts.
-    const runs = fc
-      .sample(
-        fc
-          .oneof(fc.constant<JsonObject>(SCHEMA), schemas)
-          .chain((schema) => fc.tuple(fc.constant(schema), historiesOf(schema))),
-        { numRuns: RUNS, seed },
-      )
-      .map(([schema, history], at) => ({ schema: { ...schema, name: `Lab${at}` }, history }));
+    const drawn = await fc.sample(
+      fc
+        .oneof(fc.constant<JsonObject>(SCHEMA), schemas)
+        .chain((schema) => fc.tuple(fc.constant(schema), historiesOf(schema))),
+      { numRuns: RUNS, seed },
+    );
+    const runs = drawn.map(([schema, history], at) => ({ schema: { ...schema, name: `Lab${at}` }, history }));
     await using server = await startStandalone({ schemas: runs.map(({ schema }) => schema), listen: "unix" });
     using real = new RealPeer(server.unix);
     for (const { schema, history } of runs) {

@@ -1,5 +1,5 @@
 /** Random transactions for any schema, and a schema with every kind of column, reference and index. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type BaseType,
   type ColumnType,

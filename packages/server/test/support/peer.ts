@@ -77,7 +77,7 @@ export class RealPeer implements Peer, Disposable {
   constructor(remote: string) {
     this.#socket = dialRemote(remote);
     this.#socket.on("error", () => {}).on("close", () => this.#fail(new Error("the server closed the connection")));
-    this.#socket.on("data", (chunk) => {
+    this.#socket.on("data", (chunk: Buffer) => {
       this.#reader.push(chunk);
       for (let message = this.#reader.next(); message !== undefined; message = this.#reader.next()) this.#take(message);
     });

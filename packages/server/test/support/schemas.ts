@@ -1,6 +1,6 @@
 /** Random schemas: every type of key and value, with constraints, references, indexes and limits. */
 import type { JsonObject } from "@ovnha/ovsdb/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const TABLES = ["A", "B", "C"];
 const COLUMNS = ["a", "b", "c", "d"];

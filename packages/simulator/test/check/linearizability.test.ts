@@ -3,7 +3,7 @@
  * ended has the greater index. A search over all orders (Wing and Gong) must agree, on histories of runs and of chance.
  */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { findScenario, type Run, type Scenario, simulate } from "../../src/index.ts";
 import { finish, prepareWorld } from "../../src/run/run.ts";
@@ -51,12 +51,12 @@ function historyOf({ trace }: Run): Op[] {
   });
 }
 
-test("on small histories of chance", () => {
+test("on small histories of chance", async () => {
   const op = fc
     .record({ fromUs: fc.nat(20), lasts: fc.integer({ min: 1, max: 10 }) })
     .map(({ fromUs, lasts }) => ({ fromUs: fromUs * 2, toUs: fromUs * 2 + lasts * 2 - 1 }));
   const verdicts = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(op, { minLength: 1, maxLength: 7 }).chain((ops) =>
         fc

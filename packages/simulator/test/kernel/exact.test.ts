@@ -1,13 +1,13 @@
 /** Mathematics that every JavaScript engine does alike, down to the last bit. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { exp, ln, normalQuantile } from "../../src/kernel/exact.ts";
 
 const LIMIT = 1e-12;
 
-test("logarithm and exponential are those of Math", () => {
+test("logarithm and exponential are those of Math", async () => {
   const positive = fc.double({ min: 1e-300, max: 1e300, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(positive, fc.double({ min: -700, max: 700, noNaN: true }), (x, y) => {
       expect(Math.abs(ln(x) - Math.log(x))).toBeLessThanOrEqual(LIMIT * Math.max(1, Math.abs(Math.log(x))));
       expect(Math.abs(exp(y) / Math.exp(y) - 1)).toBeLessThan(LIMIT);

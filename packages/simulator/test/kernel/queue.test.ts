@@ -1,15 +1,15 @@
 /** The queue against a sorted list, and ids against the strings that they are. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventQueue } from "../../src/kernel/queue.ts";
 import { eidOf, interned, uuidOf } from "../../src/world/ids.ts";
 
-test("events come in order of time, and of insertion where times are equal, however pushes and pops are mixed", () => {
+test("events come in order of time, and of insertion where times are equal, however pushes and pops are mixed", async () => {
   // A time to push, or nothing: pop. Equal times occur in the short list and in the heap, and the list becomes full.
   const times = fc.nat(20).map((step) => step * 3000);
   const moves = fc.array(fc.option(times, { nil: undefined, freq: 3 }), { maxLength: 300, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(moves, (list) => {
       const queue = new EventQueue();
       const twin: { readonly time: number; readonly order: number }[] = [];
@@ -43,9 +43,9 @@ test("thousands of events keep their order", () => {
   expect(queue.pop(5000)).toBeUndefined();
 });
 
-test("an entry id is the same whether it is kept for the next run or made anew", () => {
+test("an entry id is the same whether it is kept for the next run or made anew", async () => {
   for (const n of [0, 1, 255, 49_999, 50_000, 50_001, 0xffff_ffff]) expect(eidOf(n)).toBe(uuidOf(0xe, n));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       expect(interned(text)).toBe(text);
     }),

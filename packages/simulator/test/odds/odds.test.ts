@@ -1,6 +1,6 @@
 /** The closed forms say what the tables of the design say, what chance says, and what the simulator says. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { odds, parseScenario, ScenarioError, simulate } from "../../src/index.ts";
 import { Stream } from "../../src/kernel/random.ts";
@@ -162,8 +162,8 @@ describe("chance agrees with the closed form, within three standard errors", () 
   });
 });
 
-test("unavailability is the share of time that the chain of failures and repairs gives", () => {
-  fc.assert(
+test("unavailability is the share of time that the chain of failures and repairs gives", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 9 }),
       fc.integer({ min: 0, max: 3 }),
@@ -177,8 +177,8 @@ test("unavailability is the share of time that the chain of failures and repairs
 });
 
 /** The dumb twin: every state of every machine. */
-test("the binomial is the sum over all states", () => {
-  fc.assert(
+test("the binomial is the sum over all states", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 9 }),
       fc.integer({ min: 0, max: 4 }),

@@ -1,6 +1,6 @@
 /** A run of a plan that ends early, against the whole run. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { runUntilSettled } from "../../src/plan/settle.ts";
 import { whatIf } from "../../src/plan/what-if.ts";
@@ -25,8 +25,8 @@ const plans = fc
   })
   .map((plan) => ({ ...plan, kick: plan.wipe && plan.kick }));
 
-test("the outcome is that of the whole run", () => {
-  fc.assert(
+test("the outcome is that of the whole run", async () => {
+  await fc.assert(
     fc.property(plans, fc.nat(1000), (plan, seed) => {
       const scenario = whatIf(plan);
       const whole = simulate(scenario, { seed, trace: "none" });

@@ -14,4 +14,4 @@ const real = await runReal(scenario, {
   onStep: (text) => process.send?.(text),
 });
 process.stdout.write(JSON.stringify(real));
-process.disconnect();
+process.disconnect?.();

@@ -30,7 +30,7 @@ const empty = (name: string): string => {
 function recordsOf(file: string): RawJson[] {
   const bytes = readFileSync(file);
   const found: RawJson[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = bytes.indexOf(0x0a, at);
     const length = Number(bytes.toString("latin1", at, end).split(" ")[2]);
     found.push(JSON.parse(bytes.toString("utf8", end + 1, end + 1 + length)) as RawJson);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DbFileError } from "@ovnha/dbfile";
 import { realOvs, temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { verifyBackup } from "../../../src/index.ts";
 import { loadOnServer, ServerCrash } from "./real-load.ts";
@@ -31,7 +31,7 @@ async function holds<Case>(
   predicate: (one: Case) => Promise<boolean>,
 ): Promise<void> {
   let [loads, crashes] = [0, 0];
-  const property = fc.asyncProperty(cases, async (one) => {
+  const property = fc.property(cases, async (one) => {
     try {
       if (await predicate(one)) loads++;
     } catch (error) {

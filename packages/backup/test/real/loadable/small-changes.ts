@@ -1,5 +1,5 @@
 /** Valid files with one small change: a value is replaced, or a member or record is removed, added, renamed or repeated. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fileBytes, type Format, id, type Tree, validRecords, Verbatim } from "./valid-files.ts";
 
 export type ChangedFile = { readonly change: string; readonly text: string };

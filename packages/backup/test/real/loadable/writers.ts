@@ -10,7 +10,7 @@ import {
 } from "@ovnha/dbfile";
 import { createClusterFiles, flatten } from "@ovnha/dbfile/stream";
 import type { JsonObject } from "@ovnha/ovsdb/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ADDRESS, fileBytes, type Format, id, SCHEMA, validRecords } from "./valid-files.ts";
 
 /** An option that is absent has a usual value. */

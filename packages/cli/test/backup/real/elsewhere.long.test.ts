@@ -24,7 +24,7 @@ function recipe(heading: string): string[] {
 const lacks = (program: string): boolean =>
   process.env["OVNHA_REQUIRE_OVS"] !== "1" && spawnSync("sh", ["-c", 'command -v "$0"', program]).status !== 0;
 
-describe.skipIf(realOvs() !== "present").sequential("an archive in a pipe", { timeout: 180_000 }, () => {
+describe.skipIf(realOvs() !== "present")("an archive in a pipe", { timeout: 180_000 }, () => {
   const [folder, scratch, here] = [temporaryFolder(), temporaryFolder(), temporaryFolder()];
   const at = (name: string): string => join(folder, name);
   const env = {

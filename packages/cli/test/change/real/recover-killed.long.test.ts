@@ -1,17 +1,19 @@
 /** The recovery from the founding story's disaster is killed at random moments, and then continued. */
 import { canLab, loseQuorum, NO_COMPLAINT, RECOVER, startLab, startOracle } from "@ovnha/testkit/lab";
 import { pace } from "@ovnha/testkit/pace";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 const KILLS = 20;
 
 /** One moment in each twentieth of the steps, and a delay after it. Moments in time would mostly fall into waits. */
-const MOMENTS = fc.sample(fc.noBias(fc.tuple(fc.nat(99), fc.nat(200))), KILLS).map(([part, delayMs], index) => ({
-  percent: (100 * index + part) / KILLS,
-  delayMs,
-  options: index % 2 === 0 ? ["--resume"] : [],
-}));
+const MOMENTS = (await fc.sample(fc.noBias(fc.tuple(fc.nat(99), fc.nat(200))), { numRuns: KILLS })).map(
+  ([part, delayMs], index) => ({
+    percent: (100 * index + part) / KILLS,
+    delayMs,
+    options: index % 2 === 0 ? ["--resume"] : [],
+  }),
+);
 
 describe.skipIf(!canLab())("ovnha recover receives SIGKILL", () => {
   test.concurrent.each(MOMENTS)("$delayMs ms after $percent % of its steps, $options", async (moment) => {

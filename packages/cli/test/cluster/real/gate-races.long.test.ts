@@ -20,7 +20,7 @@ function service(lab: Loopback, member: string, verb: string): string {
     .join(" ");
 }
 
-describe.skipIf(realOvs() === "skip").sequential("the gate", { timeout: 500_000 }, () => {
+describe.skipIf(realOvs() === "skip")("the gate", { timeout: 500_000 }, () => {
   test("lets five processes that start at once take their members down one after another", async () => {
     await using lab = await startLoopback({ members: 5, databases: ["nb"] });
     const log = join(lab.folder, "order");

@@ -52,7 +52,7 @@ function reset(lab: Loopback): void {
   for (const file of claims(lab)) rmSync(file);
 }
 
-describe.sequential("the gate", { timeout: 180_000 }, () => {
+describe("the gate", { timeout: 180_000 }, () => {
   describe("of two databases", () => {
     let lab: Loopback;
     beforeAll(async () => {

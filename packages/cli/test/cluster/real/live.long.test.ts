@@ -13,7 +13,7 @@ import { type FakeTerminal, fakeTerminal, parsed, type Ran, run as runAny } from
 
 const NB = "OVN_Northbound";
 
-describe.sequential("commands over time", () => {
+describe("commands over time", () => {
   let both: OvnClusters;
   /** A site without database files: the commands here look often. */
   let file: string;

@@ -12,7 +12,7 @@ import { runOvnha } from "../../../src/program.ts";
 import { writeSite } from "../../support/site-file.ts";
 import { fakeTerminal, parsed, run, runWith } from "../../support/terminal.ts";
 
-describe.sequential("real clusters", () => {
+describe("real clusters", () => {
   let both: OvnClusters;
   let site: string[];
   /** The same site, for repeated looks that are not about files. */

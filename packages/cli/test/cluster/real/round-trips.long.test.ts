@@ -18,7 +18,7 @@ const PODS = { items: NODES.map((name) => ({ metadata: { name }, spec: { nodeNam
 const KUBECTL = `case "$*" in *"get pods"*) place=list; ${RUN}; echo '${JSON.stringify(PODS)}'; exit ;; esac
 while [ "$1" != -- ]; do case $1 in node*) place=$1 ;; esac; shift; done; ${RUN}; exec "$@"`;
 
-describe.skipIf(process.platform !== "linux").sequential("a round of observation", () => {
+describe.skipIf(process.platform !== "linux")("a round of observation", () => {
   let both: OvnClusters;
   let path: Disposable;
   let hosts: string;

@@ -17,7 +17,7 @@ const whereIs = (program: string): string =>
 const PYTHON =
   spawnSync("python3", ["-c", "import sys; print(sys.executable)"], { encoding: "utf8" }).stdout?.trim() ?? "";
 
-describe.skipIf(process.platform !== "linux" || whereIs("perl") === "").sequential("servers in pods", () => {
+describe.skipIf(process.platform !== "linux" || whereIs("perl") === "")("servers in pods", () => {
   let both: OvnClusters;
   let path: Disposable;
   let closed: number;

@@ -20,7 +20,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { writeSite } from "../../support/site-file.ts";
 import { runOld, shipped } from "../support.ts";
 
-describe.sequential("what abe56ec shipped", { timeout: 120_000 }, () => {
+describe("what abe56ec shipped", { timeout: 120_000 }, () => {
   const folder = temporaryFolder();
   const [bin, backups, home] = [join(folder, "bin"), join(folder, "backups"), join(folder, "home")];
   let both: OvnClusters;

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { workloadsOf } from "../../support/kube-ovn-objects.ts";
 import { run } from "../../support/terminal.ts";
 
-describe.skipIf(realOvs() === "skip").sequential("replacing Kube-OVN masters", { timeout: 600_000 }, () => {
+describe.skipIf(realOvs() === "skip")("replacing Kube-OVN masters", { timeout: 600_000 }, () => {
   let kube: KubeOvn;
   let original: { members: [{ address: string }] };
 

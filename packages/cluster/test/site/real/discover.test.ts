@@ -20,7 +20,7 @@ import { runnerOf } from "../../../src/reach/edge/runners.ts";
 import type { LayoutProfile } from "../../../src/site/profile.ts";
 import { findProfile } from "../../../src/site/profiles.ts";
 
-describe.sequential("finding the members of real clusters", () => {
+describe("finding the members of real clusters", () => {
   let both: OvnClusters;
   let folder: string;
   beforeAll(async () => {

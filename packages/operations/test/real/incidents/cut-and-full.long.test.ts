@@ -10,7 +10,7 @@ import { Lab, SB, startLab } from "./lab.ts";
 /** Whether this process may mount file systems. */
 const canMount = canNetns();
 
-describe.skipIf(!canMount).sequential("cut links", () => {
+describe.skipIf(!canMount)("cut links", () => {
   let lab: Lab;
   let cluster: NetnsCluster;
 
@@ -55,7 +55,7 @@ describe.skipIf(!canMount).sequential("cut links", () => {
   });
 });
 
-describe.skipIf(!canMount).sequential("a full disk", () => {
+describe.skipIf(!canMount)("a full disk", () => {
   let lab: Lab;
   const mounts: string[] = [];
 
@@ -116,7 +116,7 @@ describe.skipIf(!canMount).sequential("a full disk", () => {
 
 /** Until there is no room left, by halves. */
 function fillUp(path: string): void {
-  for (let size = 1 << 20; size >= 64; ) {
+  for (let size = 1 << 20; size >= 64;) {
     try {
       writeFileSync(path, Buffer.alloc(size), { flag: "a" });
     } catch {

@@ -4,7 +4,7 @@ import { kickedBy, takenBy } from "../../recovery/sample.ts";
 import { damage } from "./damage.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 
-describe.sequential("incidents of files, seen before the server is started again", () => {
+describe("incidents of files, seen before the server is started again", () => {
   let lab: Lab;
 
   beforeAll(async () => {

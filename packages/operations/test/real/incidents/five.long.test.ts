@@ -4,7 +4,7 @@ import type { RecoveryPlan } from "../../../src/index.ts";
 import { actsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
-describe.sequential("incidents of a cluster of five, seen and healed", () => {
+describe("incidents of a cluster of five, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

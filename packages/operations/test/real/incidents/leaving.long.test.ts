@@ -3,7 +3,7 @@ import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { gate, planElectionTimer, planKick, planLeave } from "../../support/planned.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
-describe.sequential("incidents of leaving and removal, seen and healed", () => {
+describe("incidents of leaving and removal, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

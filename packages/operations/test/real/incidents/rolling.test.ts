@@ -58,7 +58,7 @@ async function namesIn(lab: Lab): Promise<string[]> {
   return result.rows.map(({ name }) => name);
 }
 
-describe.sequential("a rolling restart of a loaded cluster", () => {
+describe("a rolling restart of a loaded cluster", () => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { joinsOf, kickedBy } from "../../recovery/sample.ts";
 import { type Lab, SB, startLab } from "./lab.ts";
 
-describe.sequential("members of five that lose their files and come back wrong", () => {
+describe("members of five that lose their files and come back wrong", () => {
   let lab: Lab;
 
   beforeAll(async () => {

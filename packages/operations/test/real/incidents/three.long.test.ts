@@ -5,7 +5,7 @@ import { actsOf, kickedBy, takenBy } from "../../recovery/sample.ts";
 import { planElectionTimer } from "../../support/planned.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 
-describe.sequential("incidents of a cluster of three, seen and healed", () => {
+describe("incidents of a cluster of three, seen and healed", () => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -7,7 +7,7 @@ import { type Lab, NB, SB, startLab } from "./lab.ts";
 const DATABASES = [NB, SB] as const;
 const BOTH = { databases: ["nb", "sb"] } as const;
 
-describe.sequential("a member whose folder is empty after a reboot, in both databases", () => {
+describe("a member whose folder is empty after a reboot, in both databases", () => {
   let lab: Lab;
 
   beforeAll(async () => {

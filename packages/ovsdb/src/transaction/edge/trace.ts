@@ -19,7 +19,7 @@ export type TransactionTrace = {
   readonly error?: unknown;
 };
 
-const tracing = /* @__PURE__ */ tracingChannel<unknown, TransactionTrace>("ovnha:ovsdb:transaction");
+const tracing = /* @__PURE__ */ tracingChannel<TransactionTrace>("ovnha:ovsdb:transaction");
 
 /** Runs a call, and traces it if there is a subscriber. */
 export function traced<T>(

@@ -3,7 +3,7 @@ import { channel } from "node:diagnostics_channel";
 import { Duplex } from "node:stream";
 import { correctMessage, serveFaults } from "@ovnha/testkit/faulty-server";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { streamDialer } from "../../../src/connection/edge/stream.ts";
 import { type FrameEvent, openDatabase } from "../../../src/index.ts";
@@ -85,7 +85,7 @@ async function play(updates: readonly RowChanges[], splitBytes: number, cut: num
 test("a program sees the same changes and errors, and no row before its update is complete", async () => {
   using modify = vi.spyOn(RowSlab.prototype, "modify");
   await fc.assert(
-    fc.asyncProperty(fc.array(rowChanges, { maxLength: 5 }), fc.nat(1_000), async (updates, cut) => {
+    fc.property(fc.array(rowChanges, { maxLength: 5 }), fc.nat(1_000), async (updates, cut) => {
       expect(await play(updates, 3 * SPLIT, cut)).toEqual(await play(updates, 2 ** 20, cut));
     }),
     { numRuns: sampleSize(100) },

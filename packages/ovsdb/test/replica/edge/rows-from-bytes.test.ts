@@ -1,7 +1,7 @@
 /** Rows that are read directly from their bytes, against the twin that parses each row and then decodes it. */
 import { deepStrictEqual } from "node:assert";
 import { sampleSize } from "@ovnha/testkit/sample-size";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MonitorHost } from "../../../src/replica/edge/monitor-host.ts";
 import { Replica } from "../../../src/replica/replica.ts";
@@ -152,7 +152,7 @@ describe("rows from bytes", () => {
     expect(errorsWith({ memoryMax: 15_000 })).toEqual([expect.stringContaining("memoryMax")]);
   });
 
-  it("gives the same rows for any columns", () => {
+  it("gives the same rows for any columns", async () => {
     const table = fc.dictionary(fc.constantFrom("a", "ab", "abcdef", "abcdeg"), columnType).chain((types) => {
       const cells = Object.entries(types).map(([name, type]) =>
         nearValue(type).map((value) => `"${name}":${stringifyJson(wire(type, value))}`),
@@ -160,7 +160,7 @@ describe("rows from bytes", () => {
       const row = fc.tuple(...cells).chain((all) => fc.shuffledSubarray(all));
       return fc.tuple(fc.constant(types), fc.array(row, { minLength: 2, maxLength: 8 }));
     });
-    fc.assert(
+    await fc.assert(
       fc.property(table, fc.constantFrom<IntegerPolicy>("auto", "bigint"), ([types, rows], policy) => {
         expectSame({ types, policy, chunks: [replyOf(rows.map((cells) => `{${cells.join(",")}}`))] });
       }),

@@ -25,7 +25,7 @@ ovnha)
   name=$2 config="{\"Env\":[$path,\"XDG_STATE_HOME=/var/lib/ovnha\",\"KUBECACHEDIR=/tmp/kube\"],\"User\":\"1000:1000\",\"Entrypoint\":[\"ovnha\"]}"
   install -D -m 755 -t root/usr/local/bin $lab/node $lab/programs/bin/kubectl
   install -D -m 644 $lab/image-program.mjs root/usr/local/lib/ovnha.mjs
-  install -D -t root/usr/lib /usr/lib/*-linux-gnu/libstdc++.so.6
+  install -D -t root/usr/lib /usr/lib/*-linux-gnu/{libstdc++.so.6,libatomic.so.1}
   printf '#!/bin/sh\nexec node /usr/local/lib/ovnha.mjs "$@"\n' >root/usr/local/bin/ovnha
   # The real tini also collects the processes of ssh, which this image does not have.
   printf '#!/bin/sh\nshift\nexec "$@"\n' >root/usr/local/bin/tini
