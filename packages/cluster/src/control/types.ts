@@ -11,8 +11,7 @@ export type ControlCallOptions = {
 
 /** An answer in JSON mode: a value, or text from commands and releases without JSON. */
 export type JsonAnswer =
-  | { readonly type: "json"; readonly value: Json }
-  | { readonly type: "text"; readonly text: string };
+  { readonly type: "json"; readonly value: Json } | { readonly type: "text"; readonly text: string };
 
 /** Sends commands to one control socket. */
 export interface ControlCaller {

@@ -1,11 +1,4 @@
-/** `Map.groupBy`, which Node.js 20 does not have. */
+/** `Map.groupBy`, with a type which says that no group is empty. */
 export function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K, [T, ...T[]]> {
-  const groups = new Map<K, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(items, keyOf) as Map<K, [T, ...T[]]>;
 }

@@ -16,15 +16,7 @@ export function compareSeverity(one: Severity, other: Severity): number {
  * file, a question without an answer, the operator's expectation, or earlier observations.
  */
 export type EvidenceSource =
-  | "status"
-  | "server"
-  | "storage"
-  | "memory"
-  | "log"
-  | "file"
-  | "observer"
-  | "expected"
-  | "history";
+  "status" | "server" | "storage" | "memory" | "log" | "file" | "observer" | "expected" | "history";
 
 export type Evidence = {
   readonly source: EvidenceSource;

@@ -83,7 +83,7 @@ function parseLines(text: string): ClusterStatus {
   };
   const { draft, lines } = reader;
   let number = 0;
-  for (let begin = 0; begin < text.length; ) {
+  for (let begin = 0; begin < text.length;) {
     const newline = text.indexOf("\n", begin);
     const end = newline === -1 ? text.length : newline;
     const line = text.slice(begin, text.charCodeAt(end - 1) === 13 && end > begin ? end - 1 : end);

@@ -12,15 +12,7 @@ import { type CheckedFile, describeFile } from "./report.ts";
  * cluster or database. `unreadable`: its header or its snapshot cannot be read.
  */
 export type Fitness =
-  | "good"
-  | "torn"
-  | "damaged"
-  | "refused"
-  | "removed"
-  | "left"
-  | "joining"
-  | "foreign"
-  | "unreadable";
+  "good" | "torn" | "damaged" | "refused" | "removed" | "left" | "joining" | "foreign" | "unreadable";
 
 /** Entries that another file has, and that would be lost. */
 export type Loss = {

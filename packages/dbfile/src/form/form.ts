@@ -24,17 +24,13 @@ const unopened = (what: string, filter: string | undefined): Form => ({ kind: "u
 const opaque = (what: string, filter: string): Form => ({ kind: "unopened", what, filter, isOpaque: true });
 const other = (what: string): Form => ({ kind: "other", what });
 
-const ZSTD = "is compressed with zstd";
 const GPG = opaque("is encrypted with gpg", "gpg --decrypt");
 const AGE = opaque("is encrypted with age", "age --decrypt --identity KEY_FILE");
 /** PowerShell writes UTF-16 with CR LF when output is redirected. */
 const utf16 = (encoding: string): Form =>
   unopened("was saved as UTF-16", `iconv -f ${encoding} -t UTF-8 | tr -d '\\r'`);
 
-/** For a Node.js that has no zstd. */
-export const ZSTD_UNOPENED: Form = opaque(`${ZSTD}, which this version of Node.js cannot read`, "zstd -dc");
-
-export const ZSTD_FRAMES: Form = opaque(`${ZSTD} in several frames`, "zstd -dc");
+export const ZSTD_FRAMES: Form = opaque("is compressed with zstd in several frames", "zstd -dc");
 
 /** The first bytes of each form, one character for each byte. */
 const BEGINNINGS: readonly (readonly [string, Form])[] = [

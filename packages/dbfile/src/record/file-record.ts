@@ -64,12 +64,7 @@ export type InvalidFileRecord = { readonly type: "invalid"; readonly place: Reco
 export type DamageFileRecord = { readonly type: "damage"; readonly damage: Damage };
 
 export type FileRecord =
-  | SchemaFileRecord
-  | TransactionFileRecord
-  | HeaderFileRecord
-  | LogFileRecord
-  | InvalidFileRecord
-  | DamageFileRecord;
+  SchemaFileRecord | TransactionFileRecord | HeaderFileRecord | LogFileRecord | InvalidFileRecord | DamageFileRecord;
 
 /**
  * Decodes the small members of a record. `window` may move. `isBrief` leaves out the tables and comments of transactions.

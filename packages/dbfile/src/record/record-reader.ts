@@ -194,7 +194,7 @@ export class RecordReader {
     scanner: JsonScanner | Skimmer,
   ): Generator<undefined, DamageWalked | undefined> {
     const hash = this.#options.verify === false ? undefined : this.#options.newHash();
-    for (let at = bodyOffset; at < endOffset; ) {
+    for (let at = bodyOffset; at < endOffset;) {
       // A whole record in the window stays there; a long one is taken a window at a time.
       const isSeen = at >= this.window.start && at < this.window.end;
       if (!isSeen || endOffset - bodyOffset <= this.window.bytes.length)

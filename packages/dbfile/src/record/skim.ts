@@ -65,7 +65,7 @@ export class Skimmer {
     if (atSeam !== -1) this.#dateOffset = position - half + atSeam;
     this.#seam.fill(0);
     if (to - from >= half) this.#seam.set(bytes.subarray(to - half, to));
-    for (let at = from + 1; this.#dateOffset === -1 && at < to; ) {
+    for (let at = from + 1; this.#dateOffset === -1 && at < to;) {
       const found = this.#find(bytes.subarray(at, to), DATE_WITHOUT_QUOTE);
       if (found === -1) return;
       if (bytes[at + found - 1] === QUOTE) this.#dateOffset = position + at + found - 1 - from;

@@ -62,7 +62,7 @@ export type RowPlaces = readonly number[];
 export function* findRows(window: Window, name: string, table: Span): Generator<RowPlaces, void> {
   const spans = new RowSpans();
   const scanner = new JsonScanner(spans);
-  for (let at = table.start; at < table.end; ) {
+  for (let at = table.start; at < table.end;) {
     window.need(at, 1);
     const to = Math.min(table.end, window.end);
     if (to <= at) throw new DbFileError("IO", "the file became shorter while it was being read", { offset: at });

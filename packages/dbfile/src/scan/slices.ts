@@ -156,7 +156,7 @@ export function* sameBytes(a: Uint8Array, b: Uint8Array): Generator<undefined, b
 
 /** The text of a row in pieces. @throws DbFileError `BAD_TRANSACTION` if it is not valid UTF-8. */
 export function* textPieces(bytes: Uint8Array): Generator<string, void> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     let end = Math.min(at + SLICE_BYTES, bytes.length);
     // A piece ends before the first byte of a character: the others are 10xxxxxx.
     for (let back = 0; back < 3 && end < bytes.length && ((bytes[end] as number) & 0xc0) === 0x80; back++) end--;

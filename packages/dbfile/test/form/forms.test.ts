@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as zlib from "node:zlib";
 import { temporaryFolder } from "@ovnha/testkit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DbFile, DbFileError, inspect, openDbFile, rank } from "../../src/index.ts";
 import { CLUSTER, STANDALONE } from "../support/samples.ts";
@@ -77,12 +77,13 @@ describe("forms that are opened", () => {
     expect(await inspect(path)).toMatchObject({ path, packing: ["brotli"], damage: undefined });
   });
 
-  test.skipIf(!has("zstd") || !("createZstdDecompress" in zlib))("zstd", async () => {
-    expect(await contentOf(made("zstd -q <db >out"))).toEqual(Buffer.from(STANDALONE));
+  test("zstd", async () => {
+    expect(await contentOf(written(zlib.zstdCompressSync(STANDALONE)))).toEqual(Buffer.from(STANDALONE));
   });
 
-  test.skipIf(!has("zstd"))("zstd in several frames is read to its end or refused, on every Node.js", async () => {
-    const path = made("(head -n 2 db | zstd -q; tail -n +3 db | zstd -q) >out");
+  test("zstd in several frames is read to its end or refused, on every Node.js", async () => {
+    const frames = [STANDALONE.subarray(0, 100), STANDALONE.subarray(100)].map((part) => zlib.zstdCompressSync(part));
+    const path = written(Buffer.concat(frames));
     const result = await contentOf(path).catch((error: DbFileError) => error.command?.slice(0, 8));
     expect([Buffer.from(STANDALONE), "zstd -dc"]).toContainEqual(result);
   });
@@ -104,7 +105,6 @@ describe("forms that are named with the command that unpacks them", () => {
     ["xz tar", 'xz db; mv db.xz "it\'s"; tar -czf out "it\'s"', "xz"],
     ["bzip2 tar", "tar -cf - db | bzip2 >out", "bzip2"],
     ["lz4", "lz4 -q <db >out", "lz4"],
-    ["createZstdDecompress" in zlib ? "no-such-program" : "zstd", "zstd -q <db >out", "zstd"],
     ["zip", "zip -q - db | gzip >out", "zip archive within"],
     ["zip unzip", "zip -q -Z bzip2 - db >out", "method 12"],
     ["base64", "gzip <db | base64 >out", "base64"],
@@ -177,7 +177,7 @@ describe("damage and limits", () => {
     );
     const path = written("");
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...archives),
         fc.integer({ min: -250, max: 600 }),
         fc.nat(255),

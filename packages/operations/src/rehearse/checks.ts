@@ -32,7 +32,7 @@ export class Checker {
 
   /** Returns whether all checks hold within a time. */
   wait(checks: readonly Check[], withinMs: number): boolean {
-    for (let waitedMs = 0; !checks.every((check) => this.#holds(check)); ) {
+    for (let waitedMs = 0; !checks.every((check) => this.#holds(check));) {
       if (waitedMs >= withinMs) return false;
       const pauseMs = Math.min(Math.max(PAUSE_MS, waitedMs), withinMs - waitedMs);
       this.pass(pauseMs);

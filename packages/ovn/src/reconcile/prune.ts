@@ -10,7 +10,7 @@ export function prune(planning: Planning, doomed: Set<Stored>): void {
   const { matching, drafts } = planning;
   const unwanted = [...doomed];
   // A row that is kept keeps its parent, its children other than ports, and the rows that it refers to strongly.
-  for (let size = -1; size !== doomed.size; ) {
+  for (let size = -1; size !== doomed.size;) {
     size = doomed.size;
     for (const stored of doomed) {
       const reason = whyKept(planning, doomed, stored);

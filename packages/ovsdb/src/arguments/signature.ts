@@ -2,16 +2,7 @@
 
 /** The result of `typeof`, with arrays and null as kinds of their own. */
 export type ValueKind =
-  | "string"
-  | "number"
-  | "bigint"
-  | "boolean"
-  | "symbol"
-  | "function"
-  | "array"
-  | "object"
-  | "null"
-  | "undefined";
+  "string" | "number" | "bigint" | "boolean" | "symbol" | "function" | "array" | "object" | "null" | "undefined";
 
 /** The values that a parameter or an option accepts. An empty shape accepts all values. */
 export type ValueShape = {

@@ -26,16 +26,7 @@ import { type Row, RowCodec } from "../value/row-codec.ts";
 /** One operation, ready to be sent. */
 export type Operation = JsonObject & { readonly op: OperationName; readonly table?: string };
 export type OperationName =
-  | "insert"
-  | "select"
-  | "update"
-  | "mutate"
-  | "delete"
-  | "wait"
-  | "commit"
-  | "abort"
-  | "comment"
-  | "assert";
+  "insert" | "select" | "update" | "mutate" | "delete" | "wait" | "commit" | "abort" | "comment" | "assert";
 
 type Encoders = ReadonlyMap<string, (value: unknown) => Json>;
 

@@ -6,11 +6,7 @@ import { OvsdbError } from "../error/index.ts";
  * twice in one update, or a table that was not requested.
  */
 export type InconsistencyKind =
-  | "insert-of-known-row"
-  | "modify-of-unknown-row"
-  | "delete-of-unknown-row"
-  | "row-twice"
-  | "unknown-table";
+  "insert-of-known-row" | "modify-of-unknown-row" | "delete-of-unknown-row" | "row-twice" | "unknown-table";
 
 /**
  * An update that cannot be applied, so the replica has drifted from the server. The replica is untouched and the whole

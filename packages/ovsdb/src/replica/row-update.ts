@@ -11,8 +11,7 @@ export type MonitorVersion = 1 | 2 | 3;
  * changed columns only: differences for sets and maps, new values for the rest.
  */
 export type WireRowUpdate =
-  | { readonly kind: "insert" | "replace" | "modify"; readonly columns: JsonObject }
-  | { readonly kind: "delete" };
+  { readonly kind: "insert" | "replace" | "modify"; readonly columns: JsonObject } | { readonly kind: "delete" };
 
 const DELETE: WireRowUpdate = { kind: "delete" };
 

@@ -67,12 +67,7 @@ export type Input =
   | { readonly type: "close" };
 
 export type ReloadReason =
-  | "initial"
-  | "history-expired"
-  | "inconsistent"
-  | "condition-in-flight"
-  | "schema-changed"
-  | "cluster-changed";
+  "initial" | "history-expired" | "inconsistent" | "condition-in-flight" | "schema-changed" | "cluster-changed";
 
 /** What happens to the connection; see `lifecycle()`. */
 export type LifecycleEvent =

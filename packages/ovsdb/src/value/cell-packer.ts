@@ -102,7 +102,7 @@ export class CellPacker {
 
   #map(slab: Slab, start: number, end: number): Value {
     const map = new ValueMap<AtomValue, AtomValue>();
-    for (let key = start; key < end; ) {
+    for (let key = start; key < end;) {
       const value = after(slab, this.#key, key);
       map.put(this.#atom(slab, this.#key, key), this.#atom(slab, this.#value, value));
       key = after(slab, this.#value, value);

@@ -354,7 +354,7 @@ export class ByteSource {
 /** Returns the end of the last whole character in a part of a JSON string, escapes included. */
 function endOfCharacters(bytes: Uint8Array, start: number, end: number): number {
   const part = bytes.subarray(start, end);
-  for (let at = part.indexOf(BACKSLASH); at !== -1; ) {
+  for (let at = part.indexOf(BACKSLASH); at !== -1;) {
     const length = part[at + 1] === LETTER_U ? 6 : 2;
     if (at + length > part.length) return start + at;
     at = part.indexOf(BACKSLASH, at + length);

@@ -7,12 +7,8 @@
  */
 import { SPARE_BYTES } from "./slab.ts";
 
-/** Node.js 20 has resizable buffers, but the types of ES2023 do not. */
-type Resizable = ArrayBuffer & { resize(size: number): void };
-const ResizableBuffer = ArrayBuffer as unknown as new (size: number, options: { maxByteLength: number }) => Resizable;
-
 /** The content of a full slab. */
-export type StoredBytes = Uint8Array<Resizable>;
+export type StoredBytes = Uint8Array<ArrayBuffer>;
 
 export class SlabStore {
   readonly #windowBytes: number;
@@ -33,7 +29,7 @@ export class SlabStore {
 
   /** Takes back memory, and returns its content up to `end`. */
   store(bytes: Uint8Array, end: number): StoredBytes {
-    const stored = new Uint8Array(new ResizableBuffer(end, { maxByteLength: end }), 0, end);
+    const stored = new Uint8Array(new ArrayBuffer(end, { maxByteLength: end }), 0, end);
     stored.set(bytes.subarray(0, end));
     this.#spare = bytes;
     return stored;

@@ -10,8 +10,7 @@ import { observeWorld } from "./observe.ts";
 
 /** A step of a schedule, or `cluster/kick` of one server id at the control socket of a member. */
 export type AgentAction =
-  | StepAction
-  | { readonly do: "remove-id"; readonly through: string; readonly serverId: string };
+  StepAction | { readonly do: "remove-id"; readonly through: string; readonly serverId: string };
 
 export type Agent = {
   /** For the story of the run. */

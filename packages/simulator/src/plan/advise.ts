@@ -115,7 +115,7 @@ export function advise(question: TimerQuestion): TimerAdvice {
  */
 export function timerLadder(fromMs: number, toMs: number): number[] {
   const steps: number[] = [];
-  for (let ms = fromMs; ms !== toMs; ) {
+  for (let ms = fromMs; ms !== toMs;) {
     ms = toMs > ms ? Math.min(toMs, ms * 2) : Math.max(toMs, Math.ceil(ms / 2));
     steps.push(ms);
   }

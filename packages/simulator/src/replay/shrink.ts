@@ -81,7 +81,7 @@ export async function shrink(
     best = candidate;
     return true;
   };
-  for (let hasChanged = true; hasChanged; ) {
+  for (let hasChanged = true; hasChanged;) {
     hasChanged = await dropSteps(() => best, keepLast, keep);
     for (let i = 0; i < best.steps.length - keepLast; i++)
       for (const step of simpler(best.steps[i]!))
@@ -97,7 +97,7 @@ async function dropSteps(best: () => Scenario, keepLast: number, keep: Keep): Pr
   let hasChanged = false;
   const count = (): number => best().steps.length - keepLast;
   for (let size = Math.ceil(count() / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
-    for (let from = 0; from < count(); ) {
+    for (let from = 0; from < count();) {
       const end = Math.min(from + size, count());
       const steps = best().steps.filter((_, i) => i < from || i >= end);
       if (await keep({ ...best(), steps })) hasChanged = true;

@@ -44,7 +44,7 @@ export class RecordLog implements Disposable {
     this.flush();
     other.flush();
     const piece = Buffer.allocUnsafe(BUFFER_BYTES);
-    for (let position = offset; ; ) {
+    for (let position = offset; ;) {
       const count = readSync(other.#fd, piece, 0, piece.length, position);
       if (count === 0) return;
       this.#write(piece.subarray(0, count));
@@ -66,7 +66,7 @@ export class RecordLog implements Disposable {
 
   #write(bytes: Uint8Array): void {
     try {
-      for (let done = 0; done < bytes.length; )
+      for (let done = 0; done < bytes.length;)
         done += writeSync(this.#fd, bytes, done, bytes.length - done, this.#writtenBytes + done);
     } catch (error) {
       ftruncateSync(this.#fd, this.#writtenBytes);

@@ -31,7 +31,7 @@ export async function* fileRange(path: string, fromBytes: number, toBytes: numbe
     await using file = await open(path);
     if ((await file.stat()).size < toBytes) throw damagedFile(path, "it is truncated");
     const piece = Buffer.allocUnsafe(Math.min(PIECE_BYTES, toBytes - fromBytes));
-    for (let offset = fromBytes; offset < toBytes; ) {
+    for (let offset = fromBytes; offset < toBytes;) {
       const { bytesRead } = await file.read(piece, 0, Math.min(piece.length, toBytes - offset), offset);
       if (bytesRead === 0) throw damagedFile(path, "it is truncated");
       offset += bytesRead;

@@ -92,7 +92,7 @@ export class ScratchServer implements AsyncDisposable {
   /** Returns a session when the server serves the database. @throws BackupError `TOOL_FAILED`, `LIMIT`, `ABORTED` */
   async serving({ database, startMs, signal }: ScratchOptions): Promise<RowSession> {
     const endMs = performance.now() + startMs;
-    for (let last = "the server is not responding"; ; ) {
+    for (let last = "the server is not responding"; ;) {
       if (this.#end !== undefined)
         throw new BackupError(
           "TOOL_FAILED",

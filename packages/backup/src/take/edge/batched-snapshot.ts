@@ -99,7 +99,7 @@ export class BatchedSnapshot {
     const columns = this.#columns.get(table) ?? [];
     let found = 0;
     let size = FIRST_BATCH_ROWS;
-    for (let start = 0; start < uuids.length; ) {
+    for (let start = 0; start < uuids.length;) {
       const batch = uuids.slice(start, start + size);
       const results = await this.#transact(
         batch.map((uuid) => ({ op: "select", table, where: [["_uuid", "==", ["uuid", uuid]]], columns })),

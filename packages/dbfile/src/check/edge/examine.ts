@@ -205,7 +205,7 @@ class Examination {
   async #longBody({ bodyBytes, sha1: expected }: RecordHeader, bodyOffset: number): Promise<Sifted> {
     this.#sieve.reset();
     const hash = createHash("sha1");
-    for (let done = 0; done < bodyBytes; ) {
+    for (let done = 0; done < bodyBytes;) {
       const piece = this.#bytes(bodyOffset + done, Math.min(bodyBytes - done, WINDOW_BYTES));
       if (piece.length === 0) break;
       hash.update(piece);

@@ -1,5 +1,5 @@
 /** Files of the operating system: read in windows, never held whole. */
-import * as crypto from "node:crypto";
+import { hash } from "node:crypto";
 import { channel } from "node:diagnostics_channel";
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 import { DbFileError } from "../../error.ts";
@@ -73,13 +73,9 @@ export function readableOf(
   };
 }
 
-type OneShot = (algorithm: "sha1", bytes: Uint8Array, encoding: "hex") => string;
-/** Since Node 20.12; far cheaper for short texts than an object for each. */
-const oneShot = (crypto as unknown as { readonly hash?: OneShot }).hash;
-
 /** 40 hexadecimal digits, in lower case. */
 export function sha1Hex(bytes: Uint8Array): string {
-  return oneShot?.("sha1", bytes, "hex") ?? crypto.createHash("sha1").update(bytes).digest("hex");
+  return hash("sha1", bytes, "hex");
 }
 
 /** Returns one character for each byte of `[from, to)`. */

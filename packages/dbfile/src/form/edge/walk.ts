@@ -6,7 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import * as zlib from "node:zlib";
 import { DbFileError } from "../../error.ts";
 import { openReadableFile, type ReadableFile } from "../../file/edge/file.ts";
-import { type Compression, type Form, HEAD_BYTES, recognize, ZSTD_FRAMES, ZSTD_UNOPENED } from "../form.ts";
+import { type Compression, type Form, HEAD_BYTES, recognize, ZSTD_FRAMES } from "../form.ts";
 import { entryName, type Layer, unpackCommand } from "../layers.ts";
 import { type Access, isTarHeader } from "../tar-header.ts";
 import { type Entry, tarEntries, zipEntries } from "./archives.ts";
@@ -44,12 +44,10 @@ const TAR_HEAD_BYTES = 1024;
 
 type Engine = Transform & zlib.Zlib;
 
-/** Node.js has zstd since 22.15. */
-const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Engine };
-const ENGINES: { readonly [method in Compression]: (() => Engine) | undefined } = {
+const ENGINES: { readonly [method in Compression]: () => Engine } = {
   gzip: () => zlib.createGunzip({ chunkSize: PIECE_BYTES }),
   brotli: () => zlib.createBrotliDecompress({ chunkSize: PIECE_BYTES }),
-  zstd: createZstdDecompress,
+  zstd: () => zlib.createZstdDecompress({ chunkSize: PIECE_BYTES }),
 };
 
 /** Opens the file on the disk, which is a part of `path` if that leads into an archive. @throws DbFileError `NOT_FOUND`, `IO` */
@@ -77,7 +75,7 @@ export async function* piecesOf(
   to: number,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void> {
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     stopIfAborted(file, signal);
     const piece = Buffer.allocUnsafe(Math.min(PIECE_BYTES, to - at));
     const length = file.readAt(at, piece);
@@ -159,12 +157,8 @@ class Walk {
       if (++this.#entries > ENTRIES_MAX) throw this.#limit(`has more than ${ENTRIES_MAX} entries`);
     };
     if (form.kind === "compressed") {
-      const engine = ENGINES[form.method];
-      if (engine === undefined) yield this.#refused(place, ZSTD_UNOPENED);
-      else {
-        const inner = { ...place, layers: [...layers, { form: form.method }] };
-        yield* this.open(inner, this.#counted(this.#decompressed(place, form.method, bytes, engine())));
-      }
+      const inner = { ...place, layers: [...layers, { form: form.method }] };
+      yield* this.open(inner, this.#counted(this.#decompressed(place, form.method, bytes, ENGINES[form.method]())));
     } else if (form.kind === "tar")
       for await (const entry of tarEntries(path, bytes, count)) yield* this.#enter(place, "tar", entry);
     else if (form.kind === "zip" && layers.length === 0) {

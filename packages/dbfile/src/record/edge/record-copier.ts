@@ -75,7 +75,7 @@ export class RecordCopier {
     const hash = createHash("sha1");
     this.#filled += blank.length;
     let isWritten = false;
-    for (let at = start; at <= end; ) {
+    for (let at = start; at <= end;) {
       if (this.#filled === BUFFER_BYTES) {
         await this.#flush();
         isWritten = true;
@@ -121,7 +121,7 @@ export class RecordCopier {
 }
 
 async function write(file: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     try {
       done += (await file.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
     } catch (cause) {

@@ -116,7 +116,7 @@ class Draft {
 
 export async function writeAll(file: FileHandle, buffers: readonly Buffer[], position: number): Promise<void> {
   const bytes = buffers.length === 1 ? (buffers[0] as Buffer) : Buffer.concat(buffers);
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     const { bytesWritten } = await attempt(() => file.write(bytes, done, bytes.length - done, position + done));
     done += bytesWritten;
   }
@@ -125,7 +125,7 @@ export async function writeAll(file: FileHandle, buffers: readonly Buffer[], pos
 /** Moves bytes within a file towards its end, the last ones first. */
 async function moveUp(file: FileHandle, from: number, length: number, to: number): Promise<void> {
   const window = Buffer.alloc(WINDOW_BYTES);
-  for (let left = length; left > 0; ) {
+  for (let left = length; left > 0;) {
     const size = Math.min(left, window.length);
     left -= size;
     const part = window.subarray(0, size);
@@ -135,7 +135,7 @@ async function moveUp(file: FileHandle, from: number, length: number, to: number
 }
 
 async function readAll(file: FileHandle, into: Buffer, position: number): Promise<void> {
-  for (let done = 0; done < into.length; ) {
+  for (let done = 0; done < into.length;) {
     const { bytesRead } = await attempt(() => file.read(into, done, into.length - done, position + done));
     if (bytesRead === 0) throw new DbFileError("IO", "a file became shorter while it was being written");
     done += bytesRead;

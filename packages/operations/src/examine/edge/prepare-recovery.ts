@@ -128,7 +128,7 @@ async function outlive(site: Site, found: readonly UnderWay[], { signal, onNote 
   let running = found.find(({ state }) => state === "running");
   if (running === undefined) return false;
   onNote?.(`${running.text}. Waiting up to ${formatDuration(LIFE_MS)} to see whether that process is still running`);
-  for (const endMs = performance.now() + LIFE_MS + RENEW_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + LIFE_MS + RENEW_MS; performance.now() < endMs;) {
     const ageMs = running.ageMs ?? 0;
     await pause(POLL_MS, undefined, { signal });
     // A host that answers late shows no claim, so one that seems to be gone is looked for again with more patience.

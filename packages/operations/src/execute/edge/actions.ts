@@ -64,7 +64,7 @@ export async function sideBySide(
  */
 export async function performAll(actions: readonly Action[], context: Context): Promise<Outcome> {
   const outcomes: Outcome[] = [];
-  for (let at = 0; at < actions.length; ) {
+  for (let at = 0; at < actions.length;) {
     const batch: FileAction[] = [];
     for (const action of actions.slice(at)) {
       const [first] = batch;
@@ -217,7 +217,7 @@ async function fetchFile({ at, from, to, mayGrow }: Of<"fetch">, context: Contex
     let refused: unknown;
     const write = (chunk: Uint8Array): void => {
       try {
-        for (let done = 0; done < chunk.length; ) done += writeSync(file.fd, chunk, done);
+        for (let done = 0; done < chunk.length;) done += writeSync(file.fd, chunk, done);
       } catch (error) {
         refused = error;
       }

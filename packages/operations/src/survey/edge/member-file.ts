@@ -31,7 +31,7 @@ export async function withMemberFile<T>(
         timeoutMs: fetchMs(sizeBytes),
         // Written at once, so that a slow disk slows the sender.
         onStdout: (chunk) => {
-          for (let done = 0; done < chunk.length; ) done += writeSync(file.fd, chunk, done);
+          for (let done = 0; done < chunk.length;) done += writeSync(file.fd, chunk, done);
         },
       });
     } finally {

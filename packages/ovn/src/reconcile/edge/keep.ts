@@ -87,7 +87,7 @@ export class KeepLoop implements KeptState {
 
   async #run(): Promise<void> {
     const { signal } = this.#stop;
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       this.#wake = new AbortController();
       try {
         await this.#round();

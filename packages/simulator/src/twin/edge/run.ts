@@ -99,7 +99,7 @@ export async function runReal(scenario: Scenario, options: RealRunOptions): Prom
   const waiting = scenario.steps.filter((step) => "when" in step);
   const onTime = async (): Promise<void> => {
     // Steps of one moment are done side by side.
-    for (let i = 0; i < timed.length; ) {
+    for (let i = 0; i < timed.length;) {
       const atMs = timed[i]!.at.ms;
       const same = timed.filter((step) => step.at.ms === atMs);
       await sleep(atMs - now());
