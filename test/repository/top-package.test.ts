@@ -1,10 +1,11 @@
 /** The top package.json is what npm installs from a git URL. */
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
 type Table = Readonly<Record<string, string>>;
-type Manifest = { bin?: Table; dependencies?: Table; devDependencies?: Table };
+type Manifest = { bin?: Table; dependencies?: Table; devDependencies?: Table; engines?: Table };
 
 const top = join(import.meta.dirname, "../..");
 const read = (...path: string[]): string => readFileSync(join(top, ...path), "utf8");
@@ -29,3 +30,16 @@ test("npm can read the versions of its tools, and they are those of the catalog"
     expect(range, name).toBe(catalog.get(name) ?? range);
   }
 });
+
+test.each(["packages/cli/bin.mjs", "scripts/run.mjs"])(
+  "%s names the required Node.js if it runs on an older one",
+  (program) => {
+    const required = Number(manifestOf().engines?.["node"]?.slice(">=".length));
+    const older = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${required - 1}.9.0" })`;
+    const { status, stderr } = spawnSync(process.execPath, ["--import", older, join(top, program), "--version"], {
+      encoding: "utf8",
+    });
+    expect(stderr).toContain(`Node.js ${required} or newer`);
+    expect(status).toBe(1);
+  },
+);

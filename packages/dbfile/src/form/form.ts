@@ -37,7 +37,7 @@ const BEGINNINGS: readonly (readonly [string, Form])[] = [
   ["\x1f\x8b", { kind: "compressed", method: "gzip" }],
   ["\x28\xb5\x2f\xfd", { kind: "compressed", method: "zstd" }],
   ["PK\x03\x04", { kind: "zip" }],
-  // pzstd writes many frames, and Node.js stops after the first.
+  // pzstd writes many frames, and Node.js 26.0 stops after the first.
   ["\x50\x2a\x4d\x18", ZSTD_FRAMES],
   ["\xfd7zXZ\0", opaque("is compressed with xz", "xz -dc")],
   ["\x5d\0\0", opaque("is compressed with lzma", "xz -dc --format=lzma")],

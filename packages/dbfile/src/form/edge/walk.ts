@@ -193,7 +193,7 @@ class Walk {
     }
   }
 
-  /** The first releases of Node.js with zstd end after one frame without an error, which would drop the later records. */
+  /** Node.js 26.0 ends zstd after one frame without an error, which would drop the later records. */
   async *#decompressed(
     place: Place,
     method: Compression,
