@@ -9,6 +9,9 @@ import { EMBEDDED_VERSION } from "./environment.ts";
 
 const begins = (file: string, text: string): boolean => readFileSync(file, "latin1").startsWith(text);
 
+// Tools find a server by this name, and Node.js sets its own. `process.title` would also overwrite the arguments.
+if (process.platform === "linux") writeFileSync("/proc/self/comm", "ovsdb-server");
+
 void main(process.argv.slice(2));
 
 async function main(args: readonly string[]): Promise<void> {

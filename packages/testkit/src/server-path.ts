@@ -16,7 +16,7 @@ export function serverPath(): Promise<string> {
 async function makePath(usual: string): Promise<string> {
   if (realOvs() === "present") return usual;
   const folder = temporaryFolder();
-  // Tools know the process of a server by its name.
+  // Tools know the process of a server by the program in its command line.
   const node = join(folder, "as", "ovsdb-server");
   mkdirSync(dirname(node));
   symlinkSync(process.execPath, node);
