@@ -56,11 +56,14 @@ fi
 # Installs a copy of the official build for this user alone. The labs and the single executable copy the one file `node`, so the
 # build of conda-forge, which needs its own shared libraries, does not serve.
 install_node() {
-  case "$(uname -m)" in aarch64) machine=arm64 ;; *) machine=x64 ;; esac
-  echo "Installing Node.js 26 to $tools …"
-  command -v npm >/dev/null || as_root apt-get install -y -qq --no-install-recommends npm >/dev/null ||
-    give_up "The Debian package npm could not be installed."
-  npm install --silent --prefix "$tools" "node-linux-$machine@26.15.1" npm@11 || give_up "Node.js could not be installed with npm."
+  local version=26.15.1 machine
+  if [ "$("$tools/node_modules/.bin/node" --version 2>/dev/null)" != "v$version" ]; then
+    case "$(uname -m)" in aarch64) machine=arm64 ;; *) machine=x64 ;; esac
+    echo "Installing Node.js $version to $tools …"
+    command -v npm >/dev/null || as_root apt-get install -y -qq --no-install-recommends npm >/dev/null ||
+      give_up "The Debian package npm could not be installed."
+    npm install --silent --prefix "$tools" "node-linux-$machine@$version" npm@11 || give_up "Node.js could not be installed with npm."
+  fi
   PATH="$tools/node_modules/.bin:$PATH"
 }
 
