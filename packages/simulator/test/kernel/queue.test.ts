@@ -43,7 +43,7 @@ test("thousands of events keep their order", () => {
   expect(queue.pop(5000)).toBeUndefined();
 });
 
-test("an entry id is the same whether it is kept for the next run or made anew", async () => {
+test("an entry id is the same whether it is cached for the next run or computed again", async () => {
   for (const n of [0, 1, 255, 49_999, 50_000, 50_001, 0xffff_ffff]) expect(eidOf(n)).toBe(uuidOf(0xe, n));
   await fc.assert(
     fc.property(fc.string(), (text) => {
