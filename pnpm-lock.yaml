@@ -287,6 +287,9 @@ importers:
       '@ovnha/cli':
         specifier: workspace:*
         version: link:../packages/cli
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../packages/ovsdb
       '@ovnha/cluster':
         specifier: workspace:*
         version: link:../packages/cluster
@@ -299,9 +302,6 @@ importers:
       '@ovnha/ovn':
         specifier: workspace:*
         version: link:../packages/ovn
-      '@ovnha/ovsdb':
-        specifier: workspace:*
-        version: link:../packages/ovsdb
       '@ovnha/runner':
         specifier: workspace:*
         version: link:../packages/runner
@@ -317,47 +317,35 @@ importers:
 
   examples:
     dependencies:
-      '@ovnha/backup':
+      '@ovnha/client':
         specifier: workspace:*
-        version: link:../packages/backup
+        version: link:../packages/ovsdb
       '@ovnha/cluster':
         specifier: workspace:*
         version: link:../packages/cluster
-      '@ovnha/dbfile':
-        specifier: workspace:*
-        version: link:../packages/dbfile
-      '@ovnha/operations':
-        specifier: workspace:*
-        version: link:../packages/operations
       '@ovnha/ovn':
         specifier: workspace:*
         version: link:../packages/ovn
       '@ovnha/ovsdb':
         specifier: workspace:*
-        version: link:../packages/ovsdb
-      '@ovnha/runner':
-        specifier: workspace:*
-        version: link:../packages/runner
+        version: link:..
       '@ovnha/server':
         specifier: workspace:*
         version: link:../packages/server
-      '@ovnha/simulator':
-        specifier: workspace:*
-        version: link:../packages/simulator
 
   packages/backup:
     dependencies:
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../ovsdb
       '@ovnha/cluster':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../cluster
       '@ovnha/dbfile':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../dbfile
-      '@ovnha/ovsdb':
-        specifier: workspace:^
-        version: link:../ovsdb
       '@ovnha/runner':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../runner
       aws4fetch:
         specifier: 'catalog:'
@@ -378,6 +366,9 @@ importers:
       '@ovnha/backup':
         specifier: workspace:*
         version: link:../backup
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../ovsdb
       '@ovnha/cluster':
         specifier: workspace:*
         version: link:../cluster
@@ -390,9 +381,6 @@ importers:
       '@ovnha/ovn':
         specifier: workspace:*
         version: link:../ovn
-      '@ovnha/ovsdb':
-        specifier: workspace:*
-        version: link:../ovsdb
       '@ovnha/raft':
         specifier: workspace:*
         version: link:../raft
@@ -435,17 +423,17 @@ importers:
 
   packages/cluster:
     dependencies:
-      '@ovnha/dbfile':
-        specifier: workspace:^
-        version: link:../dbfile
-      '@ovnha/ovsdb':
-        specifier: workspace:^
+      '@ovnha/client':
+        specifier: workspace:*
         version: link:../ovsdb
+      '@ovnha/dbfile':
+        specifier: workspace:*
+        version: link:../dbfile
       '@ovnha/raft':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft
       '@ovnha/runner':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../runner
       prom-client:
         specifier: 'catalog:'
@@ -466,11 +454,11 @@ importers:
 
   packages/dbfile:
     dependencies:
-      '@ovnha/ovsdb':
-        specifier: workspace:^
+      '@ovnha/client':
+        specifier: workspace:*
         version: link:../ovsdb
       '@ovnha/raft':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft
     devDependencies:
       '@ovnha/testkit':
@@ -480,25 +468,25 @@ importers:
   packages/operations:
     dependencies:
       '@ovnha/backup':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../backup
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../ovsdb
       '@ovnha/cluster':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../cluster
       '@ovnha/dbfile':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../dbfile
       '@ovnha/ovn':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../ovn
-      '@ovnha/ovsdb':
-        specifier: workspace:^
-        version: link:../ovsdb
       '@ovnha/runner':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../runner
       '@ovnha/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../simulator
       zod:
         specifier: 'catalog:'
@@ -510,8 +498,8 @@ importers:
 
   packages/ovn:
     dependencies:
-      '@ovnha/ovsdb':
-        specifier: workspace:^
+      '@ovnha/client':
+        specifier: workspace:*
         version: link:../ovsdb
     devDependencies:
       '@ovnha/server':
@@ -548,17 +536,17 @@ importers:
 
   packages/server:
     dependencies:
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../ovsdb
       '@ovnha/cluster':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../cluster
       '@ovnha/dbfile':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../dbfile
-      '@ovnha/ovsdb':
-        specifier: workspace:^
-        version: link:../ovsdb
       '@ovnha/raft':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft
     devDependencies:
       '@ovnha/testkit':
@@ -571,10 +559,10 @@ importers:
   packages/simulator:
     dependencies:
       '@ovnha/cluster':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../cluster
       '@ovnha/raft':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../raft
       yaml:
         specifier: 'catalog:'
@@ -592,15 +580,15 @@ importers:
 
   packages/testkit:
     dependencies:
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../ovsdb
       '@ovnha/cluster':
         specifier: workspace:*
         version: link:../cluster
       '@ovnha/dbfile':
         specifier: workspace:*
         version: link:../dbfile
-      '@ovnha/ovsdb':
-        specifier: workspace:*
-        version: link:../ovsdb
       '@ovnha/server':
         specifier: workspace:*
         version: link:../server

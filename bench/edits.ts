@@ -1,5 +1,5 @@
 /** 100 edits of one row on the leader of three members: started all at once, and one after another. */
-import { openNorthbound } from "@ovnha/ovsdb/ovn";
+import { openNorthbound } from "@ovnha/ovn";
 import { SCHEMAS, startCluster } from "@ovnha/testkit";
 import { atMost, ROUNDS, roundsRow } from "./support/rounds.ts";
 import type { Row } from "./support/table.ts";

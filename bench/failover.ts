@@ -1,6 +1,6 @@
 /** How long writes pause after a fault, for this client with its default options and for the cluster itself. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Database, openDatabase } from "@ovnha/ovsdb";
+import { type Database, openDatabase } from "@ovnha/client";
 import { type CuttingProxy, type OvsdbCluster, rawCall, startCluster, startProxy } from "@ovnha/testkit";
 import { type Row, median, verdict } from "./support/table.ts";
 

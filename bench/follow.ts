@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { listBucket, openBucket } from "@ovnha/backup";
 import { listStreams, type StreamState } from "@ovnha/backup/internal";
-import { openSession } from "@ovnha/ovsdb";
+import { openSession } from "@ovnha/client";
 import { type OvsdbCluster, SCHEMAS, serverRow, startCluster, startProcess, waitFor } from "@ovnha/testkit";
 import { makeSouthbound } from "@ovnha/testkit/southbound";
 import { OVNHA } from "./support/programs.ts";

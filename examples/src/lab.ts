@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { hostRunners, observe, readSite, serverRowOf, type Site, tlsOf, unixctl } from "@ovnha/cluster";
 import { openNorthbound } from "@ovnha/ovn";
-import { type OpenOptions, OutcomeUnknownError, TransportError } from "@ovnha/ovsdb";
+import { type OpenOptions, OutcomeUnknownError, TransportError } from "@ovnha/client";
 import { endCommands, IS_SOURCE, OVNHA_COMMAND, ovnha } from "./ovnha.ts";
 
 export interface Example {

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { unixctl } from "@ovnha/cluster";
-import { openVSwitch, VSwitch } from "@ovnha/ovsdb/vswitch";
+import { openVSwitch, VSwitch } from "@ovnha/client/vswitch";
 import { startChild, startServer } from "@ovnha/server";
 
 export interface OwnSwitch extends AsyncDisposable {

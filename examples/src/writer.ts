@@ -1,7 +1,7 @@
 /** A client that adds one switch after another, and remembers which of them the cluster has acknowledged. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { NorthboundDatabase } from "@ovnha/ovn";
-import { OvsdbError } from "@ovnha/ovsdb";
+import { OvsdbError } from "@ovnha/client";
 import { WAIT_MS } from "./lab.ts";
 
 const EVERY_MS = 20;

@@ -24,21 +24,21 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ovsdb: [],
   raft: [],
   runner: [],
-  dbfile: ["@ovnha/ovsdb/core", "@ovnha/ovsdb/internal", "@ovnha/raft"],
-  ovn: ["@ovnha/ovsdb"],
-  cluster: ["@ovnha/ovsdb", "@ovnha/raft", "@ovnha/runner", "@ovnha/dbfile"],
+  dbfile: ["@ovnha/client/core", "@ovnha/client/internal", "@ovnha/raft"],
+  ovn: ["@ovnha/client"],
+  cluster: ["@ovnha/client", "@ovnha/raft", "@ovnha/runner", "@ovnha/dbfile"],
   simulator: ["@ovnha/raft", "@ovnha/cluster/core"],
   server: [
-    "@ovnha/ovsdb/core",
-    "@ovnha/ovsdb/internal",
-    "@ovnha/ovsdb/transport",
+    "@ovnha/client/core",
+    "@ovnha/client/internal",
+    "@ovnha/client/transport",
     "@ovnha/raft",
     "@ovnha/dbfile",
     "@ovnha/cluster/core",
   ],
-  backup: ["@ovnha/ovsdb", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster"],
+  backup: ["@ovnha/client", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster"],
   operations: [
-    ...["@ovnha/ovsdb", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster", "@ovnha/backup"],
+    ...["@ovnha/client", "@ovnha/dbfile", "@ovnha/runner", "@ovnha/cluster", "@ovnha/backup"],
     ...["@ovnha/simulator/core", "@ovnha/ovn/internal"],
   ],
   cli: ["@ovnha/"],
@@ -93,7 +93,7 @@ const WARNINGS = "packages/ovsdb/src/arguments/warn.ts";
 const TESTKIT = "@ovnha/testkit";
 /** Tests of a server need a client and an observer, and tests of the twin and of `ovn` need servers. Undelete is tested on OVN's schema. */
 const FOR_TESTS: Readonly<Record<string, readonly string[]>> = {
-  server: ["@ovnha/ovsdb", "@ovnha/cluster"],
+  server: ["@ovnha/client", "@ovnha/cluster"],
   simulator: ["@ovnha/server"],
   ovn: ["@ovnha/server"],
   operations: ["@ovnha/ovn"],

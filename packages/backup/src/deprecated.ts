@@ -1,7 +1,7 @@
 /** Deprecated aliases for what `@ovnha/backup` exported in the first build of 0.1.0. packages/cli/UPGRADING.md lists the removed exports. */
 import * as cluster from "@ovnha/cluster/core";
 import type { DatabaseContent } from "@ovnha/dbfile";
-import type { TlsSource } from "@ovnha/ovsdb";
+import type { TlsSource } from "@ovnha/client";
 import { BackupError } from "./error.ts";
 import * as rotation from "./catalogue/rotation.ts";
 import { compareLive, type LiveComparison } from "./verify/edge/compare-live.ts";

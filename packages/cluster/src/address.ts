@@ -1,5 +1,5 @@
 /** Addresses of servers as text, such as `tcp:10.0.0.1:6643` and `ssl:[fd00::1]:6641`. */
-import { type Endpoint, formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
+import { type Endpoint, formatEndpoint, parseEndpoint } from "@ovnha/client/core";
 
 /** Returns the host of an address, without brackets and in lower case; undefined for a Unix socket. */
 export function hostOf(address: string): string | undefined {

@@ -33,7 +33,7 @@ export {
   type History,
   type KnownCluster,
 } from "./history/history.ts";
-export { nearestWord } from "@ovnha/ovsdb/internal";
+export { nearestWord } from "@ovnha/client/internal";
 export { formatDuration, parseDuration, parseSize } from "./input/quantities.ts";
 export { cleanDocument, textOfBytes } from "./input/text.ts";
 export { type CrashLoop, crashLoopOf, type LastError, lastErrorOf } from "./observe/crashes.ts";

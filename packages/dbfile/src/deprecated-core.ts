@@ -1,5 +1,5 @@
 /** Deprecated aliases for what `@ovnha/dbfile/core` exported in the first build of 0.1.0. packages/cli/UPGRADING.md lists the removed exports. */
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/client/core";
 import * as raft from "@ovnha/raft";
 import { DbFileError } from "./error.ts";
 import { counted, type RowDifference, type TableDifference } from "./history/difference.ts";

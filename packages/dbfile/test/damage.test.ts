@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { stringifyJson } from "@ovnha/ovsdb/core";
+import { stringifyJson } from "@ovnha/client/core";
 import { type DbFileError, inspect, replay } from "../src/index.ts";
 import { formatRecord, parseRecordHeader } from "../src/record/record.ts";
 import { readAll, testDamage } from "./support/damage-sweeps.ts";

@@ -1,7 +1,7 @@
 /** The maps and sets of a row cannot be changed, and are not mistaken for plain objects. */
 import assert from "node:assert";
 import { inspect } from "node:util";
-import type { Row } from "@ovnha/ovsdb";
+import type { Row } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
 import { afterAll, expect, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";

@@ -1,7 +1,7 @@
 /** What a subscriber of the client's diagnostics channels receives. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import type { StateEvent, TransactionEvent, TransactionTrace } from "@ovnha/ovsdb";
+import type { StateEvent, TransactionEvent, TransactionTrace } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";

@@ -1,5 +1,5 @@
 /** A condition that is misspelled or misplaced is an error, because ignoring it would select every row. */
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";

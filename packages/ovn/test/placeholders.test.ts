@@ -1,5 +1,5 @@
 /** What an operation returns is valid only in its own transaction. */
-import type { Transaction } from "@ovnha/ovsdb";
+import type { Transaction } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
 import { afterAll, expect, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";

@@ -1,5 +1,5 @@
 /** Errors as ovsdb-server reports them: an object with a tag, details and the JSON at fault (RFC 7047 §3.1, `<error>`). */
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/client/core";
 import { sortedJson } from "./value/json-text.ts";
 
 /** An operation or a request that failed. It becomes an `<error>` on the wire. */

@@ -1,5 +1,5 @@
 /** The client of this project with a server in the same process. */
-import { openDatabase, type OpenOptions } from "@ovnha/ovsdb";
+import { openDatabase, type OpenOptions } from "@ovnha/client";
 import { describe, expect, test } from "vitest";
 import { startServer } from "../src/index.ts";
 import { LAB } from "./support/lab.ts";

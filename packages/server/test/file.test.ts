@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, statSync, symlinkSync, truncateSync, writ
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createCluster } from "@ovnha/dbfile";
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { ovsVersion } from "@ovnha/testkit/environment";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import { dumpRows } from "@ovnha/testkit/raw-client";

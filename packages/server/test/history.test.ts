@@ -1,5 +1,5 @@
 /** How many transactions a member remembers for `monitor_cond_since`. */
-import { type Json, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type Json, ZERO_UUID } from "@ovnha/client/core";
 import { ovsVersion } from "@ovnha/testkit/environment";
 import { describe, expect, test } from "vitest";
 import { startCluster } from "../src/index.ts";

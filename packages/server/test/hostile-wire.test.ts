@@ -1,7 +1,7 @@
 /** The faults with which the test kit's server attacks clients, sent by a client: the server goes on serving the others. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { anyFaults, wrongValuesIn } from "@ovnha/testkit/faults";
 import { type Fault, faultySender } from "@ovnha/testkit/faulty-server";
 import { temporaryFolder } from "@ovnha/testkit/processes";

@@ -1,5 +1,5 @@
 /** Clients that send anything: the server answers an error, changes nothing, and serves the next request. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /** What one client can make the server keep has a limit, and the server goes on beyond it. */
-import { type Json, parseEndpoint } from "@ovnha/ovsdb/core";
-import type { AcceptedConnection } from "@ovnha/ovsdb/transport";
+import { type Json, parseEndpoint } from "@ovnha/client/core";
+import type { AcceptedConnection } from "@ovnha/client/transport";
 import { expect, test } from "vitest";
 import * as limits from "../src/limits.ts";
 import { Clients } from "../src/session/edge/clients.ts";

@@ -1,5 +1,5 @@
 /** What the client works out locally is what the server does with the same condition or mutation. */
-import { defineSchema, openDatabase } from "@ovnha/ovsdb";
+import { defineSchema, openDatabase } from "@ovnha/client";
 import { expect, test } from "vitest";
 import { startServer } from "../src/index.ts";
 import { LAB } from "./support/lab.ts";

@@ -1,7 +1,7 @@
 /** Rare cases that random transactions do not find. Where ovsdb-server is installed, it must give the same answers. */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { type Json, type JsonObject, parseSchema } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, parseSchema } from "@ovnha/client/core";
 import { ovsVersion } from "@ovnha/testkit/environment";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import { startStandalone } from "@ovnha/testkit/server";

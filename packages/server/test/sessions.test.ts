@@ -1,7 +1,7 @@
 /** Locks, probes and pauses of connections. */
 import { randomUUID } from "node:crypto";
-import { type JsonRpcMessage, request } from "@ovnha/ovsdb/transport";
-import { parseEndpoint } from "@ovnha/ovsdb/core";
+import { type JsonRpcMessage, request } from "@ovnha/client/transport";
+import { parseEndpoint } from "@ovnha/client/core";
 import { afterEach, expect, test, vi } from "vitest";
 import { Clients } from "../src/session/edge/clients.ts";
 import { memoryTransport } from "../src/session/edge/memory.ts";

@@ -1,9 +1,9 @@
 /** The options and faults of a standalone server. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { openDatabase, openSession } from "@ovnha/ovsdb";
-import { parseEndpoint } from "@ovnha/ovsdb/core";
-import { filesTls, request, socketDialer } from "@ovnha/ovsdb/transport";
+import { openDatabase, openSession } from "@ovnha/client";
+import { parseEndpoint } from "@ovnha/client/core";
+import { filesTls, request, socketDialer } from "@ovnha/client/transport";
 import { makePki } from "@ovnha/testkit/pki";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import { describe, expect, test } from "vitest";

@@ -1,5 +1,5 @@
 /** Views of the client on the embedded server. The twin computes every row again from a plain replica. */
-import { type Database, defineSchema, openDatabase, RemoteError } from "@ovnha/ovsdb";
+import { type Database, defineSchema, openDatabase, RemoteError } from "@ovnha/client";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { type RunningServer, startCluster, startServer } from "../src/index.ts";

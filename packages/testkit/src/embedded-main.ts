@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { createCluster, inspect, joinCluster } from "@ovnha/dbfile";
-import { parseJsonExact } from "@ovnha/ovsdb/core";
+import { parseJsonExact } from "@ovnha/client/core";
 import { startMember, startServer } from "@ovnha/server";
 import { EMBEDDED_VERSION } from "./environment.ts";
 

@@ -1,7 +1,7 @@
 /** What takes the place of an ovsdb-server process if Open vSwitch is not installed: `@ovnha/server` in this process. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { filesTls, type TlsFiles } from "@ovnha/ovsdb/transport";
+import { filesTls, type TlsFiles } from "@ovnha/client/transport";
 import {
   type ClusterMember,
   LaunchError,

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { removeFolder, temporaryFolder } from "./processes.ts";
 import { rawRequest } from "./raw-client.ts";
 import { type OvsdbServer, startStandalone } from "./server.ts";

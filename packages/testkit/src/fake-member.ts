@@ -1,8 +1,8 @@
 /** A fake server with the `_Server` row that a test wants: a member that is behind, of another cluster, or stops answering. */
 import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
-import type { Json } from "@ovnha/ovsdb";
-import { FrameReader } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client";
+import { FrameReader } from "@ovnha/client/core";
 import { LAB_SCHEMA } from "./lab-database.ts";
 import { temporaryFolder } from "./processes.ts";
 

@@ -3,7 +3,7 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { createStandalone } from "@ovnha/dbfile";
-import { type Json, parseSchema } from "@ovnha/ovsdb/core";
+import { type Json, parseSchema } from "@ovnha/client/core";
 import { ovsdbTransact } from "./ovsdb-client.ts";
 import { temporaryFolder } from "./processes.ts";
 import { dumpRows } from "./raw-client.ts";

@@ -1,5 +1,5 @@
 /** Runs ovsdb-client, the reference client of Open vSwitch. */
-import { type Json, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, stringifyJson } from "@ovnha/client/core";
 import { realOvs } from "./environment.ts";
 import { runCommand } from "./processes.ts";
 import { rawRequest, serverRow } from "./raw-client.ts";

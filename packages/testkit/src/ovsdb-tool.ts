@@ -1,7 +1,7 @@
 /** Makes and reads the files of test servers: with ovsdb-tool, or with `@ovnha/dbfile` if Open vSwitch is not installed. */
 import { readFileSync } from "node:fs";
 import { clusterToStandalone, createCluster, createStandalone, inspect, joinCluster } from "@ovnha/dbfile";
-import { type JsonObject, parseJsonExact } from "@ovnha/ovsdb/core";
+import { type JsonObject, parseJsonExact } from "@ovnha/client/core";
 import { realOvs } from "./environment.ts";
 import { runCommand } from "./processes.ts";
 

@@ -1,5 +1,5 @@
 import { connect, type Socket } from "node:net";
-import { filesTls, openSession } from "@ovnha/ovsdb";
+import { filesTls, openSession } from "@ovnha/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   type CuttingProxy,

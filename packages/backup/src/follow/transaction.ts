@@ -1,6 +1,6 @@
 /** Converts a monitor's update into a transaction of a standalone database file. */
 import { transactionAnnotations } from "@ovnha/dbfile/core";
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/client/core";
 import { BackupError } from "../error.ts";
 import { isObject } from "../take/rows.ts";
 

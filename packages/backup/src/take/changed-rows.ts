@@ -1,5 +1,5 @@
 /** Remembers what rows looked like before they changed, so that rows read at different times form one snapshot. */
-import { type Json, type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, stringifyJson } from "@ovnha/client/core";
 import { isObject } from "./rows.ts";
 
 /** The approximate memory that one map entry with its UUID takes, in bytes. */

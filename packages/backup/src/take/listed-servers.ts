@@ -1,6 +1,6 @@
 /** Matches a list of client addresses with the entries of a site file, which says what the addresses alone do not. */
 import { clientRemote, DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
-import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
+import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
 import { USUAL_SIZE } from "./voters.ts";
 
 export type ListedServer = {

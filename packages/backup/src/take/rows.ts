@@ -6,7 +6,7 @@ import {
   parseJsonExact,
   stringifyJson,
   ZERO_UUID,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 
 export function isObject(json: unknown): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json);

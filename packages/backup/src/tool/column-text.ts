@@ -8,8 +8,8 @@ import {
   OvsdbError,
   stringifyJson,
   type Value,
-} from "@ovnha/ovsdb/core";
-import { atomText } from "@ovnha/ovsdb/internal";
+} from "@ovnha/client/core";
+import { atomText } from "@ovnha/client/internal";
 
 /**
  * Returns the value in the syntax of ovs-vsctl(8), or as JSON if the schema does not allow it. That also happens in intact files,

@@ -1,6 +1,6 @@
 /** Compares rows that arrive one by one with the content of a backup. */
 import type { DatabaseContent, TableRows } from "@ovnha/dbfile";
-import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { type JsonObject, stringifyJson } from "@ovnha/client/core";
 
 export type TableDifference = { readonly added: number; readonly removed: number; readonly changed: number };
 

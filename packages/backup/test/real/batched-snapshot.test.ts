@@ -1,5 +1,5 @@
-import type { Json } from "@ovnha/ovsdb";
-import { type JsonObject, parseSchema } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client";
+import { type JsonObject, parseSchema } from "@ovnha/client/core";
 import { type OvsdbCluster, ovsdbTransact, startCluster } from "@ovnha/testkit";
 import { fillLab, LAB_SCHEMA } from "@ovnha/testkit/lab-database";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,8 +1,8 @@
 /** A server is paused for as long as it builds one reply, so this test checks the size of the replies and not their duration. */
 import { join } from "node:path";
-import { openSession } from "@ovnha/ovsdb";
-import { formatEndpoint } from "@ovnha/ovsdb/core";
-import { type Dialer, socketDialer } from "@ovnha/ovsdb/transport";
+import { openSession } from "@ovnha/client";
+import { formatEndpoint } from "@ovnha/client/core";
+import { type Dialer, socketDialer } from "@ovnha/client/transport";
 import { type OvsdbCluster, serverRow, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { LAB_SCHEMA, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { afterAll, beforeAll, expect, test } from "vitest";

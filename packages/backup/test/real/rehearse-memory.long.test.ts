@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createCluster, createStandalone, type FileRow, replay } from "@ovnha/dbfile";
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import { realOvs, SCHEMAS, temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { ScratchServer } from "../../src/rehearse/edge/scratch-server.ts";

@@ -3,7 +3,7 @@ import { fakeMember } from "@ovnha/testkit/fake-member";
 import { fillLab, LAB_SCHEMA, namesIn, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster";
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { listBackups, takeBackup } from "../../src/index.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type OvsdbServer, realOvs, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { fillLab, LAB_SCHEMA, namesIn, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { makePki } from "@ovnha/testkit/pki";
-import { filesTls } from "@ovnha/ovsdb";
+import { filesTls } from "@ovnha/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { takeBackup } from "../../src/index.ts";
 import { parseManifest } from "../../src/store/manifest.ts";

@@ -1,4 +1,4 @@
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import { OvsdbError } from "@ovnha/ovsdb";
+import { OvsdbError } from "@ovnha/client";
 import { wrongValues } from "@ovnha/testkit/faults";
 import { FAULTY_DATABASE, startFaultyServer } from "@ovnha/testkit/faulty-server";
 import { expect, test } from "vitest";

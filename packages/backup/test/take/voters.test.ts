@@ -2,7 +2,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { parseSite, type ServerRow } from "@ovnha/cluster";
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { describe, expect, test } from "vitest";

@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, readFileSync, truncateSync, writeFileSync } f
 import { join } from "node:path";
 import { inspect, replay } from "@ovnha/dbfile";
 import { appliesSchemaChanges } from "@ovnha/dbfile/core";
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { fileFact, ovsdbTransact, realOvs, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { LAB_SCHEMA, fillLab, namesIn, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { beforeAll, describe, expect, test } from "vitest";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { namesIn, writeLab } from "@ovnha/testkit/lab-database";
 import { sampleSize } from "@ovnha/testkit/sample-size";

@@ -4,7 +4,7 @@ import { isBucketAddress } from "@ovnha/backup/internal";
 import { tlsOf } from "@ovnha/cluster";
 import { DATABASE_OF, databaseName, type Site } from "@ovnha/cluster/core";
 import { inspect } from "@ovnha/dbfile";
-import { parseRemotes } from "@ovnha/ovsdb/core";
+import { parseRemotes } from "@ovnha/client/core";
 import { onFile } from "./on-file.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { clientRemotesOf } from "@ovnha/cluster/internal";

@@ -12,7 +12,7 @@ import {
 import { totalRows, mayBeOld } from "@ovnha/backup/core";
 import { databaseName } from "@ovnha/cluster/core";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { completeCommand, completeCommands } from "../report/advice.ts";
 import { addSiteOptions } from "../site/options.ts";

@@ -3,7 +3,7 @@ import type { Observation, Site } from "@ovnha/cluster/core";
 import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, type Result } from "@ovnha/operations";
 import { asideName, isByHand, isHalfDone } from "@ovnha/operations/core";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import { recommends } from "@ovnha/cluster/internal";
 import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";

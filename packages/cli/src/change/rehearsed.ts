@@ -2,7 +2,7 @@
 import type { Observation, Site } from "@ovnha/cluster/core";
 import { type Plan, rehearsePlan } from "@ovnha/operations";
 import { kubeOvnBlocker, podDangers } from "@ovnha/operations/site";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import { examineShown } from "../report/examine.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 

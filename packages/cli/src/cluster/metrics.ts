@@ -4,7 +4,7 @@ import type { SiteSource } from "@ovnha/cluster/internal";
 import { expose } from "@ovnha/cluster/metrics";
 import { Examiner } from "@ovnha/operations/site";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";

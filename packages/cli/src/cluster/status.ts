@@ -2,7 +2,7 @@
 import { siteAround } from "@ovnha/cluster";
 import { Examiner } from "@ovnha/operations/site";
 import { type Command, Option } from "commander";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import type { Snapshot } from "../page/status-page.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";

@@ -1,7 +1,7 @@
 /** `ovnha watch`: the table of `status`, live; in a pipe, one line for each event. */
 import { Examiner } from "@ovnha/operations/site";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";

@@ -10,7 +10,7 @@ import {
 import { nearestWord } from "@ovnha/cluster/core";
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
 import { findRows, type FoundRow, refuseLostSnapshot, schemaOf } from "@ovnha/dbfile/stream";
-import { type DatabaseSchema, parseSchema } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, parseSchema } from "@ovnha/client/core";
 import { onFile } from "../backup/on-file.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { visibleLine } from "../terminal/output.ts";

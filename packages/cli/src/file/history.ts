@@ -1,7 +1,7 @@
 /** `ovnha file history`: every change of one row that a database file holds. */
 import { history, type RowChange } from "@ovnha/dbfile";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { printEach } from "../terminal/each.ts";
 import { EXIT } from "../terminal/exit.ts";

@@ -1,5 +1,5 @@
 /** The values in database files, as text. */
-import { type Atom, compareAtoms, type Value } from "@ovnha/ovsdb/core";
+import { type Atom, compareAtoms, type Value } from "@ovnha/client/core";
 import { visibleLine } from "../terminal/output.ts";
 
 export function dateText(ms: number | undefined): string {

@@ -9,7 +9,7 @@ import type { Advice } from "@ovnha/cluster/core";
 import { completeCommands, renderCommand, renderRemedy } from "../report/advice.ts";
 import type { SiteFlags } from "../site/options.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { withRemedy } from "@ovnha/ovsdb/internal";
+import { withRemedy } from "@ovnha/client/internal";
 import { ownCluster } from "./kubernetes-events.ts";
 
 export interface AdviceContext {

@@ -9,7 +9,7 @@ import {
   type Unprotected,
 } from "@ovnha/operations/watch";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/ovsdb/internal";
+import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { completeCommands } from "../report/advice.ts";
 import { checkText } from "../report/protection.ts";

@@ -1,6 +1,6 @@
 /** The control socket of a sandbox: `ovs-appctl -t SOCKET VERB MEMBER`. */
-import type { Json } from "@ovnha/ovsdb/core";
-import { type Connection, failure, listen, success } from "@ovnha/ovsdb/transport";
+import type { Json } from "@ovnha/client/core";
+import { type Connection, failure, listen, success } from "@ovnha/client/transport";
 
 const CONNECTIONS_MAX = 64;
 const LIMITS = { memoryMax: 64 * 1024 };

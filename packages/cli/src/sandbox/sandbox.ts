@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { DATABASE_NAMES } from "@ovnha/cluster/core";
 import { Northbound } from "@ovnha/ovn";
-import { formatSchema, type Json, type JsonObject, parseEndpoint } from "@ovnha/ovsdb/core";
+import { formatSchema, type Json, type JsonObject, parseEndpoint } from "@ovnha/client/core";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { integer, option } from "../terminal/arguments.ts";

@@ -3,7 +3,7 @@ import { stat } from "node:fs/promises";
 import { cleanDocument } from "@ovnha/cluster/core";
 import { DbFile } from "@ovnha/dbfile";
 import { schemaOf } from "@ovnha/dbfile/stream";
-import { type Json, parseJsonExact, parseSchema } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact, parseSchema } from "@ovnha/client/core";
 import { UsageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/read.ts";
 

@@ -1,6 +1,6 @@
 /** `ovnha types`: prints the schema of a server or a file as a TypeScript module. */
-import type { TlsSource } from "@ovnha/ovsdb";
-import { type Json, parseSchema, printSchemaModule } from "@ovnha/ovsdb/core";
+import type { TlsSource } from "@ovnha/client";
+import { type Json, parseSchema, printSchemaModule } from "@ovnha/client/core";
 import { type Command, Option } from "commander";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../terminal/errors.ts";
@@ -56,7 +56,7 @@ async function schemaOfFile(path: string, database: string | undefined): Promise
 }
 
 async function schemaOfServer(remote: string, database: string | undefined, terminal: Terminal): Promise<Json> {
-  const { openSession } = await import("@ovnha/ovsdb");
+  const { openSession } = await import("@ovnha/client");
   const session = await openSession(remote, { tls: remote.includes("ssl:") ? await tlsOfSite(terminal) : undefined });
   try {
     const name = database ?? onlyOne(remote, (await session.call("list_dbs", [])) as readonly string[]);

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { Northbound } from "@ovnha/ovn";
-import { formatSchema } from "@ovnha/ovsdb/core";
+import { formatSchema } from "@ovnha/client/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test, vi } from "vitest";
 import { runOvnha } from "../../src/program.ts";

@@ -6,7 +6,7 @@ import { readSite } from "@ovnha/cluster";
 import { explainPaste } from "@ovnha/cluster/paste";
 import { decideKeeper } from "@ovnha/operations/core";
 import { type Examination, examine } from "@ovnha/operations/site";
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { type Loopback, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, onTestFinished, test } from "vitest";

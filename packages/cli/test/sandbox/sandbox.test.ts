@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { unixctl } from "@ovnha/cluster";
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { temporaryFolder, waitFor } from "@ovnha/testkit";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { addSwitch, sandbox, sandboxWith, switchesOf } from "../support/sandbox.ts";

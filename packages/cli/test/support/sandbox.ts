@@ -1,5 +1,5 @@
 /** `ovnha sandbox` in this process, and what tests do with it. */
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { waitFor } from "@ovnha/testkit";
 import { runOvnha } from "../../src/program.ts";
 import { type FakeOptions, type FakeTerminal, fakeTerminal } from "./terminal.ts";

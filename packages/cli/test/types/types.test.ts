@@ -9,7 +9,7 @@ import {
   printSchemaModule,
   formatSchema,
   parseSchema,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { startStandalone } from "@ovnha/testkit";
 import { run } from "../support/terminal.ts";
 import { ExactServer } from "@ovnha/testkit/exact-server";

@@ -1,5 +1,5 @@
 /** How a command of the control protocol (unixctl, ovs-appctl(8)) reaches a server. */
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 
 export type ControlCallOptions = {
   /** Time limit for the whole call in ms. Default: 5,000. */

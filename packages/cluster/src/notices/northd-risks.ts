@@ -1,5 +1,5 @@
 /** Problems of ovn-northd that do not stop it yet: sustained load, high memory usage, and a standby that cannot take over. */
-import { formatBytes } from "@ovnha/ovsdb/internal";
+import { formatBytes } from "@ovnha/client/internal";
 import { advised } from "../advice/advice.ts";
 import { busyPeriod, OVERLOAD } from "../findings/busy-time.ts";
 import { formatDuration } from "../input/quantities.ts";

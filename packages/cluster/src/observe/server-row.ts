@@ -1,6 +1,6 @@
 /** The question to `_Server` and its answer, as JSON (RFC 7047 §5.2.2; `_Server(5)`). */
-import type { Json, RawSession } from "@ovnha/ovsdb";
-import { stringifyJson } from "@ovnha/ovsdb/core";
+import type { Json, RawSession } from "@ovnha/client";
+import { stringifyJson } from "@ovnha/client/core";
 import { ClusterError } from "../error.ts";
 import type { ServerRow } from "./types.ts";
 

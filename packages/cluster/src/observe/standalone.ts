@@ -2,7 +2,7 @@
  * The questions that tell standalone servers apart, and their answers. In `_Server`, an active server and its standby look
  * the same: standalone, connected and leader.
  */
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import { type MemberObservation, serverRowOf, statusOf } from "./types.ts";
 
 /** What a server that is no member of a cluster does. `"unknown"`: it is standalone, and did not say more. */

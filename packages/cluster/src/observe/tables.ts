@@ -1,5 +1,5 @@
 /** Classifies OVN's tables, and counts rows without transferring them. */
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 
 export type RowCounts = Readonly<Record<string, number>>;
 

@@ -3,7 +3,7 @@
  * so that these mistakes are listed together with those of the schema.
  */
 import { ClusterError } from "../error.ts";
-import { nearestWord } from "@ovnha/ovsdb/internal";
+import { nearestWord } from "@ovnha/client/internal";
 import { databaseName, MEMBERS_MAX } from "./targets.ts";
 import { aimFile, type KubernetesPlace } from "./aim.ts";
 import type { KeyPath, Mistake } from "./mistakes.ts";

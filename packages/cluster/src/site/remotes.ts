@@ -1,6 +1,6 @@
 /** A site of which only the addresses for clients are known. */
-import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
-import { hasHostName } from "@ovnha/ovsdb/internal";
+import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
+import { hasHostName } from "@ovnha/client/internal";
 import { ClusterError } from "../error.ts";
 import { resolveSite } from "./resolve.ts";
 import type { MemberFile } from "./site-file.ts";

@@ -1,7 +1,7 @@
 /** The causes of failed connections to real servers are recognized live, and in ovnha's own pasted errors. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { filesTls, openDatabase } from "@ovnha/ovsdb";
+import { filesTls, openDatabase } from "@ovnha/client";
 import { realOvs, runCommand, SCHEMAS, startProcess, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,4 +1,4 @@
-import { filesTls } from "@ovnha/ovsdb";
+import { filesTls } from "@ovnha/client";
 import { localRunner } from "@ovnha/runner";
 import { ovsHas, removeFolder, SCHEMAS, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { parseRemotes } from "@ovnha/ovsdb/core";
+import { parseRemotes } from "@ovnha/client/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { dialerOf } from "../../src/reach/edge/dialer.ts";

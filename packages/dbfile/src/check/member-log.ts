@@ -1,5 +1,5 @@
 /** The log in one member's file, and what is wrong with it without comparing it with others. */
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { ZERO_UUID } from "@ovnha/client/core";
 import {
   ELECTION_TIMER_DEFAULT_MS,
   ELECTION_TIMER_MAX_MS,

@@ -1,5 +1,5 @@
 /** Keeps the small members of a record, and drops its rows. Only the syntax of the rows is checked. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { ANNOTATION_BYTES_MAX, annotationFault } from "../record/annotations.ts";
 import { type JsonVisitor, JsonScanner } from "../scan/json-scanner.ts";
 import { NAME_BYTES_MAX, nameText } from "../scan/text.ts";

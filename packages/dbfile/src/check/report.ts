@@ -1,5 +1,5 @@
 /** Describes one file of a cluster in a few numbers. */
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { ZERO_UUID } from "@ovnha/client/core";
 import type { Servers } from "@ovnha/raft";
 import type { Damage } from "../record/record.ts";
 import type { MemberLog } from "./member-log.ts";

@@ -1,5 +1,5 @@
 /** Checks that rows are what their schema asks for: types, ranges, sizes, references, indexes (RFC 7047 §3.2). */
-import { type ColumnCodec, type Json, type JsonObject, OvsdbError, type Value } from "@ovnha/ovsdb/core";
+import { type ColumnCodec, type Json, type JsonObject, OvsdbError, type Value } from "@ovnha/client/core";
 import { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
 import { KeyCounts } from "../replay/key-counts.ts";

@@ -1,5 +1,5 @@
 /** References to other rows, and the keys of indexes (RFC 7047 §3.2). */
-import { type ColumnSchema, columnKind } from "@ovnha/ovsdb/core";
+import { type ColumnSchema, columnKind } from "@ovnha/client/core";
 
 /** A value as `ColumnCodec` decodes it. */
 export type ColumnValue = unknown;

@@ -2,7 +2,7 @@
  * Rules for all rows together (RFC 7047 §3.2): strong references, indexes, and rows that must be referred to. If the only
  * transaction of a file breaks one of the first two, ovsdb-server starts without a message and without any row.
  */
-import type { ColumnSchema, DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { ColumnSchema, DatabaseSchema } from "@ovnha/client/core";
 import { type ColumnReference, columnReferences, type ColumnValue, indexKey, referredUuids } from "./column-values.ts";
 import { DbFileError } from "../error.ts";
 import { ShardedMap } from "../rows/sharded-map.ts";

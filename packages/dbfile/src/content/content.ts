@@ -13,7 +13,7 @@ import {
   parseSchema,
   stringifyJson,
   type TableSchema,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { addAll, isLong, mayRepeat, repeated, slicesOf, valuePieces } from "../rows/long-values.ts";
 import { type Atom, ShardedMap } from "../rows/sharded-map.ts";
 import { ContentRules, type LeftOut } from "./content-rules.ts";

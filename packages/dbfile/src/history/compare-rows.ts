@@ -2,7 +2,7 @@
  * Compares the rows of two files in little memory. Each table is divided into buckets by UUID, and a bucket has the sum of the
  * hashes of its rows. Only the rows of buckets with different sums are read into memory and compared value by value.
  */
-import type { AnyRow, Json, JsonObject, TableSchema, Value } from "@ovnha/ovsdb/core";
+import type { AnyRow, Json, JsonObject, TableSchema, Value } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import type { FileRows } from "../replay/file-rows.ts";
 import { TableRows } from "../rows/table-rows.ts";

@@ -1,5 +1,5 @@
 /** Compares the contents of two files, row by row. */
-import type { AnyRow, Value } from "@ovnha/ovsdb/core";
+import type { AnyRow, Value } from "@ovnha/client/core";
 import type { DatabaseContent } from "../rows/database-content.ts";
 import { sameValue } from "../rows/long-values.ts";
 import type { TableRows } from "../rows/table-rows.ts";

@@ -1,5 +1,5 @@
 /** Finds every change of one row that is still in a file. */
-import type { AnyRow, Json, JsonObject, Value } from "@ovnha/ovsdb/core";
+import type { AnyRow, Json, JsonObject, Value } from "@ovnha/client/core";
 import { readSchema } from "../content/content.ts";
 import { DbFileError } from "../error.ts";
 import type { RecordPlace } from "../record/record.ts";

@@ -1,5 +1,5 @@
 /** Lists rows with their names: those of one table, or those that differ between two files. */
-import type { Value } from "@ovnha/ovsdb/core";
+import type { Value } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import type { FileRows } from "../replay/file-rows.ts";
 import { TableRows, wordsText } from "../rows/table-rows.ts";

@@ -1,5 +1,5 @@
 /** Names for rows, so that a person need not read uuids. */
-import type { Json, JsonObject, TableSchema } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject, TableSchema } from "@ovnha/client/core";
 import { columnReferences } from "../content/column-values.ts";
 import type { FileRows } from "../replay/file-rows.ts";
 import { wordsText } from "../rows/table-rows.ts";

@@ -1,5 +1,5 @@
 /** Checks single values against their base type (RFC 7047 §3.2), and computes their fingerprints. */
-import type { ColumnSchema } from "@ovnha/ovsdb/core";
+import type { ColumnSchema } from "@ovnha/client/core";
 import { readUuid, UUID_CHARS } from "../rows/uuid-bytes.ts";
 import { PLAIN } from "../scan/string-scanner.ts";
 import { decodeRowText, decodeText } from "../scan/text.ts";

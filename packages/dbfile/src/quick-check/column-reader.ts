@@ -1,5 +1,5 @@
 /** Checks the values of one column: type, size and repeated elements. It notes their references. */
-import type { ColumnSchema } from "@ovnha/ovsdb/core";
+import type { ColumnSchema } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import { type ColumnReference, columnReferences } from "../content/column-values.ts";
 import { SLICE_ELEMENTS } from "../rows/long-values.ts";

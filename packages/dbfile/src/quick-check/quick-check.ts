@@ -4,7 +4,7 @@
  * It never describes a fault. It gives up at the first thing that is wrong or unusual, and leaves that file to `replay` and
  * `checkContent`. So the only rule for this folder is: never accept what those two would report.
  */
-import type { DatabaseSchema, TableSchema } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema, TableSchema } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import { SLICE_BYTES } from "../scan/slices.ts";
 import type { Readable, Span } from "../scan/window.ts";

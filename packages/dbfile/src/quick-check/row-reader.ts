@@ -1,5 +1,5 @@
 /** Checks the rows of one table: their UUIDs, columns and indexes. */
-import type { TableSchema } from "@ovnha/ovsdb/core";
+import type { TableSchema } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import { ColumnReader, type Shared } from "./column-reader.ts";
 import { Fingerprint } from "./fingerprint.ts";

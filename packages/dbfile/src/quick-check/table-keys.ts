@@ -1,5 +1,5 @@
 /** What is remembered of the rows of one table: which exist, and which are referred to. */
-import type { TableSchema } from "@ovnha/ovsdb/core";
+import type { TableSchema } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import { KeyMarks } from "./key-marks.ts";
 

@@ -2,7 +2,7 @@
  * Limits the work for each byte of a row. Names and allowed values are tried one after the other, and each index costs time and
  * memory for each row. The schemas of OVN and Open vSwitch are well below these limits.
  */
-import type { ColumnSchema, DatabaseSchema, TableSchema } from "@ovnha/ovsdb/core";
+import type { ColumnSchema, DatabaseSchema, TableSchema } from "@ovnha/client/core";
 
 const TABLES_MAX = 256;
 /** Far below the limit of the full check. */

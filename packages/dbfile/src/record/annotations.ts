@@ -1,5 +1,5 @@
 /** Members of a transaction that are not tables (ovsdb(5), "Standalone Format"). */
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/client/core";
 import { DbFileError } from "../error.ts";
 
 /** ovsdb-server looks for a table of that name first. */

@@ -1,5 +1,5 @@
 /** The records of a file, with their small members decoded. Of data and rows, only the places are known. */
-import { type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, OvsdbError } from "@ovnha/client/core";
 import { decodeHeader, decodeRecord, type Header, type LogRecord, RaftError } from "@ovnha/raft";
 import { DbFileError } from "../error.ts";
 import type { Damage, Magic, RecordPlace } from "./record.ts";

@@ -2,7 +2,7 @@
  * The fastest path, for a short entry with rows. A busy file has hundreds of thousands, and for them an outline costs more than
  * the bytes do. It handles only the exact form that ovsdb-server writes, with the members in any order.
  */
-import { type Json, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type Json, ZERO_UUID } from "@ovnha/client/core";
 import type { EntryRecord } from "@ovnha/raft";
 import type { Window } from "../scan/window.ts";
 import { dateMs } from "./annotations.ts";

@@ -2,7 +2,7 @@
  * Fast paths for the most common records: an entry with data, and a commit index. They handle only the exact form that
  * ovsdb-server writes. The strict code (record.ts, and the codec of @ovnha/raft) handles everything else, and reports errors.
  */
-import { type Json, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type Json, ZERO_UUID } from "@ovnha/client/core";
 import type { LogRecord } from "@ovnha/raft";
 import type { Magic } from "./record.ts";
 import type { MemberSpan, Outline } from "../scan/outline.ts";

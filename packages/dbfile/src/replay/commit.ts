@@ -2,7 +2,7 @@
  * Applies the entries of a log by the rules of a commit (RFC 7047 §3.2). ovsdb-server checks each entry again when it applies
  * it. If one cannot be read, or breaks a reference, an index or a limit of rows, the server keeps nothing of it, and goes on.
  */
-import { type AnyRow, type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
+import { type AnyRow, type Json, type JsonObject, OvsdbError } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
 import type { TransactionPlace } from "../record/file-record.ts";

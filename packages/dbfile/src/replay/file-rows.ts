@@ -1,5 +1,5 @@
 /** The rows of a database, of which most stay in the snapshot of their file. */
-import type { DatabaseSchema, Json } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema, Json } from "@ovnha/client/core";
 import { DbFileError } from "../error.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
 import type { RowMap } from "../rows/row-map.ts";

@@ -1,5 +1,5 @@
 /** Rules out without parsing that a row has the same index as one of some others. Parsing a table takes longer than copying it. */
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import type { TableRows } from "../rows/table-rows.ts";
 import { SLICE_BYTES } from "../scan/slices.ts";

@@ -5,7 +5,7 @@
  * and those with the same index. A first replay finds out which these are. A second one applies the rules of a commit to them.
  * If the rules change or refuse anything, later entries may depend on further rows, so that file is left to `replay`.
  */
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import type { TransactionPlace } from "../record/file-record.ts";
 import { DatabaseContent } from "../rows/database-content.ts";

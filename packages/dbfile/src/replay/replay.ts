@@ -1,5 +1,5 @@
 /** Reads the rows of a file, at its end or at an earlier moment. */
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { ZERO_UUID } from "@ovnha/client/core";
 import { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
 import { decodeOutlined, type FileRecord, type TransactionPlace } from "../record/file-record.ts";

@@ -2,7 +2,7 @@
  * Counts the references to each row, and the rows with each value of an index. A table is read only when a question needs it,
  * so the rows that no entry depends on cost neither time nor memory.
  */
-import { type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, OvsdbError } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import { type ColumnReference, columnReferences, indexKey } from "../content/column-values.ts";
 import { DbFileError } from "../error.ts";

@@ -1,5 +1,5 @@
 /** Finds the rows that a log does not change, and that decide whether ovsdb-server accepts its entries. */
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import type { Budget } from "../budget.ts";
 import type { DatabaseContent } from "../rows/database-content.ts";
 import { RowMap } from "../rows/row-map.ts";

@@ -1,5 +1,5 @@
 /** All rows of a database at one moment. */
-import { type DatabaseSchema, type Json, type JsonObject, OvsdbError } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, type Json, type JsonObject, OvsdbError } from "@ovnha/client/core";
 import { Budget } from "../budget.ts";
 import { readSchema } from "../content/content.ts";
 import { DbFileError } from "../error.ts";

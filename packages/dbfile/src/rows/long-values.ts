@@ -1,5 +1,5 @@
 /** Sets and maps with so many elements that they have to be read in several steps. */
-import { type ColumnCodec, type Json, stringifyJson, type Value } from "@ovnha/ovsdb/core";
+import { type ColumnCodec, type Json, stringifyJson, type Value } from "@ovnha/client/core";
 import { DbFileError } from "../error.ts";
 import { type Atom, ShardedMap } from "./sharded-map.ts";
 

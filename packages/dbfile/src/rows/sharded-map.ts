@@ -2,7 +2,7 @@
  * A map of any size. One large `Map` stops the process for hundreds of milliseconds whenever it grows; many small ones do
  * not.
  */
-import type { Value } from "@ovnha/ovsdb/core";
+import type { Value } from "@ovnha/client/core";
 
 /** What a column can hold once. */
 export type Atom = Exclude<Value, undefined | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown>>;

@@ -8,7 +8,7 @@ import {
   stringifyJson,
   type TableSchema,
   type Value,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { DbFileError } from "../error.ts";
 import { Budget } from "../budget.ts";
 import { type DeferredElements, finish, parseInSlices, SLICE_BYTES } from "../scan/slices.ts";

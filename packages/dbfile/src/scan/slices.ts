@@ -1,5 +1,5 @@
 /** JSON texts of any length, read in short steps, so that the caller can let other work run between two of them. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { DbFileError } from "../error.ts";
 import { JsonScanner, type JsonVisitor } from "./json-scanner.ts";
 import { decodeRowText, parseText } from "./text.ts";

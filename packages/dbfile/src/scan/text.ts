@@ -1,5 +1,5 @@
 /** Reads JSON values from bytes. */
-import { type Json, type JsonObject, parseJsonExact } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, parseJsonExact } from "@ovnha/client/core";
 import { DbFileError } from "../error.ts";
 
 const UTF8 = new TextDecoder("utf-8", { ignoreBOM: true });

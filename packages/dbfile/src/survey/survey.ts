@@ -1,5 +1,5 @@
 /** Reads a whole file once, and keeps only ids, the state of the log, and the end of the readable part. */
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { ZERO_UUID } from "@ovnha/client/core";
 import {
   ELECTION_TIMER_DEFAULT_MS,
   type EntryRecord,

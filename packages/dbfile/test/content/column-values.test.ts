@@ -1,5 +1,5 @@
 /** Rows of one index: texts are equal just where values are. */
-import { parseSchema } from "@ovnha/ovsdb/core";
+import { parseSchema } from "@ovnha/client/core";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { columnReferences, indexKey, referredUuids } from "../../src/content/column-values.ts";

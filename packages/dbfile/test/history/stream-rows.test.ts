@@ -2,7 +2,7 @@
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Value } from "@ovnha/ovsdb/core";
+import type { Value } from "@ovnha/client/core";
 import { realOvs, temporaryFolder } from "@ovnha/testkit";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";

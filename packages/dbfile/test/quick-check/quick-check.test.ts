@@ -1,5 +1,5 @@
 /** The quick check against its simple twin: `replay` and `checkContent`. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { Budget } from "../../src/budget.ts";

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import * as fc from "fast-check";
-import type { AnyRow } from "@ovnha/ovsdb/core";
+import type { AnyRow } from "@ovnha/client/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ovsVersion, realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { EMBEDDED_VERSION } from "@ovnha/testkit/environment";

@@ -1,7 +1,7 @@
 /** Entries that a server does not apply: `replay` has the rows that the server has, and a new file can be made of them. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/client/core";
 import { freePort, realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";

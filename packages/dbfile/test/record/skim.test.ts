@@ -1,7 +1,7 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import * as fc from "fast-check";
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { inspect } from "../../src/index.ts";
 import { dbFile, fileBytes } from "../support/memory-file.ts";
 import { CLUSTER_RECORDS, eid, HEADER, row, SCHEMA, STANDALONE_RECORDS } from "../support/samples.ts";

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/client/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, expect, test } from "vitest";
 import { Budget } from "../../src/budget.ts";

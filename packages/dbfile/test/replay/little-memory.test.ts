@@ -1,5 +1,5 @@
 /** What replays and checks do to need little memory, against the plain way. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Budget } from "../../src/budget.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { type DbFile, type DbFileError, inspect, replay, type Replayed, type ReplayOptions } from "../../src/index.ts";
 import { dbFile, fileBytes } from "../support/memory-file.ts";
 import {

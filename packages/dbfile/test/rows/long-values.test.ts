@@ -7,7 +7,7 @@ import {
   parseSchema,
   stringifyJson,
   type Value,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";

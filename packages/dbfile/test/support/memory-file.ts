@@ -1,7 +1,7 @@
 /** Database files made of bytes, without a disk: records in, a `DbFile` out. */
 import { createHash } from "node:crypto";
-import type { Json } from "@ovnha/ovsdb/core";
-import { stringifyJson } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
+import { stringifyJson } from "@ovnha/client/core";
 import { DbFile } from "../../src/index.ts";
 import { formatRecord, type Magic } from "../../src/record/record.ts";
 import type { ReadableFile } from "../../src/file/edge/file.ts";

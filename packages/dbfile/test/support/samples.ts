@@ -1,5 +1,5 @@
 /** Two small files that have every kind of record, and the schema that they are of. */
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import { fileBytes } from "./memory-file.ts";
 
 export const unlimited = { min: 0, max: "unlimited" } as const;

@@ -1,5 +1,5 @@
 /** What a conversion deletes. ovsdb-server does that without a word. */
-import type { DatabaseSchema, Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema, Json, JsonObject } from "@ovnha/client/core";
 
 /** A table, or `TABLE.COLUMN`, with an operation that times out if it has data. */
 export type Dropped = { readonly name: string; readonly isEmpty: JsonObject };

@@ -1,6 +1,6 @@
 /** The rows of an OVN database that configure its servers: listeners in the Connection table, and key files in the SSL table. */
 import { endpointOf } from "@ovnha/cluster/internal";
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 
 export interface ListenerSetting {
   /** Such as `ptcp:6641:10.0.0.1`. */

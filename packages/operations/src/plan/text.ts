@@ -1,6 +1,6 @@
 /** Parts of plans in words: commands as a shell reads them, actions and conditions. */
 import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
-import { formatBytes } from "@ovnha/ovsdb/internal";
+import { formatBytes } from "@ovnha/client/internal";
 import type { Condition } from "./condition.ts";
 import { plural } from "./plural.ts";
 import type { Action, Check, Proof, ServerRef } from "./step.ts";

@@ -1,5 +1,5 @@
 /** Finds the Northbound rows that Neutron's database repair deletes although Neutron did not create them. */
-import type { AnyRow, DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { AnyRow, DatabaseSchema } from "@ovnha/client/core";
 
 const ROUTER_CHILDREN = ["ports", "static_routes", "nat"];
 

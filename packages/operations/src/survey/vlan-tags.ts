@@ -2,7 +2,7 @@
  * Since OVN 26.03.2 (cbb71611), ovn-northd clears the `tag` of a port without a `tag_request`. Older Neutron wrote only `tag`, and
  * earlier data brings such ports back even after an upgrade has corrected them.
  */
-import type { AnyRow } from "@ovnha/ovsdb/core";
+import type { AnyRow } from "@ovnha/client/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { plural } from "../plan/plural.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the present rows that have replaced a deleted row, such as a newer route for the same prefix. */
 import { CONFLICT_RULES, type ConflictRule } from "@ovnha/ovn/internal";
-import type { AnyRow } from "@ovnha/ovsdb/core";
+import type { AnyRow } from "@ovnha/client/core";
 import { elementsOf, type LostRows, type Reference, type TableRow } from "./lost-rows.ts";
 import type { LiveRows, TableColumns } from "./rivals.ts";
 

@@ -1,7 +1,7 @@
 /** What belonged to a row while it existed: its children, and the references of other rows to them. */
 import type { DatabaseContent, TableRows } from "@ovnha/dbfile";
 import { describeRow } from "@ovnha/dbfile/stream";
-import type { AnyRow, Atom, BaseType, ColumnSchema, JsonObject, TableSchema, Value } from "@ovnha/ovsdb/core";
+import type { AnyRow, Atom, BaseType, ColumnSchema, JsonObject, TableSchema, Value } from "@ovnha/client/core";
 
 export type TableRow = { readonly table: string; readonly row: AnyRow };
 

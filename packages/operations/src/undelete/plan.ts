@@ -1,6 +1,6 @@
 /** Plans the one transaction that brings a deleted row back, with its children and the references to them. */
-import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/ovsdb/core";
-import { withRemedy } from "@ovnha/ovsdb/internal";
+import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/client/core";
+import { withRemedy } from "@ovnha/client/internal";
 import { plural } from "../plan/plural.ts";
 import { findBrokenNames, nameColumns } from "./broken-names.ts";
 import { type Conflict, conflictColumns, findConflicts, isInRuleList } from "./conflicts.ts";

@@ -1,6 +1,6 @@
 /** Finds the present rows that have taken a name or an address of a deleted one. Its return could cost them their traffic. */
 import { canonicalAddress, uniqueNames } from "@ovnha/ovn/internal";
-import type { AnyRow, DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { AnyRow, DatabaseSchema } from "@ovnha/client/core";
 import { elementsOf, type LostRows, nameOf, type TableRow } from "./lost-rows.ts";
 
 /** Some columns of the present rows, by table and uuid. */

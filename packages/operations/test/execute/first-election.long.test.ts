@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Host } from "@ovnha/backup";
 import { createClusterFiles } from "@ovnha/dbfile/stream";
-import { filesTls } from "@ovnha/ovsdb";
+import { filesTls } from "@ovnha/client";
 import { localRunner } from "@ovnha/runner";
 import {
   createFile,

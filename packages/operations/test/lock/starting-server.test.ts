@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { FrameReader } from "@ovnha/ovsdb/core";
+import { FrameReader } from "@ovnha/client/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { acquireOperationLock } from "../../src/execute/lock/edge/lock.ts";

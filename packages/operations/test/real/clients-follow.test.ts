@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createCluster } from "@ovnha/dbfile";
-import { defineSchema, openDatabase } from "@ovnha/ovsdb";
+import { defineSchema, openDatabase } from "@ovnha/client";
 import {
   freePort,
   OvsdbServer,

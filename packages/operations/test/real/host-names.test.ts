@@ -2,8 +2,8 @@
 import dns from "node:dns";
 import { followBackup, takeBackup } from "@ovnha/backup";
 import { discoverSite, type Observation, observe, parseSite, siteOfRemotes, watch } from "@ovnha/cluster";
-import { openDatabase } from "@ovnha/ovsdb";
-import { type Dialer, lookupEndpoints, socketDialer } from "@ovnha/ovsdb/transport";
+import { openDatabase } from "@ovnha/client";
+import { type Dialer, lookupEndpoints, socketDialer } from "@ovnha/client/transport";
 import { freePort, type OvsdbCluster, realOvs, SCHEMAS, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Examiner } from "../../src/examine/edge/examine.ts";

@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { observe } from "@ovnha/cluster";
-import { openSession } from "@ovnha/ovsdb";
+import { openSession } from "@ovnha/client";
 import { realOvs, runCommand, startProcess, waitFor } from "@ovnha/testkit";
 import { fault, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, it, onTestFinished } from "vitest";

@@ -1,7 +1,7 @@
 /** On the real server: what the test write changes, and that it holds up no other client. */
 import { type OvsdbCluster, realOvs, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openSession, type RawSession } from "@ovnha/ovsdb";
+import { openSession, type RawSession } from "@ovnha/client";
 import { probeWrite } from "../../src/index.ts";
 
 const NB = "OVN_Northbound";

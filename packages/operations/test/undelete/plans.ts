@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type DatabaseContent, replay } from "@ovnha/dbfile";
 import { Northbound } from "@ovnha/ovn";
-import { type AnyRow, formatSchema } from "@ovnha/ovsdb/core";
+import { type AnyRow, formatSchema } from "@ovnha/client/core";
 import { temporaryFolder } from "@ovnha/testkit";
 import { lostRows } from "../../src/undelete/lost-rows.ts";
 import { neededColumns, planChanges, type UndeleteChanges } from "../../src/undelete/plan.ts";

@@ -1,5 +1,5 @@
 /** A stand-in for ovn-northd and the hypervisors, for tests of programs that wait for them. */
-import { type Database, type LiveReplica, type OpenOptions, OvsdbError, openDatabase } from "@ovnha/ovsdb";
+import { type Database, type LiveReplica, type OpenOptions, OvsdbError, openDatabase } from "@ovnha/client";
 import { forwarded } from "../arguments.ts";
 import { Northbound } from "../schema/northbound.ts";
 

@@ -7,8 +7,8 @@ import {
   openDatabase,
   type TableName,
   ValueError,
-} from "@ovnha/ovsdb";
-import { SchemaError } from "@ovnha/ovsdb/core";
+} from "@ovnha/client";
+import { SchemaError } from "@ovnha/client/core";
 import { forwarded } from "../arguments.ts";
 import { type ReconcilerMethods, reconcilerMethods } from "../reconcile/edge/methods.ts";
 import { NORTHBOUND_RELEASES, Northbound, type NorthboundRelease } from "../schema/northbound.ts";

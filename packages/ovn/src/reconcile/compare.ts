@@ -1,5 +1,5 @@
 /** Compares one desired row with the row of the database, column by column, and drafts the difference. */
-import { type Json, ValueError } from "@ovnha/ovsdb";
+import { type Json, ValueError } from "@ovnha/client";
 import { type Draft, type Drafts, isStored, type Target, targetOf } from "./drafts.ts";
 import { recordsOf } from "./holders.ts";
 import { elementsOf, type Reference, settle } from "./inventory.ts";

@@ -1,5 +1,5 @@
 /** The type of a desired state. It follows from the schema and from {@link TABLES}. */
-import { type Insert, ValueError } from "@ovnha/ovsdb";
+import { type Insert, ValueError } from "@ovnha/client";
 import type { Northbound } from "../schema/northbound.ts";
 import type { TABLES } from "./tables.ts";
 

@@ -1,5 +1,5 @@
 /** What a plan does to each row, and the transaction that does it. */
-import type { Transaction, Uuid } from "@ovnha/ovsdb";
+import type { Transaction, Uuid } from "@ovnha/client";
 import { elementsOf, type Inventory, type Link, type Stored, type Values } from "./inventory.ts";
 import { KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
 import type { Wanted } from "./match.ts";

@@ -1,5 +1,5 @@
 /** Writes rows of the database as a desired state, whose adoption changes only marks. */
-import { ValueError } from "@ovnha/ovsdb";
+import { ValueError } from "@ovnha/client";
 import { contentsOf, parentsOf, isBorrowed, writersIn } from "./holders.ts";
 import type { Inventory, Stored } from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";

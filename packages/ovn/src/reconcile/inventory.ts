@@ -1,5 +1,5 @@
 /** The rows of the managed tables, indexed for planning. It follows a replica change by change, and does no I/O. */
-import type { DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema } from "@ovnha/client/core";
 import { type Claim, claimsOf, KEY_MARK, type Marks, OWNER_MARK, ROW_MARK, readRowMark } from "./marks.ts";
 import { mentionsOf } from "./mentions.ts";
 import { type Column, keyOf, type Shape, shapesOf } from "./shape.ts";

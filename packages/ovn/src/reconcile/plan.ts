@@ -1,5 +1,5 @@
 /** A plan as programs and people see it. */
-import { ConflictError, type Json, type Lock, type WaitOptions } from "@ovnha/ovsdb";
+import { ConflictError, type Json, type Lock, type WaitOptions } from "@ovnha/client";
 
 /** The change of one column. Of a set or a map, `from` has only what is removed, and `to` what is added. */
 export type ColumnChange = { readonly column: string; readonly from: Json; readonly to: Json };

@@ -1,5 +1,5 @@
 /** Joins {@link TABLES} with the schema of a server: which columns the reconciler manages there, and how. */
-import { type ColumnCodec, type ColumnSchema, columnCodec, columnKind, type DatabaseSchema } from "@ovnha/ovsdb/core";
+import { type ColumnCodec, type ColumnSchema, columnCodec, columnKind, type DatabaseSchema } from "@ovnha/client/core";
 import { NORTHBOUND_RELEASES, Northbound } from "../schema/northbound.ts";
 import { describeSchema } from "../schema/releases.ts";
 import { canonical, keyColumns, TABLES, type TableEntry, TEXTS, type TextEntry } from "./tables.ts";

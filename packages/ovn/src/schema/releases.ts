@@ -1,6 +1,6 @@
 /** What differs between the releases of OVN, and the sentences that tell a program about it. */
-import { ValueError } from "@ovnha/ovsdb";
-import type { DatabaseSchema } from "@ovnha/ovsdb/core";
+import { ValueError } from "@ovnha/client";
+import type { DatabaseSchema } from "@ovnha/client/core";
 
 /**
  * A value of an enumeration that none of the known releases has. A newer server can send one, so a `switch` over such

@@ -1,5 +1,5 @@
 /** The verbs of `change`. They only write down a part of a desired state, which the reconciler then applies. */
-import { ValueError } from "@ovnha/ovsdb";
+import { ValueError } from "@ovnha/client";
 import { checkArguments } from "../arguments.ts";
 import { Amendment } from "../reconcile/compare.ts";
 import type { DesiredColumns, DesiredRow, RootTable } from "../reconcile/desired.ts";

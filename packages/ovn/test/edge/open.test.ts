@@ -1,5 +1,5 @@
 /** One set of types on servers of several releases. */
-import { defineSchema, type Insert, openDatabase, type Row } from "@ovnha/ovsdb";
+import { defineSchema, type Insert, openDatabase, type Row } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
 import { type OvsdbServer, startStandalone } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, expectTypeOf, test } from "vitest";

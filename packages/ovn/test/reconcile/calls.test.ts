@@ -1,6 +1,6 @@
 /** Calls that overlap, and their options. */
 import { channel } from "node:diagnostics_channel";
-import { UnavailableError } from "@ovnha/ovsdb";
+import { UnavailableError } from "@ovnha/client";
 import { startStandalone } from "@ovnha/testkit";
 import { expect, test, vi } from "vitest";
 import { type DesiredState, openNorthbound } from "../../src/index.ts";

@@ -1,7 +1,7 @@
 /** The generated files against the schemas of the installed OVN, or of the one that OVNHA_LAB_OVS names. */
 import { readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { type DatabaseSchema, parseJsonExact, parseSchema } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, parseJsonExact, parseSchema } from "@ovnha/client/core";
 import { realOvs } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import { NORTHBOUND_RELEASES, Northbound } from "../../src/schema/northbound.ts";

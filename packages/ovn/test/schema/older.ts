@@ -1,5 +1,5 @@
 /** Schemas of older releases, for machines that do not have their files. `generated.test.ts` compares them with the installed one. */
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import { NORTHBOUND_RELEASES, Northbound } from "../../src/schema/northbound.ts";
 import type { ReleaseFacts } from "../../src/schema/releases.ts";
 

@@ -1,8 +1,8 @@
 /** Northbound databases for the tests of the reconciler, and their content in a form that can be compared. */
 import { once } from "node:events";
 import { join } from "node:path";
-import type { Database } from "@ovnha/ovsdb";
-import { type AnyRow, formatSchema } from "@ovnha/ovsdb/core";
+import type { Database } from "@ovnha/client";
+import { type AnyRow, formatSchema } from "@ovnha/client/core";
 import { rawCall, runCommand, SCHEMAS, startProcess, startStandalone } from "@ovnha/testkit";
 import { Northbound, type NorthboundDatabase, openNorthbound } from "../../src/index.ts";
 

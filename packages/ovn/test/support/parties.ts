@@ -4,7 +4,7 @@
  * Each party filters a TCP port of its own, so a verdict of ovn-trace for that port is that party's also between the
  * machines of an owner. The judge reads rows with plain JSON-RPC, and takes from a plan only its effects.
  */
-import { ValueError } from "@ovnha/ovsdb";
+import { ValueError } from "@ovnha/client";
 import { expect } from "vitest";
 import { type DesiredState, DesiredStateError, openNorthbound, type OtherParties } from "../../src/index.ts";
 import { FIRST_VMS, type Owner, type Step, stateOf, TCP_PORTS } from "./histories.ts";

@@ -1,5 +1,5 @@
 /** The database of a member: it follows the committed entries of the log, and has a row in `_Server`. */
-import { type Json, parseSchema } from "@ovnha/ovsdb/core";
+import { type Json, parseSchema } from "@ovnha/client/core";
 import { isConnected, type LogEntry, type RaftNode, ZERO_UUID } from "@ovnha/raft";
 import type { ClusterLog, Served } from "../session/served.ts";
 import type { DatabaseServer } from "../session/server.ts";

@@ -1,5 +1,5 @@
 /** What a cluster offers to tests. An engine provides the servers. */
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import type { Dialer } from "@ovnha/client/transport";
 
 /** The paths of a member that keeps files. */
 export interface MemberPaths {

@@ -1,6 +1,6 @@
 /** A standalone database server in this process. */
 import { randomUUID } from "node:crypto";
-import type { Dialer, TlsSource } from "@ovnha/ovsdb/transport";
+import type { Dialer, TlsSource } from "@ovnha/client/transport";
 import { type InitialContent, loadDatabase, readSchema } from "../file/edge/load.ts";
 import { openStandalone } from "../file/edge/standalone-file.ts";
 import { checkNames } from "../options.ts";

@@ -1,5 +1,5 @@
 /** One monitor of a client: what it asked for, and what it has not been sent yet. Updates are pieces of JSON text. */
-import { type Json, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, stringifyJson } from "@ovnha/client/core";
 import { type Clause, matchesAny } from "../operation/condition.ts";
 import type { Row } from "../table/row.ts";
 import type { Change } from "../table/table.ts";

@@ -1,5 +1,5 @@
 /** Requests for monitors, and for new conditions (RFC 7047 §4.1.5, ovsdb-server(7)). */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { syntaxError } from "../error.ts";
 import { type Clause, parseCondition } from "../operation/condition.ts";
 import { isObject, Members } from "../operation/members.ts";

@@ -1,5 +1,5 @@
 /** The text of `<table-updates>` (RFC 7047 §4.1.6) and `<table-updates2>` (ovsdb-server(7)). */
-import type { Datum } from "@ovnha/ovsdb/core";
+import type { Datum } from "@ovnha/client/core";
 import type { Clause } from "../operation/condition.ts";
 import type { Row } from "../table/row.ts";
 import type { Column, Table } from "../table/table.ts";

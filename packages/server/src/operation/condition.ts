@@ -1,5 +1,5 @@
 /** Conditions on rows (RFC 7047 §5.1, `<condition>`; ovsdb-server(7) adds `true` and `false`). */
-import { type ClauseFunction, type ColumnType, type Datum, type Json, meetsClause } from "@ovnha/ovsdb/core";
+import { type ClauseFunction, type ColumnType, type Datum, type Json, meetsClause } from "@ovnha/client/core";
 import { syntaxError } from "../error.ts";
 import { type Row, UUID } from "../table/row.ts";
 import { type Column, indexKey, type Table } from "../table/table.ts";

@@ -1,5 +1,5 @@
 /** The operations of one `transact` request (RFC 7047 §5.2), carried out one after the other. */
-import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/ovsdb/core";
+import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/client/core";
 import { exhausted, OperationError, refusal, syntaxError } from "../error.ts";
 import { SELECTED_BYTES_MAX } from "../limits.ts";
 import type { Database } from "../table/database.ts";

@@ -1,5 +1,5 @@
 /** The members of a JSON object, taken one after the other; what is left over is an error, as on the server. */
-import { isId, type Json, type JsonObject } from "@ovnha/ovsdb/core";
+import { isId, type Json, type JsonObject } from "@ovnha/client/core";
 import { type OperationError, syntaxError } from "../error.ts";
 import { isInteger, isString } from "../value/parse.ts";
 

@@ -1,5 +1,5 @@
 /** Mutations of columns (RFC 7047 §5.1, `<mutation>`). */
-import { applyMutation, type ColumnType, type Datum, type Json, type MutatorName } from "@ovnha/ovsdb/core";
+import { applyMutation, type ColumnType, type Datum, type Json, type MutatorName } from "@ovnha/client/core";
 import { constraintViolation, OperationError, syntaxError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Column, Table } from "../table/table.ts";

@@ -1,5 +1,5 @@
 /** Rows and lists of columns in requests. */
-import type { Datum, Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Datum, Json, JsonObject } from "@ovnha/client/core";
 import { syntaxError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Column, Table } from "../table/table.ts";

@@ -1,5 +1,5 @@
 /** The last transactions of a database, from which a client that comes back continues (`monitor_cond_since`). */
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { ZERO_UUID } from "@ovnha/client/core";
 import type { Database } from "../table/database.ts";
 import { atomsOf } from "../table/row.ts";
 import type { Change } from "../table/table.ts";

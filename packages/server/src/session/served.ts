@@ -1,5 +1,5 @@
 /** The databases of a server, and what it needs from outside. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import type { Backlogs } from "../monitor/backlog.ts";
 import type { Database } from "../table/database.ts";
 import type { Transaction } from "../transaction/transaction.ts";

@@ -1,5 +1,5 @@
 /** `_Server`: the database in which a server describes the databases that it serves (ovsdb-server(5)). */
-import { type Json, parseSchema } from "@ovnha/ovsdb/core";
+import { type Json, parseSchema } from "@ovnha/client/core";
 import { Database } from "../table/database.ts";
 import type { Row } from "../table/row.ts";
 import { Transaction } from "../transaction/transaction.ts";

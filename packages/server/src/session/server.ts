@@ -2,7 +2,7 @@
  * A database server without sockets and clocks: requests in, replies and updates in the outboxes of the sessions. The time
  * is passed in, in milliseconds.
  */
-import { isId, type Json, stringifyJson } from "@ovnha/ovsdb/core";
+import { isId, type Json, stringifyJson } from "@ovnha/client/core";
 import { exhausted, OperationError, syntaxError } from "../error.ts";
 import { Backlogs } from "../monitor/backlog.ts";
 import { Monitor } from "../monitor/monitor.ts";

@@ -1,5 +1,5 @@
 /** What the server knows of one client. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { OUTBOX_BYTES_MAX, OUTBOX_MAX } from "../limits.ts";
 import type { Monitor } from "../monitor/monitor.ts";
 import type { Database } from "../table/database.ts";

@@ -1,5 +1,5 @@
 /** Requests that change databases: executed, committed or proposed to the cluster, and tried again while they wait. */
-import { type Json, parseJsonExact, parseSchema, SchemaError } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact, parseSchema, SchemaError } from "@ovnha/client/core";
 import { exhausted, OperationError, refusal, syntaxError } from "../error.ts";
 import { execute } from "../operation/execute.ts";
 import type { Database } from "../table/database.ts";

@@ -1,5 +1,5 @@
 /** The tables of one database, and the schema that they follow. */
-import { type DatabaseSchema, formatSchema, type JsonObject } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, formatSchema, type JsonObject } from "@ovnha/client/core";
 import { partsOf, Table } from "./table.ts";
 
 export class Database {

@@ -1,5 +1,5 @@
 /** A row in memory. Committed rows never change: a transaction replaces them. */
-import type { Datum } from "@ovnha/ovsdb/core";
+import type { Datum } from "@ovnha/client/core";
 
 /** Positions of the columns that every table has. */
 export const UUID = 0;

@@ -1,5 +1,5 @@
 /** One table: its columns by position, its rows, its indexes, and the rows that refer to it weakly. */
-import { type BaseType, type ColumnType, type Datum, findColumn, type TableSchema } from "@ovnha/ovsdb/core";
+import { type BaseType, type ColumnType, type Datum, findColumn, type TableSchema } from "@ovnha/client/core";
 import { defaultDatum, isScalar } from "../value/datum.ts";
 import { Row, UUID, VERSION } from "./row.ts";
 

@@ -1,5 +1,5 @@
 /** The checks of a commit, in the order of ovsdb-server; the first failure is the answer. */
-import type { Datum } from "@ovnha/ovsdb/core";
+import type { Datum } from "@ovnha/client/core";
 import { constraintViolation } from "../error.ts";
 import { VERSION } from "../table/row.ts";
 import type { Change } from "../table/table.ts";

@@ -1,5 +1,5 @@
 /** The content of a database under another schema (`convert`, ovsdb-server(7)). */
-import { type ColumnType, type DatabaseSchema, type Datum, encodeAtom } from "@ovnha/ovsdb/core";
+import { type ColumnType, type DatabaseSchema, type Datum, encodeAtom } from "@ovnha/client/core";
 import { OperationError, syntaxError } from "../error.ts";
 import { Database } from "../table/database.ts";
 import { UUID, VERSION } from "../table/row.ts";

@@ -1,6 +1,6 @@
 /** Unique indexes of tables (RFC 7047 §3.2, `indexes`). */
-import type { Atom, ColumnType, Datum } from "@ovnha/ovsdb/core";
-import { atomText } from "@ovnha/ovsdb/internal";
+import type { Atom, ColumnType, Datum } from "@ovnha/client/core";
+import { atomText } from "@ovnha/client/internal";
 import { constraintViolation } from "../error.ts";
 import { type Row, VERSION } from "../table/row.ts";
 import { type Change, type Column, indexKey, type Table, type TableIndex } from "../table/table.ts";

@@ -1,5 +1,5 @@
 /** Strong references: a row that is referred to cannot go, and a row of a non-root table goes when nothing refers to it. */
-import type { Atom } from "@ovnha/ovsdb/core";
+import type { Atom } from "@ovnha/client/core";
 import { OperationError } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Change, Reference } from "../table/table.ts";

@@ -1,5 +1,5 @@
 /** A transaction under way. It works on the tables themselves and can take everything back. */
-import { Datum } from "@ovnha/ovsdb/core";
+import { Datum } from "@ovnha/client/core";
 import type { Database } from "../table/database.ts";
 import { atomsOf, Row, UUID, VERSION } from "../table/row.ts";
 import type { Change, Table } from "../table/table.ts";

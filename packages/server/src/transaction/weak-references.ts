@@ -1,5 +1,5 @@
 /** Weak references: they vanish with the row that they refer to. */
-import { type Datum, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type Datum, ZERO_UUID } from "@ovnha/client/core";
 import { constraintViolation } from "../error.ts";
 import type { Row } from "../table/row.ts";
 import type { Change, Column, Reference } from "../table/table.ts";

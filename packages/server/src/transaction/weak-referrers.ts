@@ -1,5 +1,5 @@
 /** Which rows refer weakly to a row: kept up to date by every commit, read when a row is deleted. */
-import type { Datum } from "@ovnha/ovsdb/core";
+import type { Datum } from "@ovnha/client/core";
 import type { Change, Reference, Table } from "../table/table.ts";
 
 /** Follows one change of a committed transaction. */

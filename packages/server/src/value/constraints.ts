@@ -1,6 +1,6 @@
 /** Constraints of atoms, with the messages of ovsdb-server. References are checked when a transaction commits. */
-import type { Atom, BaseType, ColumnType, Datum } from "@ovnha/ovsdb/core";
-import { atomText } from "@ovnha/ovsdb/internal";
+import type { Atom, BaseType, ColumnType, Datum } from "@ovnha/client/core";
+import { atomText } from "@ovnha/client/internal";
 import { constraintViolation } from "../error.ts";
 import { isScalar } from "./datum.ts";
 

@@ -8,7 +8,7 @@ import {
   encodeAtom,
   type Json,
   ZERO_UUID,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 
 const EMPTY: Datum = new Datum([], undefined);
 const EMPTY_PAIRS: Datum = new Datum([], []);

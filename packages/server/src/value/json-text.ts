@@ -1,6 +1,6 @@
 /** JSON text as ovsdb-server prints it into its errors: members sorted by their bytes, reals with 15 digits. */
-import { compareAtoms, type Json } from "@ovnha/ovsdb/core";
-import { atomText } from "@ovnha/ovsdb/internal";
+import { compareAtoms, type Json } from "@ovnha/client/core";
+import { atomText } from "@ovnha/client/internal";
 
 /** @param json must not have cycles; its depth is limited by the parser of requests. */
 export function sortedJson(json: Json): string {

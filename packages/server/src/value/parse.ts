@@ -8,7 +8,7 @@ import {
   isId,
   isUuid,
   type Json,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { OperationError, syntaxError } from "../error.ts";
 import { checkAtom } from "./constraints.ts";
 

@@ -2,7 +2,7 @@
 import { startServer } from "../../src/index.ts";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
-import { defineSchema, openDatabase } from "@ovnha/ovsdb";
+import { defineSchema, openDatabase } from "@ovnha/client";
 import { channel } from "node:diagnostics_channel";
 
 const Site = defineSchema({

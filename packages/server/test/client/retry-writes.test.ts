@@ -1,8 +1,8 @@
 /** The option `retryWrites`, on the test server. Its faults lose one request or reply. */
 import { startServer } from "../../src/index.ts";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { socketDialer } from "@ovnha/ovsdb/transport";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import { socketDialer } from "@ovnha/client/transport";
+import type { Dialer } from "@ovnha/client/transport";
 import {
   type Database,
   defineSchema,
@@ -10,7 +10,7 @@ import {
   openDatabase,
   OutcomeUnknownError,
   TransportError,
-} from "@ovnha/ovsdb";
+} from "@ovnha/client";
 
 const strings = { type: { key: "string", min: 0, max: "unlimited" } } as const;
 const Site = defineSchema({

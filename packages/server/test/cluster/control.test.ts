@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { assess, type Control, observe, parseSite, unixctl } from "@ovnha/cluster";
 import { checkCluster, createStandalone, lockState } from "@ovnha/dbfile";
-import { openDatabase } from "@ovnha/ovsdb";
+import { openDatabase } from "@ovnha/client";
 import { rawCall, removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Counter } from "../../src/cluster/coverage.ts";

@@ -1,8 +1,8 @@
 /** What a test can rely on with either engine. */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { defineSchema, type OutcomeUnknownError, openDatabase, openSession } from "@ovnha/ovsdb";
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { defineSchema, type OutcomeUnknownError, openDatabase, openSession } from "@ovnha/client";
+import { ZERO_UUID } from "@ovnha/client/core";
 import { rawCall, realOvs, removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type ClusterMember, ManualClock, startCluster, type StartClusterOptions } from "../../src/index.ts";

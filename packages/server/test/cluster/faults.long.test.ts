@@ -1,6 +1,6 @@
 /** The client of this project with an embedded cluster, through each fault. The test controls the time. */
-import { defineSchema, type OpenOptions, openDatabase, openSession, type OutcomeUnknownError } from "@ovnha/ovsdb";
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { defineSchema, type OpenOptions, openDatabase, openSession, type OutcomeUnknownError } from "@ovnha/client";
+import { ZERO_UUID } from "@ovnha/client/core";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type ClusterMember, ManualClock, startCluster, type StartClusterOptions } from "../../src/index.ts";
 

@@ -1,7 +1,7 @@
 /** Peers that know the ids of the cluster and send anything, and clients of the control socket that do the same. */
 import { once } from "node:events";
-import { type Json, parseEndpoint } from "@ovnha/ovsdb/core";
-import { type JsonRpcMessage, notification } from "@ovnha/ovsdb/transport";
+import { type Json, parseEndpoint } from "@ovnha/client/core";
+import { type JsonRpcMessage, notification } from "@ovnha/client/transport";
 import {
   createClusterImage,
   decodeHeader,

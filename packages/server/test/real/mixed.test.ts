@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseClusterStatus } from "@ovnha/cluster/core";
 import { createCluster, joinCluster } from "@ovnha/dbfile";
-import { filesTls } from "@ovnha/ovsdb/transport";
+import { filesTls } from "@ovnha/client/transport";
 import {
   freePort,
   OvsdbServer,

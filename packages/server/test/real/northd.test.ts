@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import { ovsVersion, SCHEMAS } from "@ovnha/testkit/environment";
 import { runCommand, startProcess, temporaryFolder } from "@ovnha/testkit/processes";
 import { dumpRows, type RawJson } from "@ovnha/testkit/raw-client";

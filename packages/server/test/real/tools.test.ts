@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { JsonObject } from "@ovnha/ovsdb/core";
-import { filesTls } from "@ovnha/ovsdb/transport";
+import type { JsonObject } from "@ovnha/client/core";
+import { filesTls } from "@ovnha/client/transport";
 import { ovsVersion, SCHEMAS } from "@ovnha/testkit/environment";
 import { makePki } from "@ovnha/testkit/pki";
 import { runCommand, temporaryFolder } from "@ovnha/testkit/processes";

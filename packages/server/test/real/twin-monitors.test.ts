@@ -7,7 +7,7 @@ import {
   stringifyJson,
   type TableSchema,
   ZERO_UUID,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { ovsVersion } from "@ovnha/testkit/environment";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";

@@ -2,7 +2,7 @@
 import { ovsVersion } from "@ovnha/testkit/environment";
 import { startStandalone } from "@ovnha/testkit/server";
 import * as fc from "fast-check";
-import { type Json, type JsonObject, parseSchema, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, parseSchema, stringifyJson } from "@ovnha/client/core";
 import { expect, test } from "vitest";
 import { comparable, ordered } from "../support/comparable.ts";
 import { historiesOf, SCHEMA } from "../support/histories.ts";

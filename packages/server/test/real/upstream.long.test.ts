@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
-import { type Json, parseJsonExact } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact } from "@ovnha/client/core";
 import { ovsVersion } from "@ovnha/testkit/environment";
 import { temporaryFolder } from "@ovnha/testkit/processes";
 import { rawCall } from "@ovnha/testkit/raw-client";

@@ -1,5 +1,5 @@
 /** Answers of two servers, without what may differ between them. */
-import { type Json, type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, stringifyJson } from "@ovnha/client/core";
 import type { Answer } from "./peer.ts";
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$/;

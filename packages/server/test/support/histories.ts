@@ -7,7 +7,7 @@ import {
   type JsonObject,
   parseSchema,
   type TableSchema,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 
 export const SCHEMA = {
   name: "Lab",

@@ -1,5 +1,5 @@
 /** A small schema for tests of one server. */
-import { defineSchema, type OpenOptions, openDatabase } from "@ovnha/ovsdb";
+import { defineSchema, type OpenOptions, openDatabase } from "@ovnha/client";
 
 export const LAB_JSON = {
   name: "Lab",

@@ -1,8 +1,8 @@
 /** Two servers behind one face: the one under test, without sockets, and a real ovsdb-server. */
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
-import { FrameReader, type Json, type JsonObject, parseSchema } from "@ovnha/ovsdb/core";
-import { type AcceptedConnection, encodeMessage, request, success } from "@ovnha/ovsdb/transport";
+import { FrameReader, type Json, type JsonObject, parseSchema } from "@ovnha/client/core";
+import { type AcceptedConnection, encodeMessage, request, success } from "@ovnha/client/transport";
 import { dialRemote } from "@ovnha/testkit/raw-client";
 import { Output } from "../../src/session/edge/output.ts";
 import { DatabaseServer } from "../../src/session/server.ts";

@@ -1,7 +1,7 @@
 /** A client that writes any bytes to a socket, and reads only when the test lets it. */
 import { once } from "node:events";
 import type { Socket } from "node:net";
-import { FrameReader, type Json, type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { FrameReader, type Json, type JsonObject, stringifyJson } from "@ovnha/client/core";
 import { dialRemote } from "@ovnha/testkit/raw-client";
 
 export class RawClient implements Disposable {

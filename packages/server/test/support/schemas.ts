@@ -1,5 +1,5 @@
 /** Random schemas: every type of key and value, with constraints, references, indexes and limits. */
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import * as fc from "fast-check";
 
 const TABLES = ["A", "B", "C"];

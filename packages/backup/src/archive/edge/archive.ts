@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
-import { formatBytes } from "@ovnha/ovsdb/internal";
+import { formatBytes } from "@ovnha/client/internal";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { aborted } from "../../store/edge/publish.ts";

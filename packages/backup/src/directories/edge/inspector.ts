@@ -3,7 +3,7 @@ import { readdir, readFile, realpath, stat, statfs } from "node:fs/promises";
 import type { DatabaseLayout } from "@ovnha/cluster/core";
 import { parseSpace, SPACE_FORMAT, usableBytes } from "@ovnha/cluster/internal";
 import { inspect } from "@ovnha/dbfile";
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { ZERO_UUID } from "@ovnha/client/core";
 import type { Runner } from "@ovnha/runner";
 import type { FileIdentity } from "../identity.ts";
 import { BackupError } from "../../error.ts";

@@ -1,5 +1,5 @@
 /** One connection on which a member sends every change of a database. */
-import { type Json, type JsonObject, parseSchema, stringifyJson, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, parseSchema, stringifyJson, ZERO_UUID } from "@ovnha/client/core";
 import { BackupError } from "../../error.ts";
 import { RowSession, type RowSessionOptions } from "../../take/edge/row-session.ts";
 import { isObject, persistentColumns } from "../../take/rows.ts";

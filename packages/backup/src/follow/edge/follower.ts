@@ -1,7 +1,7 @@
 /** Runs the continuous backup of one database: it syncs the current file, and decides when to start the next. */
 import { mkdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { sameSchema } from "@ovnha/ovsdb/internal";
+import { sameSchema } from "@ovnha/client/internal";
 import { uncoveredPeriods } from "../../catalogue/coverage.ts";
 import { describeDoubt, labelFor } from "../../catalogue/identity.ts";
 import { ioError } from "../../store/edge/io-error.ts";

@@ -1,5 +1,5 @@
 /** Keeps asking every member for its cluster, role and log index, each over one lasting connection. */
-import { OutcomeUnknownError } from "@ovnha/ovsdb";
+import { OutcomeUnknownError } from "@ovnha/client";
 import type { Members } from "../../take/edge/ask.ts";
 import { RowSession } from "../../take/edge/row-session.ts";
 import { isRelay } from "../../take/voters.ts";

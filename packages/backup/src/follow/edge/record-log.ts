@@ -2,7 +2,7 @@
 import { closeSync, fstatSync, fsync, ftruncateSync, openSync, readSync, statSync, writeSync } from "node:fs";
 import { promisify } from "node:util";
 import { formatRecord } from "@ovnha/dbfile/core";
-import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { type JsonObject, stringifyJson } from "@ovnha/client/core";
 import { sha1Hex } from "../../take/edge/standalone-writer.ts";
 
 const BUFFER_BYTES = 1024 * 1024;

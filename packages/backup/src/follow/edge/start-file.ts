@@ -1,7 +1,7 @@
 /** Starts a file of a continuous backup: a snapshot, followed by the changes that arrived while it was read. */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { ZERO_UUID } from "@ovnha/client/core";
 import { BackupError } from "../../error.ts";
 import { draftPath, publish, writePartial } from "../../store/edge/publish.ts";
 import { backupName, siteName, streamStateName } from "../../store/names.ts";

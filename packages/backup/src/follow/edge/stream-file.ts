@@ -1,5 +1,5 @@
 /** The file to which a continuous backup is appending, and its state file. */
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import type { IdentityLabel } from "../../store/label.ts";
 import { BackupError } from "../../error.ts";
 import { replaceFile } from "../../store/edge/publish.ts";

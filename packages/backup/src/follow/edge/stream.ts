@@ -1,6 +1,6 @@
 /** Keeps one file of a continuous backup connected to the best member of its cluster. */
-import { type JsonObject, ZERO_UUID } from "@ovnha/ovsdb/core";
-import { sameSchema } from "@ovnha/ovsdb/internal";
+import { type JsonObject, ZERO_UUID } from "@ovnha/client/core";
+import { sameSchema } from "@ovnha/client/internal";
 import {
   type Checkpoint,
   checkpointOf,

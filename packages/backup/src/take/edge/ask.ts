@@ -11,9 +11,9 @@ import {
   statusOf,
   targetsOf,
 } from "@ovnha/cluster/core";
-import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
-import { openSession, type TlsSource } from "@ovnha/ovsdb";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
+import { openSession, type TlsSource } from "@ovnha/client";
+import type { Dialer } from "@ovnha/client/transport";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { listedServers } from "../listed-servers.ts";

@@ -5,8 +5,8 @@
  * for longer than the default election timer. Here the rows are selected by UUID in batches. A monitor reports the previous
  * values of the rows that change meanwhile; the server sends those updates before any later reply (ovsdb-server(7), "Monitor").
  */
-import { OvsdbError } from "@ovnha/ovsdb";
-import { type DatabaseSchema, type Json, type JsonObject, stringifyJson, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { OvsdbError } from "@ovnha/client";
+import { type DatabaseSchema, type Json, type JsonObject, stringifyJson, ZERO_UUID } from "@ovnha/client/core";
 import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { ChangedRows } from "../changed-rows.ts";

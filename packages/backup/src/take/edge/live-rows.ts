@@ -1,6 +1,6 @@
 /** Reads whole tables of a running database from the member that the cluster needs least. */
 import type { ServerRow } from "@ovnha/cluster";
-import { type DatabaseSchema, parseSchema } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, parseSchema } from "@ovnha/client/core";
 import { BackupError } from "../../error.ts";
 import { chooseMembers, withRemote } from "../choose-member.ts";
 import { canPause } from "../can-pause.ts";

@@ -1,7 +1,7 @@
 /** Writes the rows of a database file into a backup while they are read. */
 import { isUtf8 } from "node:buffer";
 import { rmSync } from "node:fs";
-import { type DatabaseSchema, type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { globalTableOf } from "../../catalogue/identity.ts";
 import { StandaloneWriter, type WriterOptions } from "./standalone-writer.ts";
 

@@ -1,10 +1,10 @@
 /** One connection to one server. Whole tables are read from it row by row, in memory that does not grow with them. */
 import { ClusterError, type ServerRow } from "@ovnha/cluster";
 import { formatDuration, selectServer } from "@ovnha/cluster/core";
-import { isUuid, type JsonObject, type RowSink } from "@ovnha/ovsdb/core";
-import { type Json, openSession, OvsdbError, type RawSession, type TlsSource } from "@ovnha/ovsdb";
-import { type Dialer, socketDialer } from "@ovnha/ovsdb/transport";
-import { ZERO_UUID } from "@ovnha/ovsdb/core";
+import { isUuid, type JsonObject, type RowSink } from "@ovnha/client/core";
+import { type Json, openSession, OvsdbError, type RawSession, type TlsSource } from "@ovnha/client";
+import { type Dialer, socketDialer } from "@ovnha/client/transport";
+import { ZERO_UUID } from "@ovnha/client/core";
 import { BackupError } from "../../error.ts";
 import { initialRow, initialText, isObject, textOf } from "../rows.ts";
 

@@ -6,7 +6,7 @@ import type { Site } from "@ovnha/cluster";
 import { ServerNames, withoutSecrets } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
-import type { TlsSource } from "@ovnha/ovsdb";
+import type { TlsSource } from "@ovnha/client";
 import { lastElectionTimerMs } from "../../catalogue/baseline.ts";
 import { readableEntries } from "../../catalogue/edge/read.ts";
 import { ramWarnings } from "../../directories/edge/ram.ts";

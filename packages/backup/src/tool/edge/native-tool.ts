@@ -15,7 +15,7 @@ import {
   joinCluster,
   replay,
 } from "@ovnha/dbfile";
-import { type DatabaseSchema, formatSchema, type Json, parseJsonExact, parseSchema } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, formatSchema, type Json, parseJsonExact, parseSchema } from "@ovnha/client/core";
 import { entryCount } from "../../counts.ts";
 import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";

@@ -1,6 +1,6 @@
 /** Calls ovsdb-tool(1). It checks the exit status and the result, because the program exits with 0 for some failures. */
 import { appliesSchemaChanges } from "@ovnha/dbfile/core";
-import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { BackupError } from "../../error.ts";
 import { makeFile, plain } from "./new-file.ts";
 import { ToolRunner } from "./run-tool.ts";

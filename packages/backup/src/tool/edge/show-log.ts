@@ -8,7 +8,7 @@ import {
   SchemaError,
   stringifyJson,
   ZERO_UUID,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { BackupError } from "../../error.ts";
 import { columnText } from "../column-text.ts";
 

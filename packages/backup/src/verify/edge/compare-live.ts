@@ -1,6 +1,6 @@
 /** Compares the rows of a backup with those of a live database. */
 import type { DatabaseContent } from "@ovnha/dbfile";
-import { OvsdbError } from "@ovnha/ovsdb";
+import { OvsdbError } from "@ovnha/client";
 import { BackupError } from "../../error.ts";
 import type { Servers } from "../../take/edge/ask.ts";
 import { readLiveRows } from "../../take/edge/live-rows.ts";

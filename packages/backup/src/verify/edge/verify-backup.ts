@@ -1,10 +1,10 @@
 /** Checks backups from end to end. It never changes a backup. */
 import { type DatabaseContent, type DbFile, quickCheck } from "@ovnha/dbfile";
 import { checkContent, type ContentFault } from "@ovnha/dbfile/core";
-import type { DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema } from "@ovnha/client/core";
 import { stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import { formatBytes } from "@ovnha/ovsdb/internal";
+import { formatBytes } from "@ovnha/client/internal";
 import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readContinuousEntry, readStreamState } from "../../catalogue/edge/streams.ts";

@@ -9,7 +9,7 @@ import {
   joinCluster,
 } from "@ovnha/dbfile";
 import { createClusterFiles, flatten } from "@ovnha/dbfile/stream";
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import type { JsonObject } from "@ovnha/client/core";
 import * as fc from "fast-check";
 import { ADDRESS, fileBytes, type Format, id, SCHEMA, validRecords } from "./valid-files.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { clientRemote } from "@ovnha/cluster/core";
-import { openSession } from "@ovnha/ovsdb";
+import { openSession } from "@ovnha/client";
 import { freePort, ovsdbTransact } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";

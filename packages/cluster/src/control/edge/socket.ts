@@ -2,10 +2,10 @@
  * The control protocol over its Unix socket: JSON-RPC 1.0 with text in and text out (lib/unixctl.c). Each call has a
  * connection of its own, like ovs-appctl, so a late answer cannot be taken for the answer to another call.
  */
-import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/ovsdb";
-import { socketDialer } from "@ovnha/ovsdb/transport";
+import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/client";
+import { socketDialer } from "@ovnha/client/transport";
 import { ownClock } from "@ovnha/runner";
-import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/internal";
 import { forwarded } from "../../arguments.ts";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";

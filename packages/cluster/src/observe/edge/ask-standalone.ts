@@ -1,6 +1,6 @@
 /** Asks the standalone servers of one database which of them is active, and whether the others have its rows. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import type { Target } from "../../site/targets.ts";
 import {
   differences,

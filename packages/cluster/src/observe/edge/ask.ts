@@ -9,8 +9,8 @@ import {
   TlsError,
   type TlsSource,
   TransportError,
-} from "@ovnha/ovsdb";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+} from "@ovnha/client";
+import type { Dialer } from "@ovnha/client/transport";
 import { ownClock, RunnerError } from "@ovnha/runner";
 import { forwarded } from "../../arguments.ts";
 import type { Control } from "../../control/control.ts";

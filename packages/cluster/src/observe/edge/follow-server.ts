@@ -1,6 +1,6 @@
 /** Follows the row of one database in `_Server` until the signal is aborted. It connects again after a restart. */
-import { type Json, OvsdbError, openSession, type RawSession, type TlsSource } from "@ovnha/ovsdb";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import { type Json, OvsdbError, openSession, type RawSession, type TlsSource } from "@ovnha/client";
+import type { Dialer } from "@ovnha/client/transport";
 import { forwarded } from "../../arguments.ts";
 import { ClusterError } from "../../error.ts";
 import type { Target } from "../../site/targets.ts";

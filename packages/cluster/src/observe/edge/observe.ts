@@ -2,9 +2,9 @@
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setMaxListeners } from "node:events";
-import type { TlsSource } from "@ovnha/ovsdb";
-import type { Dialer } from "@ovnha/ovsdb/transport";
-import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
+import type { TlsSource } from "@ovnha/client";
+import type { Dialer } from "@ovnha/client/transport";
+import { followAbort, unfollowAbort } from "@ovnha/client/internal";
 import { ClusterError } from "../../error.ts";
 import { type MemberAccess, type Target, targetsOf } from "../../site/targets.ts";
 import { type Answer, answered, type MemberObservation, type Observation, serverRowOf, statusOf } from "../types.ts";

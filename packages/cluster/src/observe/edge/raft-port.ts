@@ -1,5 +1,5 @@
 /** Recognizes a Raft port, which accepts a client's connection but never answers its requests. */
-import type { RawSession } from "@ovnha/ovsdb";
+import type { RawSession } from "@ovnha/client";
 import { ownClock } from "@ovnha/runner";
 import { ClusterError } from "../../error.ts";
 

@@ -3,7 +3,7 @@
  * Control sockets are asked regularly, and immediately when a monitor reports a change.
  */
 import { setMaxListeners } from "node:events";
-import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/internal";
 import { ClusterError } from "../../error.ts";
 import { type ObservedChange, changesSince, hasChanged, type Known } from "../changes.ts";
 import { accessesOf } from "../../reach/edge/access.ts";

@@ -1,5 +1,5 @@
 /** Decides what to read about the rows and values that a transaction error names. It knows schemas, but no table of OVN. */
-import { type DatabaseSchema, isUuid, type Json, type TableSchema } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, isUuid, type Json, type TableSchema } from "@ovnha/client/core";
 
 /** A row with the values by which people know it. */
 export type FoundRow = {

@@ -1,5 +1,5 @@
 /** How the members of a site are observed. */
-import { filesTls, type TlsSource } from "@ovnha/ovsdb";
+import { filesTls, type TlsSource } from "@ovnha/client";
 import { type DatabaseAccess, type HostAccess, type MemberAccess, targetsOf } from "../../site/targets.ts";
 import { ownPortOf, portOf, remotesForClients, socketOf } from "../../site/client-remote.ts";
 import type { DatabaseKey, DatabaseLayout } from "../../site/profile.ts";

@@ -1,6 +1,6 @@
 /** Connects clients to the servers of a site, also where this machine reaches nothing but ssh or the API server of Kubernetes. */
-import { type OvsdbError, TransportError } from "@ovnha/ovsdb";
-import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
+import { type OvsdbError, TransportError } from "@ovnha/client";
+import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
 import {
   type Connection,
   type Dialer,
@@ -8,7 +8,7 @@ import {
   type SocketOptions,
   socketDialer,
   streamDialer,
-} from "@ovnha/ovsdb/transport";
+} from "@ovnha/client/transport";
 import { formatDuration } from "../../input/quantities.ts";
 import { clientRemote, portOf, socketOf } from "../../site/client-remote.ts";
 import type { DatabaseKey } from "../../site/profile.ts";

@@ -1,5 +1,5 @@
 /** Asks a server with `ovsdb-client`, where a runner runs. */
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import type { Runner } from "@ovnha/runner";
 import { endingOf, lastWords, noAnswerReason } from "../../control/tool-failure.ts";
 import { ClusterError } from "../../error.ts";

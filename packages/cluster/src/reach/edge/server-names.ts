@@ -1,8 +1,8 @@
 /** Finds the servers behind host names, for callers that count members. */
-import { openSession, type TlsSource } from "@ovnha/ovsdb";
-import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
-import { hasHostName, mayBeSeveralServers } from "@ovnha/ovsdb/internal";
-import { lookupEndpoints, type NetworkEndpoint } from "@ovnha/ovsdb/transport";
+import { openSession, type TlsSource } from "@ovnha/client";
+import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
+import { hasHostName, mayBeSeveralServers } from "@ovnha/client/internal";
+import { lookupEndpoints, type NetworkEndpoint } from "@ovnha/client/transport";
 import { networkEndpoint } from "../../address.ts";
 import { DATABASE_KEYS } from "../../site/profile.ts";
 import { siteOfRemotes, withInterconnect } from "../../site/remotes.ts";

@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, normalize, resolve } from "node:path";
 import { archiveOf } from "@ovnha/dbfile/stream";
-import { shellWord } from "@ovnha/ovsdb/internal";
+import { shellWord } from "@ovnha/client/internal";
 import { ClusterError } from "../../error.ts";
 import { textOfBytes } from "../../input/text.ts";
 import { parseSite } from "../parse.ts";

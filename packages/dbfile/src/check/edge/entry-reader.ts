@@ -1,7 +1,7 @@
 /** Reads single entries of files that were examined before. */
 import { createHash } from "node:crypto";
 import { decodeRecord, type EntryRecord } from "@ovnha/raft";
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import type { Budget } from "../../budget.ts";
 import { DbFileError } from "../../error.ts";
 import { openReadableFile, type ReadableFile } from "../../file/edge/file.ts";

@@ -1,6 +1,6 @@
 /** Writes rows as the first two records of a standalone file. */
 import type { FileHandle } from "node:fs/promises";
-import { stringifyJson } from "@ovnha/ovsdb/core";
+import { stringifyJson } from "@ovnha/client/core";
 import type { DatabaseContent } from "../../rows/database-content.ts";
 import { paced } from "../../file/edge/pace.ts";
 import { textPieces } from "../../scan/slices.ts";

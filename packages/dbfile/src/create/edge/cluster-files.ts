@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { type FileHandle, rm } from "node:fs/promises";
 import { basename } from "node:path";
-import { stringifyJson } from "@ovnha/ovsdb/core";
+import { stringifyJson } from "@ovnha/client/core";
 import { type DiskImage, encodeHeader, encodeRecord } from "@ovnha/raft";
 import { type FromFile, readSchema, schemaText, withoutEphemeral } from "../../content/content.ts";
 import { DbFileError } from "../../error.ts";

@@ -1,5 +1,5 @@
 /** Writes smaller copies of database files, without their history. */
-import { formatSchema, stringifyJson, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { formatSchema, stringifyJson, ZERO_UUID } from "@ovnha/client/core";
 import type { FileFinding } from "../../check/finding.ts";
 import { lastEid } from "../../check/log-matching.ts";
 import type { MemberLog } from "../../check/member-log.ts";

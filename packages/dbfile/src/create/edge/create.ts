@@ -1,6 +1,6 @@
 /** Creates database files. */
 import { randomBytes } from "node:crypto";
-import { type DatabaseSchema, randomUuid, stringifyJson, type Json } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, randomUuid, stringifyJson, type Json } from "@ovnha/client/core";
 import { createClusterImage, encodeHeader, encodeRecord, joinClusterImage } from "@ovnha/raft";
 import type { LeftOut } from "../../content/content-rules.ts";
 import {

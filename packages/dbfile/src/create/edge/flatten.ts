@@ -1,6 +1,6 @@
 /** Writes the rows of any file as a standalone file with one transaction. */
 import type { FileHandle } from "node:fs/promises";
-import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { type JsonObject, stringifyJson } from "@ovnha/client/core";
 import type { FileRow } from "../../content/content.ts";
 import { DbFileError } from "../../error.ts";
 import { DbFile, type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";

@@ -9,7 +9,7 @@ import type { FoundDatabase } from "../../form/found.ts";
 import { decodeOutlined, type FileRecord } from "../../record/file-record.ts";
 import { parseBytes } from "../../scan/text.ts";
 import { type Span, Window } from "../../scan/window.ts";
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import type { Magic } from "../../record/record.ts";
 import { RecordReader, type Walked, type WalkOptions, WINDOW_BYTES } from "../../record/record-reader.ts";
 import * as signatures from "../../signatures.ts";

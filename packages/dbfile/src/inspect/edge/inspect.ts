@@ -1,5 +1,5 @@
 /** Describes a file without reading its rows. */
-import type { Json } from "@ovnha/ovsdb/core";
+import type { Json } from "@ovnha/client/core";
 import { DbFileError } from "../../error.ts";
 import { refuseJoining } from "../../replay/replay.ts";
 import { describe, type Inspection } from "../inspect.ts";

@@ -1,5 +1,5 @@
 /** Checks a large standalone file in little memory. */
-import type { DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema } from "@ovnha/client/core";
 import { readSchema } from "../../content/content.ts";
 import { DbFileError } from "../../error.ts";
 import { type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";

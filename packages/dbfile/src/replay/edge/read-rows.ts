@@ -1,5 +1,5 @@
 /** Reads the rows of a file in little memory. */
-import type { DatabaseSchema, Json } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema, Json } from "@ovnha/client/core";
 import { DbFileError } from "../../error.ts";
 import { type DbFile, type DbFileOrPath, type OpenFileOptions, withDbFile } from "../../file/edge/db-file.ts";
 import { newBudget } from "../../file/edge/memory.ts";

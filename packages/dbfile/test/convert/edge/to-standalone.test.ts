@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type Json, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, stringifyJson } from "@ovnha/client/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import {
   clusterToStandalone,

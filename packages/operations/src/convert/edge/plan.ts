@@ -2,7 +2,7 @@
 import { observe } from "@ovnha/cluster";
 import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Observation, type Site } from "@ovnha/cluster/core";
 import { advised, branchOf, ovnha, releaseOf } from "@ovnha/cluster/internal";
-import { formatSchema, stringifyJson } from "@ovnha/ovsdb/core";
+import { formatSchema, stringifyJson } from "@ovnha/client/core";
 import { GATE_EXTRAS } from "../../execute/gate/edge/hosts.ts";
 import { type PassOptions, passGate } from "../../execute/gate/edge/pass.ts";
 import { gate, type GateReason, OF_RESTARTS, withOption } from "../../execute/gate/gate.ts";

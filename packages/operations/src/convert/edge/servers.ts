@@ -1,7 +1,7 @@
 /** Reaches the servers through their local sockets, because Southbound's access control lets no other client convert. */
 import { DATABASE_NAMES, type DatabaseKey, type SiteMember } from "@ovnha/cluster/core";
 import { clientCommand } from "@ovnha/cluster/internal";
-import { type DatabaseSchema, parseJsonExact, parseSchema } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, parseJsonExact, parseSchema } from "@ovnha/client/core";
 import { PlanError } from "../../plan/error.ts";
 import type { Places } from "../../survey/edge/places.ts";
 

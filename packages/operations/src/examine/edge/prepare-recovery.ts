@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { formatDuration, assess, ClusterError, type Site } from "@ovnha/cluster/core";
 import { canCommit } from "@ovnha/cluster/internal";
-import { withRemedy } from "@ovnha/ovsdb/internal";
+import { withRemedy } from "@ovnha/client/internal";
 import { withChartBackups } from "../../memory/edge/chart-backups.ts";
 import { withOffsiteBackups } from "../../memory/edge/offsite.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";

@@ -1,6 +1,6 @@
 /** Whether the conditions of a plan hold that are asked at hosts and servers. The watcher judges the others. */
 import { digestFile } from "@ovnha/backup";
-import { formatBytes } from "@ovnha/ovsdb/internal";
+import { formatBytes } from "@ovnha/client/internal";
 import { plural } from "../../plan/plural.ts";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";

@@ -10,7 +10,7 @@ import {
 } from "@ovnha/cluster/core";
 import { callNorthd } from "@ovnha/cluster/internal";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
-import { openSession, type RawSession } from "@ovnha/ovsdb";
+import { openSession, type RawSession } from "@ovnha/client";
 import { PlanError } from "../../plan/error.ts";
 import { serverRef } from "../../plan/server.ts";
 import type { Places } from "../../survey/edge/places.ts";

@@ -6,7 +6,7 @@ import type { DatabaseKey } from "@ovnha/cluster/core";
 import { openDbFile } from "@ovnha/dbfile";
 import { formatRecord } from "@ovnha/dbfile/core";
 import { type Flattened, flatten, schemaOf } from "@ovnha/dbfile/stream";
-import { type Json, type JsonObject, parseSchema } from "@ovnha/ovsdb/core";
+import { type Json, type JsonObject, parseSchema } from "@ovnha/client/core";
 import { isSamePort, type ServerSettings, settingsToKeep } from "../../plan/server-settings.ts";
 import { readSettingsTable } from "../../survey/edge/server-settings.ts";
 

@@ -1,6 +1,6 @@
 /** Sends one notification to the Raft port of a server. */
-import { type Endpoint, type JsonObject, parseEndpoint } from "@ovnha/ovsdb/core";
-import { notification, request, socketDialer } from "@ovnha/ovsdb/transport";
+import { type Endpoint, type JsonObject, parseEndpoint } from "@ovnha/client/core";
+import { notification, request, socketDialer } from "@ovnha/client/transport";
 import type { ServerRef } from "../../plan/step.ts";
 import type { Context } from "./context.ts";
 

@@ -2,7 +2,7 @@
 import { elapsedBetween, type FoundNotice, type Site } from "@ovnha/cluster/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
-import { withRemedy } from "@ovnha/ovsdb/internal";
+import { withRemedy } from "@ovnha/client/internal";
 import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";

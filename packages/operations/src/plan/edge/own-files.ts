@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { lstat, mkdir, open, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
-import { formatBytes } from "@ovnha/ovsdb/internal";
+import { formatBytes } from "@ovnha/client/internal";
 import { PlanError } from "../error.ts";
 import { commandText } from "../text.ts";
 import { followLink, checkPath, pathParts, type PathPart, type Trusted } from "@ovnha/backup/core";

@@ -2,7 +2,7 @@
 import { hasUnrequestedTag, PORT_TABLE } from "../vlan-tags.ts";
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
 import { countRows } from "@ovnha/dbfile/stream";
-import { type DatabaseSchema, RowCodec, type Uuid } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, RowCodec, type Uuid } from "@ovnha/client/core";
 import type { SourceFacts } from "../facts.ts";
 import { ForeignRows, ownershipColumns } from "../foreign-rows.ts";
 

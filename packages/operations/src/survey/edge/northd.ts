@@ -1,7 +1,7 @@
 /** What a survey shows of ovn-northd. */
 import type { MemberClients, ServiceReading } from "@ovnha/cluster/core";
 import { globalRowOf, readClients, readStoppedNorthd } from "@ovnha/cluster/internal";
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import { z } from "zod";
 import type { NorthdState } from "../facts.ts";
 import type { Places } from "./places.ts";

@@ -1,5 +1,5 @@
 /** Where actions and checks are carried out: the hosts of the members, their tools, and this machine. */
-import type { TlsSource } from "@ovnha/ovsdb";
+import type { TlsSource } from "@ovnha/client";
 import { hostRunners, tlsOf } from "@ovnha/cluster";
 import { HERE, runnerAt, type Site } from "@ovnha/cluster/core";
 import { Host } from "@ovnha/backup";

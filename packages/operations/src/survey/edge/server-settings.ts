@@ -4,8 +4,8 @@ import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { clientRemote, DATABASE_NAMES, type DatabaseKey, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
 import { mayAccept, networkEndpoint } from "@ovnha/cluster/internal";
 import { type DbFile, type ListedRow, listRows, openDbFile } from "@ovnha/dbfile";
-import { openSession } from "@ovnha/ovsdb";
-import type { JsonObject } from "@ovnha/ovsdb/core";
+import { openSession } from "@ovnha/client";
+import type { JsonObject } from "@ovnha/client/core";
 import { z } from "zod";
 import { serverRef } from "../../plan/server.ts";
 import {

@@ -1,5 +1,5 @@
 /** Questions to servers: over a socket from this machine, or through `ovsdb-client` and `ovs-appctl` at the member. */
-import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
+import { type Json, openSession, type TlsSource } from "@ovnha/client";
 import { ownClock } from "@ovnha/runner";
 import { PlanError } from "../../plan/error.ts";
 import type { Host } from "@ovnha/backup";

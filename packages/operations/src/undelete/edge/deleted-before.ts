@@ -2,7 +2,7 @@
 import type { DatabaseContent, DbFile, TableRows } from "@ovnha/dbfile";
 import type { FoundRow } from "@ovnha/dbfile/stream";
 import { NAME_COLUMNS, REFERRING_TABLES } from "@ovnha/ovn/internal";
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
+import type { Json, JsonObject } from "@ovnha/client/core";
 import { stateAt, transactionsOf } from "../../survey/edge/member-logs.ts";
 import type { TableRow } from "../lost-rows.ts";
 

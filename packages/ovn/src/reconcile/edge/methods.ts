@@ -1,5 +1,5 @@
 /** The methods that the reconciler adds to the Northbound database. */
-import type { Database, OpenOptions, WaitOptions } from "@ovnha/ovsdb";
+import type { Database, OpenOptions, WaitOptions } from "@ovnha/client";
 import { type OvnVerbs, recordVerbs } from "../../verbs/verbs.ts";
 import type { DesiredState } from "../desired.ts";
 import type { ExportFilter } from "../export.ts";

@@ -10,8 +10,8 @@ import {
   TimeoutError,
   ValueError,
   type WaitOptions,
-} from "@ovnha/ovsdb";
-import { followAbort, unfollowAbort } from "@ovnha/ovsdb/internal";
+} from "@ovnha/client";
+import { followAbort, unfollowAbort } from "@ovnha/client/internal";
 import { checkMethods, forwarded } from "../../arguments.ts";
 import * as signatures from "../../signatures.ts";
 import type { Lists } from "../describe.ts";

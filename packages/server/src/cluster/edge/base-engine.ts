@@ -1,5 +1,5 @@
 /** What both engines share: the network between the members, and the listeners for their changes. */
-import type { Clock } from "@ovnha/ovsdb/transport";
+import type { Clock } from "@ovnha/client/transport";
 import type { ClusterMember } from "../types.ts";
 import { Network } from "./network.ts";
 

@@ -1,6 +1,6 @@
 /** One request to one server, on a connection of its own. */
-import { type Endpoint, formatEndpoint, type Json, stringifyJson } from "@ovnha/ovsdb/core";
-import { type Dialer, request } from "@ovnha/ovsdb/transport";
+import { type Endpoint, formatEndpoint, type Json, stringifyJson } from "@ovnha/client/core";
+import { type Dialer, request } from "@ovnha/client/transport";
 
 /** Returns the result. @throws Error if the server refuses the request, closes the connection, or needs more than `limitMs`. */
 export function call(

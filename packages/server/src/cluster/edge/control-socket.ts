@@ -1,7 +1,7 @@
 /** The control socket of a member, for `ovs-appctl` and everything that uses it (ovs-appctl(8)). */
 import { resolve } from "node:path";
-import type { Json } from "@ovnha/ovsdb/core";
-import { failure, listen, type Listener, success } from "@ovnha/ovsdb/transport";
+import type { Json } from "@ovnha/client/core";
+import { failure, listen, type Listener, success } from "@ovnha/client/transport";
 import { type Controlled, runCommand } from "../commands.ts";
 import type { Life } from "./life.ts";
 

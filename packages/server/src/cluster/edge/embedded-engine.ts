@@ -1,7 +1,7 @@
 /** Members in this process, with OVSDB's own Raft between them. */
 import { resolve } from "node:path";
-import { formatEndpoint } from "@ovnha/ovsdb/core";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import { formatEndpoint } from "@ovnha/client/core";
+import type { Dialer } from "@ovnha/client/transport";
 import { ZERO_UUID } from "@ovnha/raft";
 import { memoryTransport } from "../../session/edge/memory.ts";
 import type { ClusterEngine, Loss } from "../types.ts";

@@ -1,7 +1,7 @@
 /** What the members of a new cluster start from, with either engine. */
 import { existsSync, mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Clock } from "@ovnha/ovsdb/transport";
+import type { Clock } from "@ovnha/client/transport";
 import { createClusterImage, type DiskImage, type Profile } from "@ovnha/raft";
 import type { Database } from "../../table/database.ts";
 import { contentOf } from "../../transaction/log-record.ts";

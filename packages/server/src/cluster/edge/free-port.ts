@@ -1,7 +1,7 @@
 /** Ports for members. A member that is stopped must find its port free when it starts again. */
 import { randomInt } from "node:crypto";
 import { createSocket, type Socket } from "node:dgram";
-import { listen } from "@ovnha/ovsdb/transport";
+import { listen } from "@ovnha/client/transport";
 
 /** Below the ports that operating systems give to outgoing connections. */
 const [FIRST, LAST] = [11_000, 19_999];

@@ -1,5 +1,5 @@
 /** What an operating system does for a process: timers and connections that freeze with it and end with it. */
-import type { Clock, Connection, ConnectionEvents } from "@ovnha/ovsdb/transport";
+import type { Clock, Connection, ConnectionEvents } from "@ovnha/client/transport";
 
 /** Events of one connection that wait while the process is paused. One more closes the connection. */
 const HELD_EVENTS_MAX = 20_000;

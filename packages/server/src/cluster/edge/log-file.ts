@@ -1,6 +1,6 @@
 /** The log of a member, in the format of ovsdb-server, so that `ovnha doctor` can read it. */
 import { appendFileSync } from "node:fs";
-import type { Clock } from "@ovnha/ovsdb/transport";
+import type { Clock } from "@ovnha/client/transport";
 import { LogLevels, type LogModule } from "../log-levels.ts";
 
 export type Level = "INFO" | "WARN" | "ERR" | "EMER";

@@ -1,5 +1,5 @@
 /** Time that passes only when a test lets it. */
-import { type Clock, systemClock } from "@ovnha/ovsdb/transport";
+import { type Clock, systemClock } from "@ovnha/client/transport";
 
 /** Turns of the event loop between two timers. A client that writes without a break cannot stop the time. */
 const TURNS_MAX = 200;

@@ -13,9 +13,9 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { parseRecordHeader } from "@ovnha/dbfile/core";
-import { type Json, parseJsonExact, stringifyJson } from "@ovnha/ovsdb/core";
+import { type Json, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
-import { shellWord } from "@ovnha/ovsdb/internal";
+import { shellWord } from "@ovnha/client/internal";
 import { lockFile } from "../../file/edge/lock.ts";
 import { createAnew, sha1Hex, syncFolder, warnTorn, writeRecord } from "../../file/edge/record.ts";
 import type { Disk, OpenFile } from "./disk.ts";

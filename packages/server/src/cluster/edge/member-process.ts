@@ -1,5 +1,5 @@
 /** One run of an embedded member, from its start to its end: what a process of ovsdb-server is to a real member. */
-import type { Clock, TlsSource } from "@ovnha/ovsdb/transport";
+import type { Clock, TlsSource } from "@ovnha/client/transport";
 import { type Effects, isConnected, type Profile, RaftError, type RaftNode, snapshotGain } from "@ovnha/raft";
 import { Clients } from "../../session/edge/clients.ts";
 import { type ClientListener, listenFor } from "../../session/edge/listener.ts";

@@ -1,6 +1,6 @@
 /** Cuts and delays between members. They act at the member that dials, which knows both ends of a connection. */
-import { formatEndpoint } from "@ovnha/ovsdb/core";
-import type { Clock, Connection, Dialer } from "@ovnha/ovsdb/transport";
+import { formatEndpoint } from "@ovnha/client/core";
+import type { Clock, Connection, Dialer } from "@ovnha/client/transport";
 
 /** Events that wait in one direction of a connection. One more closes the connection, as TCP gives up. */
 const WAITING_MAX = 20_000;

@@ -1,5 +1,5 @@
 /** The sessions of a member with the other members: JSON-RPC notifications, inactivity probes, and new attempts. */
-import { type Json, parseEndpoint } from "@ovnha/ovsdb/core";
+import { type Json, parseEndpoint } from "@ovnha/client/core";
 import {
   type Connection,
   type Dialer,
@@ -7,7 +7,7 @@ import {
   notification,
   request,
   success,
-} from "@ovnha/ovsdb/transport";
+} from "@ovnha/client/transport";
 import { type Arrival, decodeRaftMessage, encodeRaftMessage, type Message } from "@ovnha/raft";
 import type { Connect, Life } from "./life.ts";
 

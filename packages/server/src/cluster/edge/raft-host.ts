@@ -1,5 +1,5 @@
 /** Runs one Raft node: passes it what arrives, and carries out its effects on sessions, file and timers. */
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import type { Dialer } from "@ovnha/client/transport";
 import {
   type Arrival,
   appliedEid,

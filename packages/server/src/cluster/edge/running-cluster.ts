@@ -1,7 +1,7 @@
 /** A cluster as a test uses it: members, waits and faults. */
 import { withoutEphemeral } from "@ovnha/dbfile/core";
-import { parseEndpoint } from "@ovnha/ovsdb/core";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import { parseEndpoint } from "@ovnha/client/core";
+import type { Dialer } from "@ovnha/client/transport";
 import { type InitialContent, readSchema } from "../../file/edge/load.ts";
 import { Database } from "../../table/database.ts";
 import type { ClusterEngine, ClusterMember } from "../types.ts";

@@ -1,7 +1,7 @@
 /** How members reach each other: through sockets, or inside this process. */
 import { resolve } from "node:path";
-import { type Endpoint, formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
-import { type Dialer, listen, socketDialer, type TlsSource } from "@ovnha/ovsdb/transport";
+import { type Endpoint, formatEndpoint, parseEndpoint } from "@ovnha/client/core";
+import { type Dialer, listen, socketDialer, type TlsSource } from "@ovnha/client/transport";
 import { memoryTransport } from "../../session/edge/memory.ts";
 import type { Connect } from "./life.ts";
 import { ArgumentError } from "../../error.ts";

@@ -10,7 +10,7 @@ import {
   OperationEncoder,
   parseSchema,
   type SchemaLiteral,
-} from "@ovnha/ovsdb/core";
+} from "@ovnha/client/core";
 import { OperationError, ArgumentError } from "../../error.ts";
 import { execute } from "../../operation/execute.ts";
 import { readInto } from "../../operation/row.ts";

@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { createStandalone, DbFileError, type FileRow, openDbFile } from "@ovnha/dbfile";
-import { type JsonObject, stringifyJson } from "@ovnha/ovsdb/core";
+import { type JsonObject, stringifyJson } from "@ovnha/client/core";
 import { OperationError } from "../../error.ts";
 import type { Store } from "../../session/served.ts";
 import type { Database } from "../../table/database.ts";

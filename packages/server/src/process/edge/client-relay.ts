@@ -1,12 +1,12 @@
 /** Passes messages between clients and real servers, and causes the faults that ovsdb-server has no command for. */
-import { type Json, parseEndpoint, stringifyJson, ZERO_UUID } from "@ovnha/ovsdb/core";
+import { type Json, parseEndpoint, stringifyJson, ZERO_UUID } from "@ovnha/client/core";
 import {
   type AcceptedConnection,
   type ConnectionEvents,
   type JsonRpcMessage,
   request,
   socketDialer,
-} from "@ovnha/ovsdb/transport";
+} from "@ovnha/client/transport";
 import type { Loss } from "../../cluster/types.ts";
 import { Output } from "../../session/edge/output.ts";
 import type { Reply } from "../../session/session.ts";

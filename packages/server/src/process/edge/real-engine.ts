@@ -7,7 +7,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { parseEndpoint } from "@ovnha/ovsdb/core";
+import { parseEndpoint } from "@ovnha/client/core";
 import {
   type Connection,
   type Dialer,
@@ -16,7 +16,7 @@ import {
   listen,
   socketDialer,
   systemClock,
-} from "@ovnha/ovsdb/transport";
+} from "@ovnha/client/transport";
 import { BaseEngine } from "../../cluster/edge/base-engine.ts";
 import { type EngineOptions, imagesOf, place } from "../../cluster/edge/first-files.ts";
 import { freePort } from "../../cluster/edge/free-port.ts";

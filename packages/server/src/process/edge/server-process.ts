@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { socketDialer } from "@ovnha/ovsdb/transport";
+import { socketDialer } from "@ovnha/client/transport";
 import { call } from "../../cluster/edge/call.ts";
 import { startChild } from "./child.ts";
 import { ArgumentError } from "../../error.ts";

@@ -1,6 +1,6 @@
 /** Follows what a real server reports about its database in `_Server` (ovsdb-server(5)). */
-import type { Json, JsonObject } from "@ovnha/ovsdb/core";
-import { type Connection, request, socketDialer } from "@ovnha/ovsdb/transport";
+import type { Json, JsonObject } from "@ovnha/client/core";
+import { type Connection, request, socketDialer } from "@ovnha/client/transport";
 import type { ServerProcess } from "./server-process.ts";
 
 type State = { readonly isLeader: boolean; readonly isConnected: boolean; readonly index: number };

@@ -5,8 +5,8 @@ import {
   type ConnectionEvents,
   type JsonRpcMessage,
   systemClock,
-} from "@ovnha/ovsdb/transport";
-import type { Json } from "@ovnha/ovsdb/core";
+} from "@ovnha/client/transport";
+import type { Json } from "@ovnha/client/core";
 import { CLIENTS_MAX } from "../../limits.ts";
 import type { DatabaseServer } from "../server.ts";
 import { createSession, post, type Session } from "../session.ts";

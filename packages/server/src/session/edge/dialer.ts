@@ -1,6 +1,6 @@
 /** Connections that the server opens itself, to a client that listens (ovsdb(7), active connection methods). */
-import { parseEndpoint } from "@ovnha/ovsdb/core";
-import { type AcceptedConnection, type ConnectionEvents, socketDialer, type TlsSource } from "@ovnha/ovsdb/transport";
+import { parseEndpoint } from "@ovnha/client/core";
+import { type AcceptedConnection, type ConnectionEvents, socketDialer, type TlsSource } from "@ovnha/client/transport";
 import { REQUEST_BYTES_MAX } from "../../limits.ts";
 import type { Clients } from "./clients.ts";
 import { ArgumentError } from "../../error.ts";

@@ -1,7 +1,7 @@
 /** Sockets on which clients connect. */
 import { isUtf8 } from "node:buffer";
-import { listen, type TlsSource } from "@ovnha/ovsdb/transport";
-import { formatEndpoint, parseEndpoint } from "@ovnha/ovsdb/core";
+import { listen, type TlsSource } from "@ovnha/client/transport";
+import { formatEndpoint, parseEndpoint } from "@ovnha/client/core";
 import { REQUEST_BYTES_MAX } from "../../limits.ts";
 import type { Clients } from "./clients.ts";
 import { ArgumentError } from "../../error.ts";

@@ -1,5 +1,5 @@
 /** Connections without sockets: a client and a server in one process hand bytes to each other. */
-import { type Endpoint, FrameReader, OvsdbError, type RowSink } from "@ovnha/ovsdb/core";
+import { type Endpoint, FrameReader, OvsdbError, type RowSink } from "@ovnha/client/core";
 import {
   type AcceptedConnection,
   type ConnectionEvents,
@@ -7,7 +7,7 @@ import {
   type Dialer,
   encodeMessage,
   type JsonRpcMessage,
-} from "@ovnha/ovsdb/transport";
+} from "@ovnha/client/transport";
 import type { Clients } from "./clients.ts";
 
 /** Bytes of a client that may wait for a server that does not read; as on a socket, the connection then ends. */

@@ -6,7 +6,7 @@ import {
   notification,
   request,
   success,
-} from "@ovnha/ovsdb/transport";
+} from "@ovnha/client/transport";
 import type { Reply } from "../session.ts";
 
 /** Characters that may wait in the connection. The rest stays in the outbox, and later updates are merged. */

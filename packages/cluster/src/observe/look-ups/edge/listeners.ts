@@ -1,5 +1,5 @@
 /** Asks a server where it listens for clients. */
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import type { Target } from "../../../site/targets.ts";
 import { type AskOptions, askTransaction, controlOf, timed } from "../../edge/ask.ts";
 

@@ -1,5 +1,5 @@
 /** Looks up the rows that a transaction error names. It counts before it reads, so no reply grows with the database. */
-import type { DatabaseSchema } from "@ovnha/ovsdb/core";
+import type { DatabaseSchema } from "@ovnha/client/core";
 import { z } from "zod";
 import { DATABASE_OF, type Target } from "../../../site/targets.ts";
 import { countMatches, isSafeToCount } from "../../edge/count-rows.ts";

@@ -2,7 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { text } from "node:stream/consumers";
-import { openSession } from "@ovnha/ovsdb";
+import { openSession } from "@ovnha/client";
 import type { CertificateSample } from "../types.ts";
 import type { Reach } from "./questions.ts";
 

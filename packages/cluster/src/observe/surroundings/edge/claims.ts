@@ -1,5 +1,5 @@
 /** Watches which chassis claim which ports. It monitors changes only, so the size of Southbound does not matter. */
-import { openSession } from "@ovnha/ovsdb";
+import { openSession } from "@ovnha/client";
 import { z } from "zod";
 import { type Observation, serverRowOf } from "../../types.ts";
 import { DATABASE_OF } from "../../../site/targets.ts";

@@ -1,5 +1,5 @@
 /** Reads what makes a database grow: the sizes of its tables, and the rows that keep changing. */
-import type { Json } from "@ovnha/ovsdb";
+import type { Json } from "@ovnha/client";
 import { z } from "zod";
 import type { Target } from "../../../site/targets.ts";
 import { askLog, askTransaction } from "../../edge/ask.ts";

@@ -1,6 +1,6 @@
 /** Questions to the members besides those of an observation. Members that are down cost no time. */
 import { setMaxListeners } from "node:events";
-import { type DatabaseSchema, type Json, parseSchema } from "@ovnha/ovsdb/core";
+import { type DatabaseSchema, type Json, parseSchema } from "@ovnha/client/core";
 import { localRunner } from "@ovnha/runner";
 import { z } from "zod";
 import { forwarded } from "../../../arguments.ts";

@@ -2,8 +2,8 @@
 import { formatDuration } from "@ovnha/cluster/core";
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/ovsdb";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/client";
+import type { Dialer } from "@ovnha/client/transport";
 import { forwarded } from "../../../arguments.ts";
 import { type Call, findTarget, GONE, readIndex, refusalIn } from "../../probe/edge/write.ts";
 import { type ProbeTarget, probeOperations } from "../../probe/test-write.ts";

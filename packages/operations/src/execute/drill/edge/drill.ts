@@ -2,7 +2,7 @@
 import { tlsOf } from "@ovnha/cluster";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { ClusterError } from "@ovnha/cluster/core";
-import { withRemedy } from "@ovnha/ovsdb/internal";
+import { withRemedy } from "@ovnha/client/internal";
 import { execute } from "../../edge/execute.ts";
 import type { ExecuteOptions } from "../../edge/run.ts";
 import type { StepEffect } from "../../../plan/effect.ts";

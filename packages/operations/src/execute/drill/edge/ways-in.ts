@@ -2,7 +2,7 @@
 import { accessesOf, tlsOf } from "@ovnha/cluster";
 import { dialerOf } from "@ovnha/cluster/kubernetes";
 import { remotesForClients, type Site, targetsOf } from "@ovnha/cluster/core";
-import { formatEndpoint, parseRemotes } from "@ovnha/ovsdb/core";
+import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
 import { probeWrite } from "../../probe/edge/write.ts";
 import type { ProbeTarget } from "../../probe/test-write.ts";
 

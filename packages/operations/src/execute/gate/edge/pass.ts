@@ -16,7 +16,7 @@ import {
   type Verdict,
 } from "@ovnha/cluster/core";
 import { ServerNames } from "@ovnha/cluster/internal";
-import { withRemedy } from "@ovnha/ovsdb/internal";
+import { withRemedy } from "@ovnha/client/internal";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { HOLD_MS_MAX } from "../../lock/claim.ts";
 import { COMMAND_MS } from "../../lock/edge/folder.ts";

@@ -18,7 +18,7 @@
  * once, and a command that runs at that moment is not stopped.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { openSession, type RawSession, type TlsSource } from "@ovnha/ovsdb";
+import { openSession, type RawSession, type TlsSource } from "@ovnha/client";
 import { ClusterError } from "@ovnha/cluster/core";
 import { majorityOf } from "@ovnha/cluster/core";
 import { countingFor, countServers, grantLifeMs, isSameServer, probesIn, serverIdsIn } from "../lock-grant.ts";

@@ -2,9 +2,9 @@
 import { formatDuration } from "@ovnha/cluster/core";
 import { createHash } from "node:crypto";
 import { BatchedSnapshot, type OnRow, RowSession, UuidList } from "@ovnha/backup/internal";
-import type { TlsSource } from "@ovnha/ovsdb";
-import { parseSchema, ZERO_UUID } from "@ovnha/ovsdb/core";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import type { TlsSource } from "@ovnha/client";
+import { parseSchema, ZERO_UUID } from "@ovnha/client/core";
+import type { Dialer } from "@ovnha/client/transport";
 import { canonical } from "../canonical.ts";
 
 const READ_MS = 3_600_000;

@@ -1,8 +1,8 @@
 /** Measures how long a write takes until it is committed. */
 import { randomUUID } from "node:crypto";
-import { type Json, openSession, type TlsSource } from "@ovnha/ovsdb";
+import { type Json, openSession, type TlsSource } from "@ovnha/client";
 import { ownClock } from "@ovnha/runner";
-import type { Dialer } from "@ovnha/ovsdb/transport";
+import type { Dialer } from "@ovnha/client/transport";
 import { ClusterError } from "@ovnha/cluster/core";
 import { isUsable, type ProbeTarget, probeColumns, probeOperations } from "../test-write.ts";
 
