@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { MAY_IMPORT } from "./tidy-rules.ts";
+import { MAY_IMPORT } from "./layers.ts";
 
 const top = join(import.meta.dirname, "../..");
 const read = (path: string): string => readFileSync(join(top, path), "utf8");
@@ -93,15 +93,11 @@ test.each(DOCUMENTS)("%s names scripts that exist", (document) => {
   expect(named.filter((name) => scripts[name] === undefined)).toEqual([]);
 });
 
-test("ARCHITECTURE.md has the import table that the tidy rules enforce", () => {
+test("ARCHITECTURE.md has the import table that layers.test.ts enforces", () => {
   const rows = [...read("ARCHITECTURE.md").matchAll(/^\| (`.*`.*) \| (.*) \|$/gm)];
   const named = (text: string): string[] => [...text.matchAll(/`([\w/]+)`/g)].map(([, name = ""]) => name);
   const printed = new Map(rows.flatMap(([, left = "", right = ""]) => named(left).map((name) => [name, named(right)])));
   for (const [name, imports] of Object.entries(MAY_IMPORT)) {
-    if (imports[0] === "@ovnha/") continue;
-    expect({ name, imports: printed.get(name) }).toEqual({
-      name,
-      imports: imports.map((each) => each.replace("@ovnha/", "")),
-    });
+    expect({ name, imports: printed.get(name) }).toEqual({ name, imports });
   }
 });

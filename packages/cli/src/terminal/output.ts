@@ -1,4 +1,4 @@
-/** Makes control characters visible. Every command prints through {@link writer}; `test/repository/tidy.test.ts` enforces it. */
+/** Makes control characters visible. Every command prints through {@link writer}; a lint rule enforces it. */
 
 /** What {@link writer} needs of `process.stdout` and `process.stderr`. */
 export type Output = { write(text: string): unknown };
