@@ -1,4 +1,5 @@
-// Copies of other authors' packages, for the bundlers of users.
+// Copies of other authors' packages. Our package contains them, because it can have no dependencies: in a global install from a
+// git URL, npm deletes their directory while it is still unpacking them (see prepare.mjs).
 import { readdirSync, readFileSync } from "node:fs";
 import { builtinModules, createRequire } from "node:module";
 import { join } from "node:path";
@@ -18,27 +19,43 @@ export function licences(paths) {
   return `/* ${own}\n\n${texts.join("\n\n----\n\n").replaceAll("*/", "* /")}\n*/`;
 }
 
+/** The path of a dependency's copy, relative to the files in dist. */
+export const copyOf = (name) => `./copies/${name}.js`;
+
+/** Messages are in English, and the other languages of zod would add 0.4 MB. */
+const englishOnly = {
+  name: "english-only",
+  load: {
+    filter: { id: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ },
+    handler: () => 'export { default as en } from "./en.js";',
+  },
+};
+
 /**
- * Some dependencies are CommonJS and require modules of Node.js, which fails in a bundle that is an ES module. A library
- * names them in the `imports` of its package.json: Node.js gets the dependency itself, and bundlers, which know the condition
- * `module`, get a copy as an ES module. This writes those copies.
+ * Writes a dependency as one ES module, with its licence. `directory` is one from which the sources import it.
+ *
+ * tsup cannot do this: a CommonJS package that requires modules of Node.js fails in its ES modules. A separate file also lets
+ * a user's bundler drop the whole dependency.
  */
-export async function buildCopies(library) {
-  const input = join(library, "copy.js");
-  for (const { module, default: name } of Object.values(manifestOf(library).imports ?? {})) {
-    const code = `export { ${Object.keys(createRequire(input)(name))} } from "${name}";`;
-    const entry = {
-      name: "entry",
-      resolveId: (id) => (id === input ? id : null),
-      load: (id) => (id === input ? code : null),
-    };
-    await build({
-      cwd: root,
-      input,
-      platform: "neutral",
-      resolve: { mainFields: ["main"] },
-      plugins: [entry, esmExternalRequirePlugin({ external: builtinModules })],
-      output: { file: join(library, module), comments: false, postFooter: ({ moduleIds }) => licences(moduleIds) },
-    });
-  }
+export async function buildCopy(name, directory) {
+  const input = join(directory, "copy.js");
+  const code = `export { ${Object.keys(createRequire(input)(name))} } from "${name}";`;
+  const entry = {
+    name: "entry",
+    resolveId: (id) => (id === input ? id : null),
+    load: (id) => (id === input ? code : null),
+  };
+  await build({
+    cwd: root,
+    input,
+    platform: "neutral",
+    resolve: { mainFields: ["main"] },
+    plugins: [entry, englishOnly, esmExternalRequirePlugin({ external: [/^node:/, ...builtinModules] })],
+    output: {
+      file: join(root, "dist", copyOf(name)),
+      codeSplitting: false,
+      comments: { annotation: true, jsdoc: false, legal: false },
+      postFooter: ({ moduleIds }) => licences(moduleIds),
+    },
+  });
 }

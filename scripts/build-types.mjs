@@ -1,38 +1,78 @@
 // Writes the type declarations of the libraries. The native compiler needs seconds for them, and tsup would need minutes.
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
-import { bin, entriesOf, root, run, shippedLibraries } from "./setup.mjs";
+//
+// dist/types has one copy of each declaration, in the format of CommonJS. ES modules can import that too, but before
+// TypeScript 5.8 the reverse is an error. Each entry point has two short files, for import and for require, that re-export it.
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
+import { basename, dirname, join, relative, sep } from "node:path";
+import { bin, entries, root, run, write } from "./setup.mjs";
 
+const dist = join(root, "dist");
 const scratch = join(root, "node_modules", ".cache", "declarations");
-/** A relative path in an import, an export or an import type. */
-const RELATIVE_IMPORT = /(?<=\b(?:from |import |import\()["'])(\.\.?\/[^"']+)\.ts(?=["'])/g;
+/** A module's name in an import, an export or an import type. The first two alternatives skip comments, which have examples. */
+const SPECIFIER = /\/\*.*?\*\/|\/\/[^\n]*|(?<=\b(?:from |import |import\()["'])([^"'\s]+)(?=["'])/gs;
 
-/** The endings of the declarations, for import and for require. */
-export const DECLARATIONS = ["d.ts", "d.cts"];
+const isDependency = (module) => relative(root, module).split(sep).includes("node_modules");
+const withoutEnding = (module) => module.replace(/\.c?[jt]s$/, "");
 
-/** Writes a file, and makes its folder if need be. */
-export function write(path, text) {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text);
+/** Returns the declarations of a module: those that the compiler has written for a source, or those beside a dependency's code. */
+function readDeclarations(module) {
+  const stem = withoutEnding(isDependency(module) ? module : join(scratch, relative(root, module)));
+  return readFileSync(existsSync(`${stem}.d.cts`) ? `${stem}.d.cts` : `${stem}.d.ts`, "utf8");
+}
+
+/** Returns the place of a module's declarations, without an ending, such as `dist/types/ovsdb/index` or `dist/types/zod/index`. */
+function placeOf(module) {
+  const path = relative(root, module).replaceAll(sep, "/");
+  return join(dist, "types", withoutEnding(path.replace(/^.*node_modules\/|^packages\/|(?<=\/)src\//g, "")));
+}
+
+/** Returns the specifier by which a file in `directory` imports the declarations of a module. */
+function specifierOf(module, directory) {
+  const path = relative(directory, placeOf(module)).replaceAll(sep, "/");
+  return `${path.startsWith("../") ? "" : "./"}${path}.cjs`;
+}
+
+/** Copies the declarations of a module into dist/types, with relative imports only; returns the modules that they import. */
+function place(module) {
+  const imported = [];
+  const text = readDeclarations(module).replace(SPECIFIER, (match, specifier) => {
+    if (specifier === undefined || isBuiltin(specifier)) return match;
+    const isRelative = specifier.startsWith(".");
+    imported.push(isRelative ? join(dirname(module), specifier) : createRequire(module).resolve(specifier));
+    return specifierOf(imported.at(-1), dirname(placeOf(module)));
+  });
+  write(`${placeOf(module)}.d.cts`, text);
+  return imported;
+}
+
+/** Places the declarations that an entry needs; returns their modules. `importsOf` has those that are already in place. */
+function placeAll(source, importsOf) {
+  const modules = new Set([source]);
+  // The loop also visits the members that it adds.
+  for (const module of modules)
+    for (const imported of importsOf.getOrInsertComputed(module, place)) modules.add(imported);
+  return [...modules];
 }
 
 /**
- * Copies the declarations that the entries of a library need into its dist/types. They are those of CommonJS, which ES modules
- * can import too, so one copy serves both formats.
+ * Returns the other entry points that export the types of these modules. A user's compiler can name an inferred type only
+ * through an entry point that it has loaded, so `/ovn` must load the main entry. A pure entry loads only pure ones.
  */
-function place(library) {
-  const stemOf = (source) => relative(join(library, "src"), source).replace(/\.ts$/, "");
-  const entries = entriesOf(library);
-  // The loop also visits the members that it adds.
-  const stems = new Set(entries.map(({ source }) => stemOf(source)));
-  for (const stem of stems) {
-    const text = readFileSync(join(scratch, relative(root, library), "src", `${stem}.d.ts`), "utf8");
-    for (const [, path] of text.matchAll(RELATIVE_IMPORT)) stems.add(join(dirname(stem), path));
-    write(join(library, "dist", "types", `${stem}.d.cts`), text.replace(RELATIVE_IMPORT, "$1.cjs"));
+function entriesNaming(modules, entry) {
+  const files = basename(entry.source) === "core.ts" ? ["core.ts"] : ["index.ts", "core.ts"];
+  const isUsed = (directory) => modules.some((module) => module.startsWith(directory + sep));
+  return entries().filter(
+    ({ source }) => source !== entry.source && files.includes(basename(source)) && isUsed(dirname(source)),
+  );
+}
+
+function writeEntry(entry, modules) {
+  for (const format of ["", "c"]) {
+    const imports = entriesNaming(modules, entry).map(({ name }) => `import "./${name}.${format}js";\n`);
+    const text = `${imports.join("")}export * from "${specifierOf(entry.source, dist)}";\n`;
+    write(join(dist, `${entry.name}.d.${format}ts`), text);
   }
-  for (const { name, source } of entries)
-    for (const ending of DECLARATIONS)
-      write(join(library, "dist", `${name}.${ending}`), `export * from "./types/${stemOf(source)}.cjs";\n`);
 }
 
 /** Returns the exit status of the compiler. */
@@ -42,10 +82,13 @@ export function buildTypes() {
     extends: join(root, "tsconfig.base.json"),
     // `npm test` and `npm run check` check the types.
     compilerOptions: { noEmit: false, noCheck: true, emitDeclarationOnly: true, rootDir: root, outDir: scratch },
-    include: shippedLibraries().map((library) => join(library, "src")),
+    include: [join(root, "packages/*/src"), join(root, "examples/src")],
+    exclude: ["cli", "testkit"].map((name) => join(root, "packages", name)),
   };
   write(join(scratch, "tsconfig.json"), JSON.stringify(config));
   const status = run(bin("tsc"), ["-p", scratch], { stdio: ["ignore", 2, 2] });
-  if (status === 0) for (const library of shippedLibraries()) place(library);
-  return status;
+  if (status !== 0) return status;
+  const importsOf = new Map();
+  for (const entry of entries()) writeEntry(entry, placeAll(entry.source, importsOf));
+  return 0;
 }

@@ -4,14 +4,13 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { brokenLinks } from "./docs-links.mjs";
-import { bin, entriesOf, libraries, root, run, setup } from "./setup.mjs";
+import { bin, libraryEntries, root, run, setup } from "./setup.mjs";
 
 const folder = join(root, "site");
 
 /** Returns an exit status. A broken link, a module without a description and a main function without an example are errors. */
 export function buildSite() {
-  const entries = libraries().flatMap(entriesOf);
-  const sources = entries.filter(({ name }) => name !== "internal").map(({ source }) => source);
+  const sources = new Set(libraryEntries().map(({ source }) => source));
   const writeSimulator = ["run", "--silent", "sim", "--", "page", "--write", join(folder, "simulator.html")];
   const status =
     run(bin("typedoc"), [...sources, "--out", folder, "--treatWarningsAsErrors", "--logLevel", "Warn"]) ||

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -20,43 +20,42 @@ function packageFolders() {
   return folders.filter((folder) => existsSync(join(root, folder, "package.json"))).sort();
 }
 
-/** The folders of the packages that are meant for the registry, as absolute paths. */
-export function publicPackages() {
-  return packageFolders()
-    .filter((folder) => read(`${folder}/package.json`).private !== true)
-    .map((folder) => join(root, folder));
-}
-
 /** Reads the package.json of a folder. */
 export function manifestOf(folder) {
   return JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
 }
 
-/** The public packages that can be imported. */
-export function libraries() {
-  return publicPackages().filter((folder) => manifestOf(folder).exports !== undefined);
+/** The libraries and the command, as absolute paths. The test kit is the only package that users do not get. */
+export function productPackages() {
+  return packageFolders()
+    .filter((folder) => folder !== "packages/testkit")
+    .map((folder) => join(root, folder));
 }
 
-/** The package that a registry gets with all libraries and the command in it. */
-export const mainPackage = join(root, "packages", "ovsdb");
-/** The helpers of the examples are built and shipped like a library, but are not published as a package. */
+/** The helpers of the examples are built and shipped like a library. */
 export const examples = join(root, "examples");
 
-/** Everything that an installed `@ovnha/ovsdb` offers for import. */
-export function shippedLibraries() {
-  return [...libraries(), examples];
-}
-
-/** The entries of a library: `name` is "index" or a subpath such as "core", and `specifier` is what a program imports. */
-export function entriesOf(folder) {
-  const { name, exports } = manifestOf(folder);
+/** The public entry points, from `exports`. A program imports `specifier`, and gets `dist/NAME.js`, which is built from `source`. */
+export function entries() {
+  const { name, exports } = manifestOf(root);
   return Object.entries(exports)
     .filter(([path]) => !path.endsWith(".json"))
-    .map(([path, { "ovnha-source": source }]) => ({
-      name: path === "." ? "index" : path.slice("./".length),
+    .map(([path, conditions]) => ({
+      name: basename(conditions.default, ".js"),
       specifier: name + path.slice(1),
-      source: join(folder, source),
+      source: join(root, conditions["ovnha-source"]),
     }));
+}
+
+/** The entry points without the helpers of the examples, which start the command and therefore cannot be bundled. */
+export function libraryEntries() {
+  return entries().filter(({ source }) => !source.startsWith(examples));
+}
+
+/** Writes a file, and creates its directory if necessary. */
+export function write(path, text) {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
 }
 
 /** A digest of everything an install depends on; the stamp holds the digest of the last good one. */

@@ -1,14 +1,29 @@
-// How tsup builds the library in the present folder. The entries are the `exports` of its package.json.
+// How tsup builds the libraries: all `exports` of the top package.json at once, as ES modules with shared chunks.
+import { isBuiltin } from "node:module";
 import { parseAst } from "rolldown/parseAst";
 import { builtModule, PAGE_SCRIPT_MODULE } from "../packages/simulator/src/edge/page-script.ts";
 import { builtShipped, SHIPPED_MODULE } from "../packages/simulator/src/edge/shipped.ts";
 import { WORKER } from "../packages/simulator/src/edge/worker-program.ts";
-import { buildCopies } from "./build-copies.mjs";
-import { entriesOf, manifestOf } from "./setup.mjs";
+import { buildCopy, copyOf } from "./build-copies.mjs";
+import { entries } from "./setup.mjs";
 
-const { name, imports = {} } = manifestOf(process.cwd());
-const entry = Object.fromEntries(entriesOf(process.cwd()).map(({ name, source }) => [name, source]));
-if (name === "@ovnha/simulator") entry[WORKER] = "src/edge/worker.ts";
+const entry = Object.fromEntries(entries().map(({ name, source }) => [name, source]));
+entry[WORKER] = "packages/simulator/src/edge/worker.ts";
+
+/** The dependencies that the libraries import, each with a directory from which it resolves. */
+const dependencies = new Map();
+
+/** Leads the imports of other authors' packages to our copies. The packages of the workspace are bundled. */
+const withCopies = {
+  name: "with-copies",
+  setup(build) {
+    build.onResolve({ filter: /^[@\w]/ }, ({ path, kind, resolveDir }) => {
+      if (kind === "entry-point" || isBuiltin(path) || path.startsWith("@ovnha/")) return undefined;
+      dependencies.set(path, resolveDir);
+      return { path: copyOf(path), external: true, sideEffects: false };
+    });
+  },
+};
 
 /** Puts the simulator's files into its code, because a user's bundle has no files beside it. */
 const withFiles = {
@@ -22,11 +37,9 @@ const withFiles = {
 /** Returns the replacements in a top-level statement, each as the node that it replaces and the new text. */
 function editsOf(statement, code) {
   const { type, source, specifiers, declarations } = statement;
-  // See buildCopies in build-copies.mjs.
-  if (type === "ImportDeclaration" && `#${source.value}` in imports) return [[source, `"#${source.value}"`]];
   // With `{ z }`, esbuild keeps all of zod, in all its languages.
-  if (source?.value === "zod" && specifiers.length === 1 && specifiers[0].imported?.name === "z")
-    return [[statement, `import * as ${specifiers[0].local.name} from "zod";`]];
+  if (source?.value === copyOf("zod") && specifiers.length === 1 && specifiers[0].imported?.name === "z")
+    return [[statement, `import * as ${specifiers[0].local.name} from "${source.value}";`]];
   if (type !== "VariableDeclaration") return [];
   // A function or a class would lose its name.
   const values = declarations.flatMap(({ init }) =>
@@ -42,7 +55,6 @@ function editsOf(statement, code) {
 const forBundlers = {
   name: "for-bundlers",
   renderChunk(code) {
-    if (this.format !== "esm") return undefined;
     const edits = parseAst(code).body.flatMap((statement) => editsOf(statement, code));
     return {
       code: edits.reduceRight((text, [{ start, end }, now]) => text.slice(0, start) + now + text.slice(end), code),
@@ -52,17 +64,13 @@ const forBundlers = {
 
 export default {
   entry,
-  format: ["esm", "cjs"],
+  format: "esm",
   target: "node26",
-  shims: true,
   // The entries share chunks, so that an error class is the same in all of them.
-  splitting: Object.keys(entry).length > 1,
-  esbuildPlugins: [withFiles],
+  splitting: true,
+  esbuildPlugins: [withFiles, withCopies],
   plugins: [forBundlers],
-  onSuccess: () => buildCopies(process.cwd()),
-  // For CommonJS tsup converts these chunks with a transform that breaks `a ?? (yield* b)`. esbuild replaces `??` and `?.` first.
-  esbuildOptions: (options, { format }) => {
-    if (format === "cjs" && options.splitting)
-      options.supported = { "nullish-coalescing": false, "optional-chain": false };
+  async onSuccess() {
+    for (const [name, directory] of dependencies) await buildCopy(name, directory);
   },
 };

@@ -3,8 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Comment, CommentTag } from "typedoc";
-import { asSubpaths } from "./build-top.mjs";
-import { libraries, root } from "./setup.mjs";
+import { productPackages, root } from "./setup.mjs";
 import { pathOf } from "./typedoc-manual.mjs";
 
 /** The functions with which a program starts to use a library. The build fails if one of them has no example. */
@@ -29,9 +28,9 @@ function readPrograms(project) {
   const fromManual = project.documents
     .filter((document) => /^(docs\/|README)/.test(pathOf(document)))
     .flatMap((document) => blocksOf(join(root, pathOf(document))).map((block) => ({ block, document })));
-  const fromPackages = libraries()
+  const fromPackages = productPackages()
     .flatMap((folder) => blocksOf(join(folder, "README.md")))
-    .map((block) => ({ block: asSubpaths(block) }));
+    .map((block) => ({ block }));
   return [...fromManual, ...fromPackages].sort((a, b) => a.block.length - b.block.length);
 }
 

@@ -1,8 +1,7 @@
 // Fits the API reference to what a user imports.
 import { ReflectionGroup } from "typedoc";
 import { taskOf } from "./api-groups.mjs";
-import { asSubpaths } from "./build-top.mjs";
-import { entriesOf, libraries } from "./setup.mjs";
+import { libraryEntries } from "./setup.mjs";
 import { supportingTypes } from "./typedoc-types.mjs";
 
 const SUPPORTING_TYPES = { title: "Supporting types (not exported)", position: Number.MAX_SAFE_INTEGER };
@@ -26,8 +25,8 @@ function groupByTask(context, entry) {
 export function load(application) {
   const { converter } = application;
   // An entry is called as the manual imports it, and not by the path of its source.
-  const entries = libraries().flatMap(entriesOf);
-  const names = new Map(entries.map(({ source, specifier }) => [source, asSubpaths(specifier)]));
+  const names = new Map();
+  for (const { source, specifier } of libraryEntries()) names.getOrInsert(source, specifier);
   converter.on("createDeclaration", (context, reflection) => {
     const file = context.getSymbolFromReflection(reflection)?.valueDeclaration?.fileName;
     if (names.has(file)) reflection.name = names.get(file);

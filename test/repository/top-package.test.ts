@@ -1,24 +1,18 @@
-/** The top package.json is what npm installs from a git URL. */
+/** The top package.json describes the one package that users install. */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
 type Table = Readonly<Record<string, string>>;
-type Manifest = { bin?: Table; dependencies?: Table; devDependencies?: Table; engines?: Table };
+type Manifest = { dependencies?: Table; devDependencies?: Table; engines?: Table };
 
 const top = join(import.meta.dirname, "../..");
 const read = (...path: string[]): string => readFileSync(join(top, ...path), "utf8");
-const manifestOf = (...folder: string[]): Manifest => JSON.parse(read(...folder, "package.json")) as Manifest;
+const manifestOf = (): Manifest => JSON.parse(read("package.json")) as Manifest;
 const catalog = new Map(
   [...read("pnpm-workspace.yaml").matchAll(/^ {2}"?([@\w/.-]+)"?: (\S+)$/gm)].map(([, name, range]) => [name, range]),
 );
-
-test("it has the commands of the command line's package", () => {
-  const commands = Object.entries(manifestOf("packages/cli").bin ?? {});
-  const fromTop = commands.map(([name, path]) => [name, `./${join("packages/cli", path)}`]);
-  expect(manifestOf().bin).toEqual(Object.fromEntries(fromTop));
-});
 
 test("it has no dependencies, which a global install from a git URL would lose", () => {
   expect(manifestOf().dependencies).toBeUndefined();
