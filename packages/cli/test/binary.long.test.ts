@@ -16,7 +16,7 @@ describe.skipIf(process.platform !== "linux")("the single executable", { timeout
 
   beforeAll(async () => {
     const binary = await ovnhaBinary();
-    for (const name of ["ovnha", "quorum-sim"]) symlinkSync(binary, join(cwd, name));
+    symlinkSync(binary, join(cwd, "ovnha"));
     // Everything else that a host has.
     execFileSync("sh", ["-c", "ln -s /usr/bin/* . 2>/dev/null; rm -f node nodejs"], { cwd });
   }, 300_000);
@@ -37,11 +37,10 @@ describe.skipIf(process.platform !== "linux")("the single executable", { timeout
     expect(JSON.parse(ovnha("sim sweep s1 --seeds 400 --workers 2 --json"))).toMatchObject({ seeds: 400 });
   });
 
-  test("has the simulator's page, the licences and the old command names", () => {
+  test("has the simulator's page and the licences", () => {
     ovnha("sim page --write page.html");
     expect(readFileSync(join(cwd, "page.html"), "utf8") === simulatorPage()).toBe(true);
     expect(ovnha("--licenses")).toMatch(/Apache License.*Copyright Node\.js contributors.*OpenSSL.*\ncommander\n/s);
-    expect(execFileSync("quorum-sim", ["--help"], options)).not.toBe(ovnha("--help"));
   });
 
   test("serves a sandbox, backs it up and restores it", async () => {

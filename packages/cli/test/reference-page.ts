@@ -23,8 +23,7 @@ For Kubernetes, every command also takes \`--context\`, \`--namespace\` (\`-n\`)
 ## Progress
 
 When a command has printed nothing for a few seconds, it reports its progress on standard error. In a pipe or a file, these lines start with
-\`progress: \`. The time left covers only the current pass over the named file. \`watch\`, \`keep\` and \`metrics\` report no progress, and the
-[old command names](../upgrading.md#update-your-scripts) report it only on a terminal.
+\`progress: \`. The time left covers only the current pass over the named file. \`watch\`, \`keep\` and \`metrics\` report no progress.
 
 Set \`OVNHA_PROGRESS=off\` to turn progress off, for example in a cron job that should send mail only on errors.
 

@@ -63,7 +63,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         replace: flags.accept?.includes("new-identity"),
         signal: terminal.signal,
       });
-      if (result.findings.some(({ severity }) => severity === "warn")) terminal.onOutcome?.("warned");
       end(result.fit ? EXIT.good : (flags.refusalCode ?? EXIT.warning));
       if (flags.json === true) printJson(terminal, result);
       else printResult(terminal, result, wanted?.length === 1 ? `${wanted[0]} server` : "servers");

@@ -86,7 +86,6 @@ export async function chooseIn(
     );
   }
   if (paths.length > 0) return choice;
-  terminal.onOutcome?.("no-backup");
   const take = completeCommand("ovnha backup take", flags);
   throw new UsageError(`no usable backups found in ${places.join(", ")}. To take one, run: ${take}`);
 }

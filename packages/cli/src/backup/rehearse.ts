@@ -59,7 +59,6 @@ async function run(paths: readonly string[], { json, site }: Flags, inputs: Inpu
   }
   const ok = passedOver.length === 0 && rehearsals.every((rehearsal) => rehearsal.ok);
   const isRestored = rehearsals.every(({ server }) => server !== undefined);
-  if (!isRestored) terminal.onOutcome?.("only-verified");
   const failure = passedOver.length > 0 ? EXIT.warning : exitOfReports(rehearsals.map(({ report }) => report));
   if (json === true) printJson(terminal, { ok, rehearsals, passedOver });
   return ok ? (isRestored ? EXIT.good : EXIT.unknown) : failure;

@@ -31,10 +31,10 @@ export type Sources = Pick<TakeOptions, "databases" | "tls"> & {
 };
 
 export async function findSources(flags: TakeFlags, terminal: Terminal): Promise<Sources> {
-  const files = await filesByDatabase(flags.file ?? [], terminal);
+  const files = await filesByDatabase(flags.file ?? []);
   // With files, a cluster that cannot be described is not an error: it may be lost.
   const site = await resolveSite(flags, terminal, files.size > 0).catch((error: unknown) => {
-    if (files.size === 0 || flags.site !== undefined || terminal.isDeprecated === true) throw error;
+    if (files.size === 0 || flags.site !== undefined) throw error;
     return undefined;
   });
   const into = flags.into ?? site?.backups;
@@ -49,19 +49,15 @@ export async function findSources(flags: TakeFlags, terminal: Terminal): Promise
     throw new UsageError(
       `${into} looks like a remote location, but the backup directory must be local. To store the backup remotely, pipe --into - to ssh, restic or rclone. If you mean a local directory, use ./${into}`,
     );
-  const databases = sourcesOf(site, files, flags, terminal.isDeprecated === true);
+  const databases = sourcesOf(site, files, flags);
   return { databases, into, site, tls: site === undefined ? undefined : tlsOf(site) };
 }
 
-async function filesByDatabase(paths: readonly string[], terminal: Terminal): Promise<Map<string, string[]>> {
+async function filesByDatabase(paths: readonly string[]): Promise<Map<string, string[]>> {
   const files = new Map<string, string[]>();
   for (const path of paths) {
-    const found = await onFile(path, () => inspect(path)).catch((error: unknown) => {
-      // The old command opened a file only if no server could be used.
-      if (terminal.isDeprecated !== true || !(error instanceof Error)) throw error;
-      terminal.err(`warning: ${error.message.replace(/\.$/, "")}. Continuing without this file\n`);
-    });
-    if (found !== undefined) files.set(found.name, [...(files.get(found.name) ?? []), path]);
+    const { name } = await onFile(path, () => inspect(path));
+    files.set(name, [...(files.get(name) ?? []), path]);
   }
   return files;
 }
@@ -70,11 +66,10 @@ function sourcesOf(
   site: Site | undefined,
   files: ReadonlyMap<string, readonly string[]>,
   { db: databases, nb, sb }: TakeFlags,
-  takesAll: boolean,
 ): DatabaseSource[] {
   const remotes = site === undefined ? new Map<string, string[]>() : clientRemotesOf(site, databases);
   // Files select their databases, because they may be all that is left.
-  const names = new Set([...(files.size === 0 || takesAll ? remotes.keys() : []), ...files.keys()]);
+  const names = files.size === 0 ? remotes.keys() : files.keys();
   // A site has no place for the `cid:` of a list of addresses.
   const lists = new Map<string, string | undefined>([
     [DATABASE_OF.nb, nb],

@@ -69,13 +69,13 @@ async function optionsOf(flags: TakeFlags, terminal: Terminal): Promise<TakeOpti
   const { signal } = terminal;
   terminal.progress.setWork?.("backing up");
   const sources = await findSources(flags, terminal);
-  const isSelected = flags.db !== undefined || flags.file !== undefined || terminal.isDeprecated === true;
+  const isSelected = flags.db !== undefined || flags.file !== undefined;
   return {
     ...sources,
     optionalDatabases: isSelected ? [] : ["ic-nb", "ic-sb"].map(databaseName),
     isSiteCluster: accept.includes("rows-lost") ? async () => true : clusterCheck(sources.site, signal),
     // The folder of the site file has been there before; if it is missing, so is its disk.
-    createFolder: flags.into !== undefined && terminal.isDeprecated !== true,
+    createFolder: flags.into !== undefined,
     gzip: flags.gzip,
     accept: accept.includes("disconnected") ? "any" : "current",
     includeUncommitted: accept.includes("uncommitted"),

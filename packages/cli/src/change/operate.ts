@@ -49,8 +49,6 @@ export async function operate(
   }
   const declined = await confirm(terminal, flags, "Run this plan?", show);
   if (declined !== undefined) {
-    if (declined === EXIT.warning) terminal.onOutcome?.("declined");
-    else if (plan.warnings.length > 0) terminal.onOutcome?.("warned");
     if (isJson) printJson(terminal, { plan });
     return declined;
   }
@@ -128,8 +126,7 @@ function outageOf({ environment }: Terminal): number | undefined {
   return text === undefined ? undefined : Number(text) * 1_000;
 }
 
-export function exitOf(result: Result, { signal, onOutcome }: Terminal): number {
-  onOutcome?.(result.outcome === "stopped" && result.isTakenBack === true ? "taken-back" : result.outcome);
+export function exitOf(result: Result, { signal }: Terminal): number {
   if (result.outcome === "declined") return EXIT.warning;
   if (result.outcome !== "stopped") return result.shortfalls === undefined ? EXIT.good : EXIT.warning;
   return signal.aborted ? EXIT.interrupted : EXIT.unknown;

@@ -6,7 +6,6 @@ import { survey } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";
 import { memberNamed } from "../site/members.ts";
 import { time } from "../terminal/arguments.ts";
-import { UsageError } from "../terminal/errors.ts";
 import type { RiskFlags } from "../terminal/risk.ts";
 import { addChangeOptions, type ChangeFlags, operate } from "./operate.ts";
 
@@ -23,11 +22,6 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .action(async (members: readonly string[], flags: Flags) => {
       const { site, observation, history } = await survey(flags, terminal, (found) => {
         for (const name of members) memberNamed(name, found);
-        const hasPods = found.members.some(({ tools }) => tools.kind === "pod");
-        if (terminal.isDeprecated === true && flags.dryRun !== true && hasPods)
-          throw new UsageError(
-            "a restart deletes the database pods, which this deprecated command does not do. To proceed, run the ovnha command shown above.",
-          );
       });
       const plan = planRestart(site, observation, {
         history,

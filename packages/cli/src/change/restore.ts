@@ -271,7 +271,6 @@ async function goOn(workFolder: string, flags: Flags, terminal: Terminal): Promi
   };
   if (flags.status !== undefined) {
     print();
-    if (state.closed === undefined) terminal.onOutcome?.("unfinished");
     return state.closed === undefined ? EXIT.unknown : EXIT.good;
   }
   const isUndo = flags.undo !== undefined;

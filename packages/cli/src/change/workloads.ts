@@ -1,18 +1,12 @@
 /** The site of a command that stops servers or changes files. */
 import type { Site } from "@ovnha/cluster";
 import { withWorkloads } from "@ovnha/cluster/kubernetes";
-import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { printNote } from "../terminal/text.ts";
 
 /** On Kube-OVN, reads the workloads, and starts the pods that reach the files. */
 export function reachFiles(site: Site, terminal: Terminal): Promise<Site> {
   const { progress, signal } = terminal;
-  const needsPods = site.members.some(({ tools, host }) => tools.kind === "pod" && host.kind !== "ssh");
-  if (terminal.mustNotStartPods === true && needsPods)
-    throw new UsageError(
-      "reading the database files requires helper pods, which this deprecated command does not start. To start them, run the ovnha command shown above.",
-    );
   if (site.profile.pods !== undefined) progress.show("accessing the database files on the nodes …");
   const onNote = (text: string): void => printNote(terminal, text);
   return withWorkloads(site, { signal, onNote }).finally(progress.clear);

@@ -168,8 +168,7 @@ async function accept(site: Site, { db, json }: Flags, terminal: Terminal): Prom
 
 function adviseShown(site: Site, examination: Examination, terminal: Terminal): Promise<AdvisedExamination> {
   const { environment: env, variationsMax, signal, progress } = terminal;
-  const mayStartPods = terminal.mustNotStartPods !== true;
-  const options = { stateFolder: memoryOf(site, terminal).folder, env, variationsMax, signal, mayStartPods };
+  const options = { stateFolder: memoryOf(site, terminal).folder, env, variationsMax, signal, mayStartPods: true };
   const onNote = (text: string): void => printNote(terminal, text);
   return adviseNextStep(site, examination, { ...options, onNote, onProgress: progress.show }).finally(progress.clear);
 }

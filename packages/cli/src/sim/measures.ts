@@ -45,6 +45,5 @@ export async function compareMeasures(terminal: Terminal, seeds: number, isJson:
       ]);
   }
   if (terminal.signal.aborted) return EXIT.interrupted;
-  if (rows.some(({ agrees, isSure }) => !agrees && isSure)) terminal.onOutcome?.("differs");
   return rows.every(({ agrees }) => agrees) ? EXIT.good : EXIT.warning;
 }

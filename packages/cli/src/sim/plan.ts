@@ -130,7 +130,6 @@ async function judge(
     printAdvice(terminal, found, { members: question.members ?? 3, live, isSite, timerMs: options.timer, doctor });
   }
   if (signal.aborted) return EXIT.interrupted;
-  terminal.onOutcome?.(found.asked.word);
   if (found.asked.word === "fatal") return EXIT.critical;
   return found.meetsTarget ? EXIT.good : EXIT.warning;
 }

@@ -74,7 +74,6 @@ async function runAgain(
     printNext(terminal, "To watch this run in a browser", ["run", name, "--seed", run.seed, "--write", "run.html"]);
   }
   if (terminal.signal.aborted) return EXIT.interrupted;
-  terminal.onOutcome?.(found.outcome === "gone" ? "gone" : run.verdict.word);
   return found.outcome === "gone" ? EXIT.warning : exitOfVerdict(run.verdict.word, found.failures.length === 0);
 }
 
@@ -83,7 +82,6 @@ async function makeSmall(terminal: Terminal, name: string, scenario: Scenario, o
   const { towards, tries, save, json } = options;
   const { signal } = terminal;
   const small = await shrink(scenario, seed, { attempts: tries, towards, signal, breathe });
-  terminal.onOutcome?.(small?.run.verdict.word ?? "gone");
   if (small === undefined) {
     print({ ...terminal, out: terminal.err }, whyNothing(name, scenario, seed, towards));
     return signal.aborted ? EXIT.interrupted : EXIT.warning;

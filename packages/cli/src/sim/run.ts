@@ -83,7 +83,6 @@ async function runOne(name: string, given: Scenario, options: Options, terminal:
       printNext(terminal, "To watch this run in a browser", [...again, "--write", "run.html"]);
     else printNext(terminal, "To list the events of this run", [...again, "--story"]);
   }
-  terminal.onOutcome?.(run.verdict.word);
   return exitOfVerdict(run.verdict.word, failures.length === 0);
 }
 

@@ -72,12 +72,10 @@ async function sweepScenario(
     printNext(terminal, "To inspect the worst run", ["run", name, "--seed", result.worstSeed, "--story"]);
   if (result.failedCount === 0 && result.failures.length === 0) return EXIT.good;
   const { verdict = [] } = scenario.expect;
-  const critical = (["violation", "permanent"] as const).find(
+  const isCritical = (["violation", "permanent"] as const).some(
     (word) => result.words[word] > 0 && !verdict.includes(word),
   );
-  if (critical === undefined) return EXIT.warning;
-  terminal.onOutcome?.(critical);
-  return EXIT.critical;
+  return isCritical ? EXIT.critical : EXIT.warning;
 }
 
 const ATTEMPTS = 500;

@@ -8,7 +8,7 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { type KubernetesFlags, placeIn } from "./kubernetes.ts";
 import type { SiteFlags } from "./options.ts";
 
-type Surroundings = Pick<Terminal, "environment"> & Partial<Pick<Terminal, "signal" | "isDeprecated">>;
+type Surroundings = Pick<Terminal, "environment"> & Partial<Pick<Terminal, "signal">>;
 
 /**
  * Returns the site of `--site`, of `--nb` and `--sb`, of the first site file that exists, of this machine's servers, of
@@ -26,8 +26,7 @@ export async function resolveSite(flags: SiteFlags, terminal: Surroundings, isLo
       throw new UsageError(
         "--nb and --sb connect directly, without Kubernetes. Omit --context, --namespace and --kubeconfig.",
       );
-    const given = withInterconnect(siteOfRemotes(nb, sb), flags.db);
-    return terminal.isDeprecated === true ? given : withTls(given, [nb, sb], environment);
+    return withTls(withInterconnect(siteOfRemotes(nb, sb), flags.db), [nb, sb], environment);
   }
   const named = await namedSite(flags, terminal);
   if (named !== undefined) return named;
@@ -43,14 +42,10 @@ export async function resolveSite(flags: SiteFlags, terminal: Surroundings, isLo
 }
 
 /** Returns the site of a site file or of the options of Kubernetes; undefined if there is neither. */
-export async function namedSite(
-  flags: SiteFlags,
-  { environment, signal, isDeprecated }: Surroundings,
-): Promise<Site | undefined> {
+export async function namedSite(flags: SiteFlags, { environment, signal }: Surroundings): Promise<Site | undefined> {
   if (flags.site !== undefined) return readSiteFor(flags.site, flags);
   const at = placeIn(flags);
-  // The old commands used the current context, and the site file may name another one.
-  const found = isDeprecated === true && at !== undefined ? undefined : await findSite(environment);
+  const found = await findSite(environment);
   if (at === undefined) return found;
   // The default site file is ignored if it describes hosts, or another context, namespace or kubeconfig.
   if (found !== undefined && fits(found, at)) return aimed(found, at);

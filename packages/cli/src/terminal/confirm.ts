@@ -26,9 +26,7 @@ export async function confirm(
   show: (to: Terminal) => void,
 ): Promise<number | undefined> {
   if (dryRun === true) {
-    // The deprecated commands have no --dry-run to leave out.
-    if (json !== true && terminal.isDeprecated !== true)
-      terminal.out("\nTo run this plan, repeat the command without --dry-run.\n");
+    if (json !== true) terminal.out("\nTo run this plan, repeat the command without --dry-run.\n");
     return EXIT.good;
   }
   if (yes === true) return undefined;

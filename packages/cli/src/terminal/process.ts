@@ -22,14 +22,13 @@ const NO_PROGRESS: ProgressLine = { show: () => {}, clear: () => {} };
 
 /**
  * The first Ctrl-C aborts `signal`, so that the command ends gracefully; a second one ends the process. The command goes on
- * if the reader of its output has gone, because it may be in the middle of a change. `isQuietInPipe`: only a terminal
- * gets progress.
+ * if the reader of its output has gone, because it may be in the middle of a change.
  */
-export function processTerminal(isQuietInPipe = false): Terminal {
+export function processTerminal(): Terminal {
   const { stdin, stdout, stderr } = process;
   const [abort, closed] = [new AbortController(), new AbortController()];
   for (const { signal } of [abort, closed]) setMaxListeners(0, signal);
-  const meter = startMeter(isQuietInPipe);
+  const meter = startMeter();
   let isAsking = false;
   const above = (stream: NodeJS.WriteStream): ((text: string) => void) => {
     const write = writer(stream);
@@ -114,9 +113,9 @@ export function processTerminal(isQuietInPipe = false): Terminal {
 }
 
 /** Returns undefined if no progress is wanted. */
-function startMeter(isQuietInPipe: boolean): Meter | undefined {
+function startMeter(): Meter | undefined {
   const { stderr, env } = process;
-  if (env["OVNHA_PROGRESS"] === "off" || (isQuietInPipe && stderr.isTTY !== true)) return undefined;
+  if (env["OVNHA_PROGRESS"] === "off") return undefined;
   const meter = new Meter({
     nowMs: () => performance.now(),
     columns: () => stderr.columns || 80,

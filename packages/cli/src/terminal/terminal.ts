@@ -32,12 +32,6 @@ export type Terminal = {
   readonly progress: ProgressLine;
   /** The most variations in which a plan is rehearsed. Tests lower it. */
   readonly variationsMax?: number;
-  /** Is called with a word for the result, where several results share an exit code. The deprecated commands need it. */
-  readonly onOutcome?: (word: string) => void;
-  /** Set for a deprecated command. It reads no default site file beside named members, and keeps some of its old defaults. */
-  readonly isDeprecated?: boolean;
-  /** Set for a deprecated command that only printed. It is refused where its successor would start pods. */
-  readonly mustNotStartPods?: boolean;
   /** Text that replaces itself; for `watch` and `sandbox`. `keys` are called by their letters; by default, `q` is like Ctrl-C. */
   readonly openScreen: (keys?: Keys) => Promise<Screen>;
 };
