@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { hostRunners, observe, readSite, serverRowOf, type Site, tlsOf, unixctl } from "@ovnha/cluster";
 import { openNorthbound } from "@ovnha/ovn";
-import { type OpenOptions, OutcomeUnknownError, TransportError } from "@ovnha/client";
+import type { OpenOptions } from "@ovnha/client";
 import { endCommands, IS_SOURCE, OVNHA_COMMAND, ovnha } from "./ovnha.ts";
 
 export interface Example {
@@ -25,7 +25,6 @@ export const WAIT_MS = 60_000;
 
 /** Limit for each step at the end of an example, in ms. */
 const END_MS = 15_000;
-const WRITE_TRIES_MAX = 10;
 
 export class Lab {
   readonly site: Site;
@@ -190,27 +189,5 @@ export async function inFolder(
     await ending;
     console.error((error as Error).message);
     process.exitCode = 1;
-  }
-}
-
-/**
- * Repeats a write a few times until it is committed, and never writes twice. If a reply is lost, for example because the leader died, it
- * asks the cluster what happened, and writes again only if the first try was not committed.
- *
- * @deprecated Pass `retryWrites: true` to the client or to the call.
- */
-export async function writeSurely(write: () => Promise<unknown>): Promise<void> {
-  for (let tries = 1; ; tries++) {
-    try {
-      await write();
-      return;
-    } catch (error) {
-      // The connection was lost before the write was committed.
-      if (error instanceof TransportError && tries < WRITE_TRIES_MAX) continue;
-      if (!(error instanceof OutcomeUnknownError)) throw error;
-      const outcome = await error.resolve?.();
-      if (outcome?.committed === true) return;
-      if (outcome?.committed !== false || tries >= WRITE_TRIES_MAX) throw error;
-    }
   }
 }

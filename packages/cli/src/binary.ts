@@ -3,5 +3,5 @@ import { getAsset } from "node:sea";
 import { main } from "./main.ts";
 import { processTerminal } from "./terminal/process.ts";
 
-if (process.argv[2] === "--licenses") processTerminal(true).out(getAsset("licenses", "utf8"));
+if (process.argv[2] === "--licenses") processTerminal().out(getAsset("licenses", "utf8"));
 else void main();

@@ -26,11 +26,6 @@ export type BackupSource = {
 /** Part of the stored format: before `source.mayBeOld`, a warning that began with the place and ended like this was the only mark. */
 const LEGACY_STALE_SUFFIX = "may be old";
 
-/** Returns the warning about a stale source. It keeps the legacy form, so that an older ovnha still rotates the backup correctly. */
-export function staleWarning(place: string, cause: string): string {
-  return `${place} ${cause}, so its rows ${LEGACY_STALE_SUFFIX}`;
-}
-
 /** Returns whether the rows were read from a relay, a standby or a member that was cut off. */
 export function mayBeOld(source: BackupSource): boolean {
   const isLegacyMark = (text: string): boolean =>

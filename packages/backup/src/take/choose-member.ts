@@ -3,7 +3,6 @@
  * reporting it, so the answers of all members are compared first.
  */
 import { majorityOf, type ServerRow } from "@ovnha/cluster/core";
-import { staleWarning } from "../store/manifest.ts";
 import { distinctServers, isRelay, type MemberAnswer, voterCount } from "./voters.ts";
 
 export type ChooseOptions = {
@@ -181,4 +180,8 @@ function reasonAgainst(
 /** Returns a reason that starts with its remote. The errors of a connection already do. */
 export function withRemote(remote: string, reason: string): string {
   return reason.startsWith(remote) ? reason : `${remote}: ${reason}`;
+}
+
+function staleWarning(place: string, cause: string): string {
+  return `${place} ${cause}, so its rows may be old`;
 }

@@ -16,7 +16,7 @@ test("a manifest of dda4f55 marks a standby only by its warning", () => {
 });
 
 test.skipIf(realOvs() === "skip").each([true, false])(
-  "a new manifest has both marks (standby: %s)",
+  "a new manifest marks a stale source (standby: %s)",
   async (isStandby) => {
     const into = temporaryFolder();
     const extraArgs = isStandby ? [`--sync-from=unix:${into}/absent`] : [];
@@ -28,7 +28,5 @@ test.skipIf(realOvs() === "skip").each([true, false])(
     });
     const source = sourceIn(backups[0]!.manifestPath);
     expect(mayBeOld({ ...source, warnings: [] })).toBe(isStandby);
-    // Earlier releases ignore the field.
-    expect(mayBeOld({ ...source, mayBeOld: undefined })).toBe(isStandby);
   },
 );

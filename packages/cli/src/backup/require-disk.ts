@@ -8,7 +8,7 @@ const INSTALLATION_MS = 3_600_000;
 
 /**
  * Throws if a directory in OVNHA_REQUIRE_DISK is in RAM, unless `into` has an earlier periodic backup: Argo CD repeats the first
- * backup at every sync, and an existing installation only gets warnings. Unlike a flag, the variable is harmless to an older image.
+ * backup at every sync, and an existing installation only gets warnings.
  */
 export async function requireDisk(into: string, terminal: Terminal): Promise<void> {
   for (const path of terminal.environment["OVNHA_REQUIRE_DISK"]?.match(/[^:]+/g) ?? []) {

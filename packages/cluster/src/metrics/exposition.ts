@@ -101,8 +101,6 @@ export const METRICS: readonly MetricDefinition[] = [
   { name: "ovn_cluster_log_not_committed", help: "Raft log entries not yet committed", labels: MEMBER },
   { name: "ovn_cluster_log_not_applied", help: "Raft log entries not yet applied", labels: MEMBER },
   ...LINKS.map(({ name, help }) => ({ name, help, labels: MEMBER })),
-  // Prometheus reserves the ending _total for counters.
-  ...LINKS.map(({ name }) => ({ name: `${name}_total`, help: `Deprecated: use ${name}`, labels: MEMBER })),
   { name: "ovn_cluster_disconnections", help: "Raft connections that the member closed or lost", labels: MEMBER },
   { name: "ovn_cluster_peer_count", help: "Other servers in the member's Raft configuration", labels: MEMBER },
   {
@@ -326,7 +324,7 @@ function putMember(
   if (status.connections === undefined) return;
   for (const { name, direction, isUp } of LINKS) {
     const links = connections.filter((link) => link.direction === direction && link.isConnected === isUp);
-    for (const each of [name, `${name}_total`]) put(each, labels, links.length);
+    put(name, labels, links.length);
   }
 }
 

@@ -42,7 +42,7 @@ describe("the metrics", () => {
 
   it("count links that do not stand", async () => {
     const text = await exposed("lab-three-one-down-leader");
-    expect(text).toMatch(/ovn_cluster_outbound_connections_error_total\{.*\} 1/);
+    expect(text).toMatch(/ovn_cluster_outbound_connections_error\{.*\} 1/);
     expect(text).toMatch(/ovn_cluster_finding\{database="OVN_Northbound",code="peer-down",severity="warning"\} 1/);
   });
 

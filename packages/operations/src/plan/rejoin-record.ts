@@ -30,10 +30,7 @@ function removesServerAt({ after }: Step, { database, address }: PendingRejoin):
   });
 }
 
-/**
- * Returns the record of a pending rejoin. Earlier versions read it as the oldest plan, and as one that has changed nothing. So they
- * neither report it as unfinished nor prefer it to a real plan for an undo.
- */
+/** Returns the record of a pending rejoin. It has the form of a plan's record, with the other fields left empty. */
 export function rejoinRecord(id: string, rejoin: PendingRejoin): PlanRecord {
   return {
     version: 1,

@@ -104,23 +104,9 @@ export function readHostState(output: string): HostState {
   };
 }
 
-/** Returns whether systemd finds a Node.js that can run this version of the program. */
+/** Returns whether systemd finds a Node.js that can run the program. */
 export function hasNode({ node }: HostState): boolean {
-  const [major = 0] = numbersOf(node);
-  return major >= 26;
-}
-
-/**
- * Returns whether the program that a host already has can run there. `protect` leaves an earlier version on a host with an older
- * Node.js, and that version's disk guard still works with Node.js 20.19.
- */
-export function canRunInstalled({ node, hasBinary }: HostState): boolean {
-  const [major = 0, minor = 0] = numbersOf(node);
-  return hasBinary === true || major > 20 || (major === 20 && minor >= 19);
-}
-
-function numbersOf(version: string | undefined): number[] {
-  return version?.match(/\d+/g)?.map(Number) ?? [];
+  return Number(node?.match(/\d+/)?.[0] ?? 0) >= 26;
 }
 
 /** Returns whether the host has the single executable, or the Node.js that the npm package's program needs. */

@@ -81,22 +81,6 @@ export class Lineage {
     return this.#undone.some(({ to, source }) => to === id && source !== undefined);
   }
 
-  /**
-   * Whether an undo has put the cluster `id` back in the place of `other`.
-   * @deprecated ovnha ignores the files of undone plans.
-   */
-  wasPutBack(id: string, other: string): boolean {
-    return this.#undone.some(({ from: [former], to }) => former === id && to === other);
-  }
-
-  /**
-   * Returns the succession in which `other` was to replace the cluster `id`, if that plan was undone or did not get so far.
-   * @deprecated ovnha ignores the files of such plans.
-   */
-  abandonedReplacement(id: string, other: string): Succession | undefined {
-    return this.#void.find(({ from, to }) => from.includes(id) && to === other);
-  }
-
   /** Returns how the cluster was made, also if its files were never used. */
   originOf(id: string): Succession | undefined {
     return [...this.#valid, ...this.#void].find(({ to, source }) => to === id && source !== undefined);

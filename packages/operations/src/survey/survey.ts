@@ -70,15 +70,6 @@ export type RowSample = { readonly count: number; readonly examples: readonly st
 /** The named rows that only the present Northbound cluster has, and those that only the backup at the path `backup` has. */
 export type UniqueRows = { readonly backup: string; readonly inCluster: RowSample; readonly inBackup: RowSample };
 
-/** What the catalogue of the backups says about a database. */
-export type BackedUpData = {
-  /** The last cluster that had the site's data, and all that have had it. */
-  readonly clusterId: string;
-  readonly generations: readonly string[];
-  /** Whether each cluster on the members continues that data, by cluster ID. */
-  readonly answers: Readonly<Record<string, "yes" | "no" | "unknown">>;
-};
-
 export interface Survey {
   /** What the servers answer, and the files that they use. */
   readonly observation: Observation;
@@ -90,11 +81,6 @@ export interface Survey {
   readonly rows?: ByCluster<number> | undefined;
   /** Only of databases of which more than one cluster was found. */
   readonly clusters?: ByCluster<ClusterFacts> | undefined;
-  /**
-   * Only of databases of which more than one cluster was found.
-   * @deprecated The planners use `clusterBackups`.
-   */
-  readonly backedUp?: { readonly [Key in DatabaseKey]?: BackedUpData } | undefined;
   /** The clusters that have backups, apart from those of other sites. */
   readonly clusterBackups?: { readonly [Key in DatabaseKey]?: readonly ClusterBackups[] } | undefined;
   /** Only if the operator must choose between the present cluster and a backup. */
@@ -128,7 +114,6 @@ export type Evidence = JudgeOptions &
     Survey,
     | "rows"
     | "clusters"
-    | "backedUp"
     | "clusterBackups"
     | "uniqueRows"
     | "uniqueRowsByCluster"

@@ -5,7 +5,7 @@ import { PacedProbes } from "../../src/examine/edge/paced-probes.ts";
 test("an hour of scrapes writes 12 times, also while the write to another database fails and is repeated", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   onTestFinished(() => void vi.useRealTimers());
-  const target = { table: "T", column: "c", isOptional: false, row: "" };
+  const target = { table: "T", column: "c", row: "" };
   const good = { type: "committed", remote: "", latencyMs: 3, indexBefore: 1, indexAfter: 2, target } as const;
   const bad = { type: "failed", remote: "", afterMs: 1, why: "", isSent: false } as const;
   const written: string[] = [];

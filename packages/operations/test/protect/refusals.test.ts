@@ -62,7 +62,6 @@ describe("on hosts that answer as given", () => {
 
   test.each([
     ["node v26.0.0\nprogram ab\n", false],
-    ["node v20.19.0\nprogram ab\n", false],
     ["node v18.20.5\nprogram ab\n", true],
     ["program ab\n", true],
     ["node v27.0.0\n", true],

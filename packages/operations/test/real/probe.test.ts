@@ -78,16 +78,14 @@ describe("the test write", () => {
     },
   );
 
-  it("keeps a row that it knows, and replaces one that is gone or that an earlier release has chosen", async () => {
+  it("keeps a row that it knows, and replaces one that is gone", async () => {
     const { remote } = cluster.member(0);
     const first = await probeWrite(remote, { database: NB });
     if (first.type !== "committed") throw new Error(first.type);
     const again = await probeWrite(remote, { database: NB, target: first.target });
     expect(again).toMatchObject({ type: "committed", target: first.target, indexBefore: first.indexAfter });
     const gone = { ...first.target, row: "00000000-0000-4000-8000-000000000001" };
-    const old = { ...first.target, table: "Logical_Switch", column: "load_balancer" };
-    for (const target of [gone, old])
-      expect(await probeWrite(remote, { database: NB, target })).toMatchObject({ target: first.target });
+    expect(await probeWrite(remote, { database: NB, target: gone })).toMatchObject({ target: first.target });
   });
 
   it("is told as failed within its limit when it can't be committed", async () => {

@@ -3,7 +3,7 @@ import { DATABASE_NAMES, EMPTY_DATABASE, type History, type Site } from "@ovnha/
 import { describe, expect, test } from "vitest";
 import { MemberRecords } from "../../src/execute/edge/member-records.ts";
 import { initialState } from "../../src/plan/progress.ts";
-import { mergeRecords, recordSchema, unfinishedRecords } from "../../src/plan/record.ts";
+import { mergeRecords, recordSchema } from "../../src/plan/record.ts";
 import { removedAddresses } from "../../src/plan/rejoin-record.ts";
 import type { Places } from "../../src/survey/edge/places.ts";
 import type { MemberDatabaseFacts, MemberFacts } from "../../src/survey/facts.ts";
@@ -68,8 +68,6 @@ describe("a plan that rejoins a member", () => {
     for (const id of ["00000001", "00000002", "00000003"]) await attempt(id, "start.m1");
     expect(records().map(({ rejoin }) => rejoin?.database)).toEqual(["nb", "sb"]);
     expect(mergeRecords(records())).toEqual([]);
-    // An earlier version ignores the new key.
-    expect(unfinishedRecords(mergeRecords(records().map(({ rejoin: _rejoin, ...known }) => known)))).toEqual([]);
     await attempt("00000004");
     expect(records()).toEqual([]);
   });

@@ -62,7 +62,7 @@ export class RowSlab extends Slab {
   }
 
   /** Makes a row readable until the next one is opened, and returns its index in `bytes`. */
-  open(start: number = LENGTH_BYTES): number {
+  #open(start: number): number {
     const stored = this.#stored;
     if (stored === undefined) return start;
     const length = (stored[start - LENGTH_BYTES] as number) | ((stored[start - 1] as number) << 8);
@@ -72,7 +72,7 @@ export class RowSlab extends Slab {
 
   /** Makes a row. Its bytes must not be read afterwards. */
   unpack(start: number): Row {
-    const first = this.open(start);
+    const first = this.#open(start);
     const row = this.codec.blank(this.string(first));
     for (let at = first + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
       const cell = this.#cellAt(at);
@@ -90,7 +90,7 @@ export class RowSlab extends Slab {
     const row: Record<string, Value> = { ...before };
     let differs = false;
     this.#packedRows--;
-    for (let at = this.open(start) + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
+    for (let at = this.#open(start) + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at)) {
       const cell = this.#cellAt(at);
       if (!cell.isSingle || (differs && row[cell.name] !== before[cell.name])) return undefined;
       const value = cell.unpack(this, at + CELL_HEAD_BYTES, this.#after(at));
@@ -102,7 +102,7 @@ export class RowSlab extends Slab {
 
   /** Returns the value of one column, and makes no other. */
   column(start: number, name: string): Value {
-    const first = this.open(start);
+    const first = this.#open(start);
     if (name === "_uuid") return this.string(first);
     let found = -1;
     for (let at = first + UUID_BYTES; this.bytes[at] !== END; at = this.#after(at))
@@ -113,7 +113,7 @@ export class RowSlab extends Slab {
 
   /** Returns whether a row has this uuid, without making a string. */
   hasUuid(start: number, uuid: Uuid): boolean {
-    const first = this.open(start) + LENGTH_BYTES;
+    const first = this.#open(start) + LENGTH_BYTES;
     for (let at = 0; at < UUID_LENGTH; at++) if (this.bytes[first + at] !== uuid.charCodeAt(at)) return false;
     return true;
   }
@@ -121,17 +121,12 @@ export class RowSlab extends Slab {
   /** Returns whether two rows have the same bytes. It is false for rows of one store, whose window shows only one of them. */
   hasBytes(start: number, other: RowSlab, otherStart: number): boolean {
     if (this.#store === other.#store) return false;
-    const first = this.#stored === undefined ? start : 0;
-    const shift = other.open(otherStart) - first;
-    for (let at = this.endOf(start); at >= first; at--) if (this.bytes[at] !== other.bytes[at + shift]) return false;
-    return true;
-  }
-
-  /** Opens a row, and returns the index of its `END` in `bytes`. */
-  endOf(start: number): number {
-    let at = this.open(start) + UUID_BYTES;
+    const first = this.#open(start);
+    const shift = other.#open(otherStart) - first;
+    let at = first + UUID_BYTES;
     while (this.bytes[at] !== END) at = this.#after(at);
-    return at;
+    for (; at >= first; at--) if (this.bytes[at] !== other.bytes[at + shift]) return false;
+    return true;
   }
 
   #cellAt(at: number): CellPacker {

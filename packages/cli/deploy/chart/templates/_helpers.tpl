@@ -188,7 +188,7 @@ template:
         command: [sh, -ec, 'ovnha backup take --gzip; exec ovnha backup rotate --keep "$1" --yes', take, {{ quote .Values.backups.keep }}]
     {{- else }}
       - name: take
-        {{- /* Older images reject ic-failed, and only a custom site file can list interconnection databases. */}}
+        {{- /* Only a custom site file can list interconnection databases. */}}
         args: [backup, take, --gzip{{ if .Values.siteConfigMap }}, --accept, ic-failed{{ end }}{{ if .Values.offsite }}, --accept, not-uploaded{{ end }}{{ if (.Values.hostPath).anyNode }}, --adopt{{ end }}]
     {{- end }}
         # This container has no service account token, so it must not fall back to kubectl exec.

@@ -15,8 +15,6 @@ type Json = unknown;
 export type ProbeTarget = {
   readonly table: string;
   readonly column: string;
-  /** @deprecated It is always false. */
-  readonly isOptional: boolean;
   readonly row: string;
 };
 
@@ -44,11 +42,6 @@ function takesAnyKey(column: Json): boolean {
   const isMap = member(type, "key") === "string" && member(type, "value") === "string";
   const isStored = member(column, "mutable") !== false && member(column, "ephemeral") !== true;
   return isMap && isStored && member(type, "min") === 0 && member(type, "max") === "unlimited";
-}
-
-/** Whether the target can take the write. One that an earlier release has returned cannot. */
-export function isUsable({ column }: ProbeTarget): boolean {
-  return COLUMNS.includes(column);
 }
 
 /** The operations of the write. If they are sent twice, the second run has no effect, and the server does not log it. */

@@ -7,7 +7,7 @@ import { parseSite } from "@ovnha/cluster";
 import type { Site } from "@ovnha/cluster/core";
 import { PlanError } from "../error.ts";
 import { DESCRIPTION_FILE, isFirstFormat, translatePlan } from "../first-format.ts";
-import { type Plan, PLAN_VERSION, type PlanFinding } from "../plan.ts";
+import { type Plan, PLAN_VERSION } from "../plan.ts";
 import { checkPlan } from "../schema.ts";
 import { type JournalLine, type ParsedJournal, parseJournal } from "../journal.ts";
 import { foldJournal, type PlanState } from "../progress.ts";
@@ -24,14 +24,7 @@ export function journalPath(workFolder: string): string {
 }
 
 export function planHash(plan: Plan): string {
-  return plan.storedSha256 ?? hashOfJson(storedForm(plan));
-}
-
-/** Keeps only the text of each remedy, because earlier versions reject a blocker or warning with an unknown key. */
-function storedForm(plan: Plan): Plan {
-  const asText = (findings: readonly PlanFinding[]): PlanFinding[] =>
-    findings.map(({ advice: _advice, ...finding }) => finding);
-  return { ...plan, blockers: asText(plan.blockers), warnings: asText(plan.warnings) };
+  return plan.storedSha256 ?? hashOfJson(plan);
 }
 
 function hashOfJson(plan: unknown): string {
@@ -140,7 +133,7 @@ export async function keepPlan(plan: Plan, site: Site, workFolder: string): Prom
   const temporary = `${path}.${process.pid}.tmp`;
   const file = await open(temporary, "w", 0o600);
   try {
-    await file.writeFile(`${JSON.stringify({ plan: storedForm(plan), site }, undefined, 1)}\n`);
+    await file.writeFile(`${JSON.stringify({ plan, site }, undefined, 1)}\n`);
     await file.sync();
   } finally {
     await file.close();

@@ -1,6 +1,6 @@
 /** What systemd says of the services and the disk guards. */
 import { baseName, HERE, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
-import { canRunInstalled } from "../host-scripts.ts";
+import { hasRuntime } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
 import { BACKUP, CONTINUOUS_BACKUP, EXPORTER, GUARD_OF_BOTH, guardOf, KEEPER, REHEARSAL } from "../units.ts";
 import { UNIT_FOLDER, type UnitSet } from "../units.ts";
@@ -53,7 +53,7 @@ export function isUnarmed(site: Site, host: ProtectedHost): boolean {
   const isEnabled = [guard, GUARD_OF_BOTH].some(({ units }) => units.every((unit) => enabled.includes(unit)));
   const isRemembered = member.serves.every((key) => identity.includes(member.databases[key].file));
   // A guard that cannot run neither compares identities nor learns new ones.
-  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !canRunInstalled(host));
+  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasRuntime(host));
   return !isEnabled || (isRoot && (!isRemembered || isSkipped));
 }
 

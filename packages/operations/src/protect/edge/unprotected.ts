@@ -142,10 +142,7 @@ async function findMissing(site: Site, setup: Setup, signal: AbortSignal | undef
   // This file says nothing about the rights of a keeper that reads another one.
   const path = resolve(site.path);
   if (keepers.length > 0 && !keepers.some((host) => keeperReads(host, path))) return found;
-  // A keeper of an older version rejects a site file that lists restore. It has no continuous backup either.
-  const rights = KEEPER_RIGHTS.filter((right) => right !== "remove-retired").filter(
-    (right) => right !== "restore" || hasStreamUnit || site.keeper?.may?.includes(right),
-  );
+  const rights = KEEPER_RIGHTS.filter((right) => right !== "remove-retired");
   const line = `keeper: { may: [${rights.join(", ")}] }`;
   return [...found, ...missingRights(site, ` To allow all actions, set this key in ${site.path}:\n${line}`, "")];
 }

@@ -1,5 +1,5 @@
 /** The part of a survey that reads whole files: the rows of rival clusters, files that were set aside, and backups. */
-import type { ContinuousEntry, Identity, SiteCatalogue } from "@ovnha/backup/internal";
+import type { ContinuousEntry, SiteCatalogue } from "@ovnha/backup/internal";
 import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
@@ -7,7 +7,7 @@ import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { offsiteNeed } from "../offsite-need.ts";
 import { newestFirst } from "../server.ts";
 import { isBeingReplaced, mayBeNew, mayNeedSource, type Situation, situationsOf } from "../situation.ts";
-import type { BackedUpData, ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
+import type { ClusterBackups, ClusterFacts, HandMadeFile, Survey, UnreadFile } from "../survey.ts";
 import { backupsBeforeCut } from "./backups-before-cut.ts";
 import { type Counted, readCluster } from "./cluster-facts.ts";
 import { filesAheadOfMembers, readFirstIntact, unreadContinuousFiles } from "./continuous.ts";
@@ -23,7 +23,6 @@ export class SiteFiles {
   readonly #setAside = new Map<DatabaseKey, SetAside>();
   readonly #unreadContinuous = new Map<DatabaseKey, UnreadFile[]>();
   readonly #handMade = new Map<DatabaseKey, HandMadeFile[]>();
-  readonly #backedUp = new Map<DatabaseKey, BackedUpData>();
   readonly #clusterBackups = new Map<DatabaseKey, ClusterBackups[]>();
   /** By what was looked for. */
   readonly #backups = new Map<string, SourceFacts | undefined>();
@@ -95,7 +94,6 @@ export class SiteFiles {
       rows: this.#byCluster(({ rows }) => rows),
       clusters: this.#byCluster(({ facts }): ClusterFacts => facts),
       backups: [...new Map(backups.flatMap((one) => (one ? [[one.path, one]] : []))).values()],
-      backedUp: Object.fromEntries(this.#backedUp),
       clusterBackups: Object.fromEntries(this.#clusterBackups),
       handMade: [...this.#handMade.values()].flat(),
       setAside: [...this.#setAside.values()].flatMap(({ sources }) => sources),
@@ -129,13 +127,6 @@ export class SiteFiles {
     if (isAlone && !mayHideFiles && backup === undefined && source === undefined && followed.length === 0) return;
     if (isAlone && lineage.wasChosen(clusterId)) return;
     await this.#countPresent(situation, hosts);
-    if (last?.clusterId !== undefined) {
-      const answerFor = (id: string): Identity["answer"] =>
-        catalogue.identifyRunning({ clusterId: id, globalRow: this.#counted.get(`${key} ${id}`)?.facts.globalRow })
-          .answer;
-      const answers = Object.fromEntries(present.map((id) => [id, answerFor(id)]));
-      this.#backedUp.set(key, { clusterId: last.clusterId, generations: last.generations, answers });
-    }
     if (source !== undefined) await this.#addBackup(`${key} ${source.path}`, async () => source);
     await this.#addContinuous(followed.filter(({ state }) => !present.includes(state.clusterId)));
     if (backup !== undefined) await this.#addBackup(`${key} ${backup.path}`, () => readBackup(backup, this.#signal));

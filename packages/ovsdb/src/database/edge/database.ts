@@ -19,7 +19,7 @@ import { edit, type EditOptions } from "../../transaction/edge/edit.ts";
 import { EditQueue } from "../../transaction/edge/edit-queue.ts";
 import { deliver, type Receivers } from "./effects.ts";
 import { ConnectionReports } from "../../session/edge/events.ts";
-import { type GrantedLock, Locks } from "../../session/edge/locks.ts";
+import { type Lock, Locks } from "../../session/edge/locks.ts";
 import { Outcomes } from "../../transaction/edge/outcomes.ts";
 import { dialerOf, endpointsOf, limitsOf, sessionOptions } from "./options.ts";
 import type { Limits, OpenOptions, SelectByRows, SelectOptions } from "./options.ts";
@@ -256,17 +256,17 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * Resolves when the server grants the lock (RFC 7047 §4.1.8). Without `timeoutMs` it waits for as long as another
    * client holds the lock, as a standby does.
    */
-  lock(name: string, options: WaitOptions = {}): Promise<GrantedLock> {
+  lock(name: string, options: WaitOptions = {}): Promise<Lock> {
     return this.#locks.lock(name, options);
   }
 
   /** Resolves with the lock, or with `undefined` if another client holds it. */
-  tryLock(name: string, options: WaitOptions = {}): Promise<GrantedLock | undefined> {
+  tryLock(name: string, options: WaitOptions = {}): Promise<Lock | undefined> {
     return this.#locks.tryLock(name, options);
   }
 
   /** Takes the lock from the client that holds it (RFC 7047 §4.1.9). */
-  steal(name: string, options: WaitOptions = {}): Promise<GrantedLock> {
+  steal(name: string, options: WaitOptions = {}): Promise<Lock> {
     return this.#locks.steal(name, options);
   }
 

@@ -1,11 +1,4 @@
-import {
-  ClosedError,
-  NotOwnerError,
-  type OvsdbError,
-  TimeoutError,
-  type UnavailableError,
-  ValueError,
-} from "../../error/index.ts";
+import { NotOwnerError, type OvsdbError, TimeoutError, type UnavailableError, ValueError } from "../../error/index.ts";
 import type { Effect } from "../index.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
 import type { SessionDriver } from "./driver.ts";
@@ -19,40 +12,22 @@ type LockEffect = Extract<Effect, { type: "lock" }>;
  */
 export interface Lock extends AsyncDisposable {
   readonly name: string;
-  /** Whether the lock is held. Once false, it stays false, unless `acquired` is called. */
+  /** Whether the lock is held. Once false, it stays false. */
   readonly held: boolean;
   /** Aborts when the lock ends. The reason is an error. */
   readonly signal: AbortSignal;
   /** Gives the lock back. */
   release(): Promise<void>;
-  /**
-   * Resolves at once if the lock is held. If it was lost or stolen, asks for it again, and resolves when it is held, with a new
-   * `signal`. Rejects with `ClosedError` after `release`.
-   * @deprecated Call `db.lock(name)` for a new lock.
-   * @hidden
-   */
-  acquired?(options?: WaitOptions): Promise<void>;
 }
 
-/** A lock as the client returns it. */
-export type GrantedLock = Lock & Required<Pick<Lock, "acquired">>;
-
-class Holding implements GrantedLock {
+class Holding implements Lock {
   readonly name: string;
   readonly #onRelease: () => void;
-  readonly #again: (signal: AbortSignal) => Promise<Lock>;
-  readonly #clock: Clock;
   readonly #end = new AbortController();
-  readonly #released = new AbortController();
-  /** The request that `acquired` has made, and the lock that it was granted last. */
-  #asking: Promise<void> | undefined;
-  #successor: Lock | undefined;
 
-  constructor(name: string, clock: Clock, onRelease: () => void, again: (signal: AbortSignal) => Promise<Lock>) {
+  constructor(name: string, onRelease: () => void) {
     this.name = name;
-    this.#clock = clock;
     this.#onRelease = onRelease;
-    this.#again = again;
   }
 
   get held(): boolean {
@@ -60,25 +35,7 @@ class Holding implements GrantedLock {
   }
 
   get signal(): AbortSignal {
-    return this.#successor?.signal ?? this.#end.signal;
-  }
-
-  async acquired(options: WaitOptions = {}): Promise<void> {
-    if (this.held) return;
-    this.#released.signal.throwIfAborted();
-    options.signal?.throwIfAborted();
-    // Callers share one request. It outlasts a caller that gives up, and ends with `release`.
-    this.#asking ??= this.#askAgain().finally(() => {
-      this.#asking = undefined;
-    });
-    this.#asking.catch(() => {});
-    await within(this.#clock, this.#asking, options, (timeoutMs) => lateLock(this.name, timeoutMs));
-  }
-
-  async #askAgain(): Promise<void> {
-    this.#successor = await this.#again(this.#released.signal);
-    if (this.#released.signal.aborted) await this.#successor.release();
-    this.#released.signal.throwIfAborted();
+    return this.#end.signal;
   }
 
   end(reason: Error): void {
@@ -86,18 +43,12 @@ class Holding implements GrantedLock {
   }
 
   async release(): Promise<void> {
-    this.#released.abort(new ClosedError(`the lock "${this.name}" was released`));
-    if (!this.#end.signal.aborted) this.#onRelease();
-    await this.#successor?.release();
+    if (this.held) this.#onRelease();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();
   }
-}
-
-function lateLock(name: string, timeoutMs: number): TimeoutError {
-  return new TimeoutError(`the lock "${name}" was not granted within ${timeoutMs} ms`);
 }
 
 type Request = {
@@ -137,15 +88,15 @@ export class Locks {
   }
 
   /** Without a limit by default: another client may hold the lock for as long as it runs. */
-  lock(name: string, options: WaitOptions = {}): Promise<GrantedLock> {
-    return this.#ask(name, { steal: false, isTry: false }, options) as Promise<GrantedLock>;
+  lock(name: string, options: WaitOptions = {}): Promise<Lock> {
+    return this.#ask(name, { steal: false, isTry: false }, options) as Promise<Lock>;
   }
 
-  steal(name: string, options: WaitOptions = {}): Promise<GrantedLock> {
-    return this.#ask(name, { steal: true, isTry: false }, this.#limited(options)) as Promise<GrantedLock>;
+  steal(name: string, options: WaitOptions = {}): Promise<Lock> {
+    return this.#ask(name, { steal: true, isTry: false }, this.#limited(options)) as Promise<Lock>;
   }
 
-  tryLock(name: string, options: WaitOptions = {}): Promise<GrantedLock | undefined> {
+  tryLock(name: string, options: WaitOptions = {}): Promise<Lock | undefined> {
     return this.#ask(name, { steal: false, isTry: true }, this.#limited(options));
   }
 
@@ -162,7 +113,7 @@ export class Locks {
     name: string,
     { steal, isTry }: { steal: boolean; isTry: boolean },
     options: WaitOptions,
-  ): Promise<GrantedLock | undefined> {
+  ): Promise<Lock | undefined> {
     options.signal?.throwIfAborted();
     if (this.#closed !== undefined) throw this.#closed;
     if (typeof name !== "string" || !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
@@ -181,12 +132,13 @@ export class Locks {
       this.#end(name, new NotOwnerError(`the lock "${name}" was released`));
       this.#host.driver().feed({ type: "unlock", name });
     };
-    const lock = new Holding(name, this.#host.clock, onRelease, (signal) => this.lock(name, { signal }));
+    const lock = new Holding(name, onRelease);
     const answered = new Promise<boolean>((answer, refuse) => {
       this.#requests.set(name, { lock, isTry, answer, refuse });
     });
     this.#host.driver().feed({ type: "lock", name, steal });
-    const late = (timeoutMs: number): OvsdbError => this.#host.unavailable() ?? lateLock(name, timeoutMs);
+    const late = (timeoutMs: number): OvsdbError =>
+      this.#host.unavailable() ?? new TimeoutError(`the lock "${name}" was not granted within ${timeoutMs} ms`);
     try {
       if (await within(this.#host.clock, answered, options, late)) return lock;
     } catch (error) {

@@ -4,7 +4,7 @@ import { type Json, openSession, type TlsSource } from "@ovnha/client";
 import { ownClock } from "@ovnha/runner";
 import type { Dialer } from "@ovnha/client/transport";
 import { ClusterError } from "@ovnha/cluster/core";
-import { isUsable, type ProbeTarget, probeColumns, probeOperations } from "../test-write.ts";
+import { type ProbeTarget, probeColumns, probeOperations } from "../test-write.ts";
 
 export type ProbeOptions = {
   readonly database: string;
@@ -58,7 +58,7 @@ export async function probeWrite(remote: string, options: ProbeOptions): Promise
     clock: ownClock,
   });
   const call: Call = (method, params) => session.call(method, params, { timeoutMs: rest() });
-  let known = options.target !== undefined && isUsable(options.target) ? options.target : undefined;
+  let known = options.target;
   let isSent = false;
   try {
     for (let tries = TRIES_MAX; ; tries--) {
@@ -95,7 +95,7 @@ export type Call = (method: "transact" | "get_schema", params: readonly Json[]) 
 export async function findTarget(call: Call, database: string): Promise<ProbeTarget | string> {
   for (const { table, column } of probeColumns(await call("get_schema", [database]))) {
     const row = firstRow(await call("transact", [database, { op: "select", table, where: [], columns: ["_uuid"] }]));
-    if (row !== undefined) return { table, column, isOptional: false, row };
+    if (row !== undefined) return { table, column, row };
   }
   return `${database} has no row with external_ids or other_config`;
 }
