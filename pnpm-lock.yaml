@@ -201,9 +201,6 @@ catalogs:
     fast-check:
       specifier: 5.0.1
       version: 5.0.1
-    https-proxy-agent:
-      specifier: ^9.1.2
-      version: 9.1.2
     jsonrpc-lite:
       specifier: ^2.2.0
       version: 2.2.0
@@ -213,9 +210,6 @@ catalogs:
     log-update:
       specifier: ^8.0.0
       version: 8.0.0
-    picocolors:
-      specifier: ^1.1.1
-      version: 1.1.1
     preact:
       specifier: 11.3.0
       version: 11.3.0
@@ -350,9 +344,6 @@ importers:
       aws4fetch:
         specifier: 'catalog:'
         version: 1.0.20
-      https-proxy-agent:
-        specifier: 'catalog:'
-        version: 9.1.2(supports-color@7.2.0)
       zod:
         specifier: 'catalog:'
         version: 4.7.3
@@ -411,9 +402,6 @@ importers:
       log-update:
         specifier: 'catalog:'
         version: 8.0.0
-      picocolors:
-        specifier: 'catalog:'
-        version: 1.1.1
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -1386,10 +1374,6 @@ packages:
     engines: {node: '>=0.4.0'}
     hasBin: true
 
-  agent-base@9.0.1:
-    resolution: {integrity: sha512-X+DyIGm74CngI4yfZLr3L5Ck5SoH2ItAXirT5iqP92UckAY4pCeTwRDTX+RclaCtO7WkTMP+OcHIHQ4qcDxPeA==}
-    engines: {node: '>= 20'}
-
   ajv-formats-draft2019@1.6.1:
     resolution: {integrity: sha512-JQPvavpkWDvIsBp2Z33UkYCtXCSpW4HD3tAZ+oL4iEFOk9obQZffx0yANwECt6vzr6ET+7HN5czRyqXbnq/u0Q==}
     peerDependencies:
@@ -1540,15 +1524,6 @@ packages:
     resolution: {integrity: sha512-5IKcdX0nnYavi6G7TtOhwkYzyjfJlatbjMjuLSfE2kYT5pMDOilZ4OvMhi637CcDICTmz3wARPoyhqyX1Y+XvA==}
     engines: {node: ^14.18.0 || >=16.10.0}
 
-  debug@4.4.3:
-    resolution: {integrity: sha512-RGwwWnwQvkVfavKVt22FGLw+xYSdzARwm0ru6DhTVA3umU5hZc28V3kO4stgYryrTlLpuvgI9GiijltAjNbcqA==}
-    engines: {node: '>=6.0'}
-    peerDependencies:
-      supports-color: '*'
-    peerDependenciesMeta:
-      supports-color:
-        optional: true
-
   detect-libc@2.1.2:
     resolution: {integrity: sha512-Btj2BOOO83o3WyH59e8MgXsxEQVcarkUOpEYrubB0urwnN10yQ364rsiByU11nZlqWYZm05i/of7io4mzihBtQ==}
     engines: {node: '>=8'}
@@ -1643,10 +1618,6 @@ packages:
 
   highlight.js@10.7.3:
     resolution: {integrity: sha512-tzcUFauisWKNHaRkN4Wjl/ZA07gENAjFl3J/c480dprkGTg5EQstgaNFqBfUqCq54kZRIEcreTsAgF/m2quD7A==}
-
-  https-proxy-agent@9.1.2:
-    resolution: {integrity: sha512-cYk565KB7W670JX2z21B5gMFQv7I01Rhv5yY6RcZSY6Zbv/D0mLkFKuB2meQw0yDfZdQyQLPZWRhgstUmhICPw==}
-    engines: {node: '>= 20'}
 
   is-cidr@6.0.4:
     resolution: {integrity: sha512-tOIBU3QiXy0W4LvHbcKWAWSuQfGwDiEILphFCAZtDqj7C57uv3ClO6K8aNEGV4VTA7bWJlpQ0suKQkUe6Rd6ag==}
@@ -1825,9 +1796,6 @@ packages:
     resolution: {integrity: sha512-Y3wQdFg2Va6etvQ5I82yUhGdsKrcYox6p7FfL1LbK2J4V01F9TGlepTIhnK24t7koZibmg82KGglhA1XK5IsLQ==}
     engines: {node: '>=10'}
 
-  ms@2.1.3:
-    resolution: {integrity: sha512-6FlzubTLZG3J2a/NVCAleEhjzq5oxgHyaCU9yYXvcLsvoVaHJq/s5xXI6/XXP6tz7R9xAOtHnSO/tXtF3WRTlA==}
-
   mz@2.7.0:
     resolution: {integrity: sha512-z81GNO7nnYMEhrGh9LeymoE4+Yr0Wn5McHIZMK5cfQCl+NDX08sCZgUc9/6MHni9IWuFLm1Z3HTCXu2z9fN62Q==}
 
@@ -1928,15 +1896,6 @@ packages:
   prom-client@15.1.3:
     resolution: {integrity: sha512-6ZiOBfCywsD4k1BN9IX0uZhF+tJkV8q8llP64G5Hajs4JOeVLPCwpPVcpXy3BwYiUGgyJzsJJQeOIv7+hDSq8g==}
     engines: {node: ^16 || ^18 || >=20}
-
-  proxy-agent-negotiate@1.1.1:
-    resolution: {integrity: sha512-fkaDmvPmDRIOfY4K0yL8fa/o+Cs1OtPN6TL9W/vRB69Ez5X4Mi3oqAMAv0ZgMRx/dEU3Jj2du5B40lodq14IKA==}
-    engines: {node: '>= 20'}
-    peerDependencies:
-      kerberos: ^2.0.0
-    peerDependenciesMeta:
-      kerberos:
-        optional: true
 
   publint@0.3.25:
     resolution: {integrity: sha512-WMMbn/d7JqRlfXQL/JUI4n5skC8cJ5WVr8/wT5mmiYWkUdENkZr1I5rgs2+dQPVRgoJd+JRYtB46MTsuDylw9g==}
@@ -2798,8 +2757,6 @@ snapshots:
 
   acorn@8.19.2: {}
 
-  agent-base@9.0.1: {}
-
   ajv-formats-draft2019@1.6.1(ajv@8.21.0):
     dependencies:
       ajv: 8.21.0
@@ -2928,12 +2885,6 @@ snapshots:
 
   consola@3.4.2: {}
 
-  debug@4.4.3(supports-color@7.2.0):
-    dependencies:
-      ms: 2.1.3
-    optionalDependencies:
-      supports-color: 7.2.0
-
   detect-libc@2.1.2: {}
 
   discontinuous-range@1.0.0: {}
@@ -3028,15 +2979,6 @@ snapshots:
   has-flag@4.0.0: {}
 
   highlight.js@10.7.3: {}
-
-  https-proxy-agent@9.1.2(supports-color@7.2.0):
-    dependencies:
-      agent-base: 9.0.1
-      debug: 4.4.3(supports-color@7.2.0)
-      proxy-agent-negotiate: 1.1.1
-    transitivePeerDependencies:
-      - kerberos
-      - supports-color
 
   is-cidr@6.0.4:
     dependencies:
@@ -3191,8 +3133,6 @@ snapshots:
 
   mrmime@2.0.1: {}
 
-  ms@2.1.3: {}
-
   mz@2.7.0:
     dependencies:
       any-promise: 1.3.0
@@ -3280,8 +3220,6 @@ snapshots:
     dependencies:
       '@opentelemetry/api': 1.10.0
       tdigest: 0.1.3
-
-  proxy-agent-negotiate@1.1.1: {}
 
   publint@0.3.25:
     dependencies:

@@ -12,11 +12,9 @@ catalog:
   commander: ^15.1.0
   dockerfile-utils: 0.16.3
   fast-check: 5.0.1
-  https-proxy-agent: ^9.1.2
   jsonrpc-lite: ^2.2.0
   kubernetes-models: 5.1.0
   log-update: ^8.0.0
-  picocolors: ^1.1.1
   preact: 11.3.0
   prom-client: ^15.1.3
   yaml: ^2.9.1

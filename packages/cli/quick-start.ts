@@ -31,22 +31,8 @@ function withoutChecks(name: string, module: string): string {
 
 /** A command runs few of the modules, so Node.js compiles each only when it runs. */
 export function quickStart(): Pick<InputOptions, "optimization" | "plugins"> {
-  return { optimization: { pifeForModuleWrappers: false }, plugins: [directImports(), shippedUnits, lateBuiltins] };
+  return { optimization: { pifeForModuleWrappers: false }, plugins: [directImports(), shippedUnits] };
 }
-
-/** The imports of the one file are all loaded at its start. Only a request through a proxy needs these two modules of Node.js. */
-const lateBuiltins: Plugin = {
-  name: "late-builtins",
-  transform: {
-    filter: { id: /node_modules[\\/](https-proxy-agent|agent-base)[\\/]/ },
-    handler: (code) =>
-      code.replace(
-        /^import (?:\* as )?(.+) from '(assert|https)';/gm,
-        (_statement, names: string, module: string) =>
-          `const ${names.replaceAll(" as ", ": ")} = process.getBuiltinModule("${module}");`,
-      ),
-  },
-};
 
 /** The one file carries the units of `deploy/`, so that a copy of it can install them. */
 const shippedUnits: Plugin = {

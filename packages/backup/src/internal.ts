@@ -40,7 +40,7 @@ export { type ClusterNote, noteAcceptance, readClusterNotes, writeClusterNotes }
 export { adoptBackups } from "./offsite/edge/adopt.ts";
 export { type KeyFile, readKeyFile } from "./offsite/edge/key-file.ts";
 export { isProxyVariable, KEY_FILE, KEY_FILE_VARIABLE } from "./offsite/s3-variables.ts";
-export { isUnknownIssuer, prepareRequest, type Route, Routes } from "./http/edge/routes.ts";
+export { isUnknownIssuer, prepareRequest, requestErrorCode, type Route, Routes } from "./http/edge/routes.ts";
 export { type ProxyClient, proxyRefusal, proxySettings } from "./http/proxy.ts";
 export { Ledger } from "./offsite/edge/ledger.ts";
 export { readUploadLags, recordUploadError, type UploadLag } from "./offsite/edge/status.ts";

@@ -162,7 +162,7 @@ describe("completion", () => {
   });
 });
 
-test("nothing but commander and colours is loaded before a command is known", () => {
+test("nothing but commander is loaded before a command is known", () => {
   const seen = new Set<string>();
   const packages = new Set<string>();
   const visit = (path: string): void => {

@@ -164,7 +164,7 @@ function explainProxy(
       `set ${proxy.variable} to http://USER:PASSWORD@HOST:PORT`,
     ];
   const remedy = CERTIFICATE_CODES.test(systemCode)
-    ? "check the certificate, and set AWS_CA_BUNDLE for a private CA of the server or the proxy"
+    ? "check the certificate, and set AWS_CA_BUNDLE for a private CA of the server, or of a proxy that inspects TLS"
     : `check ${proxy.variable} and AWS_ENDPOINT_URL, and that the proxy allows this host and port`;
   return [`the connection to ${origin} failed, both directly and through the proxy ${proxy.origin}`, remedy];
 }

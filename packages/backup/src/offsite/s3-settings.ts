@@ -8,7 +8,11 @@ export type Variables = Readonly<Record<string, string | undefined>>;
 /** AWS's own tools have this setting only in their profile files, so it has no AWS_* name. */
 export const ADDRESSING_STYLE = "OVNHA_S3_ADDRESSING_STYLE";
 
-export const BUCKET_PROXY: ProxyClient = { prefix: "OVNHA_S3_", name: "the off-site copy" };
+export const BUCKET_PROXY: ProxyClient = {
+  prefix: "OVNHA_S3_",
+  name: "the off-site copy",
+  invalid: (reason, remedy) => new BackupError("ARGUMENT", reason, { remedy }),
+};
 
 export type S3Settings = BucketAddress & {
   /** The URL of the bucket, without a trailing slash. */

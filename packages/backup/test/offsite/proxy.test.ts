@@ -1,7 +1,8 @@
 /** Requests through a mock proxy on the loopback interface. */
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { copyFileSync, readFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
+import { join } from "node:path";
 import { inspect } from "node:util";
 import { temporaryFolder } from "@ovnha/testkit";
 import { startProxy } from "@ovnha/testkit/http-proxy";
@@ -76,10 +77,25 @@ test("the host's CAs are trusted, also through a proxy, unless AWS_CA_BUNDLE rep
   const bucket = openBucket(ADDRESS, { env: { ...env, ...proxy.env } });
   await bucket.put("key", () => [Buffer.from("data")]);
   await listBucket(bucket);
-  // Only the first request tries the CAs of Node.js.
-  expect(proxy.seen).toHaveLength(2);
+  expect(proxy.seen.map(({ method }) => method)).toEqual(["CONNECT"]);
   const replaced = openBucket(ADDRESS, { env: { ...env, AWS_CA_BUNDLE: pki.stranger.ca } });
   await expect(listBucket(replaced)).rejects.toThrow("not trusted");
+});
+
+test("a CA that is added to SSL_CERT_FILE is trusted without reopening the bucket", async () => {
+  const bundle = join(temporaryFolder(), "bundle.pem");
+  const env = { ...(await startStore("https")), AWS_CA_BUNDLE: undefined, SSL_CERT_FILE: bundle };
+  const bucket = openBucket(ADDRESS, { env });
+  await expect(listBucket(bucket)).rejects.toThrow("not trusted");
+  copyFileSync(pki.server.ca, bundle);
+  await listBucket(bucket);
+});
+
+test("a proxy that closes the connection instead of answering is tried again, and then avoided", async () => {
+  const proxy = await startProxy("hangs");
+  proxy.server.on("connect", (_request, socket) => socket.end());
+  await listBucket(openBucket(ADDRESS, { env: { ...(await startStore("https")), ...proxy.env } }));
+  expect(proxy.seen).toHaveLength(3);
 });
 
 test("the certificate must match the endpoint, also through a proxy", async () => {

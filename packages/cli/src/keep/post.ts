@@ -6,6 +6,7 @@ import {
   prepareRequest,
   type ProxyClient,
   proxySettings,
+  requestErrorCode,
   type Route,
   Routes,
 } from "@ovnha/backup/internal";
@@ -16,7 +17,11 @@ import { VERSION } from "../version.ts";
 const TIMEOUT_MS = 10_000;
 /** These say that the receiver does not want this body, so a repetition would only hold up the next one. */
 const FINAL: readonly (number | undefined)[] = [400, 413, 415, 422];
-const ALERT_PROXY: ProxyClient = { prefix: "OVNHA_ALERT_", name: "the alerts" };
+const ALERT_PROXY: ProxyClient = {
+  prefix: "OVNHA_ALERT_",
+  name: "the alerts",
+  invalid: (reason, remedy) => new BackupError("ARGUMENT", reason, { remedy }),
+};
 const CA_VARIABLE = "OVNHA_ALERT_CA_BUNDLE";
 
 export type Failure = { readonly text: string; readonly isFinal: boolean };
@@ -57,7 +62,7 @@ export function postTo(url: string, key: ReceiverKey, environment: Terminal["env
     try {
       routes ??= new Routes(
         { url: target.href, proxy: proxySettings(target.href, environment, ALERT_PROXY), trust },
-        connectionCodeOf,
+        (error) => connectionCodeOf(error, target),
       );
       await routes.send((route) => postOver(route, target, headers, JSON.stringify(body)));
       return undefined;
@@ -69,10 +74,10 @@ export function postTo(url: string, key: ReceiverKey, environment: Terminal["env
 }
 
 /** Returns the code of a failure that another route may avoid. Without a tunnel, any HTTP status can be the proxy's own. */
-function connectionCodeOf(error: unknown): string | undefined {
+function connectionCodeOf(error: unknown, url: URL): string | undefined {
   if (!(error instanceof Undelivered)) return undefined;
   const { reason, route, status } = error;
-  return status === undefined || (route.proxy !== undefined && route.agent === undefined) ? reason : undefined;
+  return status === undefined || (route.proxy !== undefined && url.protocol === "http:") ? reason : undefined;
 }
 
 async function postOver(route: Route, url: URL, headers: Record<string, string>, body: string): Promise<void> {
@@ -84,7 +89,7 @@ async function postOver(route: Route, url: URL, headers: Record<string, string>,
     const status = await new Promise<number>((resolve, reject) => {
       const fail = (reason: string): void => reject(new Undelivered(reason, route));
       deadline = setTimeout(fail, TIMEOUT_MS, "ETIMEDOUT");
-      outgoing.on("error", ({ code, name }: NodeJS.ErrnoException) => fail(code ?? name));
+      outgoing.on("error", (error) => fail(requestErrorCode(error)));
       outgoing.on("response", ({ statusCode = 0 }) => resolve(statusCode));
       outgoing.end(body);
     });

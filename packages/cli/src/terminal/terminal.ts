@@ -1,6 +1,6 @@
 /** What a command reads from and prints to. Tests pass their own. */
 import type { Readable, Writable } from "node:stream";
-import pc from "picocolors";
+import { styleText } from "node:util";
 import type { ProgressLine } from "./meter.ts";
 
 export type Terminal = {
@@ -40,7 +40,16 @@ export type Keys = Readonly<Record<string, () => void>>;
 
 export type Screen = { readonly show: (text: string) => void; readonly close: () => void };
 
+const STYLES = ["bold", "dim", "inverse", "red", "green", "yellow", "blue", "magenta", "cyan"] as const;
+
+export type Colours = Readonly<Record<(typeof STYLES)[number], (text: string) => string>>;
+
 /** Colours for terminals only. `NO_COLOR` turns them off (no-color.org). */
-export function colours({ isTerminal, environment }: Terminal): ReturnType<typeof pc.createColors> {
-  return pc.createColors(isTerminal && (environment["NO_COLOR"] ?? "") === "");
+export function colours({ isTerminal, environment }: Terminal): Colours {
+  const isOn = isTerminal && (environment["NO_COLOR"] ?? "") === "";
+  const styles = STYLES.map((style) => [
+    style,
+    (text: string) => (isOn ? styleText(style, text, { validateStream: false }) : text),
+  ]);
+  return Object.fromEntries(styles) as Colours;
 }

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { BackupError } from "../../error.ts";
-import { prepareRequest, type Route, type Routes } from "../../http/edge/routes.ts";
+import { prepareRequest, requestErrorCode, type Route, type Routes } from "../../http/edge/routes.ts";
 import { proxyRefusal } from "../../http/proxy.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { ObjectBody } from "../bucket.ts";
@@ -194,6 +194,5 @@ function failureOf(error: unknown, connection: Connection, { action, signal }: S
   if (signal?.aborted === true)
     return new BackupError("ABORTED", `the request to ${connection.address} was canceled`, { cause: signal.reason });
   if (error instanceof BackupError) return error;
-  const { code, name } = error as NodeJS.ErrnoException;
-  return connectionError(connection, action, code ?? name);
+  return connectionError(connection, action, requestErrorCode(error as Error));
 }
