@@ -27,8 +27,8 @@ const PARSER_MAX_BYTES = 30_000;
 /** These functions contain the simulator's page, which is measured by itself. */
 const PAGE_WRITERS = ["simulatorPage", "report", "heatMapHtml"];
 
-/** esbuild comes with tsx. */
-const esbuild = () => createRequire(createRequire(import.meta.url).resolve("tsx"))("esbuild");
+/** esbuild comes with tsup. */
+const esbuild = () => createRequire(createRequire(import.meta.url).resolve("tsup"))("esbuild");
 
 function install(specs, project) {
   mkdirSync(project);

@@ -1,7 +1,8 @@
-// node scripts/run.mjs TOOL ARGS…: sets the project up if need be, then runs one of its tools from the top folder.
+// node scripts/run.mjs TOOL|FILE.ts ARGS…: sets the project up if necessary, and then runs one of its tools or programs from the
+// top directory. In a program, `@ovnha/ovsdb` resolves to the sources, so it needs no build.
 import { bin, run, setup } from "./setup.mjs";
 
 const [tool, ...args] = process.argv.slice(2);
 setup();
-const conditions = tool === "tsx" ? ["--conditions=ovnha-source"] : [];
-process.exit(run(bin(tool), [...conditions, ...args]));
+if (tool?.endsWith(".ts")) process.exit(run(process.execPath, ["--conditions=ovnha-source", tool, ...args]));
+process.exit(run(bin(tool), args));

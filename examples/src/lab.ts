@@ -152,7 +152,7 @@ export async function inFolder(
 ): Promise<void> {
   const file = basename(process.argv[1] ?? "");
   const { name = `run example:${basename(file, ".ts")}`, about, onSite } = example;
-  const [command, separator] = IS_SOURCE ? [`npm ${name}`, " --"] : [`npx tsx ${file}`, ""];
+  const [command, separator] = IS_SOURCE ? [`npm ${name}`, " --"] : [`node ${file}`, ""];
   const usage = [
     `Usage: ${command}${onSite === undefined ? "" : `${separator} [--site FILE]`}\n`,
     about,

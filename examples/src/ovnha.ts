@@ -13,7 +13,7 @@ const THIS_FILE = fileURLToPath(import.meta.url);
 export const IS_SOURCE: boolean = THIS_FILE.endsWith(".ts");
 /** What the user types to run the command. */
 export const OVNHA_COMMAND: string = IS_SOURCE ? "npm run ovnha --" : "npx ovnha";
-const FROM_SOURCES = ["--import=tsx", "--conditions=ovnha-source"];
+const FROM_SOURCES = ["--conditions=ovnha-source"];
 /** Runs in the command, and ends it if the example was killed. */
 const FOLLOW_EXAMPLE = `data:text/javascript,${encodeURIComponent(`
   const end = () => process.kill(process.pid);

@@ -15,8 +15,8 @@ describe("an example", () => {
     expect(Object.keys(own).sort()).toEqual(files.sort());
     expect(names.toSorted()).toEqual(examples.sort());
     for (const name of examples) {
-      expect(top[`example:${name}`]).toBe(`node scripts/run.mjs tsx examples/${name}.ts`);
-      expect(own[name]).toBe(`node ../scripts/run.mjs tsx examples/${name}.ts`);
+      expect(top[`example:${name}`]).toBe(`node scripts/run.mjs examples/${name}.ts`);
+      expect(own[name]).toBe(`node ../scripts/run.mjs examples/${name}.ts`);
     }
   });
 

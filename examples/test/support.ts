@@ -13,7 +13,7 @@ export function run(
   until?: RegExp,
   signal: NodeJS.Signals = "SIGINT",
 ): Promise<Ran> {
-  const words = ["--import=tsx", "--conditions=ovnha-source", `${name}.ts`, ...args];
+  const words = ["--conditions=ovnha-source", `${name}.ts`, ...args];
   return new Promise((resolve) => {
     const child = execFile(process.execPath, words, { cwd: FOLDER, timeout: 200_000 }, (error, out, err) =>
       resolve({ status: error === null ? 0 : (error.code ?? error.signal), out, err }),

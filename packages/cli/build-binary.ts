@@ -2,10 +2,10 @@
  * `npm run build:binary [-- DIRECTORY]`: writes `ovnha-linux-ARCH`, which contains the command and the Node.js that runs this script.
  * V8's code cache works only with the Node.js that wrote it, so each architecture is built on its own machine.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { build, type Plugin } from "rolldown";
-import { output } from "../../scripts/steps.mjs";
+import { downloadNode, output } from "../../scripts/steps.mjs";
 import options, { licences, packagesOf, WORKER_PROGRAM_MODULE } from "./rolldown.config.ts";
 
 const TOP = join(import.meta.dirname, "../..");
@@ -20,12 +20,14 @@ const forksItself: Plugin = {
   },
 };
 
-/** Returns the licence of Node.js, which includes those of its own dependencies. */
+/**
+ * Returns the licence of this Node.js, which includes those of its own dependencies. Some installations leave the file out.
+ * It then comes from the npm package of the same version.
+ */
 function nodeLicence(): string {
-  const prefix = dirname(dirname(process.execPath));
-  const path = ["LICENSE", "share/doc/nodejs/copyright"].map((name) => join(prefix, name)).find(existsSync);
-  if (path === undefined) throw new Error(`${prefix} lacks the licence of Node.js. ${USE_OFFICIAL_BUILD}`);
-  return readFileSync(path, "utf8");
+  const beside = (executable: string): string => join(realpathSync(executable), "../../LICENSE");
+  const installed = beside(process.execPath);
+  return readFileSync(existsSync(installed) ? installed : beside(downloadNode(process.versions.node)), "utf8");
 }
 
 /** Writes `ovnha.cjs` and `licenses.txt`. */

@@ -1,16 +1,16 @@
 // Does real work with every library. scripts/bundles.mjs bundles it, and runs it in a folder that has no node_modules.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync } from "node:fs";
-import { takeBackup, verifyBackup } from "@ovnha/backup";
-import { assess, observe, parseClusterStatus, parseSite, siteOfRemotes } from "@ovnha/cluster";
-import { expose } from "@ovnha/cluster/metrics";
-import { replay } from "@ovnha/dbfile";
-import { planRestart, renderPlan } from "@ovnha/operations";
-import { Northbound, openNorthbound } from "@ovnha/ovn";
-import { localRunner } from "@ovnha/runner";
-import { startCluster } from "@ovnha/server";
-import { findScenario, parseScenario, scenario, shippedScenarios, simulate, sweep } from "@ovnha/simulator";
-import { formatScenario, simulatorPage } from "@ovnha/simulator/core";
+import { takeBackup, verifyBackup } from "@ovnha/ovsdb/backup";
+import { assess, observe, parseClusterStatus, parseSite, siteOfRemotes } from "@ovnha/ovsdb/cluster";
+import { expose } from "@ovnha/ovsdb/cluster/metrics";
+import { replay } from "@ovnha/ovsdb/dbfile";
+import { planRestart, renderPlan } from "@ovnha/ovsdb/operations";
+import { Northbound, openNorthbound } from "@ovnha/ovsdb/ovn";
+import { localRunner } from "@ovnha/ovsdb/runner";
+import { startCluster } from "@ovnha/ovsdb/server";
+import { findScenario, parseScenario, scenario, shippedScenarios, simulate, sweep } from "@ovnha/ovsdb/simulator";
+import { formatScenario, simulatorPage } from "@ovnha/ovsdb/simulator/core";
 
 async function useSite() {
   assert.equal(parseClusterStatus(readFileSync("status.txt", "utf8")).role, "leader");

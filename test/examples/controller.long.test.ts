@@ -9,7 +9,7 @@ import { factsOf, type Ovn, startOvn } from "../../packages/ovn/test/support/ovn
 /** Returns the example's network. Importing the example also starts it, so a child process does that with `--help`. */
 function network(machines: readonly number[]): DesiredState {
   const program = `import("./controller.ts").then(({ network }) => console.log(JSON.stringify(network([${machines}]))))`;
-  const args = ["--import=tsx", "--conditions=ovnha-source", "--eval", program, "--", "--help"];
+  const args = ["--conditions=ovnha-source", "--eval", program, "--", "--help"];
   const printed = execFileSync(process.execPath, args, { cwd: FOLDER, encoding: "utf8", timeout: 60_000 });
   return JSON.parse(printed.trim().split("\n").at(-1) ?? "") as DesiredState;
 }

@@ -5,6 +5,6 @@ import { expect, test } from "vitest";
 
 test("the lock file of another program is refused, and our own does not stay", async () => {
   const script = join(import.meta.dirname, "support/blind-lock.ts");
-  const args = ["--import=tsx", "--conditions=ovnha-source", script, temporaryFolder()];
+  const args = ["--conditions=ovnha-source", script, temporaryFolder()];
   expect(await runCommand(process.execPath, args, 50_000)).toMatch(/may be in use.*remove .*~lock~/);
 });

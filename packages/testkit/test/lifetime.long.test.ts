@@ -17,7 +17,7 @@ async function program(
   end: "exit" | "throw" | "wait",
   kind: "loopback" | "netns",
 ): Promise<{ child: ChildProcess; left: Left }> {
-  const child = spawn(process.execPath, ["--conditions=ovnha-source", "--import", "tsx", PROGRAM, end, kind], {
+  const child = spawn(process.execPath, ["--conditions=ovnha-source", PROGRAM, end, kind], {
     stdio: ["ignore", "pipe", "ignore"],
   });
   let text = "";
@@ -96,7 +96,7 @@ describe("what is there", () => {
     const ask = (required: string) => {
       const code = `const { realOvs } = await import(${JSON.stringify(new URL("../src/environment.ts", import.meta.url).href)}); console.log(realOvs());`;
       const env = { PATH: "/nonexistent", OVNHA_REQUIRE_OVS: required };
-      return spawnSync(process.execPath, ["--import", "tsx", "--input-type=module", "-e", code], {
+      return spawnSync(process.execPath, ["--input-type=module", "-e", code], {
         encoding: "utf8",
         env,
       });

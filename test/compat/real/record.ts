@@ -1,6 +1,6 @@
 /**
  * Records restores and recoveries that a release began and could not finish. It needs Open vSwitch and OVN:
- * `node scripts/run.mjs tsx test/compat/real/record.ts 1.2.3 release/ovnha.mjs`
+ * `node scripts/run.mjs test/compat/real/record.ts 1.2.3 release/ovnha.mjs`
  */
 import { deepStrictEqual } from "node:assert";
 import { spawn } from "node:child_process";

@@ -107,7 +107,7 @@ function startWriter(cluster: OvsdbCluster, transactions: readonly object[][], a
 }
 
 function startBackup(cluster: OvsdbCluster, into: string) {
-  const args = ["--conditions=ovnha-source", "--import", "tsx", join(import.meta.dirname, "child.ts")];
+  const args = ["--conditions=ovnha-source", join(import.meta.dirname, "child.ts")];
   const child = startProcess(process.execPath, [...args, cluster.remote, into], join(cluster.dir, "backup.log"));
   const exited = once(child, "exit");
   return async () => {

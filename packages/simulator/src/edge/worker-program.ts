@@ -18,6 +18,6 @@ export function workerProgram(): WorkerProgram | undefined {
   if (here?.startsWith("file:") !== true) return undefined;
   const isSource = here.endsWith(".ts");
   const module = fileURLToPath(new URL(isSource ? "./worker.ts" : `./${WORKER}.js`, here));
-  const execArgv = isSource ? ["--conditions=ovnha-source", "--import", "tsx"] : [];
+  const execArgv = isSource ? ["--conditions=ovnha-source"] : [];
   return existsSync(module) ? { module, args: [], execArgv } : undefined;
 }

@@ -48,7 +48,7 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
     await other.click("#save");
     const file = join(other.folder, "story.yaml");
     await waitFor(() => existsSync(file), { what: "the YAML to be saved" });
-    const args = ["--conditions=ovnha-source", "--import", "tsx", OVNHA, "sim", "run", file, "--seed", "42", "--json"];
+    const args = ["--conditions=ovnha-source", OVNHA, "sim", "run", file, "--seed", "42", "--json"];
     const { stdout } = spawnSync(process.execPath, args, { encoding: "utf8", maxBuffer: 1 << 26 });
     expect(/"traceHash": ?"(\w+)"/.exec(stdout)?.[1]).toBe(shown.at(-1));
   });

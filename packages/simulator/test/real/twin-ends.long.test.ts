@@ -42,7 +42,7 @@ async function ended(signal: NodeJS.Signals, afterTold: number) {
   const [tmp, file] = [join(folder, "tmp"), join(folder, "long.yaml")];
   mkdirSync(tmp);
   writeFileSync(file, SCHEDULE);
-  const args = ["--conditions=ovnha-source", "--import", "tsx", path("../support/interrupted.ts")];
+  const args = ["--conditions=ovnha-source", path("../support/interrupted.ts")];
   const child = spawn(process.execPath, [...args, file], {
     stdio: ["ignore", "pipe", "inherit", "ipc"],
     env: { ...process.env, TMPDIR: tmp },

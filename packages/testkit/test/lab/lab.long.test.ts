@@ -48,7 +48,7 @@ describe.skipIf(!canLab()).concurrent("the lab", { timeout: 180_000 }, () => {
 
   test("ends with its process, also after SIGKILL", async () => {
     const script = fileURLToPath(new URL("stay-up.ts", import.meta.url));
-    const child = spawn(process.execPath, ["--import=tsx", "--conditions=ovnha-source", script], {
+    const child = spawn(process.execPath, ["--conditions=ovnha-source", script], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     try {

@@ -1,6 +1,6 @@
 /**
  * Records what the Open vSwitch on PATH says, for the tests of the other packages, into their test/fixtures/versions:
- *   PATH=PREFIX/bin:$PATH node scripts/run.mjs tsx packages/testkit/test/versions/record.ts
+ *   PATH=PREFIX/bin:$PATH node scripts/run.mjs packages/testkit/test/versions/record.ts
  * Statuses in every state, messages between members, and database files; it uses the programs on the PATH.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

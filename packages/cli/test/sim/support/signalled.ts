@@ -7,7 +7,7 @@ export function signalled(
   receiver: "process" | "group",
 ): Promise<{ status: number | null; out: string; err: string }> {
   const program = fileURLToPath(new URL("./interrupted.ts", import.meta.url));
-  const child = spawn(process.execPath, ["--conditions=ovnha-source", "--import", "tsx", program, ...args], {
+  const child = spawn(process.execPath, ["--conditions=ovnha-source", program, ...args], {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
     detached: receiver === "group",
   });
