@@ -1,28 +1,26 @@
 // node scripts/bundles.mjs: checks that the libraries work in a user's bundle, and the sizes of the install and of such bundles.
-// `npm run check` does the same with the archives that it has built.
+// `npm run check` does the same with the archive that it has built.
 import assert from "node:assert/strict";
 import {
   cpSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { archiveName, build, isBuilt, pack } from "./build.mjs";
-import { asSubpaths } from "./build-top.mjs";
-import { entriesOf, libraries, mainPackage, manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
+import { checkArchive } from "./build.mjs";
+import { libraryEntries, root, withoutNpmOptions } from "./setup.mjs";
 import { compareSizes, saveSizes } from "./sizes.mjs";
 import { output, step } from "./steps.mjs";
 
-/** The only fixed limit: a program that only parses a status must stay small. */
+/** A program that only parses a status must stay small. */
 const PARSER_MAX_BYTES = 30_000;
 /** These functions contain the simulator's page, which is measured by itself. */
 const PAGE_WRITERS = ["simulatorPage", "report", "heatMapHtml"];
@@ -30,10 +28,10 @@ const PAGE_WRITERS = ["simulatorPage", "report", "heatMapHtml"];
 /** esbuild comes with tsup. */
 const esbuild = () => createRequire(createRequire(import.meta.url).resolve("tsup"))("esbuild");
 
-function install(specs, project) {
+function install(archive, project) {
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
-  const args = ["install", "--prefer-offline", "--no-audit", "--no-fund", ...specs];
+  const args = ["install", "--prefer-offline", "--no-audit", "--no-fund", archive];
   output("npm", args, { cwd: project, env: withoutNpmOptions() });
 }
 
@@ -47,7 +45,7 @@ function bundle(contents, project, outfile, options) {
 
 /** A program that keeps and loads all that every entry exports. */
 function everyEntry() {
-  const specifiers = libraries().flatMap((folder) => entriesOf(folder).map(({ specifier }) => specifier));
+  const specifiers = libraryEntries().map(({ specifier }) => specifier);
   const lines = specifiers.map((name, i) => `import * as e${i} from "${name}"; ok(Object.keys(e${i}).length > 0);`);
   return `import { ok } from "node:assert";\n${lines.join("\n")}\nconsole.log("done");`;
 }
@@ -81,67 +79,45 @@ function installedBytes(project) {
   return entries.reduce((sum, entry) => sum + (entry.isFile() ? entry.size : 0), 0);
 }
 
-/** Returns the sizes that may grow with the product. `top` and `main` are projects that have installed these packages. */
-function measure(top, main, bare) {
-  const load = (entry) => createRequire(join(top, "package.json"))(asSubpaths(entry));
+/** Returns the sizes that may grow with the product. */
+function measure(project, bare) {
+  const load = createRequire(join(project, "package.json"));
   const inBrowser = (entry) => {
     const names = Object.keys(load(entry)).filter((name) => !PAGE_WRITERS.includes(name));
-    const program = `export { ${names} } from "${asSubpaths(entry)}";`;
+    const program = `export { ${names} } from "${entry}";`;
     return statSync(
-      bundle(program, top, join(bare, "browser.mjs"), { platform: "browser", format: "esm", minify: true }),
+      bundle(program, project, join(bare, "browser.mjs"), { platform: "browser", format: "esm", minify: true }),
     ).size;
   };
   return {
-    "install of the top package": installedBytes(top),
-    "install of the registry's main package": installedBytes(main),
-    "browser bundle of cluster/core": inBrowser("@ovnha/cluster/core"),
-    "browser bundle of simulator/core": inBrowser("@ovnha/simulator/core"),
-    "simulator page, compressed": gzipSync(load("@ovnha/simulator/core").simulatorPage()).length,
+    install: installedBytes(project),
+    "browser bundle of core": inBrowser("@ovnha/ovsdb/core"),
+    "browser bundle of cluster/core": inBrowser("@ovnha/ovsdb/cluster/core"),
+    "browser bundle of simulator/core": inBrowser("@ovnha/ovsdb/simulator/core"),
+    "simulator page, compressed": gzipSync(load("@ovnha/ovsdb/simulator/core").simulatorPage()).length,
   };
 }
 
-/** Checks the archives in a folder; returns 0, or 1 if something failed. */
-export function checkBundles(archives) {
-  const scratch = mkdtempSync(join(tmpdir(), "ovnha-bundles-"));
-  const [top, main, apart, bare] = ["top", "main", "apart", "bare"].map((name) => join(scratch, name));
-  const archiveOf = (folder) => join(archives, archiveName(manifestOf(folder)));
-  try {
-    for (const name of ["site.yaml", "status.txt"]) cpSync(join(root, "test", "published", name), join(bare, name));
-    const work = readFileSync(join(root, "test", "bundled", "work.mjs"), "utf8");
-    const spellings = [
-      ["The top package", top, [`@ovnha/ovsdb@${archiveOf(root)}`], asSubpaths],
-      ["The single packages", apart, libraries().map(archiveOf), (text) => text],
-    ];
-    const passed = spellings.flatMap(([name, project, specs, spell]) => [
-      step(`${name}: install`, () => install(specs, project)),
-      step(`${name}: every entry loads in a bundle`, () => runBundled(spell(everyEntry()), project, bare)),
-      step(`${name}: the libraries work in a bundle`, () => runBundled(spell(work), project, bare)),
-      step(`${name}: the parser is small`, () => {
-        for (const entry of ["@ovnha/cluster", "@ovnha/cluster/core"]) weighParser(spell(entry), project, bare);
-      }),
-    ]);
-    passed.push(
-      step("No size has jumped since the last release", () => {
-        install([archiveOf(mainPackage)], main);
-        const sizes = measure(top, main, bare);
-        saveSizes(archives, sizes);
-        compareSizes(sizes);
-      }),
-    );
-    return passed.includes(false) ? 1 : 0;
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+/** Checks an archive; returns 0, or 1 if something failed. */
+export function checkBundles(archive) {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "ovnha-bundles-"));
+  const [project, bare] = ["project", "bare"].map((name) => join(scratch.path, name));
+  for (const name of ["site.yaml", "status.txt"]) cpSync(join(root, "test", "published", name), join(bare, name));
+  const work = readFileSync(join(root, "test", "bundled", "work.mjs"), "utf8");
+  const passed = [
+    step("Install", () => install(archive, project)),
+    step("Every entry loads in a bundle", () => runBundled(everyEntry(), project, bare)),
+    step("The libraries work in a bundle", () => runBundled(work, project, bare)),
+    step("The parser is small", () => {
+      for (const entry of ["@ovnha/ovsdb/cluster", "@ovnha/ovsdb/cluster/core"]) weighParser(entry, project, bare);
+    }),
+    step("No size has jumped since the last release", () => {
+      const sizes = measure(project, bare);
+      saveSizes(dirname(archive), sizes);
+      compareSizes(sizes);
+    }),
+  ];
+  return passed.includes(false) ? 1 : 0;
 }
 
-if (process.argv[1]?.endsWith("bundles.mjs")) {
-  setup();
-  if (!isBuilt() && (await build()) !== 0) process.exit(1);
-  const folder = mkdtempSync(join(tmpdir(), "ovnha-archives-"));
-  try {
-    pack(folder);
-    process.exitCode = checkBundles(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
+if (import.meta.main) process.exitCode = await checkArchive(checkBundles);

@@ -1,29 +1,25 @@
-// npm run check: lint, types, compatibility, build, documentation, the archives, bundles, and every way to install.
-// With an empty folder as its argument, it leaves the archives there.
+// npm run check: lint, types, compatibility, build, documentation, the archive, bundles, and every way to install.
+// With an empty folder as its argument, it leaves the archive there.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { archiveName, build, pack } from "./build.mjs";
+import { archiveIn, build, pack } from "./build.mjs";
 import { buildSite } from "./docs.mjs";
 import { checkBundles } from "./bundles.mjs";
 import { checkInstalls } from "./installs.mjs";
 import { checkPublished } from "./published.mjs";
-import { bin, libraries, manifestOf, publicPackages, root, run, setup } from "./setup.mjs";
+import { bin, root, run, setup } from "./setup.mjs";
 
 const [, , kept] = process.argv;
-const archives = kept ?? mkdtempSync(join(tmpdir(), "ovnha-archives-"));
+const directory = kept ?? mkdtempSync(join(tmpdir(), "ovnha-archive-"));
+const archive = archiveIn(directory);
 
-/** publint and attw on the archives for a registry. */
-function judgeArchives() {
-  pack(archives);
-  const archiveOf = (folder) => join(archives, archiveName(manifestOf(folder)));
-  const judges = [
-    ...publicPackages().map((folder) => run(bin("publint"), ["run", archiveOf(folder), "--strict"])),
-    ...libraries().map((folder) => run(bin("attw"), [archiveOf(folder), "--profile", "node16"])),
-  ];
-  return judges.find((status) => status !== 0) ?? 0;
+/** The package has only ES modules, so attw cannot judge `require`. published.mjs tests that with Node.js and the compilers. */
+function lintArchive() {
+  pack(directory);
+  return run(bin("publint"), ["run", archive, "--strict"]) || run(bin("attw"), [archive, "--profile", "esm-only"]);
 }
 
 setup();
@@ -33,12 +29,12 @@ const steps = [
   ["lint", () => run("npm", ["run", "--silent", "lint"])],
   ["types", () => run("npm", ["run", "--silent", "typecheck"])],
   ["build", build],
-  ["publint, attw", judgeArchives],
-  ["bundles and sizes", () => checkBundles(archives)],
+  ["publint, attw", lintArchive],
+  ["bundles and sizes", () => checkBundles(archive)],
   ["documentation", buildSite],
   ["what earlier releases offered and stored", async () => (await compatibility)[0]],
-  ["the packages as published", () => checkPublished(archives)],
-  ["the ways to install", () => checkInstalls(archives)],
+  ["the package as published", () => checkPublished(archive)],
+  ["the ways to install", () => checkInstalls(archive)],
 ];
 
 // A failed step does not stop the others, so that one run reports everything.
@@ -47,6 +43,6 @@ for (const [name, step] of steps) {
   console.log(`\n— ${name}`);
   if ((await step()) !== 0) failed.push(name);
 }
-if (kept === undefined) rmSync(archives, { recursive: true, force: true });
+if (kept === undefined) rmSync(directory, { recursive: true, force: true });
 console.log(failed.length === 0 ? "\nAll checks passed." : `\nFailed: ${failed.join("; ")}`);
 process.exit(failed.length === 0 ? 0 : 1);

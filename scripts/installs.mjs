@@ -1,15 +1,14 @@
-// npm run check:installs: installs the top package in every way, outside the clone, and does the main jobs with each result.
+// npm run check:installs: installs the package with npm in every way, outside the clone, and does the main jobs with each result.
 // With a text as its argument, it tries only the ways that have it in their name.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative } from "node:path";
-import { archiveName, build, isBuilt, outputs, pack } from "./build.mjs";
-import { manifestOf, root, setup, withoutNpmOptions } from "./setup.mjs";
+import { checkArchive, outputs } from "./build.mjs";
+import { manifestOf, root, withoutNpmOptions } from "./setup.mjs";
 import { concurrentSteps, download, downloadNode, output, outputAsync } from "./steps.mjs";
 
-const { name: topName, version } = manifestOf(root);
-const COMMANDS = Object.keys(manifestOf(join(root, "packages", "cli")).bin);
+const { bin, files, version } = manifestOf(root);
 
 /** Copies the files of this clone as they are now, with the build or without, and commits them in the new folder. */
 function snapshot(folder, extra = []) {
@@ -35,7 +34,9 @@ function npmOf(npmVersion, nodeVersion) {
 }
 
 function useInstalled(project, commands) {
-  for (const name of COMMANDS) assert.ok(existsSync(join(commands, name)), `the command ${name} is missing`);
+  for (const name of Object.keys(bin)) assert.ok(existsSync(join(commands, name)), `the command ${name} is missing`);
+  for (const path of files.filter((each) => each.startsWith("packages/")))
+    assert.ok(existsSync(join(project, "node_modules", "@ovnha/ovsdb", path)), `${path} is missing`);
   for (const name of ["job.mjs", "status.txt"]) cpSync(join(root, "test", "published", name), join(project, name));
   output(process.execPath, ["job.mjs", join(commands, "ovnha")], { cwd: project });
 }
@@ -48,7 +49,7 @@ async function globally(place, npm, args, { env, before } = {}) {
   before?.(join(prefix, "bin", "ovnha"));
   const link = join(place, "node_modules", "@ovnha/ovsdb");
   mkdirSync(dirname(link), { recursive: true });
-  symlinkSync(join(prefix, "lib", "node_modules", topName), link);
+  symlinkSync(join(prefix, "lib", "node_modules", "@ovnha/ovsdb"), link);
   useInstalled(place, join(prefix, "bin"));
 }
 
@@ -87,11 +88,11 @@ function waysOf(archive, scratch) {
   };
 }
 
-/** Tries the ways whose name has this text, with the archives in a folder; resolves to 0, or 1 if one has failed. */
-export async function checkInstalls(archives, text = "") {
+/** Tries the ways whose name has this text, with this archive; resolves to 0, or 1 if one has failed. */
+export async function checkInstalls(archive, text = "") {
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), "ovnha-installs-")));
   try {
-    const ways = Object.entries(waysOf(join(archives, archiveName(manifestOf(root))), scratch));
+    const ways = Object.entries(waysOf(archive, scratch));
     const chosen = ways.filter(([name]) => name.includes(text));
     if (chosen.length === 0) throw new Error(`No way has "${text}" in its name.`);
     const steps = chosen.map(([name, way]) => [name, () => way(mkdtempSync(join(scratch, "place-")))]);
@@ -108,14 +109,4 @@ export async function checkInstalls(archives, text = "") {
   }
 }
 
-if (process.argv[1]?.endsWith("installs.mjs")) {
-  setup();
-  if (!isBuilt() && (await build()) !== 0) process.exit(1);
-  const folder = mkdtempSync(join(tmpdir(), "ovnha-archives-"));
-  try {
-    pack(folder, [root]);
-    process.exitCode = await checkInstalls(folder, process.argv[2]);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
+if (import.meta.main) process.exitCode = await checkArchive((archive) => checkInstalls(archive, process.argv[2]));

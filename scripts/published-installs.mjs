@@ -1,96 +1,37 @@
-// Installs the published packages from the temporary registry with each package manager, and checks what they offer.
+// Installs the archive with the package managers other than npm, and checks what they offer.
 import assert from "node:assert/strict";
-import { cpSync, existsSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { asSubpaths } from "./build-top.mjs";
-import { write } from "./build-types.mjs";
-import { entriesOf, libraries, manifestOf, pnpm, publicPackages, root } from "./setup.mjs";
+import { entries, manifestOf, pnpm, root, write } from "./setup.mjs";
 import { download, outputAsync } from "./steps.mjs";
 
-/** Each gets a project of its name with the main package alone, and a project `packages` inside it with all packages. */
-export const MANAGERS = ["npm", "pnpm", "yarn"];
+const { name, version } = manifestOf(root);
 
-const { version, bin, files } = manifestOf(root);
-const MAIN = `@ovnha/ovsdb@${version}`;
-const ALL = publicPackages().map((source) => `${manifestOf(source).name}@${version}`);
-const SEPARATE_ENTRIES = libraries().flatMap((source) => entriesOf(source).map(({ specifier }) => specifier));
+/** Plug'n'Play, the default of Yarn 4, has no node_modules, and refuses every import that is not declared. */
+const MANAGERS = [
+  { title: "pnpm", spec: pnpm, command: "pnpm", node: ["exec", "node"], ovnha: ["exec", "ovnha"] },
+  { title: "Yarn 1", spec: "yarn@1.22.22", command: "yarn", node: ["node"], ovnha: ["--silent", "ovnha"] },
+  { title: "Yarn 4", spec: "@yarnpkg/cli-dist@4.19.0", command: "yarn", node: ["node"], ovnha: ["ovnha"] },
+];
 
-function addScripts(project, ...names) {
-  for (const name of names) cpSync(join(root, "test", "published", name), join(project, name));
-}
-
-async function checkCommands(directory) {
-  for (const name of Object.keys(bin)) assert.ok(existsSync(join(directory, name)), `the command ${name} is missing`);
-  assert.equal(await outputAsync(join(directory, "ovnha"), ["--version"]), version);
-}
-
-/** Writes programs that compile only if both spellings have the same types. Copies of a class with private members differ. */
-function addTypeComparisons(project) {
-  const lines = SEPARATE_ENTRIES.flatMap((entry, i) => [
-    `declare const separate${i}: typeof import("${entry}");`,
-    `const subpath${i}: typeof import("${asSubpaths(entry)}") = separate${i};`,
-  ]);
-  for (const ending of ["mts", "cts"]) write(join(project, "types", `same.${ending}`), lines.join("\n"));
-}
-
-async function installWith(command, project, { url, env }, entries) {
-  const add = (specs, cwd) => {
-    write(join(cwd, "package.json"), "{}");
-    return outputAsync(command, ["add", `--registry=${url}`, ...specs], { cwd, env });
-  };
-  await add([MAIN], project);
-  await outputAsync("node", ["entries.mjs", ...entries], { cwd: project });
-  await checkCommands(join(project, "node_modules", ".bin"));
-  for (const path of files.filter((each) => each.startsWith("packages/")))
-    assert.ok(existsSync(join(project, "node_modules", "@ovnha/ovsdb", path)), `${path} is missing`);
-
-  const separate = join(project, "packages");
-  await add(ALL, separate);
-  addScripts(separate, "spellings.mjs");
-  addTypeComparisons(separate);
-  await outputAsync("node", ["spellings.mjs", ...SEPARATE_ENTRIES], { cwd: separate });
-  await checkCommands(join(separate, "node_modules", ".bin"));
-}
-
-/** Plug'n'Play has no node_modules, ignores bundled dependencies, and refuses every import that is not declared. */
-async function installWithPlugAndPlay(command, cwd, { url, env }) {
+async function installWith({ spec, command, node, ovnha }, archive, cwd) {
   write(join(cwd, "package.json"), "{}");
+  // Without a lock file, Yarn 4 would take the directory for a part of the project above it.
   write(join(cwd, "yarn.lock"), "");
-  write(
-    join(cwd, ".yarnrc.yml"),
-    JSON.stringify({
-      npmRegistryServer: url,
-      unsafeHttpWhitelist: ["127.0.0.1"],
-      enableTelemetry: false,
-      // Yarn refuses a release in its first day, and these were published a moment ago.
-      npmPreapprovedPackages: ["@ovnha/*"],
-    }),
-  );
-  addScripts(cwd, "spellings.mjs");
-  const yarn = (...args) => outputAsync(command, args, { cwd, env });
-  await yarn("add", ...ALL);
-  await yarn("node", "spellings.mjs", ...SEPARATE_ENTRIES);
-  assert.equal(await yarn("ovnha", "--version"), version);
+  cpSync(join(root, "test", "published", "entries.mjs"), join(cwd, "entries.mjs"));
+  // The caches are in the home directory, where a test build must not appear later under the name of a release.
+  const env = { PATH: process.env.PATH, HOME: join(cwd, ".home"), YARN_ENABLE_TELEMETRY: "0" };
+  const program = download(spec, command);
+  const manager = (...args) => outputAsync(program, args, { cwd, env });
+  await manager("add", `${name}@file:${archive}`);
+  await manager(...node, "entries.mjs", ...entries().map(({ specifier }) => specifier));
+  assert.equal(await manager(...ovnha, "--version"), version);
 }
 
-async function installGlobally(prefix, { url, env }) {
-  await outputAsync("npm", ["install", "--global", `--prefix=${prefix}`, `--registry=${url}`, MAIN], {
-    cwd: env.HOME,
-    env,
-  });
-  await checkCommands(join(prefix, "bin"));
-}
-
-/** Returns the installs as steps. `entries` are the import paths of the top package. */
-export function registryInstalls(scratch, registry, entries) {
-  const commands = { npm: "npm", pnpm: download(pnpm, "pnpm"), yarn: download("yarn@1.22.22", "yarn") };
-  const yarn4 = download("@yarnpkg/cli-dist@4.19.0", "yarn");
-  return [
-    ...MANAGERS.map((name) => [
-      `${name}: every path, the command, and one copy of each class`,
-      () => installWith(commands[name], join(scratch, name), registry, entries),
-    ]),
-    ["Yarn 4 with Plug'n'Play", () => installWithPlugAndPlay(yarn4, join(scratch, "yarn4"), registry)],
-    ["npm: global install", () => installGlobally(join(scratch, "global"), registry)],
-  ];
+/** Returns the installs as steps. Each creates its project in `scratch`. */
+export function managerSteps(archive, scratch) {
+  return MANAGERS.map((manager, i) => [
+    `${manager.title}: every entry and the command`,
+    () => installWith(manager, archive, join(scratch, `manager-${i}`)),
+  ]);
 }

@@ -1,21 +1,26 @@
-// npm run check:published: installs the top package, and the published packages from a temporary registry on loopback. It then runs
-// the manual's programs and the examples. With a regular expression as its argument, it runs only the checks whose name matches.
-// `npm run check` does the same with the archives that it has built.
+// npm run check:published: installs the archive, and runs the manual's programs and the examples with it: those of this checkout,
+// and those of the last release. With a regular expression as its argument, it runs only the checks whose name matches.
+// `npm run check` does the same with the archive that it has built.
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { archiveName, build, isBuilt, pack } from "./build.mjs";
-import { MANAGERS, registryInstalls } from "./published-installs.mjs";
-import { startRegistry } from "./published-registry.mjs";
-import { bin, examples, manifestOf, publicPackages, root, setup, withoutNpmOptions } from "./setup.mjs";
+import { checkArchive } from "./build.mjs";
+import { managerSteps } from "./published-installs.mjs";
+import { releasedPrograms, writePrograms } from "./published-programs.mjs";
+import { entries, root, withoutNpmOptions } from "./setup.mjs";
 import { concurrentSteps, download, downloadNode, output, outputAsync, step as tryStep } from "./steps.mjs";
 
+const SCRIPTS = join(root, "test", "published");
+const SPECIFIERS = entries().map(({ specifier }) => specifier);
+/** Many users run their programs with tsx, which loads modules in its own way. */
 const TOOLS = ["typescript@7.1.2", "@types/node@26.6.13", "tsx@4.23.18", "vitest@5.1.2"];
+/** The oldest version that the cookbook promises to support. */
+const OLDEST_TYPESCRIPT = "typescript@5.2.2";
 /** The manual's tracing example needs these. They take 19 MB, so they are not dependencies of the workspace. */
 const OPENTELEMETRY = ["@opentelemetry/api@1.9.1", "@opentelemetry/sdk-trace-node@2.12.2"];
 
-/** The first is the oldest Node.js that the packages promise to support. */
+/** The first is the oldest Node.js that the package promises to support. */
 function downloadRuntimes() {
   return [
     { name: "Node.js 26.0", path: downloadNode("26.0.0") },
@@ -23,13 +28,6 @@ function downloadRuntimes() {
     { name: "Bun", path: download("bun@1.5.0", "bun") },
     { name: "Deno", path: download("deno@2.9.10", "deno"), args: ["run", "--allow-all"] },
   ];
-}
-
-/** Writes the TypeScript and JavaScript blocks of a page to NAME-1.mts, NAME-2.cjs, …. */
-function extractExamples(page, name, project) {
-  const blocks = [...readFileSync(page, "utf8").matchAll(/^```(ts|js)\n(.*?)^```$/gms)];
-  for (const [i, [, language, code]] of blocks.entries())
-    writeFileSync(join(project, `${name}-${i + 1}.${language === "ts" ? "mts" : "cjs"}`), code);
 }
 
 /** Network, mount and process namespaces, in which examples run against the addresses and paths that they name. */
@@ -60,33 +58,31 @@ function install(specs, project) {
   output("npm", args, { cwd: project, env: withoutNpmOptions() });
 }
 
-/** Returns every path that the top package offers for import. It reads the installed files, so that no path can be forgotten. */
-function offeredPaths(project) {
-  return readdirSync(join(project, "node_modules", "@ovnha/ovsdb", "dist"), { recursive: true })
-    .filter((path) => path.endsWith(".js") && !path.startsWith("node_modules"))
-    .map((path) => `@ovnha/ovsdb/${path.slice(0, -".js".length)}`)
-    .concat("@ovnha/ovsdb");
+/** Creates a project with the programs of this checkout, and the scripts that test them. */
+function createCurrent(project, archive) {
+  install([archive], project);
+  cpSync(SCRIPTS, project, { recursive: true });
+  writePrograms(project);
+  // This file makes the compiler read the declarations of every entry for require.
+  const imports = SPECIFIERS.map((entry, i) => `import e${i} = require("${entry}");\n`);
+  writeFileSync(join(project, "required.cts"), imports.join(""));
+  cpSync(join(project, "library", "ovn.mts"), join(project, ".library", "ovn.cts"));
 }
 
-/** Writes the manual's programs, and the scripts that test them, into a project. */
-function addPrograms(project, entries) {
-  cpSync(join(root, "test", "published"), project, { recursive: true });
-  extractExamples(join(root, "README.md"), "ovnha", project);
-  for (const page of readdirSync(join(root, "docs"), { recursive: true }).filter((path) => path.endsWith(".md")))
-    extractExamples(join(root, "docs", page), page.slice(0, -".md".length).replaceAll("/", "-"), project);
-  // This file makes the compiler read the declarations of every entry for require.
-  writeFileSync(
-    join(project, "required.cts"),
-    entries.map((entry, i) => `import e${i} = require("${entry}");\n`).join(""),
-  );
+/** Creates a project with the programs of the last release, and the scripts that test them. */
+function createReleased(project, archive) {
+  install([archive], project);
+  for (const name of globSync("*.{mjs,sh,txt,yaml}", { cwd: SCRIPTS }))
+    cpSync(join(SCRIPTS, name), join(project, name));
+  cpSync(releasedPrograms(), project, { recursive: true });
 }
 
 /** Checks the entries, the command and the simulator on each runtime. */
-function checkRuntimes({ project, fromRegistry, entries, runtimes, step }) {
+function checkRuntimes({ project, runtimes, step }) {
   const nodes = runtimes.filter(({ name }) => name.startsWith("Node.js"));
   for (const { name, path, args = [] } of runtimes) {
-    step(`${name}: import and require ${entries.length} entries`, () => {
-      for (const cwd of [project, fromRegistry]) output(path, [...args, "entries.mjs", ...entries], { cwd });
+    step(`${name}: import and require ${SPECIFIERS.length} entries`, () => {
+      output(path, [...args, "entries.mjs", ...SPECIFIERS], { cwd: project });
     });
   }
   step("ovnha: every command prints its help", () => {
@@ -124,93 +120,96 @@ function checkRuntimes({ project, fromRegistry, entries, runtimes, step }) {
   });
 }
 
-/** Returns the checks that run the manual's programs in each project, the longest first. */
-function manualSteps(scratch, [oldest, newest]) {
-  const tsx = [`tsx on ${oldest.name}`, oldest.path, join(scratch, "node_modules/tsx/dist/cli.mjs")];
-  const tsc = join(scratch, "node_modules", ".bin", "tsc");
+/** Returns the checks that run the programs of a project's manual with a command, the longest first. */
+function manualSteps(title, cwd, command) {
+  const run = (program, ...args) => outputAsync(program, [...args, ...command], { cwd });
+  const withoutServers = [`${title}: the manual without servers`, () => run("node", "examples.mjs", "no-servers")];
   const namespaces = unshare();
-  const long = [];
-  const short = [];
-  for (const name of [...MANAGERS, "top"]) {
-    const cwd = join(scratch, name);
-    const [runtime, ...command] = name === "npm" ? tsx : [newest.name, newest.path];
-    const withServers = () =>
-      outputAsync("unshare", [...namespaces, "./lab.sh", "node", "examples.mjs", "servers", ...command], { cwd });
-    const withoutServers = () => outputAsync("node", ["examples.mjs", "no-servers", ...command], { cwd });
-    const types = async () => {
-      await outputAsync(tsc, ["--init"], { cwd });
-      await outputAsync(tsc, ["--noEmit", "--types", "node"], { cwd });
-    };
-    if (namespaces !== undefined && name !== "top")
-      long.push([`${name}: the manual with servers, ${runtime}`, withServers]);
-    short.push([`${name}: the manual without servers, ${runtime}`, withoutServers]);
-    short.push([`${name}: types, with the defaults of tsc --init`, types]);
+  if (namespaces !== undefined) {
+    const withServers = () => run("unshare", ...namespaces, "./lab.sh", "node", "examples.mjs", "servers");
+    return [[`${title}: the manual with servers`, withServers], withoutServers];
   }
-  if (namespaces === undefined) {
-    const why =
-      "Examples with servers were not run: they need ovsdb-server, ovsdb-tool, ovs-vswitchd, and unshare from util-linux.";
-    if (process.env.OVNHA_REQUIRE_OVS === "1") throw new Error(why);
-    console.log(why);
-  }
-  return [...long, ...short];
+  const why =
+    "Examples with servers were not run: they need ovsdb-server, ovsdb-tool, ovs-vswitchd, and unshare from util-linux.";
+  if (process.env.OVNHA_REQUIRE_OVS === "1") throw new Error(why);
+  console.log(why);
+  return [withoutServers];
 }
 
-/** Installs the archives in a folder and uses them as a new user would; resolves to 0, or to 1 if something failed. */
-export async function checkPublished(archives, chosen = /./) {
+/** Returns the texts of a project's examples by name. */
+function examplesOf(project) {
+  const files = globSync("examples/*.mts", { cwd: project, exclude: ["examples/stories.mts"] }).sort();
+  return new Map(files.map((file) => [basename(file, ".mts"), readFileSync(join(project, file), "utf8")]));
+}
+
+/** Returns the checks that run the examples. Of the last release, those run that have changed since, and always one more. */
+function exampleSteps(current, released, node, tsx) {
+  const now = examplesOf(current);
+  const changed = [...examplesOf(released)].filter(([name, text]) => name === "safe-edit" || text !== now.get(name));
+  const run = (cwd, examples, ...args) =>
+    outputAsync("node", ["copied.mjs", examples.map(([name]) => name).join(), ...args], { cwd });
+  return [
+    ["Current: each example runs alone", () => run(current, [...now], "mts", ...node)],
+    ["Last release: the examples run alone, as CommonJS", () => run(released, changed, "ts", ...tsx)],
+  ];
+}
+
+/** Returns the checks of the declarations. */
+function typeSteps(current, released, tsc) {
+  const withDefaults = async (cwd) => {
+    await outputAsync(tsc, ["--init"], { cwd });
+    await outputAsync(tsc, ["--noEmit", "--types", "node"], { cwd });
+  };
+  const strict = ["--strict", "--skipLibCheck", "--module", "node16", "--types", "node"];
+  const oldest = [...strict, "--target", "ES2022", "--lib", "ES2022,ESNext.Disposable", "--noEmit"];
+  const emit = [...strict, "--ignoreConfig", "--declaration", "--emitDeclarationOnly", "--outDir", ".declared"];
+  const compile = (compiler, ...args) => outputAsync(compiler, args, { cwd: current });
+  return [
+    ["Current: types, with the defaults of tsc --init", () => withDefaults(current)],
+    ["Last release: types, with the defaults of tsc --init", () => withDefaults(released)],
+    [
+      `Types for CommonJS with ${OLDEST_TYPESCRIPT}`,
+      () => compile(download(OLDEST_TYPESCRIPT, "tsc"), ...oldest, "required.cts", ".library/ovn.cts"),
+    ],
+    // Each file is compiled alone, because another file's imports would help the compiler to name the types.
+    ["An ES library can emit declarations", () => compile(tsc, ...emit, "library/ovn.mts")],
+    ["A CommonJS library can emit declarations", () => compile(tsc, ...emit, ".library/ovn.cts")],
+  ];
+}
+
+/** Installs the archive and uses it as a new user would; resolves to 0, or to 1 if something failed. */
+export async function checkPublished(archive, chosen = /./) {
   const scratch = mkdtempSync(join(tmpdir(), "ovnha-published-"));
-  const project = join(scratch, "top");
+  const [current, released] = ["current", "released"].map((name) => join(scratch, name));
   const results = [];
   const step = (name, action) => chosen.test(name) && results.push(tryStep(name, action));
-  let registry;
   try {
     const runtimes = downloadRuntimes();
-    // The projects are subdirectories, so they share the tools. The top package is installed as the README says.
+    const [oldest, newest] = runtimes;
+    // The projects are subdirectories, so they share the tools.
     install([...TOOLS, ...OPENTELEMETRY], scratch);
-    install([`@ovnha/ovsdb@${join(archives, archiveName(manifestOf(root)))}`], project);
-    const entries = offeredPaths(project);
-    for (const name of ["top", ...MANAGERS]) addPrograms(join(scratch, name), entries);
+    createCurrent(current, archive);
+    createReleased(released, archive);
+    checkRuntimes({ project: current, runtimes, step });
 
-    registry = await startRegistry(join(scratch, "registry"), runtimes[1].path);
-    if (!tryStep("Publish to the registry, and resume after a failure", () => registry.publish(archives))) return 1;
-    if (!(await concurrentSteps(registryInstalls(scratch, registry, entries), 2))) return 1;
-    // The README of a package imports that package by its own name.
-    for (const name of MANAGERS)
-      for (const folder of publicPackages())
-        extractExamples(join(folder, "README.md"), basename(folder), join(scratch, name, "packages"));
-
-    checkRuntimes({ project, fromRegistry: join(scratch, "npm"), entries, runtimes, step });
-    // The programs spend much of their time waiting for servers.
-    const copied = (...args) =>
-      outputAsync(bin("tsx"), [join(examples, "test", "copied.ts"), ...args], { cwd: scratch });
+    const tsx = [newest.path, join(scratch, "node_modules/tsx/dist/cli.mjs")];
     const steps = [
-      ["top: each file of examples/ runs alone", () => copied(project)],
-      ...manualSteps(scratch, runtimes),
-      ["pnpm: one file of examples/ runs alone", () => copied(join(scratch, "pnpm"), "safe-edit")],
-    ];
-    results.push(
-      await concurrentSteps(
-        steps.filter(([name]) => chosen.test(name)),
-        3,
-      ),
-    );
+      ...exampleSteps(current, released, [newest.path], tsx),
+      ...manualSteps(`Current, on ${oldest.name}`, current, [oldest.path]),
+      ...manualSteps(`Last release, with tsx on ${newest.name}`, released, tsx),
+      ...typeSteps(current, released, join(scratch, "node_modules", ".bin", "tsc")),
+      ...managerSteps(archive, scratch),
+    ].filter(([name]) => chosen.test(name));
+    // The programs spend much of their time waiting for servers.
+    results.push(await concurrentSteps(steps, 3));
     return results.includes(false) ? 1 : 0;
   } catch (error) {
     console.error(error.message);
     return 1;
   } finally {
-    await registry?.stop();
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-if (process.argv[1]?.endsWith("published.mjs")) {
-  setup();
-  if (!isBuilt() && (await build()) !== 0) process.exit(1);
-  const folder = mkdtempSync(join(tmpdir(), "ovnha-archives-"));
-  try {
-    pack(folder);
-    process.exitCode = await checkPublished(folder, new RegExp(process.argv[2] ?? "."));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
+if (import.meta.main)
+  process.exitCode = await checkArchive((archive) => checkPublished(archive, new RegExp(process.argv[2] ?? ".")));

@@ -52,14 +52,17 @@ function writeChangelog(version) {
 /** Writes the version, the owner's names and the changelog into the files. */
 export function prepare(version) {
   const { repository, scope } = owner();
-  const cli = JSON.parse(read("packages/cli/package.json"));
-  replace(`"version": "${cli.version}"`, `"version": "${version}"`, "*package.json");
-  replace(`VERSION = "${cli.version}"`, `VERSION = "${version}"`, "packages/*/src/version.ts");
-  replace(`version: "${cli.version}"`, `version: "${version}"`, "*/Chart.yaml");
+  const top = JSON.parse(read("package.json"));
+  replace(`"version": "${top.version}"`, `"version": "${version}"`, "*package.json");
+  replace(`VERSION = "${top.version}"`, `VERSION = "${version}"`, "packages/*/src/version.ts");
+  replace(`version: "${top.version}"`, `version: "${version}"`, "*/Chart.yaml");
   const withImage = ["packages/cli/deploy", "packages/testkit/src", "docs/operate/install.md"];
-  replace(`/ovnha:${cli.version}`, `/ovnha:${version}`, ...withImage);
-  replace(cli.bugs.replace(/\/issues$/, ""), repository, ".", ":!package.json");
-  const [oldScope] = cli.name.split("/");
+  replace(`/ovnha:${top.version}`, `/ovnha:${version}`, ...withImage);
+  const oldRepository = top.bugs.replace(/\/issues$/, "");
+  replace(oldRepository, repository, ".", ":!package.json");
+  // In package.json, `config` already has the new name, which may start with the old one.
+  for (const end of ["#readme", "/issues", ".git"]) replace(oldRepository + end, repository + end, "package.json");
+  const [oldScope] = top.name.split("/");
   // The second form is that of regular expressions.
   for (const end of ["/", "\\/"]) replace(oldScope + end, scope + end, ".");
   writeChangelog(version);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { root } from "./setup.mjs";
 
 const RELEASED = "scripts/released-sizes.json";
-/** The check leaves this file beside the archives that it has measured. */
+/** The check leaves this file beside the archive that it has measured. */
 const MEASURED = "sizes.json";
 const GROWTH_PERCENT_MAX = 10;
 
@@ -25,13 +25,13 @@ export function compareSizes(sizes, released = JSON.parse(readFileSync(join(root
   );
 }
 
-/** Saves the sizes of the archives in a directory, for {@link takeSizes}. */
-export function saveSizes(archives, sizes) {
-  writeFileSync(join(archives, MEASURED), `${JSON.stringify(sizes, undefined, 2)}\n`);
+/** Saves the sizes in the directory of the archive, for {@link takeSizes}. */
+export function saveSizes(directory, sizes) {
+  writeFileSync(join(directory, MEASURED), `${JSON.stringify(sizes, undefined, 2)}\n`);
 }
 
-/** Removes the saved sizes from a directory of archives. Those of a new release become the baseline. */
-export function takeSizes(archives, { isNewRelease }) {
-  if (isNewRelease) renameSync(join(archives, MEASURED), join(root, RELEASED));
-  else rmSync(join(archives, MEASURED));
+/** Removes the saved sizes from the directory of the archive. Those of a new release become the baseline. */
+export function takeSizes(directory, { isNewRelease }) {
+  if (isNewRelease) renameSync(join(directory, MEASURED), join(root, RELEASED));
+  else rmSync(join(directory, MEASURED));
 }

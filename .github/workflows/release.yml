@@ -6,7 +6,7 @@ on:
   workflow_dispatch:
     inputs:
       publish:
-        description: Publish the packages, the release on GitHub, the image and the chart
+        description: Publish the package, the release on GitHub, the image and the chart
         type: boolean
         default: false
 
@@ -56,7 +56,7 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
         with: { node-version: 26, package-manager-cache: false }
-      - run: npm run release -- --pack
+      - run: npm run release
       - uses: actions/download-artifact@v7
         with: { pattern: "binary-*", merge-multiple: true, path: release/ }
       - run: sha256sum ovnha-linux-x64 ovnha-linux-arm64 >>SHA256SUMS

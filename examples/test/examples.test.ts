@@ -1,7 +1,8 @@
 /** The long tests beside this file run every example, on its own cluster and with `--site`. */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { FOLDER as folder, run, STORIES } from "./support.ts";
+import { STORIES } from "./stories.ts";
+import { FOLDER as folder, run } from "./support.ts";
 
 describe("an example", () => {
   const names = Object.keys(STORIES);

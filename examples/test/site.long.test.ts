@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { unixctl } from "@ovnha/cluster";
 import { expect, test } from "vitest";
 import { inSandbox } from "../src/lab.ts";
-import { run, STORIES } from "./support.ts";
+import { STORIES } from "./stories.ts";
+import { run } from "./support.ts";
 
 /** These run until Ctrl-C. */
 const UNTIL: Readonly<Record<string, RegExp>> = {

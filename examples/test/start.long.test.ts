@@ -1,6 +1,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { expect, test } from "vitest";
-import { run, START_STORY } from "./support.ts";
+import { START_STORY } from "./stories.ts";
+import { run } from "./support.ts";
 
 test("npm start kills a leader, loses the cluster, recovers it, and links to the simulator's page", async () => {
   const ran = await run("start");

@@ -2,7 +2,16 @@
  * `npm run build:binary [-- DIRECTORY]`: writes `ovnha-linux-ARCH`, which contains the command and the Node.js that runs this script.
  * V8's code cache works only with the Node.js that wrote it, so each architecture is built on its own machine.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join, resolve } from "node:path";
 import { build, type Plugin } from "rolldown";
 import { downloadNode, output } from "../../scripts/steps.mjs";

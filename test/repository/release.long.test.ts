@@ -11,12 +11,12 @@ const CHECK = `import { execSync } from "node:child_process";
 import { saveSizes } from "./sizes.mjs";
 if (process.env.BROKEN) process.exit(1);
 saveSizes(process.argv[2], { install: Number(process.env.BYTES ?? 1) });
-execSync("npm pack --silent . ./packages/cli ./packages/backup ./packages/ovsdb ./packages/runner --pack-destination " + process.argv[2]);`;
+execSync("npm pack --silent . --pack-destination " + process.argv[2]);`;
 
-/** The registry has the runner already, from the workflow, and the main package from a manual publication. */
+/** The registry has the package from a manual publication. With PUBLISHED, it has every version from the workflow. */
 const NPM = `#!/bin/sh
 case $1 in
-view) case $2 in */runner@*) echo '{"attestations":{}}' ;; */ovsdb@latest) echo {} ;; *) exit 1 ;; esac ;;
+view) case $PUBLISHED:$2 in 1:*) echo '{"attestations":{}}' ;; */ovsdb@latest) echo {} ;; *) exit 1 ;; esac ;;
 publish) echo "PUBLISH \${2##*/} $3 $4" ;;
 *) PATH=\${PATH#*:} exec npm "$@" ;;
 esac`;
@@ -70,17 +70,15 @@ describe("npm run release", { timeout: 120_000 }, () => {
     cpSync(join(import.meta.dirname, "../../scripts"), join(top, "scripts"), { recursive: true });
     const version = "0.1.0";
     const config = { repository: "https://github.com/acme/watch", scope: "@acme" };
+    const bugs = "https://github.com/acme/w/issues";
     const files = {
       ".gitignore": "release/\nhome/",
       "CHANGELOG.md": "# Changelog\n",
       "scripts/check.mjs": CHECK,
       "bin/npm": NPM,
       "home/bin/gh": GH,
-      "package.json": { name: "ovnha", version, files: [], config, scripts: { format: "true" } },
-      "packages/backup/package.json": { name: "@old/backup", version, dependencies: { "@old/runner": "*" } },
-      "packages/ovsdb/package.json": { name: "@old/ovsdb", version },
-      "packages/runner/package.json": { name: "@old/runner", version },
-      "packages/cli/package.json": { name: "@old/cli", version, bugs: "https://github.com/o/o/issues", bin: {} },
+      "package.json": { name: "@old/ovsdb", version, bugs, files: [], config, scripts: { format: "true" } },
+      "packages/cli/package.json": { name: "@old/cli", private: true, version },
       "packages/cli/dist/ovnha.mjs": "",
       "packages/cli/dist/bundled.json": [{ name: "@a/b", version: "1.0.0", license: "MIT" }],
       "packages/cli/src/version.ts": 'import "@old/runner"; export const VERSION = "0.1.0";',
@@ -112,16 +110,17 @@ describe("npm run release", { timeout: 120_000 }, () => {
     expect(read("packages/cli/src/version.ts")).toBe('import "@acme/runner"; export const VERSION = "0.2.0";');
     expect(read("packages/cli/deploy/pod.yaml")).toBe("image: registry.example/ovnha:0.2.0 # 10.1.0.1");
     expect(read("packages/cli/deploy/chart/Chart.yaml")).toBe('version: "0.2.0"');
-    expect(read("packages/cli/package.json")).toContain("https://github.com/acme/watch/issues");
+    expect(JSON.parse(read("packages/cli/package.json"))).toMatchObject({ name: "@acme/cli", version: "0.2.0" });
+    expect(JSON.parse(read("package.json"))).toMatchObject({
+      bugs: "https://github.com/acme/watch/issues",
+      config: { repository: "https://github.com/acme/watch" },
+    });
     const sums = read("release/SHA256SUMS").match(/(?<=^[\da-f]{64} {2}).*/gm) ?? [];
     expect([...sums, "SHA256SUMS"].sort()).toEqual(readdirSync(join(top, "release")).sort());
-    expect(sums.filter((name) => name.endsWith(".tgz"))).toEqual(["ovnha-0.2.0.tgz"]);
+    expect(sums.filter((name) => name.endsWith(".tgz"))).toEqual(["acme-ovsdb-0.2.0.tgz"]);
     expect(read("release/sbom.cdx.json").match(/pkg:npm\/%40[^"]+/g)).toEqual([
-      "pkg:npm/%40acme/backup@0.2.0",
-      "pkg:npm/%40acme/cli@0.2.0",
-      "pkg:npm/%40a/b@1.0.0",
       "pkg:npm/%40acme/ovsdb@0.2.0",
-      "pkg:npm/%40acme/runner@0.2.0",
+      "pkg:npm/%40a/b@1.0.0",
     ]);
     expect(read("release/sbom.cdx.json")).not.toContain("ovnha-release-");
     expect(sh("node scripts/release.mjs 0.2.0")).toMatch(/^1 .*the tag v0.2.0 exists/);
@@ -132,25 +131,21 @@ describe("npm run release", { timeout: 120_000 }, () => {
     const printed = sh("git commit -q --allow-empty -m 'A fix' && node scripts/release.mjs 0.3.0-rc.1");
     expect(printed).toMatch(/^0 .*npm trust.*gh workflow run/s);
     trustCommands = printed.match(/npm trust .*\n.*/g) ?? [];
-    expect(trustCommands.map((line) => line.split(" ")[3])).toEqual(["@acme/backup", "@acme/cli", "@acme/ovsdb"]);
+    expect(trustCommands.map((line) => line.split(" ")[3])).toEqual(["@acme/ovsdb"]);
     expect(read("CHANGELOG.md")).toMatch(/\n\n## 0.3.0-rc.1\n\n- A fix\n\n## 0.2.0\n\nThe first release.\n$/);
     expect(read("release/NOTES.md")).toBe("- A fix\n");
   });
 
-  test("publishes only in the workflow, the main package first, and only what is missing", () => {
+  test("publishes only in the workflow, and only a version that is missing", () => {
     expect(sh("node scripts/release.mjs --publish")).toMatch(/^1 release: provenance needs a workflow/);
-    expect(sh("GITHUB_REPOSITORY=acme/watch node scripts/release.mjs --publish").split("\n")).toEqual([
-      "0 PUBLISH acme-ovsdb-0.3.0-rc.1.tgz --provenance --tag=next",
-      "PUBLISH acme-backup-0.3.0-rc.1.tgz --provenance --tag=next",
-      "PUBLISH acme-cli-0.3.0-rc.1.tgz --provenance --tag=next",
-      "@acme/runner@0.3.0-rc.1 is already published.",
-      "",
-    ]);
+    const line = "GITHUB_REPOSITORY=acme/watch node scripts/release.mjs --publish";
+    expect(sh(line)).toBe("0 PUBLISH acme-ovsdb-0.3.0-rc.1.tgz --provenance --tag=next\n");
+    expect(sh(`PUBLISHED=1 ${line}`)).toBe("0 @acme/ovsdb@0.3.0-rc.1 is already published.\n");
   });
 
   // The options of script(1) are those of util-linux.
   test.skipIf(process.platform !== "linux")(
-    "first publishes the tested archives, with a login, and resumes",
+    "first publishes the tested archive, with a login, and resumes",
     async () => {
       await using registry = await startRegistry();
       const line = "node scripts/release.mjs --first-publish";
@@ -158,19 +153,17 @@ describe("npm run release", { timeout: 120_000 }, () => {
       expect(await run(`${line} </dev/null`)).toMatch(/^1 .*run this in a terminal/);
       expect(await run(line)).toMatch(/^1 .*has not passed on this commit/);
       // Packing a tag must not move the baseline of the sizes.
-      expect(sh("BYTES=7 node scripts/release.mjs --pack && mv release home/artifact && git status -s")).toBe("0 ");
+      expect(sh("BYTES=7 node scripts/release.mjs && mv release home/artifact && git status -s")).toBe("0 ");
 
-      registry.refused.add("@acme/cli");
-      expect(await run(line)).toMatch(/^1 .*Logged in.*Enter OTP.*could not publish @acme\/cli/s);
+      registry.refused.add("@acme/ovsdb");
+      expect(await run(line)).toMatch(/^1 .*Logged in.*Enter OTP.*could not publish @acme\/ovsdb/s);
       registry.refused.clear();
       registry.secondFactor = "browser";
       const resumed = await run(line);
-      expect(resumed).toMatch(/^0 .*already published.*Authenticate your account/s);
+      expect(resumed).toMatch(/^0 .*Authenticate your account/s);
       expect(resumed).not.toContain("Logged in");
-      const names = ["ovsdb", "backup", "cli", "runner"];
-      const tested = (name: string): string =>
-        readFileSync(join(top, `home/artifact/acme-${name}-0.3.0-rc.1.tgz`), "base64");
-      expect(registry.uploads).toEqual(names.map(tested));
+      expect(await run(line)).toMatch(/^0 .*already published/s);
+      expect(registry.uploads).toEqual([readFileSync(join(top, "home/artifact/acme-ovsdb-0.3.0-rc.1.tgz"), "base64")]);
 
       // A trusted publisher from now would expire before the next release.
       expect(resumed).not.toContain("npm trust");
@@ -186,8 +179,10 @@ describe("npm run release", { timeout: 120_000 }, () => {
   test("releases the version that the files have already, and keeps its section of the changelog", () => {
     const changelog = "# Changelog\n\n## 0.3.0-rc.1\n\nBy hand.\n";
     writeFileSync(join(top, "CHANGELOG.md"), changelog);
-    const line = "git tag -d v0.3.0-rc.1 && git commit -qam Notes && node scripts/release.mjs 0.3.0-rc.1";
-    expect(sh(line)).toMatch(/^0 .*Tagged v0.3.0-rc.1/s);
+    const line = "git tag -d v0.3.0-rc.1 && git commit -qam Notes && PUBLISHED=1 node scripts/release.mjs 0.3.0-rc.1";
+    const printed = sh(line);
+    expect(printed).toMatch(/^0 .*Tagged v0.3.0-rc.1/s);
+    expect(printed).not.toContain("npm trust");
     expect([read("CHANGELOG.md"), read("release/NOTES.md")]).toEqual([changelog, "By hand.\n"]);
   });
 });

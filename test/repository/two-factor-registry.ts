@@ -1,4 +1,4 @@
-/** A mock npm registry on loopback. Unlike Verdaccio, it requires a second factor for each write, and knows trusted publishers. */
+/** A mock npm registry on loopback. It requires a second factor for each write, and knows trusted publishers. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
