@@ -275,9 +275,6 @@ importers:
       '@ovnha/backup':
         specifier: workspace:*
         version: link:../packages/backup
-      '@ovnha/cli':
-        specifier: workspace:*
-        version: link:../packages/cli
       '@ovnha/client':
         specifier: workspace:*
         version: link:../packages/ovsdb
@@ -293,6 +290,9 @@ importers:
       '@ovnha/ovn':
         specifier: workspace:*
         version: link:../packages/ovn
+      '@ovnha/ovsdb':
+        specifier: workspace:*
+        version: link:..
       '@ovnha/runner':
         specifier: workspace:*
         version: link:../packages/runner

@@ -1,10 +1,10 @@
 /** The off-site copy on a real S3 server: following 100 MB with upload, and the memory for copying 1 GB in both directions. */
 import { linkSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
 import { digestFile, type Manifest } from "@ovnha/backup";
 import { UPLOAD_STEP_MS } from "@ovnha/backup/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
+import { bundle } from "@ovnha/testkit/bundle";
 import { realS3, startS3Server } from "@ovnha/testkit/s3";
 import { measureFollow } from "./follow.ts";
 import { ContinuousFile } from "./support/continuous-file.ts";
@@ -12,7 +12,8 @@ import { timed } from "./support/programs.ts";
 import { limitRow, type Row } from "./support/table.ts";
 
 const DATABASE = "OVN_Southbound";
-const CHILD = fileURLToPath(new URL("children/offsite-ours.mjs", import.meta.url));
+/** It uses names that the built package does not export. Stripping the types of the sources would count as its memory. */
+const CHILD = await bundle(new URL("children/offsite-ours.mjs", import.meta.url));
 const MEGABYTES = Number(process.env["MEGABYTES"] ?? 1_000);
 
 export async function run(): Promise<Row[]> {

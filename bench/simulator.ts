@@ -4,11 +4,13 @@
  * the machine.
  */
 import { spawnSync } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import { findScenario, sweep } from "@ovnha/simulator";
+import { bundle } from "@ovnha/testkit/bundle";
 import { OVNHA, runChild } from "./support/programs.ts";
 import { median, type Row, verdict } from "./support/table.ts";
 
+/** It uses names that the built package does not export. */
+const CHILD = await bundle(new URL("children/simulate.mjs", import.meta.url));
 const FIRST_ANSWER_ROUNDS = 7;
 
 const alone = (promise: string, ours: string, bar: string, isKept: boolean): Row => ({
@@ -39,13 +41,13 @@ function beside(row: Pick<Row, "promise" | "rival">, rounds: readonly Round[], t
 }
 
 export async function run(): Promise<Row[]> {
-  const idle = runChild<number[]>("simulate.mjs", ["idle"]);
-  const events = runChild<Round[]>("simulate.mjs", ["events"]);
+  const idle = runChild<number[]>(CHILD, ["idle"]);
+  const events = runChild<Round[]>(CHILD, ["events"]);
   const firstAnswers = Array.from({ length: FIRST_ANSWER_ROUNDS }, () => ({
     ours: programMs(OVNHA, "sim", "plan", "--seeds", "1"),
     bare: programMs("-e", "0"),
   }));
-  const electionsS = runChild<number>("simulate.mjs", ["elections"]);
+  const electionsS = runChild<number>(CHILD, ["elections"]);
   const sweepS = await sweepSeconds();
   const { grown, acked } = memoryOfMonth();
   return [
@@ -93,8 +95,7 @@ async function sweepSeconds(): Promise<number> {
 }
 
 function memoryOfMonth(): { readonly grown: number; readonly acked: number } {
-  const child = fileURLToPath(new URL("children/simulate.mjs", import.meta.url));
-  const args = ["--expose-gc", "--max-old-space-size=512", child, "memory", "30"];
+  const args = ["--expose-gc", "--max-old-space-size=512", CHILD, "memory", "30"];
   const { stdout, stderr, status } = spawnSync(process.execPath, args, { encoding: "utf8" });
   if (status !== 0) throw new Error(`simulate.mjs memory: ${stderr}`);
   return JSON.parse(stdout) as ReturnType<typeof memoryOfMonth>;

@@ -1,5 +1,5 @@
-// An online backup of one database with @ovnha/backup, as a program of its own: `DATABASE REMOTES FOLDER`.
-import { takeBackup } from "@ovnha/backup";
+// An online backup of one database with @ovnha/ovsdb/backup, as a program of its own: `DATABASE REMOTES FOLDER`.
+import { takeBackup } from "@ovnha/ovsdb/backup";
 
 const [database, remote, into] = process.argv.slice(2);
 const { backups } = await takeBackup({ databases: [{ database, remote }], into });

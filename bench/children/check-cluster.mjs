@@ -1,5 +1,5 @@
-// checkCluster of @ovnha/dbfile on the files given, as a program of its own: prints one line of JSON about itself.
-import { checkCluster } from "@ovnha/dbfile";
+// checkCluster of @ovnha/ovsdb/dbfile on the files given, as a program of its own: prints one line of JSON about itself.
+import { checkCluster } from "@ovnha/ovsdb/dbfile";
 
 const { findings } = await checkCluster(process.argv.slice(2));
 const { user, system } = process.cpuUsage();

@@ -1,6 +1,6 @@
 // Verifies a backup, and prints the longest turn of the event loop and the peak of memory.
 import { readFileSync } from "node:fs";
-import { verifyBackup } from "@ovnha/backup";
+import { verifyBackup } from "@ovnha/ovsdb/backup";
 
 const [path] = process.argv.slice(2);
 // CPU time of the main thread, so that other programs on the machine do not count.

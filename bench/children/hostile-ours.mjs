@@ -1,6 +1,6 @@
 // Uses a server that sends what it likes, and prints the longest turn of the event loop.
 import { readFileSync } from "node:fs";
-import { openDatabase } from "@ovnha/client";
+import { openDatabase } from "@ovnha/ovsdb";
 
 const [remote] = process.argv.slice(2);
 const db = await openDatabase("Lab", { remote, backoff: { minMs: 60_000 } });

@@ -1,6 +1,6 @@
-// Restores a cluster from a backup with @ovnha/operations, as a program of its own: `SITE_FILE BACKUP WORK_FOLDER`.
-import { readSite } from "@ovnha/cluster";
-import { execute, planRestore, readSource, surveyRestore } from "@ovnha/operations";
+// Restores a cluster from a backup with @ovnha/ovsdb/operations, as a program of its own: `SITE_FILE BACKUP WORK_FOLDER`.
+import { readSite } from "@ovnha/ovsdb/cluster";
+import { execute, planRestore, readSource, surveyRestore } from "@ovnha/ovsdb/operations";
 
 const [siteFile, backup, workFolder] = process.argv.slice(2);
 const site = await readSite(siteFile);

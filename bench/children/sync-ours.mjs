@@ -1,5 +1,5 @@
 // A first sync with @ovnha/ovsdb, after which every row is read. Prints one line of JSON about itself.
-import { openDatabase } from "@ovnha/client";
+import { openDatabase } from "@ovnha/ovsdb";
 
 const [remote] = process.argv.slice(2);
 const peakMiB = () => process.resourceUsage().maxRSS / 1024;

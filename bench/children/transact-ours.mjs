@@ -1,5 +1,5 @@
 // The same with @ovnha/ovsdb.
-import { openDatabase } from "@ovnha/client";
+import { openDatabase } from "@ovnha/ovsdb";
 import { measure } from "./transact-measure.mjs";
 
 const db = await openDatabase("OVN_Northbound", { remote: process.argv[2] });

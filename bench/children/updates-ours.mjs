@@ -1,5 +1,5 @@
 // Makes the first copy of sync-ours.mjs, follows a number of changes, and prints the CPU time of all that and of the changes.
-import { openDatabase } from "@ovnha/client";
+import { openDatabase } from "@ovnha/ovsdb";
 
 const [remote, count] = process.argv.slice(2);
 const cpuMs = () => (process.cpuUsage().user + process.cpuUsage().system) / 1000;

@@ -1,5 +1,6 @@
 /** Runs programs in processes of their own, as their users do, and measures them. */
 import { spawn, spawnSync } from "node:child_process";
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { median } from "./table.ts";
 
@@ -8,10 +9,10 @@ export const OVNHA: string = fileURLToPath(new URL("../../packages/cli/dist/ovnh
 
 const folder = fileURLToPath(new URL("../children/", import.meta.url));
 
-/** Runs one of `bench/children` and reads the JSON of its last line. */
+/** Runs one of `bench/children`, or a program with an absolute path, and reads the JSON of its last line. */
 export function runChild<Answer>(file: string, args: readonly string[]): Answer {
   const command = file.endsWith(".py") ? "/usr/bin/python3" : process.execPath;
-  const { stdout, stderr, status } = spawnSync(command, [`${folder}${file}`, ...args], {
+  const { stdout, stderr, status } = spawnSync(command, [resolve(folder, file), ...args], {
     encoding: "utf8",
     maxBuffer: 2 ** 28,
   });

@@ -59,14 +59,8 @@ test("the README links to the index, and the index to every page of the manual",
   expect(DOCUMENTS.filter((path) => path.startsWith("docs/") && !known.includes(path))).toEqual([]);
 });
 
-test("the READMEs that npm shows have whole URLs as links", () => {
-  const shown = DOCUMENTS.filter((path) => /^packages\/(?!testkit)\w+\/README\.md$/.test(path));
-  expect(shown).not.toEqual([]);
-  expect(shown.flatMap(linksOf).filter((link) => !link.startsWith(ONLINE))).toEqual([]);
-});
-
 test("the programs of the manual import only the package that the README installs", () => {
-  const pages = DOCUMENTS.filter((path) => path === "README.md" || path.startsWith("docs/"));
+  const pages = DOCUMENTS.filter((path) => /^(docs\/|(packages\/(?!testkit)\w+\/)?README\.md$)/.test(path));
   const others = pages.flatMap((page) => read(page).match(/(from |require\()"@ovnha\/(?!ovsdb["/]).*/g) ?? []);
   expect(others).toEqual([]);
 });

@@ -1,2 +1,2 @@
 /** The version of this package, which its manifests name; a test holds it equal to package.json. */
-export const VERSION = "0.6.0";
+export const VERSION = "0.7.0";

@@ -1,4 +1,4 @@
-# In the directory of the package @ovnha/cli: docker build --file deploy/Dockerfile --tag registry.example/ovnha:0.6.0 .
+# In packages/cli of the package or of a built clone: docker build --file deploy/Dockerfile --tag registry.example/ovnha:0.7.0 .
 # Open vSwitch is not needed. The image writes only to /tmp and /var/lib/ovnha, so it runs with --read-only.
 
 # kubectl supports an API server that is one minor version older or newer.

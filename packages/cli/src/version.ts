@@ -1,2 +1,2 @@
 /** Kept equal to package.json by `test/repository/versions.test.ts`. */
-export const VERSION = "0.6.0";
+export const VERSION = "0.7.0";

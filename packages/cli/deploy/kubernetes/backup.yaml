@@ -62,7 +62,7 @@ spec:
             - name: take
               args: [backup, take, --gzip, --accept, ic-failed]
               # This container has no service account token, so it must not fall back to kubectl exec.
-              image: "registry.example/ovnha:0.6.0"
+              image: "registry.example/ovnha:0.7.0"
               imagePullPolicy: IfNotPresent
               resources:
                 limits:
@@ -85,7 +85,7 @@ spec:
           containers:
             - name: rotate
               args: [backup, rotate, --keep, "daily=7,weekly=4,monthly=12", --yes]
-              image: "registry.example/ovnha:0.6.0"
+              image: "registry.example/ovnha:0.7.0"
               imagePullPolicy: IfNotPresent
               resources:
                 limits:

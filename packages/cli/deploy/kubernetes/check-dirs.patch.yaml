@@ -10,7 +10,7 @@ spec:
     spec:
       initContainers:
         - name: refill-cni
-          image: registry.example/ovnha:0.6.0
+          image: registry.example/ovnha:0.7.0
           command: [/usr/local/lib/refill-cni.sh, /etc/cni/net.d/01-kube-ovn.conflist, /var/lib/ovnha/01-kube-ovn.conflist]
           securityContext: &root
             runAsUser: 0
@@ -22,7 +22,7 @@ spec:
             - { name: ovnha-cni, mountPath: /etc/cni/net.d }
             - { name: ovnha-identity, mountPath: /var/lib/ovnha }
         - name: check-dirs
-          image: registry.example/ovnha:0.6.0
+          image: registry.example/ovnha:0.7.0
           args: [backup, check-dirs, --profile, kube-ovn, --together, --identity, /var/lib/ovnha/identity.json, --remember]
           securityContext: *root
           # Do not set readOnly, because the check warns about directories that are not writable.

@@ -70,7 +70,7 @@ spec:
             periodSeconds: 30
             timeoutSeconds: 120
             failureThreshold: 1
-          image: "registry.example/ovnha:0.6.0"
+          image: "registry.example/ovnha:0.7.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:

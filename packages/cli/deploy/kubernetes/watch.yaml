@@ -70,7 +70,7 @@ spec:
             - >-
               mkdir -p /volume/keeper/ovnha; ln -sfn keeper/ovnha /volume/ovnha;
               find /volume/keeper ! -type l -perm /022 -exec chmod go-w {} + || true
-          image: "registry.example/ovnha:0.6.0"
+          image: "registry.example/ovnha:0.7.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -96,7 +96,7 @@ spec:
                 - cd "$XDG_STATE_HOME/ovnha"; for each in . */; do [ ! -d "$each" ] || echo >"$each/.writable"; done
             periodSeconds: 20
             timeoutSeconds: 10
-          image: "registry.example/ovnha:0.6.0"
+          image: "registry.example/ovnha:0.7.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -151,7 +151,7 @@ spec:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 10
             failureThreshold: 6
-          image: "registry.example/ovnha:0.6.0"
+          image: "registry.example/ovnha:0.7.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -179,7 +179,7 @@ spec:
         - name: continuous-backup
           args: [backup, take, --follow]
           # It uses only the client ports, so it does not depend on the API server.
-          image: "registry.example/ovnha:0.6.0"
+          image: "registry.example/ovnha:0.7.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -7,7 +7,7 @@ import { manifest } from "./manifests.ts";
 import { siteText } from "./site-file.ts";
 
 const DEPLOY = fileURLToPath(new URL("../../../cli/deploy", import.meta.url));
-export const IMAGE = "registry.example/ovnha:0.6.0";
+export const IMAGE = "registry.example/ovnha:0.7.0";
 export const BACKUPS = "/var/backups/ovn";
 
 /** Gives the nodes the image, and the operator the folder `deploy`. Returns the folder of the manifests. */
