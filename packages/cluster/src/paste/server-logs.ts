@@ -2,12 +2,14 @@
 import { QUIET_MS } from "../findings/expiry.ts";
 import { FINDINGS } from "../findings/index.ts";
 import { wasEverFrequent } from "../findings/rates.ts";
+import type { History } from "../history/history.ts";
 import type { FoundNotice } from "../notices/types.ts";
 import { HOUR_MS, type Line, linesOf, ofLastHour, ofLastProcess } from "../observe/log-lines.ts";
 import type { MemberClients } from "../observe/surroundings/types.ts";
 import { answered, type Observation } from "../observe/types.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import type { Verdict } from "../verdict/types.ts";
+import { areHarmlessSyncFailures } from "./failed-sync.ts";
 import { isKnownToFindings } from "./log-line.ts";
 import { MEANINGS } from "./meanings.ts";
 import { hasNote } from "./notes.ts";
@@ -26,7 +28,7 @@ export type LogErrors = {
     readonly count: number;
     /** How long ago the last line was logged, in ms. */
     readonly ageMs?: number;
-    /** It is older than an hour, or a familiar message that is not repeating now. It gives no reason to doubt a healthy site. */
+    /** It is harmless, older than an hour, or familiar and not repeating now. It gives no reason to doubt a healthy site. */
     readonly isMinor?: true;
   }[];
 };
@@ -41,7 +43,14 @@ export type LogWarnings = {
 const NORTHD_MS = 24 * HOUR_MS;
 
 type Log = Pick<LogErrors, "database" | "member" | "program"> &
-  Explained & { readonly lines: readonly Line[]; readonly nowMs: number };
+  Explained & {
+    readonly lines: readonly Line[];
+    readonly nowMs: number;
+    /** Returns whether the server's state shows that these lines have done no harm. */
+    readonly areHarmless?: (lines: readonly Line[]) => boolean;
+  };
+
+type Diagnosis = { readonly verdict: Verdict; readonly history: History; readonly notices: readonly FoundNotice[] };
 
 /**
  * Returns what each program's last process has logged. For a server, that is the last hour, or lines of any age if it is down.
@@ -49,27 +58,38 @@ type Log = Pick<LogErrors, "database" | "member" | "program"> &
  */
 export function findLogWarnings(
   observation: Observation,
-  { verdict, notices }: { readonly verdict: Verdict; readonly notices: readonly FoundNotice[] },
+  { verdict, history, notices }: Diagnosis,
   clients: readonly MemberClients[] = [],
 ): LogWarnings {
-  const logs = [...serverLogs(observation, verdict), ...northdLogs(clients, verdict, notices)];
+  const logs = [...serverLogs(observation, verdict, history), ...northdLogs(clients, verdict, notices)];
   const select = (isWanted: (line: Line) => boolean): LogErrors[] =>
-    logs.flatMap(({ lines, nowMs, findings, notices, ...origin }) => {
+    logs.flatMap(({ lines, nowMs, findings, notices, areHarmless, ...origin }) => {
       const own = lines.filter((line) => line.isQuoted !== true && isWanted(line));
-      const found = summarize(groupUnexplained({ findings, notices }, own), (kind) => describe(kind, nowMs));
+      const found = summarize(groupUnexplained({ findings, notices }, own), (kind) =>
+        describe(kind, nowMs, areHarmless?.(kind.lines) === true),
+      );
       return found === undefined ? [] : [{ ...origin, ...found }];
     });
   return { logErrors: select((line) => !isRoutine(line)), routineWarnings: select(isRoutine) };
 }
 
-function serverLogs({ databases, endedMs }: Observation, verdict: Verdict): Log[] {
+function serverLogs({ databases, endedMs }: Observation, verdict: Verdict, history: History): Log[] {
   return databases.flatMap(({ database, members }) => {
-    const all = verdict.databases.find((one) => one.database === database)?.findings ?? [];
+    const judged = verdict.databases.find((one) => one.database === database);
+    const samples = history.databases[database]?.samples ?? [];
     return members.map((seen) => {
       const { member, logText = "" } = seen;
       const lines = ofLastProcess(linesOf(logText));
-      const findings = all.filter((one) => one.members.includes(member));
-      return { database, member, findings, nowMs: endedMs, lines: answered(seen) ? ofLastHour(lines, endedMs) : lines };
+      const findings = judged?.findings.filter((one) => one.members.includes(member)) ?? [];
+      const voter = judged?.quorum.voters.find((one) => one.member === member);
+      return {
+        database,
+        member,
+        findings,
+        nowMs: endedMs,
+        lines: answered(seen) ? ofLastHour(lines, endedMs) : lines,
+        areHarmless: (own) => voter !== undefined && areHarmlessSyncFailures(own, voter.key, samples),
+      };
     });
   });
 }
@@ -89,10 +109,14 @@ function isRoutine({ text }: Line): boolean {
   return MEANINGS.some(({ pattern, normal }) => normal !== undefined && pattern.test(text));
 }
 
-function describe({ lines, last }: Kind, nowMs: number): Pick<LogErrors["kinds"][number], "ageMs" | "isMinor"> {
+function describe(
+  { lines, last }: Kind,
+  nowMs: number,
+  isHarmless: boolean,
+): Pick<LogErrors["kinds"][number], "ageMs" | "isMinor"> {
   if (last.atMs === undefined) return {};
   const ageMs = Math.max(0, nowMs - last.atMs);
   const isFamiliar = isKnownToFindings(last.text) || hasNote(last.text) || SOCKET_ERROR.test(last.text);
   const isRepeating = ageMs <= QUIET_MS && wasEverFrequent(lines);
-  return { ageMs, ...((ageMs > HOUR_MS || (isFamiliar && !isRepeating)) && { isMinor: true }) };
+  return { ageMs, ...((isHarmless || ageMs > HOUR_MS || (isFamiliar && !isRepeating)) && { isMinor: true }) };
 }

@@ -2,7 +2,7 @@
 import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { assess } from "../../src/core.ts";
+import { assess, track } from "../../src/core.ts";
 import { findLogWarnings } from "../../src/internal.ts";
 import { explainPaste } from "../../src/paste.ts";
 import { timedLog } from "../findings/log-cases.ts";
@@ -15,14 +15,14 @@ function examined(serverLog: string, northdLog = "") {
   const cluster = new SampleCluster();
   Object.assign(cluster.at(2), { logText: serverLog });
   const observation = cluster.observation();
-  const verdict = assess(observation);
+  const { verdict, history } = track(undefined, observation);
   const northd = {
     member: "m1",
     state: "active",
     cutOff: [],
     northdLog: { path: "", text: northdLog, hostMs: AT_MS },
   } as const;
-  return { verdict, ...findLogWarnings(observation, { verdict, notices: [] }, [northd]) };
+  return { verdict, ...findLogWarnings(observation, { verdict, history, notices: [] }, [northd]) };
 }
 
 test("every unknown warning is counted, live and in a paste, and none changes the health", async () => {
@@ -56,6 +56,54 @@ test("closed connections are routine", () => {
   expect(examined(log)).toMatchObject({ logErrors: [], routineWarnings: [{ count: 1 }] });
   const lost = timedLog(["reconnect|WARN|tcp:10.0.0.3:6643: connection dropped (No route to host)"], 1_000);
   expect(examined(lost)).toMatchObject({ logErrors: [{ count: 1 }], routineWarnings: [] });
+});
+
+/** Returns the lines that one sync thread logs for these errors. It numbers them from 1. */
+function failedSyncs(thread: number, ...errors: readonly string[]): string {
+  const time = new Date(AT_MS - 1_000).toISOString();
+  return errors
+    .map((error, at) => `${time}|0000${at + 1}|ovsdb_log(log_fsync${thread})|WARN|fsync failed (${error})\n`)
+    .join("");
+}
+
+test.each(["Invalid argument", "Bad file descriptor"])("one failed sync per compaction is minor: %s", (error) => {
+  const { logErrors } = examined(failedSyncs(3, error) + failedSyncs(5, error));
+  expect(logErrors).toMatchObject([{ kinds: [{ count: 2, isMinor: true }] }]);
+});
+
+test.each([
+  ["an I/O error", failedSyncs(3, "Input/output error")],
+  ["an I/O error before a compaction", failedSyncs(3, "Input/output error") + failedSyncs(5, "Invalid argument")],
+  ["a file system that cannot sync", failedSyncs(3, "Invalid argument", "Invalid argument")],
+  [
+    "the same after a compaction",
+    failedSyncs(3, "Invalid argument", "Invalid argument") + failedSyncs(5, "Invalid argument"),
+  ],
+])("a failed sync is not minor: %s", (_name, log) => {
+  expect(examined(log).logErrors[0]?.kinds[0]).toEqual({
+    text: expect.stringContaining("fsync failed"),
+    count: expect.any(Number),
+    ageMs: 1_000,
+  });
+});
+
+test.each([
+  ["is stuck behind an idle leader", 99, 101, undefined],
+  ["follows a busy leader", 120, 125, true],
+])("one failed sync of a server that %s", (_name, matchIndex, end, isMinor) => {
+  const cluster = new SampleCluster().line(2, () => ({ matchIndex: 99 }));
+  Object.assign(cluster.at(2), { logText: failedSyncs(3, "Invalid argument") });
+  const earlier = track(undefined, cluster.observation());
+  cluster.line(2, () => ({ matchIndex }));
+  cluster.at(1).change(() => ({ log: { start: 2, end } }));
+  const observation = cluster.observation(AT_MS + 1_000);
+  const { logErrors } = findLogWarnings(observation, { ...track(earlier.history, observation), notices: [] });
+  expect(logErrors.flatMap(({ kinds }) => kinds.map((kind) => kind.isMinor))).toEqual([isMinor]);
+});
+
+test("a sync that fails on a full disk is a finding", () => {
+  const { verdict } = examined(failedSyncs(3, "No space left on device"));
+  expect(verdict.health).not.toBe("ok");
 });
 
 test("a flood about many named rows does not displace another warning", () => {
