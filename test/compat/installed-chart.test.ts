@@ -1,6 +1,7 @@
 /** What the chart of an earlier version installed works with today's image, and its values work with today's chart. */
-import { execFileSync } from "node:child_process";
-import { copyFileSync, cpSync, readFileSync } from "node:fs";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { copyFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { DEPLOY, objectsOf } from "../../packages/cli/test/deploy/files.ts";
@@ -8,6 +9,8 @@ import { parseSite } from "../../packages/cluster/src/index.ts";
 import { parseChartDeployment } from "../../packages/cluster/src/internal.ts";
 import { dialerOf } from "../../packages/cluster/src/reach/edge/dialer.ts";
 import { expectsContinuousBackup } from "../../packages/operations/src/examine/edge/backups.ts";
+import { parsePods } from "../../packages/operations/src/protect/check/kubernetes.ts";
+import { podGuardStatus } from "../../packages/operations/src/protect/check/pod-guard.ts";
 import { fetchPrograms, isFetched } from "../../packages/testkit/src/kubernetes/programs.ts";
 import { FIXTURES } from "./baseline.ts";
 import { commandsOf } from "./command-lines.ts";
@@ -31,6 +34,11 @@ const CHARTS = [
     commands: ["init", "take", "gate", "keep", "metrics", "take", "take", "rotate", "take", "rotate"],
     settings: { offsite: "s3://ovn/site", retention: { days: 30, sizeGiB: 2 } },
   })),
+  {
+    release: "87d4015",
+    commands: ["init", "take", "gate", "keep", "metrics", "take", "take", "rotate"],
+    settings: { offsite: "s3://ovn/site", retention: { days: 30, sizeGiB: 2 } },
+  },
 ];
 
 function deploymentIn(objects: ReturnType<typeof objectsOf>) {
@@ -87,5 +95,47 @@ describe.each(CHARTS)("the chart of $release", ({ release, commands, settings })
     const [before, after] = [installed, upgraded].map((objects) => deploymentIn(objects).spec);
     expect(after.selector).toEqual(before.selector);
     expect(after.template.spec.volumes).toEqual(expect.arrayContaining(before.template.spec.volumes));
+  });
+});
+
+test("the command lines in the Jobs' scripts of 87d4015 are accepted", async () => {
+  const installed = objectsOf(readFileSync(join(FIXTURES, "87d4015/stored/chart/manifests.yaml"), "utf8"));
+  const lines = installed
+    .filter(({ kind }) => kind === "Job")
+    .flatMap(({ spec }): string[] => spec.template.spec.containers[0].command)
+    .flatMap((script) => script.match(/(?<=ovnha )(?:backup|gate|restart) [^;|\n]+/g) ?? [])
+    .map((line) => line.replace('"$namespace"', "kube-system").replace('"$1"', "daily=7").trim().split(" "));
+  expect(await commandsOf(lines)).toEqual(["take", "rotate", "gate", "restart", "gate"]);
+});
+
+describe("the disk guard of 87d4015", () => {
+  const stored = (name: string) => objectsOf(readFileSync(join(FIXTURES, "87d4015/stored/chart", name), "utf8"));
+  const [record] = stored("guard-record.yaml");
+  const [patch] = stored("guard-patch.yaml");
+  const installed = stored("manifests.yaml");
+
+  test("is reported as working", () => {
+    const metadata = { name: "ovn-central-0", labels: { app: "ovn-central" } };
+    const pods = parsePods([{ metadata, spec: patch.spec.template.spec, status: { phase: "Running" } }]);
+    const configMaps = [...installed.filter(({ kind }) => kind === "ConfigMap"), record];
+    expect(podGuardStatus(pods, configMaps, 1)).toMatchObject({ state: "working" });
+  });
+
+  test("needs no new patch, which would restart the members", () => {
+    expect(objectsOf(readFileSync(join(DEPLOY, "chart/disk-guard.patch.yaml"), "utf8"))).toEqual([patch]);
+  });
+
+  test("has a record with which today's script blocks a wiped master", async () => {
+    const [volume, databases] = [emptyFolder(), emptyFolder()];
+    for (const [name, text] of Object.entries<string>(record.data)) writeFileSync(join(volume, name), text);
+    copyFileSync(join(DEPLOY, "chart/disk-guard.sh"), join(volume, "disk-guard.sh"));
+    writeFileSync(join(volume, "start-db.sh"), "echo started");
+    const master = { NODE_IPS: "127.0.0.1", POD_IP: "127.0.0.1", OVN_DBDIR: databases };
+    const child = spawn("bash", [join(volume, "start-db.sh")], {
+      env: { PATH: process.env["PATH"], BASH_ENV: join(volume, "disk-guard.sh"), ...master },
+      stdio: ["ignore", "pipe", "ignore"],
+    });
+    onTestFinished(() => void child.kill());
+    expect(String(await once(child.stdout, "data"))).toContain("BLOCKED");
   });
 });

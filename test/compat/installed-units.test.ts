@@ -62,12 +62,13 @@ test.each([
   ["974982f", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
   ["0abdb71", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
   ["3bcfa19", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
+  ["87d4015", ["take", "rotate", "check-dirs", "take", "keep", "metrics", "rehearse"]],
 ])("every command line of %s is accepted", async (release, commands) => {
   expect(await commandsOf(commandLines(unitDirectory(release, "debian"), "ovnha-"))).toEqual(commands);
 });
 
-test("both command lines of the Kolla guard of 3bcfa19 are accepted", async () => {
-  const lines = commandLines(unitDirectory("3bcfa19", "kolla"), "ovnha-");
+test.each(["3bcfa19", "87d4015"])("both command lines of the Kolla guard of %s are accepted", async (release) => {
+  const lines = commandLines(unitDirectory(release, "kolla"), "ovnha-");
   expect(await commandsOf(lines)).toEqual(["check-dirs", "check-dirs"]);
 });
 
@@ -75,6 +76,7 @@ test.each([
   ["974982f", "20261231T072032.533Z"],
   ["0abdb71", "20270102T051709.603Z"],
   ["3bcfa19", "20270104T123152.976Z"],
+  ["87d4015", "20270108T123707.081Z"],
 ])("the backup unit of %s finds the site file through its environment", async (release, backupTime) => {
   const [units, directory] = [unitDirectory(release, "debian"), copyOfStored(release)];
   const path = join(directory, "site.yaml");
@@ -96,8 +98,10 @@ describe.each([
     { release: "974982f", profile, refusalCode: 78 },
     { release: "0abdb71", profile, refusalCode: 78 },
     { release: "3bcfa19", profile, refusalCode: 78 },
+    { release: "87d4015", profile, refusalCode: 78 },
   ]),
   { release: "3bcfa19", profile: "kolla", refusalCode: 78 },
+  { release: "87d4015", profile: "kolla", refusalCode: 78 },
 ])("the units of $release for $profile", ({ release, profile, refusalCode }) => {
   const units = unitDirectory(release, profile);
   const files = readdirSync(units);

@@ -32,7 +32,7 @@ function storedSite(release: string, archive = "members.tar.gz"): StoredSite {
   return { site, directory, stateFolder: join(directory, "state/ovnha/f92a132c8774") };
 }
 
-test.each(["dda4f55", "974982f", "0abdb71", "3bcfa19"])(
+test.each(["dda4f55", "974982f", "0abdb71", "3bcfa19", "87d4015"])(
   "the cluster IDs, last commits and last decision of %s are found",
   async (release) => {
     const { site, directory, stateFolder } = storedSite(release);
@@ -48,6 +48,7 @@ test.each([
   ["974982f", "45cc1054"],
   ["0abdb71", "d4ed6da3"],
   ["3bcfa19", "09aba192"],
+  ["87d4015", "dfa0f1b5"],
 ])("the observed clusters, set-aside writes and last rebuild of %s are kept", async (release, id) => {
   const { site, stateFolder } = storedSite(release);
   expect(await new SavedState(stateFolder).read()).toMatchObject(
@@ -74,8 +75,8 @@ test("a keeper of 3bcfa19 that has not confirmed any cluster is still new", asyn
   expect(await new SavedState(stateFolder).read()).toMatchObject({ isNew: true });
 });
 
-test("a cluster that 3bcfa19 has confirmed is not compared with the backups again", async () => {
-  const { site, stateFolder } = storedSite("3bcfa19");
+test.each(["3bcfa19", "87d4015"])("a cluster that %s has confirmed is not compared again", async (release) => {
+  const { site, stateFolder } = storedSite(release);
   const { clusterId, stores } = readJson(join(stateFolder, "confirmed-sb.json"));
   const [backups, offsite] = JSON.parse(stores);
   const sample = new SampleCluster().observation();

@@ -29,6 +29,7 @@ async function answerOf(code: number, ...args: readonly string[]) {
 }
 
 describe.each([
+  { release: "87d4015", count: 6, continuous: 4 },
   { release: "0abdb71", count: 4, continuous: 4 },
   { release: "974982f", count: 2, continuous: 7 },
   { release: "dda4f55", count: 2 },
@@ -79,6 +80,25 @@ describe.each(["3bcfa19", "0abdb71", "cc7bc27", "07ecdb8", "abe56ec"])("files of
     });
     const { findings } = await answerOf(1, "backup", "check-dirs", "m1", "--site", site!, "--identity", identity!);
     for (const { sid } of readJson(identity!).files) expect(JSON.stringify(findings)).toContain(sid.slice(0, 4));
+  });
+});
+
+describe("further files of 87d4015", () => {
+  test("the continuous backup keeps its states, and the cluster list its clusters", async () => {
+    const backups = join(copyOfStored("87d4015"), "backups");
+    const streams = await listStreams(backups);
+    expect(streams).toHaveLength(4);
+    for (const { path, state } of streams) expect(state).toMatchObject(readJson(`${path}.stream.json`));
+    expect(await readClusterNotes(backups)).toMatchObject(readJson(backups, ".clusters.json").clusters);
+  });
+
+  test("a member's records of the keeper's rebuild keep all of their fields", () => {
+    const folder = copyOfStored("87d4015");
+    execFileSync("tar", ["xzmf", "members.tar.gz", "--no-same-owner"], { cwd: folder });
+    const member = join(folder, "lab/m1");
+    const names = readdirSync(member).filter((name) => name.startsWith(".ovnha-plan."));
+    expect(names).not.toEqual([]);
+    for (const name of names) expect(recordSchema.parse(readJson(member, name))).toMatchObject(readJson(member, name));
   });
 });
 
@@ -224,6 +244,7 @@ test("the backup archive of dda4f55 is listed and verified", async () => {
 });
 
 test.each([
+  ["87d4015", "site.yaml"],
   ["3bcfa19", "site.yaml"],
   ["0abdb71", "site.yaml"],
   ["974982f", "site.yaml"],

@@ -63,8 +63,8 @@ describe.skipIf(realOvs() === "skip").each(["0abdb71"])("%s", { timeout: 240_000
   });
 });
 
-// This version pauses ovn-northd only for a restore in two stages.
-describe.skipIf(realOvs() === "skip").each(["3bcfa19"])("%s", { timeout: 240_000 }, (release) => {
+// These versions pause ovn-northd only for a restore in two stages.
+describe.skipIf(realOvs() === "skip").each(["3bcfa19", "87d4015"])("%s", { timeout: 240_000 }, (release) => {
   test("recover --resume, after it had stopped the empty clusters of a split brain", async () => {
     const { folder, bindings } = await northdLab(release, "recover-stopped", { isPaused: false });
     await ovnha(folder, "recover", "--resume", "--yes");
