@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { buildTypes } from "./build-types.mjs";
-import { bin, examples, manifestOf, productPackages, root, run, setup, withoutNpmOptions } from "./setup.mjs";
+import { bin, entries, examples, manifestOf, productPackages, root, run, setup, withoutNpmOptions } from "./setup.mjs";
 
 const cli = join(root, "packages", "cli");
 const stamp = join(root, "dist", ".sources");
@@ -43,6 +43,12 @@ async function bundle(tool, args, cwd) {
   return status === 0;
 }
 
+/** `require` loads the ES modules. These one-line files only give the declarations for CommonJS a module of the same format. */
+function writeRequireEntries() {
+  for (const { name } of entries())
+    writeFileSync(join(root, "dist", `${name}.cjs`), `module.exports = require("./${name}.js");\n`);
+}
+
 /** Builds everything; resolves to 0, or to 1 if a tool has failed. */
 export async function build() {
   const digest = digestOfSources();
@@ -52,6 +58,7 @@ export async function build() {
     bundle("rolldown", ["--config"], cli),
   ]);
   if (results.includes(false) || buildTypes() !== 0) return 1;
+  writeRequireEntries();
   writeFileSync(permitToPack, "*\n");
   writeFileSync(stamp, digest);
   return 0;

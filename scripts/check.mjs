@@ -16,10 +16,9 @@ const [, , kept] = process.argv;
 const directory = kept ?? mkdtempSync(join(tmpdir(), "ovnha-archive-"));
 const archive = archiveIn(directory);
 
-/** The package has only ES modules, so attw cannot judge `require`. published.mjs tests that with Node.js and the compilers. */
 function lintArchive() {
   pack(directory);
-  return run(bin("publint"), ["run", archive, "--strict"]) || run(bin("attw"), [archive, "--profile", "esm-only"]);
+  return run(bin("publint"), ["run", archive, "--strict"]) || run(bin("attw"), [archive, "--profile", "node16"]);
 }
 
 setup();

@@ -41,7 +41,7 @@ export function entries() {
   return Object.entries(exports)
     .filter(([path]) => !path.endsWith(".json"))
     .map(([path, conditions]) => ({
-      name: basename(conditions.default, ".js"),
+      name: basename(conditions.import.default, ".js"),
       specifier: name + path.slice(1),
       source: join(root, conditions["ovnha-source"]),
     }));
