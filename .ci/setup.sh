@@ -68,7 +68,7 @@ install_node() {
 }
 
 # Debian 12 has Node.js 18.
-node -e 'process.exit(Number(process.versions.node.split(".")[0]) >= 26 ? 0 : 1)' 2>/dev/null || install_node
+node -e 'process.exit(process.versions.node.localeCompare("26.15", "en", { numeric: true }) >= 0 ? 0 : 1)' 2>/dev/null || install_node
 
 # Property tests draw the same cases in every run of CI: what passed once passes again.
 export OVNHA_SEED="${OVNHA_SEED:-1}"

@@ -60,7 +60,7 @@ async function inProject(place, npm, source, ...flags) {
 }
 
 function waysOf(archive, scratch) {
-  const [npm11, npm12] = [npmOf("11.21.3", "26.0.0"), npmOf("12.2.3", "26.15.1")];
+  const [npm11, npm12] = [npmOf("11.21.3", "26.15.0"), npmOf("12.2.3", "26.15.1")];
   const clone = snapshot(join(scratch, "clone"));
   const url = `git+file://${clone}`;
   // The build takes most of the time, and is the same with every npm. In this repository, `prepare` finds it done.

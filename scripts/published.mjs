@@ -23,8 +23,7 @@ const OPENTELEMETRY = ["@opentelemetry/api@1.9.1", "@opentelemetry/sdk-trace-nod
 /** The first is the oldest Node.js that the package promises to support. */
 function downloadRuntimes() {
   return [
-    { name: "Node.js 26.0", path: downloadNode("26.0.0") },
-    { name: "Node.js 26.15", path: downloadNode("26.15.1") },
+    { name: "Node.js 26.15", path: downloadNode("26.15.0") },
     { name: "Bun", path: download("bun@1.5.0", "bun") },
     { name: "Deno", path: download("deno@2.9.10", "deno"), args: ["run", "--allow-all"] },
   ];

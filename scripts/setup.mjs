@@ -97,8 +97,8 @@ export function withoutNpmOptions() {
 
 /** Ends the process on an older Node.js, where the tools would fail with errors that do not name the cause. */
 function requireNode() {
-  const oldest = Number(read("package.json").engines.node.slice(">=".length));
-  if (Number.parseInt(process.versions.node, 10) >= oldest) return;
+  const oldest = read("package.json").engines.node.slice(">=".length);
+  if (process.versions.node.localeCompare(oldest, "en", { numeric: true }) >= 0) return;
   console.error(
     `ovnha needs Node.js ${oldest} or newer, but this is ${process.version}.\nInstall it from https://nodejs.org, and run the command again.`,
   );

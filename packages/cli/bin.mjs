@@ -4,9 +4,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-// An older Node.js cannot parse the program, or lacks functions that it calls in the middle of a plan.
-if (Number.parseInt(process.versions.node, 10) < 26) {
-  console.error(`ovnha: Node.js 26 or newer is required, but this is ${process.version}.`);
+// An older Node.js cannot parse the program, lacks functions that a plan calls, or overlooks that a zstd file is truncated.
+if (process.versions.node.localeCompare("26.15", "en", { numeric: true }) < 0) {
+  console.error(`ovnha: Node.js 26.15 or newer is required, but this is ${process.version}.`);
   console.error("Upgrade Node.js, or use the single executable of ovnha, which contains it.");
   process.exit(1);
 }

@@ -45,7 +45,7 @@ function factsOf(directory: string, profile: string): InstallFacts {
   const enabled = readdirSync(directory).map((name) => name.replace("@", "@sb"));
   const servers = ["ovn-ovsdb-server-sb", "ovn-db@sb", "ovn-northd", "kolla-ovn_sb_db-container"];
   const active = [...enabled, ...servers.map((name) => `${name}.service`)];
-  const state = { ...readHostState(output), node: "v26.0.0", program: "earlier", enabled, active };
+  const state = { ...readHostState(output), node: "v26.15.0", program: "earlier", enabled, active };
   const observation = new SampleCluster().observation();
   return {
     site: { ...site, path: "/etc/ovnha/site.yaml" },

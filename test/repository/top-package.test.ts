@@ -28,8 +28,8 @@ test("npm can read the versions of its tools, and they are those of the catalog"
 test.each(["packages/cli/bin.mjs", "scripts/run.mjs"])(
   "%s names the required Node.js if it runs on an older one",
   (program) => {
-    const required = Number(manifestOf().engines?.["node"]?.slice(">=".length));
-    const older = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${required - 1}.9.0" })`;
+    const required = manifestOf().engines?.["node"]?.slice(">=".length);
+    const older = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "26.9.0" })`;
     const { status, stderr } = spawnSync(process.execPath, ["--import", older, join(top, program), "--version"], {
       encoding: "utf8",
     });

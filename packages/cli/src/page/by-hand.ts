@@ -22,7 +22,7 @@ Healthy: one cluster ID, one “Role: leader”, and “Status: cluster member�
 <li><b>Read the cluster IDs</b> of every member${site.members.some(({ host }) => host.kind !== "pod") && ", on its host"}. If one database’s files show different IDs, go to step 5:${each(clusterIdCommand)}</li>
 <li><b>Start a stopped member only if ${files} an ID</b> and no old copy or disk image was restored. Run ${commandsAt === "here" ? "from your machine" : "on its host"}:${each(startCommand)}
 ${control === "together" && startAll.length > 0 && markup`If all members are stopped, and all meet that condition:<code>${chain(startAll)}</code>`}</li>
-<li><b>Stop here if IDs differ, a file shows none, or step 1 shows no leader after a minute.</b> A manual repair can lose data. Get ovnha. It is one file: the executable for Linux, or ovnha.mjs for Node.js 26 or newer.</li></ol>`;
+<li><b>Stop here if IDs differ, a file shows none, or step 1 shows no leader after a minute.</b> A manual repair can lose data. Get ovnha. It is one file: the executable for Linux, or ovnha.mjs for Node.js 26.15 or newer.</li></ol>`;
 }
 
 export function membersOf({ members }: Site, key: DatabaseKey): SiteMember[] {

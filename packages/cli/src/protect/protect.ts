@@ -41,7 +41,7 @@ Run this as root on a systemd host, and again after you upgrade ovnha or add a
 member. That host gets the keeper (automatic recovery), nightly backups and the
 exporter. Debian, RPM and Kolla members get the disk guard, which blocks a start
 on an empty disk. No server is restarted. The npm package skips a host without
-Node.js 26 or newer (exit code 3). Off-site keys: /etc/ovnha/offsite.env.
+Node.js 26.15 or newer (exit code 3). Off-site keys: /etc/ovnha/offsite.env.
 --check also works on Kubernetes and from other machines. It exits with 0 if
 everything that was set up works, 1 if not, and 3 if it could not tell.`;
 

@@ -30,15 +30,15 @@ const AGE = opaque("is encrypted with age", "age --decrypt --identity KEY_FILE")
 const utf16 = (encoding: string): Form =>
   unopened("was saved as UTF-16", `iconv -f ${encoding} -t UTF-8 | tr -d '\\r'`);
 
-export const ZSTD_FRAMES: Form = opaque("is compressed with zstd in several frames", "zstd -dc");
+export const ZSTD_UNREAD: Form = opaque("has unreadable data after a zstd frame", "zstd -dc");
 
 /** The first bytes of each form, one character for each byte. */
 const BEGINNINGS: readonly (readonly [string, Form])[] = [
   ["\x1f\x8b", { kind: "compressed", method: "gzip" }],
   ["\x28\xb5\x2f\xfd", { kind: "compressed", method: "zstd" }],
   ["PK\x03\x04", { kind: "zip" }],
-  // pzstd writes many frames, and Node.js 26.0 stops after the first.
-  ["\x50\x2a\x4d\x18", ZSTD_FRAMES],
+  // pzstd begins with a skippable frame.
+  ["\x50\x2a\x4d\x18", { kind: "compressed", method: "zstd" }],
   ["\xfd7zXZ\0", opaque("is compressed with xz", "xz -dc")],
   ["\x5d\0\0", opaque("is compressed with lzma", "xz -dc --format=lzma")],
   ["BZh", opaque("is compressed with bzip2", "bzip2 -dc")],

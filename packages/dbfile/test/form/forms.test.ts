@@ -81,11 +81,21 @@ describe("forms that are opened", () => {
     expect(await contentOf(written(zlib.zstdCompressSync(STANDALONE)))).toEqual(Buffer.from(STANDALONE));
   });
 
-  test("zstd in several frames is read to its end or refused, on every Node.js", async () => {
-    const frames = [STANDALONE.subarray(0, 100), STANDALONE.subarray(100)].map((part) => zlib.zstdCompressSync(part));
-    const path = written(Buffer.concat(frames));
-    const result = await contentOf(path).catch((error: DbFileError) => error.command?.slice(0, 8));
-    expect([Buffer.from(STANDALONE), "zstd -dc"]).toContainEqual(result);
+  describe("zstd in several frames", () => {
+    const first = zlib.zstdCompressSync(STANDALONE.subarray(0, 100));
+    const second = zlib.zstdCompressSync(STANDALONE.subarray(100));
+
+    test("is read to its end, also with the skippable frames of pzstd", async () => {
+      const skippable = Buffer.from("502a4d180400000000000000", "hex");
+      expect(await contentOf(written(Buffer.concat([first, second])))).toEqual(Buffer.from(STANDALONE));
+      const parallel = Buffer.concat([skippable, first, skippable, second]);
+      expect(await contentOf(written(parallel))).toEqual(Buffer.from(STANDALONE));
+    });
+
+    test("is refused if the header of a later frame is damaged", async () => {
+      const damaged = Buffer.concat([first, Buffer.alloc(4), second.subarray(4)]);
+      await expect(contentOf(written(damaged))).rejects.toThrow("unreadable data after a zstd frame");
+    });
   });
 
   test("of several databases, none is chosen; each has the time of its entry, and can be ranked", async () => {

@@ -47,7 +47,7 @@ export type HostState = {
   readonly isRoot: boolean;
   /** The same for two ways to one host. Undefined if the host has no systemd; nothing else is known then. */
   readonly machine: string | undefined;
-  /** Such as `v26.0.0`. */
+  /** Such as `v26.15.0`. */
   readonly node: string | undefined;
   /** The SHA-256 of the installed program. */
   readonly program: string | undefined;
@@ -104,14 +104,15 @@ export function readHostState(output: string): HostState {
   };
 }
 
-/** Returns whether systemd finds a Node.js that can run the program. */
-export function hasNode({ node }: HostState): boolean {
-  return Number(node?.match(/\d+/)?.[0] ?? 0) >= 26;
+/** Returns whether systemd finds a Node.js of at least the version `oldest`. The default is what the whole program needs. */
+export function hasNode({ node }: HostState, oldest = "26.15"): boolean {
+  const version = node?.match(/\d[\d.]*/)?.[0] ?? "0";
+  return version.localeCompare(oldest, "en", { numeric: true }) >= 0;
 }
 
 /** Returns whether the host has the single executable, or the Node.js that the npm package's program needs. */
-export function hasRuntime(host: HostState): boolean {
-  return host.hasBinary === true || hasNode(host);
+export function hasRuntime(host: HostState, oldestNode?: string): boolean {
+  return host.hasBinary === true || hasNode(host, oldestNode);
 }
 
 /** Returns the command that runs a script with arguments, and ends at its first failure. */

@@ -144,7 +144,7 @@ function missingNodeText({ name, node, member, isHere }: ProtectedHost): string 
     ...(isHere ? ["the keeper", "backups", "restore tests", "the exporter"] : []),
   ];
   const remedy =
-    "Install Node.js 26 or newer, which needs libatomic, in /usr/bin or /usr/local/bin, and run `ovnha protect` again. The single executable of ovnha needs no Node.js.";
+    "Install Node.js 26.15 or newer, which needs libatomic, in /usr/bin or /usr/local/bin, and run `ovnha protect` again. The single executable of ovnha needs no Node.js.";
   return `${name}: found ${found} in systemd's PATH. Skipped on this host: ${skipped.join(", ")}. ${remedy}`;
 }
 

@@ -29,7 +29,7 @@ const MEMBERS = [1, 2, 3].map((n) => `  - { name: node${n}, address: 10.0.0.${n}
 /** Three members that serve Southbound, and this machine. Nothing is installed. */
 function factsOf(lines = "backups: /srv/ovn\n", cluster = new SampleCluster()): InstallFacts {
   const site = { ...parseSite(`members:\n${MEMBERS.join("")}${lines}`, "site"), path: "/etc/ovnha/other.yaml" };
-  const state = { ...readHostState("user 0\nmachine one\nnode v26.0.0\n"), active: SERVERS };
+  const state = { ...readHostState("user 0\nmachine one\nnode v26.15.0\n"), active: SERVERS };
   const members = site.members.map((member) => ({ ...state, name: member.name, member, isHere: false }));
   const observation = cluster.observation();
   return {

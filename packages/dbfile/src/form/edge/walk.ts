@@ -6,7 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import * as zlib from "node:zlib";
 import { DbFileError } from "../../error.ts";
 import { openReadableFile, type ReadableFile } from "../../file/edge/file.ts";
-import { type Compression, type Form, HEAD_BYTES, recognize, ZSTD_FRAMES } from "../form.ts";
+import { type Compression, type Form, HEAD_BYTES, recognize, ZSTD_UNREAD } from "../form.ts";
 import { entryName, type Layer, unpackCommand } from "../layers.ts";
 import { type Access, isTarHeader } from "../tar-header.ts";
 import { type Entry, tarEntries, zipEntries } from "./archives.ts";
@@ -193,7 +193,7 @@ class Walk {
     }
   }
 
-  /** Node.js 26.0 ends zstd after one frame without an error, which would drop the later records. */
+  /** zlib ends without an error before a zstd frame with a damaged header, and Deno after the first frame. Records would be lost. */
   async *#decompressed(
     place: Place,
     method: Compression,
@@ -208,7 +208,7 @@ class Walk {
       }
     };
     yield* decompress(place.path, fed(), engine);
-    if (method === "zstd" && engine.bytesWritten < fedBytes) throw this.#refused(place, ZSTD_FRAMES).bytes;
+    if (method === "zstd" && engine.bytesWritten < fedBytes) throw this.#refused(place, ZSTD_UNREAD).bytes;
   }
 
   async *#counted(content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {

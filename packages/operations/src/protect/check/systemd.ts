@@ -52,8 +52,8 @@ export function isUnarmed(site: Site, host: ProtectedHost): boolean {
   if (member === undefined || guard === undefined) return false;
   const isEnabled = [guard, GUARD_OF_BOTH].some(({ units }) => units.every((unit) => enabled.includes(unit)));
   const isRemembered = member.serves.every((key) => identity.includes(member.databases[key].file));
-  // A guard that cannot run neither compares identities nor learns new ones.
-  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasRuntime(host));
+  // A guard that cannot run neither compares identities nor learns new ones. It runs on every Node.js 26.
+  const isSkipped = guard.files.some((name) => name in own) && (program === undefined || !hasRuntime(host, "26"));
   return !isEnabled || (isRoot && (!isRemembered || isSkipped));
 }
 

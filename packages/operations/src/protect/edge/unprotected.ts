@@ -153,7 +153,7 @@ function unarmedText(hosts: readonly ProtectedHost[]): string {
   const withoutNode = hosts.filter((host) => host.isRoot && !hasRuntime(host));
   return withoutNode.length === 0
     ? text
-    : `${text} Unless you use the single executable of ovnha, first install Node.js 26 or newer on ${namesOf(withoutNode)}.`;
+    : `${text} Unless you use the single executable of ovnha, first install Node.js 26.15 or newer on ${namesOf(withoutNode)}.`;
 }
 
 /** Names a unit that `protect` has installed, if it runs on no host. */
