@@ -514,6 +514,10 @@ importers:
         version: link:../testkit
 
   packages/runner:
+    dependencies:
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../ovsdb
     devDependencies:
       '@ovnha/testkit':
         specifier: workspace:*
@@ -543,6 +547,9 @@ importers:
 
   packages/simulator:
     dependencies:
+      '@ovnha/client':
+        specifier: workspace:*
+        version: link:../ovsdb
       '@ovnha/cluster':
         specifier: workspace:*
         version: link:../cluster

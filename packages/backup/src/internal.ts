@@ -22,7 +22,6 @@ export { bucketStore } from "./offsite/edge/list.ts";
 export { syncedDamage } from "./catalogue/truncated.ts";
 export { planDeletions } from "./catalogue/deletion.ts";
 export { readEmergencyEntry } from "./catalogue/edge/emergency.ts";
-export { syncFolder } from "./store/edge/publish.ts";
 export { removeBackup } from "./store/edge/remove.ts";
 export { BUCKET_COPIES, isBackupName, isBucketAddress, uncompressedName } from "./store/names.ts";
 export { copyPathOf, problemsHidingData } from "./offsite/copies.ts";

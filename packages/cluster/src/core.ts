@@ -35,7 +35,6 @@ export {
 } from "./history/history.ts";
 export { nearestWord } from "@ovnha/client/internal";
 export { formatDuration, parseDuration, parseSize } from "./input/quantities.ts";
-export { cleanDocument, textOfBytes } from "./input/text.ts";
 export { type CrashLoop, crashLoopOf, type LastError, lastErrorOf } from "./observe/crashes.ts";
 export { type ObservedChange, type ChangedFact, changesBetween } from "./observe/changes.ts";
 export { elapsedBetween, judgeTime, type Moment, momentOf, soundElapsedBetween } from "./observe/elapsed.ts";

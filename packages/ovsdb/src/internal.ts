@@ -1,5 +1,4 @@
 /** `@ovnha/ovsdb/internal`: what the other packages of ovnha need. It is not for programs, and any release may change it. */
-export { followAbort, unfollowAbort } from "./runtime/abort.ts";
 export * from "./arguments/index.ts";
 export { formatBytes } from "./error/format-bytes.ts";
 export { shellWord } from "./error/shell-word.ts";

@@ -9,19 +9,16 @@ export const READS_AT_ONCE = 32;
  */
 export async function readEach<Item, Result>(
   items: readonly Item[],
-  signal: AbortSignal | undefined,
-  read: (item: Item, signal: AbortSignal | undefined) => Promise<Result>,
+  read: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
   const results: Result[] = [];
   const errors: unknown[] = [];
   const queue = items.entries();
   const work = async (): Promise<void> => {
-    // Node.js prints a warning if one signal has more than ten listeners.
-    const own = signal && AbortSignal.any([signal]);
     try {
       for (const [position, item] of queue) {
         if (errors.length > 0) return;
-        results[position] = await read(item, own);
+        results[position] = await read(item);
       }
     } catch (error) {
       errors.push(error);

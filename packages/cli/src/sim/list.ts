@@ -1,6 +1,6 @@
 /** `ovnha sim list`: the shipped scenarios, one of them, or the JSON Schema of scenario files. */
 import { readFileSync, statSync } from "node:fs";
-import { textOfBytes } from "@ovnha/cluster/core";
+import { textOfBytes, withUnixLines } from "@ovnha/client/util/text";
 import { shippedFiles, shippedScenarios } from "@ovnha/simulator";
 import { scenarioSchema } from "@ovnha/simulator/core";
 import type { Command } from "commander";
@@ -29,7 +29,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         const { source } = splitSettings(name);
         const isFile = statSync(source, { throwIfNoEntry: false })?.isFile() === true;
         const builtIn = isFile ? undefined : shippedFiles().find((file) => file.name === scenario.name);
-        const text = builtIn?.text ?? textOfBytes(readFileSync(source));
+        const text = builtIn?.text ?? withUnixLines(textOfBytes(readFileSync(source)));
         print(terminal, `${colours(terminal).bold(scenario.title)}\n${scenario.reason}\n\n`);
         return terminal.out(text);
       }

@@ -1,6 +1,7 @@
 /** `ovnha init`: writes the site file from one member, which knows the others. */
-import { chmodSync, existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { replaceFile } from "@ovnha/client/util/edge/files";
 import { ClusterError, type DiscoveredSite, discoverSite, siteFiles, siteHere } from "@ovnha/cluster";
 import { findKubeOvn } from "@ovnha/cluster/kubernetes";
 import type { Command } from "commander";
@@ -50,7 +51,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         throw new UsageError(`${path} already exists. Add --force to overwrite it, or choose another path.`);
       const { text, missing } = await discover(flags, terminal);
       end(EXIT.good);
-      if (flags.print !== true) writeSite(path, text);
+      if (flags.print !== true) await writeSite(path, text);
       if (flags.json === true)
         return printJson(terminal, { path: flags.print === true ? undefined : path, site: text, missing });
       if (flags.print === true) return terminal.out(text);
@@ -89,16 +90,12 @@ async function discover(flags: Flags, terminal: Terminal): Promise<DiscoveredSit
 }
 
 /** Only its owner can write the file, because it can name commands. An existing file is replaced as a whole. */
-function writeSite(path: string, text: string): void {
+async function writeSite(path: string, text: string): Promise<void> {
   const target = existsSync(path) ? realpathSync(path) : path;
-  const draft = `${target}.${process.pid}.tmp`;
   try {
     mkdirSync(dirname(target), { recursive: true, mode: 0o755 });
-    writeFileSync(draft, text, { flag: "wx", mode: 0o640 });
-    chmodSync(draft, 0o640);
-    renameSync(draft, target);
+    await replaceFile(target, text, { mode: 0o640, ignoresUmask: true });
   } catch (error) {
-    rmSync(draft, { force: true });
     throw new UsageError(`cannot write ${path}: ${(error as Error).message}. Choose another path.`);
   }
 }

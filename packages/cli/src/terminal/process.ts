@@ -1,6 +1,6 @@
 /** The terminal of this process. */
 import { subscribe } from "node:diagnostics_channel";
-import { once, setMaxListeners } from "node:events";
+import { once } from "node:events";
 import { stripVTControlCharacters } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { EXIT } from "./exit.ts";
@@ -27,7 +27,6 @@ const NO_PROGRESS: ProgressLine = { show: () => {}, clear: () => {} };
 export function processTerminal(): Terminal {
   const { stdin, stdout, stderr } = process;
   const [abort, closed] = [new AbortController(), new AbortController()];
-  for (const { signal } of [abort, closed]) setMaxListeners(0, signal);
   const meter = startMeter();
   let isAsking = false;
   const above = (stream: NodeJS.WriteStream): ((text: string) => void) => {

@@ -1,6 +1,7 @@
 /** Reads a file that an option names, up to a limit. */
 import { open } from "node:fs/promises";
-import { textOfBytes } from "@ovnha/cluster/core";
+import { describeStray, findUndecoded } from "@ovnha/client/util/stray-characters";
+import { textOfBytes } from "@ovnha/client/util/text";
 import { UsageError } from "./errors.ts";
 import { size } from "./units.ts";
 
@@ -20,7 +21,7 @@ export type ReadOptions = {
 };
 
 /**
- * Returns the text of a UTF-8 or UTF-16 file with `\n` as line end, or undefined if an optional file does not exist.
+ * Returns the text of a UTF-8 or UTF-16 file, or undefined if an optional file does not exist.
  * @throws UsageError with the path, the reason and the remedy
  */
 export async function readText(
@@ -45,7 +46,10 @@ export async function readText(
     return refuse(CAUSES[code] ?? `cannot be read: ${message}`);
   }
   if (bytes > bytesMax) return refuse(`exceeds the size limit of ${size(bytesMax)}`);
-  return textOfBytes(Buffer.concat(chunks), refuse);
+  const text = textOfBytes(Buffer.concat(chunks));
+  const stray = findUndecoded(text);
+  if (stray !== undefined) throw new UsageError(`${path}, ${describeStray(text, stray)}`);
+  return text;
 }
 
 /** Parses JSON. @throws UsageError with the path and the remedy */

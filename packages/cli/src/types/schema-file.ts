@@ -1,6 +1,5 @@
 /** An `.ovsschema` file or a database file that the command line names. */
 import { stat } from "node:fs/promises";
-import { cleanDocument } from "@ovnha/cluster/core";
 import { DbFile } from "@ovnha/dbfile";
 import { schemaOf } from "@ovnha/dbfile/stream";
 import { type Json, parseJsonExact, parseSchema } from "@ovnha/client/core";
@@ -20,7 +19,7 @@ export async function readSchemaFile(path: string, remedy = "pass an .ovsschema 
     );
   let json: Json | undefined;
   try {
-    json = parseJsonExact(cleanDocument(text));
+    json = parseJsonExact(text);
     parseSchema(json);
     return json;
   } catch (error) {

@@ -70,15 +70,23 @@ test("a site file with an unknown alias is wrong usage, in one line", async () =
   expect([code, err]).toEqual([64, expect.stringMatching(/^[^\n]*file:1:10: the alias \*x[^\n]*\n$/)]);
 });
 
+const SITE = "# München\nmembers:\n  - { name: zürich, nb: unix:/nonexistent/nb.sock }\n";
+
+test.each([
+  ["a byte order mark", Buffer.from(`\uFEFF${SITE}`)],
+  ["UTF-16 and CR LF", Buffer.from(`\uFEFF${SITE.replaceAll("\n", "\r\n")}`, "utf16le")],
+  ["big-endian UTF-16", Buffer.from(`\uFEFF${SITE}`, "utf16le").swap16()],
+  ["a Latin-1 comment", Buffer.concat([Buffer.from("# Genève\n", "latin1"), Buffer.from(SITE)])],
+])("a site file with %s opens", async (_name, bytes) => {
+  expect(await run("status", "--site", put(bytes))).toMatchObject({ code: 3, out: expect.stringContaining("zürich") });
+});
+
 const SCENARIO = shippedFiles()[0]!.text;
 const SCHEMA = readFileSync(SCHEMAS.northbound, "utf8");
 
 test.each<[string, (text: string) => string | Uint8Array]>([
   ["UTF-16", (text) => Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le")],
   ["a byte order mark", (text) => `\uFEFF${text}`],
-  ["a code fence", (text) => `\`\`\`\n${text}\n\`\`\`\n`],
-  ["an indent of no-break spaces", (text) => text.replace(/^/gm, "\u00A0\u00A0")],
-  ["curly quotes", (text) => text.replace(/"(\w+)":/g, "“$1”:")],
 ])("a scenario and a schema with %s give the same result", async (_name, change) => {
   for (const [text, words] of [
     [SCENARIO, ["sim", "list", "--json"]],
@@ -90,4 +98,12 @@ test.each<[string, (text: string) => string | Uint8Array]>([
     };
     expect(await read(change(text))).toEqual({ ...(await read(text)), code: 0 });
   }
+});
+
+test.each([
+  ["Latin-1", Buffer.from('{\n"name": "zürich"}', "latin1"), /2\b.*not valid UTF-8/],
+  ["UTF-16 without a byte order mark", Buffer.from('{"name": "a"}', "utf16le"), /without a byte order mark/],
+])("a site file, a scenario and a schema with a value in %s are refused", async (_name, bytes, cause) => {
+  for (const words of [["status", "--site"], ["sim", "list"], ["types"]])
+    expect(await run(...words, put(bytes))).toMatchObject({ code: 64, err: expect.stringMatching(cause) });
 });

@@ -1,4 +1,6 @@
 /** The YAML of a site file: its content, its mistakes of syntax, and the place of each value. */
+import { findInScalar, findNul } from "@ovnha/client/util/stray-characters";
+import { withUnixLines } from "@ovnha/client/util/text";
 import { isMap, isNode, isScalar, LineCounter, type ParsedNode, parseDocument, visit, type YAMLError } from "yaml";
 import type { KeyPath } from "./mistakes.ts";
 
@@ -30,7 +32,8 @@ const ADVICE: Readonly<Partial<Record<YAMLError["code"], string>>> = {
   MISSING_CHAR: "check the quotes, brackets and indentation here",
 };
 
-export function readDocument(source: string): SiteDocument {
+export function readDocument(given: string): SiteDocument {
+  const source = withUnixLines(given.replace(/^\uFEFF/, ""));
   const lines = new LineCounter();
   const remarks: Remark[] = [];
   let comparisons = 0;
@@ -45,6 +48,11 @@ export function readDocument(source: string): SiteDocument {
   try {
     const options = { uniqueKeys, lineCounter: lines, prettyErrors: false, merge: true, logLevel: "error" } as const;
     const document = parseDocument(source, options);
+    const strays = [findNul(source)];
+    visit(document, { Scalar: (_, scalar) => void strays.push(findInScalar(source, scalar)) });
+    const stray = strays.find((found) => found !== undefined);
+    // The parser's errors would only be consequences.
+    if (stray !== undefined) return { content: undefined, remarks: [stray], offsetOf: () => 0, placeAt };
     const tags = document.warnings.filter(
       ({ code, pos }) => code === "TAG_RESOLVE_FAILED" && !PLAIN_TAG.test(source.slice(...pos)),
     );

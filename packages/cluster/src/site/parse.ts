@@ -1,6 +1,5 @@
 /** Reads a site file: YAML, of which JSON is a part. The error lists every mistake with its line and column. */
 import { ClusterError } from "../error.ts";
-import { cleanDocument } from "../input/text.ts";
 import { aimFile, type KubernetesPlace } from "./aim.ts";
 import { contradictionsOf, misfitsOf } from "./contradictions.ts";
 import { type Remark, readDocument, type SiteDocument } from "./document.ts";
@@ -18,7 +17,7 @@ const LISTED_MAX = 50;
  * @throws ClusterError `INVALID_CONFIG` with one line for each mistake: its line and column, the cause and the remedy.
  */
 export function parseSite(source: string, path: string, at: KubernetesPlace = {}): Site {
-  const document = readDocument(cleanDocument(source));
+  const document = readDocument(source);
   const { content: given, remarks } = document;
   if (remarks.length > 0) throw refusal(remarks, document, path);
   if (typeof given !== "object" || given === null || Array.isArray(given)) {

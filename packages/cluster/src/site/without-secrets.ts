@@ -1,6 +1,5 @@
 /** The text of a site file for a copy that goes wherever the backups go. */
 import { stringify } from "yaml";
-import { cleanDocument } from "../input/text.ts";
 import { readDocument } from "./document.ts";
 import type { SiteFile } from "./site-file.ts";
 
@@ -12,7 +11,7 @@ const URL_WITH_PASSWORD = /:\/\/[^\s/@":]*:[^\s/@"]*@/;
  * Returns undefined if a secret would stay, such as in a command: a restore must never run a command that was changed.
  */
 export function withoutSecrets(text: string): string | undefined {
-  const file = readDocument(cleanDocument(text)).content as SiteFile | undefined;
+  const file = readDocument(text).content as SiteFile | undefined;
   const { webhook, alertmanager, ...keeper } = file?.keeper ?? {};
   const secrets = [webhook, alertmanager].filter((url) => url !== undefined);
   const rest = { ...file, keeper: file?.keeper && keeper };

@@ -1,48 +1,5 @@
-import { describe, expect, test } from "vitest";
-import { cleanDocument, nearestWord, parseDuration, parseSize, textOfBytes } from "../../src/core.ts";
-
-const refuse = (why: string): never => {
-  throw new Error(why);
-};
-
-describe("bytes", () => {
-  const text = "name: é😀\nb: 1\n";
-  const little = (of: string) => Buffer.from(of, "utf16le");
-  test.each([
-    ["UTF-8 with a mark", Buffer.from(`\uFEFF${text}`)],
-    ["CR LF", Buffer.from(text.replaceAll("\n", "\r\n"))],
-    ["CR", Buffer.from(text.replaceAll("\n", "\r"))],
-    ["UTF-16 of PowerShell", little(`\uFEFF${text.replaceAll("\n", "\r\n")}`)],
-    ["UTF-16 without a mark", little(text)],
-    ["big-endian UTF-16", little(`\uFEFF${text}`).swap16()],
-    ["big-endian UTF-16 without a mark", little(text).swap16()],
-  ])("in %s give the same text", (_name, bytes) => expect(textOfBytes(bytes, refuse)).toBe(text));
-
-  test("that are not text are refused with the line, or replaced", () => {
-    const latin = Buffer.from("a\nb\u00E9\n", "latin1");
-    expect(() => textOfBytes(latin, refuse)).toThrow(/UTF-8.*line 2\b/);
-    expect(textOfBytes(latin)).toBe("a\nb\uFFFD\n");
-    expect(textOfBytes(Buffer.from("a\uFFFD"), refuse)).toBe("a\uFFFD");
-    expect(() => textOfBytes(Buffer.from("ab\n\0"), refuse)).toThrow(/line 2\b.*NUL/);
-  });
-});
-
-describe("a copied document", () => {
-  test.each([
-    ["```yaml\na: 1\n```\n", "\na: 1\n\n"],
-    ["{code:yaml}\na: 1\n{code}", "\na: 1\n"],
-    ["> a:\n>   b: 1\n>\n", "  a:\n    b: 1\n \n"],
-    ["> > a:\n> >   b: 1", "    a:\n      b: 1"],
-    ["a:\u00A0b\u00A0\n\u00A0\u00A0c: \u200B1", "a: b \n  c: 1"],
-    ["a: [“x y”, ‘z’] # it’s", `a: ["x y", 'z'] # it’s`],
-    ["{“a”:“b”,\n “c”: 1}", '{"a":"b",\n "c": 1}'],
-  ])("%j is cleaned", (given, clean) => expect(cleanDocument(given)).toBe(clean));
-
-  test.each(['a: "\u00A0, “x”, "', "a: b\u00A0c", "title: “Safe” is wrong", "a: echo “x”", "a: |\n  “x”\n  ```\nb: 1"])(
-    "%j keeps its values",
-    (given) => expect(cleanDocument(given)).toBe(given),
-  );
-});
+import { expect, test } from "vitest";
+import { nearestWord, parseDuration, parseSize } from "../../src/core.ts";
 
 test.each([
   ["250us", 0.25],

@@ -98,13 +98,23 @@ test("a cluster id in capitals is the id that servers print", () => {
 test.each([
   ["CR line ends", GOOD.replaceAll("\n", "\r")],
   ["a byte order mark and CR LF", `\uFEFF${GOOD.replaceAll("\n", "\r\n")}`],
-  ["no-break spaces", GOOD.replaceAll(" ", "\u00A0")],
-  ["curly quotes", GOOD.replace(/"(.*?)"/g, "“$1”").replace(/'(.*?)'/g, "‘$1’")],
   ["an indent", GOOD.replace(/^/gm, "    ")],
-  ["a code fence", `\`\`\`yaml\n${GOOD}\`\`\`\n`],
-  ["the marks of a mail", GOOD.replace(/^/gm, "> ")],
+  ["any character in a comment", `# \uFFFD “a”\u00A0\u200B\n${GOOD}`],
   ["JSON with tabs", JSON.stringify(parseYaml(GOOD), undefined, "\t")],
 ])("with %s, the file means the same", (_name, text) => expect(parse(text)).toEqual(parse(GOOD)));
+
+test.each([
+  ["members:\n\u00A0\u00A0- name: a", /^s:2:1: .*no-break/],
+  ["members:\n  - name:\u00A0a", /^s:2:10: .*no-break/],
+  ["members:\n  - name: a\u00A0", /^s:2:12: .*no-break/],
+  ["members:\n  - name: a\u200Bb", /^s:2:12: .*invisible/],
+  ["members:\n  - name: “a”", /^s:2:11: .*typographic quotes/],
+  ["members: [{ name: ‘a, b’ }]", /^s:1:19: .*typographic quotes/],
+  ['members:\n  - name: "m\uFFFDnchen"', /^s:2:13: .*not valid UTF-8/],
+  ["m\0e\0m\0", /^s:1:2: .*UTF-16 without a byte order mark/],
+])("%j is refused for its stray character", (text, mistake) => {
+  expect(mistakesOf(text)).toEqual([expect.stringMatching(mistake)]);
+});
 
 function expectPlaces(text: string): void {
   for (const line of mistakesOf(text)) {

@@ -67,7 +67,6 @@ function scene(changes: Partial<World> = {}, isShared = false) {
   const host = () => ({
     runner: { name: "stand-in", run: (program: string, args: string[]) => exec([program, ...args]) },
     exec,
-    callSignal: fail,
     lock: async () => (world.lock === "unreachable" ? fail() : world.lock),
     run: async () => (world.lock === "unreachable" ? fail() : { stdout: world.log }),
   });

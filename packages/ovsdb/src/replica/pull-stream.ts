@@ -1,5 +1,5 @@
 /** The base of the async iterators of a replica. */
-import { followAbort, unfollowAbort } from "../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../util/abort.ts";
 
 /** Lets the event loop run. */
 export type Breathe = () => Promise<void>;

@@ -1,7 +1,7 @@
 /** Waits until the replica's content meets a predicate. Each change of the replica asks again; nothing polls. */
 import { ClosedError, TimeoutError, ValueError } from "../error/index.ts";
 import type { Closable, Hub, Subscription } from "./hub.ts";
-import { followAbort, unfollowAbort } from "../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../util/abort.ts";
 
 export type UntilOptions = {
   /** Gives up; the promise rejects with the signal's reason. */

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { endWithUs, isAlive, letGo, sendSignal, type Target } from "./ending.ts";
 import { ownClock } from "./own-clock.ts";
-import { followAbort, unfollowAbort } from "./abort.ts";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 
 /** How often the rest of a group that has to end is checked, in ms. */
 const POLL_MS = 50;

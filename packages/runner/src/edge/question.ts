@@ -6,7 +6,7 @@ import type { Frame } from "./frames.ts";
 import type { Runner, RunOptions, RunResult } from "../types.ts";
 import { canceled, OUTPUT_BYTES_MAX, TIMEOUT_MS, timedOut, tooMuchOutput } from "./execute.ts";
 import { ownClock } from "./own-clock.ts";
-import { followAbort, unfollowAbort } from "./abort.ts";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 
 /** One command, with the limits that it would have alone. */
 export class Question {

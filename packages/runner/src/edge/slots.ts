@@ -1,4 +1,4 @@
-import { followAbort, unfollowAbort } from "./abort.ts";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 
 /** Limits how many programs run at a time. The others wait in the order of their arrival. */
 export class Slots {

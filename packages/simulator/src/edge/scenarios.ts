@@ -1,6 +1,7 @@
 /** Finds scenarios: the shipped ones, and files. */
 import { readFileSync, statSync } from "node:fs";
-import { nearestWord, textOfBytes } from "@ovnha/cluster/core";
+import { textOfBytes } from "@ovnha/client/util/text";
+import { nearestWord } from "@ovnha/cluster/core";
 import { ScenarioError } from "../scenario/error.ts";
 import { parseScenario } from "../scenario/yaml.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -42,8 +43,5 @@ function readScenario(file: string): Scenario {
     throw new ScenarioError(
       `${file} is larger than ${FILE_MAX >> 20} MiB, the limit for a scenario file; check the path, or shorten the file`,
     );
-  const text = textOfBytes(readFileSync(file), (why) => {
-    throw new ScenarioError(`${file} ${why}`);
-  });
-  return parseScenario(text, file);
+  return parseScenario(textOfBytes(readFileSync(file)), file);
 }

@@ -1,5 +1,6 @@
 /** Reads scenarios in YAML or JSON. Problems are reported with their line and column. */
-import { cleanDocument } from "@ovnha/cluster/core";
+import { findInScalar, findNul } from "@ovnha/client/util/stray-characters";
+import { withUnixLines } from "@ovnha/client/util/text";
 import { type Document, isCollection, isNode, isPair, isScalar, Lexer, LineCounter, parseDocument, visit } from "yaml";
 import { ScenarioError } from "./error.ts";
 import type { Path } from "./fields.ts";
@@ -18,7 +19,7 @@ const PROBLEMS_MAX = 20;
 export function parseScenario(text: string, file?: string): Scenario {
   refuseLong(text, file);
   const lines = new LineCounter();
-  const { document, problem } = read(cleanDocument(text), lines);
+  const { document, problem } = read(withUnixLines(text.replace(/^\uFEFF/, "")), lines);
   if (problem !== undefined) {
     const { line, col } = lines.linePos(problem.at);
     throw new ScenarioError(problem.what, { file, line, column: col });
@@ -55,6 +56,10 @@ function read(
 ): { readonly document: Document; readonly problem: Problem | undefined } {
   // The library's own check for repeated keys compares each key with all before it, and its errors quote the text.
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, prettyErrors: false });
+  const strays = [findNul(text)];
+  visit(document, { Scalar: (_, scalar) => void strays.push(findInScalar(text, scalar)) });
+  const stray = strays.find((found) => found !== undefined);
+  if (stray !== undefined) return { document, problem: { what: stray.text, at: stray.offset } };
   const [bad] = document.errors;
   return { document, problem: bad === undefined ? repeatedKey(document) : { what: bad.message, at: bad.pos[0] } };
 }

@@ -8,7 +8,7 @@ import { lineageOf } from "../order.ts";
 import type { RotationPlan, RotationPolicy } from "../rotation.ts";
 import { membersOf } from "../rotation-sets.ts";
 import { digestFile } from "../../store/edge/digest.ts";
-import { syncFolder } from "../../store/edge/publish.ts";
+import { syncDirectory } from "@ovnha/client/util/edge/files";
 import { removeBackup } from "../../store/edge/remove.ts";
 import { type BackupFolder, type ListedBackup, listBackups } from "./list.ts";
 import { archiveAround } from "../../store/edge/stored.ts";
@@ -63,7 +63,7 @@ export async function rotate(options: RotateOptions): Promise<Rotated> {
       if (signal?.aborted) throw new BackupError("ABORTED", "the rotation was canceled", { cause: signal.reason });
       await removeBackup(path);
     }
-    await syncFolder(folder);
+    await syncDirectory(folder);
   }
   return { ...plan, dryRun, files, broken, debris: old };
 }

@@ -1,8 +1,6 @@
-/** Checks the folders of a member before its servers start, and remembers the identity of the member. */
-import { randomBytes } from "node:crypto";
-import { mkdir, open, rename, unlink, writeFile } from "node:fs/promises";
+import { mkdir, unlink, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { hostRunners, type Site, type SiteMember } from "@ovnha/cluster";
 import { runnerAt } from "@ovnha/cluster/core";
@@ -11,7 +9,7 @@ import { DbFileError } from "@ovnha/dbfile";
 import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
-import { syncFolder } from "../../store/edge/publish.ts";
+import { replaceFile } from "@ovnha/client/util/edge/files";
 import { formatRemembered, parseRemembered, type Remembered, type RememberedFile } from "../identity.ts";
 import { type Mount, mountOf, parseMounts } from "../mounts.ts";
 import {
@@ -133,7 +131,9 @@ export async function checkMember(
   }
   try {
     await inTurn(path, async () =>
-      writeRemembered(path, renew(files, await readRemembered(inspector, path), isReplaced)),
+      replaceFile(path, formatRemembered(renew(files, await readRemembered(inspector, path), isReplaced)), {
+        mode: 0o640,
+      }),
     );
     return { ...verdict, remembered: true };
   } catch (error) {
@@ -324,24 +324,4 @@ async function inTurn(path: string, change: () => Promise<void>): Promise<void> 
     );
   for (let waitedMs = 0; waitedMs < TURN_MS && (await isTaken()); waitedMs += 20) await pause(20);
   await change().finally(() => unlink(lock).catch(() => {}));
-}
-
-/** Writes a new file and renames it, so that a crash leaves the old or the new content. */
-async function writeRemembered(path: string, remembered: Remembered): Promise<void> {
-  const folder = dirname(path);
-  const temporary = join(folder, `.${basename(path)}.${randomBytes(4).toString("hex")}.tmp`);
-  try {
-    const file = await open(temporary, "wx", 0o640);
-    try {
-      await file.writeFile(formatRemembered(remembered));
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(temporary, path);
-    await syncFolder(folder);
-  } catch (error) {
-    await unlink(temporary).catch(() => {});
-    throw error;
-  }
 }

@@ -1,5 +1,4 @@
 /** Backs up databases continuously. */
-import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import { ServerNames } from "@ovnha/cluster/internal";
 import { ramWarnings } from "../../directories/edge/ram.ts";
@@ -64,8 +63,6 @@ export async function followBackup(options: FollowOptions): Promise<void> {
 
   const failure = new AbortController();
   const signal = AbortSignal.any([failure.signal, ...(options.signal === undefined ? [] : [options.signal])]);
-  // Each database's timers listen to the signal.
-  setMaxListeners(0, signal);
   const emit = (event: FollowEvent): void => {
     try {
       options.onEvent?.(event);

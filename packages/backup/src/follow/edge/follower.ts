@@ -5,7 +5,8 @@ import { sameSchema } from "@ovnha/client/internal";
 import { uncoveredPeriods } from "../../catalogue/coverage.ts";
 import { describeDoubt, labelFor } from "../../catalogue/identity.ts";
 import { ioError } from "../../store/edge/io-error.ts";
-import { replaceFile, syncFolder } from "../../store/edge/publish.ts";
+import { syncDirectory } from "@ovnha/client/util/edge/files";
+import { storeText } from "../../store/edge/publish.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { siteName } from "../../store/names.ts";
 import type { Candidate } from "../../take/choose-member.ts";
@@ -252,7 +253,7 @@ export class Follower {
     if (!this.#watch.reports.some(({ row }) => row?.cid === file.state.clusterId)) return;
     const path = siteName(file.path);
     const stored = await readSmallFile(path).catch(() => siteCopy.text);
-    if (stored !== siteCopy.text) await replaceFile(path, siteCopy.text, siteCopy.mode);
+    if (stored !== siteCopy.text) await storeText(path, siteCopy.text, siteCopy.mode);
   }
 
   #checkProgress(): void {
@@ -301,7 +302,7 @@ export async function createStreamDirectory({
 }: Pick<FollowJob, "backups" | "directory">): Promise<void> {
   try {
     await mkdir(directory, { mode: 0o750 });
-    await syncFolder(backups);
+    await syncDirectory(backups);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "EEXIST")
       throw ioError(cause, backups, "mount the backup disk, or create the directory");

@@ -10,7 +10,7 @@ import { lostPeriods } from "../../catalogue/retention.ts";
 import type { Bucket } from "../../offsite/bucket.ts";
 import { PolicyObject } from "../../offsite/edge/stored-policy.ts";
 import type { ExpiryOptions } from "../../offsite/edge/stream-expiry.ts";
-import { replaceFile } from "../../store/edge/publish.ts";
+import { storeText } from "../../store/edge/publish.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { removeBackup } from "../../store/edge/remove.ts";
 import type { IdentityLabel } from "../../store/label.ts";
@@ -69,7 +69,7 @@ export class History {
     const { site, policy } = this.#rules;
     const entries = await this.entries();
     const text = formatPolicy({ ...policy, ...site });
-    if (mayStorePolicy(entries, site) && text !== (await this.#storedText())) await replaceFile(this.#policyPath, text);
+    if (mayStorePolicy(entries, site) && text !== (await this.#storedText())) await storeText(this.#policyPath, text);
     await this.#removeAbandoned();
     const { deleted } = planDeletions(entries, { cause: "expired", site, currentPath, policy, nowMs: Date.now() });
     await this.#remove(deleted, entries, "expired");

@@ -2,7 +2,7 @@
 import type { JsonObject } from "@ovnha/client/core";
 import type { IdentityLabel } from "../../store/label.ts";
 import { BackupError } from "../../error.ts";
-import { replaceFile } from "../../store/edge/publish.ts";
+import { storeText } from "../../store/edge/publish.ts";
 import { streamStateName } from "../../store/names.ts";
 import { globalTableOf } from "../../catalogue/identity.ts";
 import { formatStreamState, type StreamGap, type StreamState, withGap } from "../../store/stream-state.ts";
@@ -128,7 +128,7 @@ export class StreamFile implements Disposable {
         throw error;
       });
     }
-    await replaceFile(streamStateName(this.path), formatStreamState(state));
+    await storeText(streamStateName(this.path), formatStreamState(state));
     this.#saved = state;
     return state;
   }

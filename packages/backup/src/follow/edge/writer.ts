@@ -1,5 +1,4 @@
 /** Runs one database's continuous backup while this process holds the writer's lock, and waits as a standby otherwise. */
-import { setMaxListeners } from "node:events";
 import { BackupError } from "../../error.ts";
 import { createStreamDirectory, Follower } from "./follower.ts";
 import { History } from "./history.ts";
@@ -45,8 +44,6 @@ async function tryLock(job: FollowJob, lock: WriterLock, problems: Problems): Pr
 async function writeWhileLocked(job: FollowJob, lock: WriterLock, problems: Problems): Promise<void> {
   const stop = new AbortController();
   const signal = AbortSignal.any([job.signal, stop.signal]);
-  // Each member's connection and each timer listens to the signal.
-  setMaxListeners(0, signal);
   const history = new History(job);
   const upload = new Upload(job, history);
   // The upload stops after the follower, so that it includes the last sync.

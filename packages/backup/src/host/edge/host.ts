@@ -43,15 +43,10 @@ export class Host {
     this.signal = signal;
   }
 
-  /** Returns a signal for one call. Many calls run at the same time, and Node.js warns if one signal has more than 10 listeners. */
-  callSignal(): AbortSignal | undefined {
-    return this.signal === undefined ? undefined : AbortSignal.any([this.signal]);
-  }
-
   /** Runs a program until it exits or the signal is aborted. */
   exec(command: readonly string[], options: Omit<RunOptions, "signal">): Promise<RunResult> {
     const [program = "", ...args] = command;
-    const signal = this.callSignal();
+    const { signal } = this;
     return this.runner.run(program, args, forwarded({ ...options, ...(signal === undefined ? {} : { signal }) }));
   }
 

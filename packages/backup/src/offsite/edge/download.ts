@@ -78,7 +78,7 @@ async function listOffers(
       remedy: `check the name with \`ovnha backup list ${bucket.address}\``,
     });
   const isWanted = ({ name }: { readonly name: string }): boolean => fileNames?.includes(name) ?? true;
-  const manifests = await readEach(backups.filter(isWanted), signal, async (backup, signal) => ({
+  const manifests = await readEach(backups.filter(isWanted), async (backup) => ({
     backup,
     read: await readStoredManifest(bucket, backup, signal),
   }));

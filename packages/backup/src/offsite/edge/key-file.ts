@@ -1,6 +1,7 @@
 /** Finds and reads the key file. No error repeats any of its text. */
 import { readFileSync, type Stats, statSync } from "node:fs";
-import { textOfBytes } from "@ovnha/cluster/core";
+import { describeStray, findNul } from "@ovnha/client/util/stray-characters";
+import { textOfBytes, withUnixLines } from "@ovnha/client/util/text";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { Variables } from "../s3-settings.ts";
@@ -28,7 +29,10 @@ export function readKeyFile(path: string): KeyFile {
     if ((stats.mode & 0o022) !== 0) refuse(`is writable by other users. Run \`chmod 600 ${path}\``);
     const bytes = readFileSync(path);
     const needsDecoding = bytes.includes(0) || bytes.includes("\uFEFF");
-    return { variables: parseKeyFile(textOfBytes(bytes)), stats, needsDecoding };
+    const text = withUnixLines(textOfBytes(bytes));
+    const nul = findNul(text);
+    if (nul !== undefined) throw new SyntaxError(describeStray(text, nul));
+    return { variables: parseKeyFile(text), stats, needsDecoding };
   } catch (cause) {
     if (cause instanceof SyntaxError) throw new BackupError("ARGUMENT", `${path}: ${cause.message}`, { path });
     throw ioError(

@@ -62,7 +62,7 @@ async function listMatching(
   const stored = [...(await listStoredBackups(bucket, signal)).values()].filter(({ name }) =>
     name.startsWith(namePrefix),
   );
-  const described = await readEach(stored, signal, async (backup, signal) => {
+  const described = await readEach(stored, async (backup) => {
     const { entry, problem } = await readStoredManifest(bucket, backup, signal);
     if (entry === undefined) return { problem };
     const { text: _text, ...marked } = await readStoredMark(bucket, backup, entry, signal);
@@ -75,19 +75,15 @@ async function listMatching(
       entries.push(manifestEntry(marked));
     }
   }
-  const streams = await readEach(
-    await listStoredStreams(bucket, namePrefix, signal),
-    signal,
-    async (stream, signal) => ({
-      path: pathIn(bucket, streamKey(stream.name)),
-      ...(await readStoredStream(
-        bucket,
-        stream,
-        { read: (segment) => readSegmentState(bucket, segment, signal) },
-        signal,
-      )),
-    }),
-  );
+  const streams = await readEach(await listStoredStreams(bucket, namePrefix, signal), async (stream) => ({
+    path: pathIn(bucket, streamKey(stream.name)),
+    ...(await readStoredStream(
+      bucket,
+      stream,
+      { read: (segment) => readSegmentState(bucket, segment, signal) },
+      signal,
+    )),
+  }));
   for (const { path, state, problem } of streams) {
     if (state !== undefined) entries.push(continuousEntry({ path, state }));
     if (problem !== undefined) problems.push(problem);

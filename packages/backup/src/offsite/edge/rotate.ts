@@ -31,9 +31,7 @@ export async function rotateBucket(bucket: Bucket, options: RotateOptions): Prom
   const receipts = await new Ledger(folder, bucket.address).receipts();
   const own = [...(await listStoredBackups(bucket, signal)).values()].filter(({ name }) => receipts.has(name));
 
-  const described = await readEach(own, signal, (stored, signal) =>
-    describe(bucket, stored, localsByName.get(stored.name), signal),
-  );
+  const described = await readEach(own, (stored) => describe(bucket, stored, localsByName.get(stored.name), signal));
   const complete = described.filter((backup) => backup !== undefined).map(manifestEntry);
   const { deleted, rotation } = planDeletions(complete, { ...request, local: localEntries });
   const expired = namesOf(deleted);

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { z } from "zod";
-import { replaceFile } from "./publish.ts";
+import { storeText } from "./publish.ts";
 import { readSmallFile } from "./read-small.ts";
 
 export type ClusterNote = {
@@ -52,7 +52,7 @@ export async function writeClusterNotes(directory: string, observed: readonly Cl
     isAccepted,
   }));
   if (clusters.length === 0 || JSON.stringify(clusters) === JSON.stringify(earlier)) return;
-  await replaceFile(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
+  await storeText(join(directory, FILE), `${JSON.stringify({ format: FORMAT, formatVersion: 1, clusters })}\n`);
 }
 
 /** Notes that an operator has accepted these clusters, for backups that cannot read the members' records. */

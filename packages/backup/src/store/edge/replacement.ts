@@ -1,6 +1,6 @@
 /** Writes a file under a temporary name first, so that another process never reads a part of it. It does not sync. */
 import { closeSync, ftruncateSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { draftPath } from "./publish.ts";
+import { draftPath } from "@ovnha/client/util/edge/files";
 
 /** The new content of a file. Unless it is committed, disposing of it leaves the old file as it was. */
 export class Replacement implements Disposable {
@@ -40,7 +40,7 @@ export class Replacement implements Disposable {
   }
 }
 
-/** Replaces the text of a small file that can be made again. Use `replaceFile` for one that must survive a crash. */
+/** Replaces the text of a small file that can be made again. Use `storeText` for one that must survive a crash. */
 export function replaceText(path: string, text: string, mode?: number): void {
   using file = new Replacement(path, mode);
   file.append(Buffer.from(text));

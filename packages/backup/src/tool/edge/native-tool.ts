@@ -1,7 +1,8 @@
 /** Replaces ovsdb-tool: `@ovnha/dbfile` reads and writes the files. */
 import { open, readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
-import { cleanDocument, textOfBytes } from "@ovnha/cluster/core";
+import { describeStray, findUndecoded } from "@ovnha/client/util/stray-characters";
+import { textOfBytes } from "@ovnha/client/util/text";
 import {
   checkCluster,
   clusterToStandalone,
@@ -205,7 +206,10 @@ async function clustered(
 async function schemaOf(path: string): Promise<DatabaseSchema> {
   let json: Json;
   try {
-    json = parseJsonExact(cleanDocument(textOfBytes(await readFile(path))));
+    const text = textOfBytes(await readFile(path));
+    const stray = findUndecoded(text);
+    if (stray !== undefined) throw new SyntaxError(describeStray(text, stray));
+    json = parseJsonExact(text);
     return parseSchema(json);
   } catch (cause) {
     if (cause instanceof Error && "syscall" in cause) throw ioError(cause, path);

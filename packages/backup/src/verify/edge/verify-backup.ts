@@ -19,7 +19,7 @@ import { verifiedManifests } from "../../catalogue/edge/verified.ts";
 import { readManifest } from "../../catalogue/edge/list.ts";
 import { type Digest, digestFile } from "../../store/edge/digest.ts";
 import { aboutFile, archiveAround } from "../../store/edge/stored.ts";
-import { replaceFile } from "../../store/edge/publish.ts";
+import { storeText } from "../../store/edge/publish.ts";
 import type { Servers } from "../../take/edge/ask.ts";
 import { compareLive, type LiveComparison } from "./compare-live.ts";
 import { digestContent, openBackup } from "./open-backup.ts";
@@ -321,7 +321,7 @@ async function leaveMark(
 ): Promise<void> {
   const verifiedAt = new Date().toISOString();
   try {
-    await replaceFile(
+    await storeText(
       verifiedName(path),
       formatMark({ format: "ovnha-verified", formatVersion: 1, sha256, verifiedAt, level }),
     );

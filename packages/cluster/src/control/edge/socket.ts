@@ -5,7 +5,7 @@
 import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/client";
 import { socketDialer } from "@ovnha/client/transport";
 import { ownClock } from "@ovnha/runner";
-import { followAbort, unfollowAbort } from "@ovnha/client/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 import { forwarded } from "../../arguments.ts";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";

@@ -1,10 +1,8 @@
 /** Asks all members at once, with a time limit for each. */
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { setMaxListeners } from "node:events";
 import type { TlsSource } from "@ovnha/client";
 import type { Dialer } from "@ovnha/client/transport";
-import { followAbort, unfollowAbort } from "@ovnha/client/internal";
 import { ClusterError } from "../../error.ts";
 import { type MemberAccess, type Target, targetsOf } from "../../site/targets.ts";
 import { type Answer, answered, type MemberObservation, type Observation, serverRowOf, statusOf } from "../types.ts";
@@ -65,13 +63,12 @@ export async function observe(
   const targets = targetsOf(options.members, options.databases);
   const { signal } = options;
   if (signal?.aborted) throw new ClusterError("ABORTED", "observe: aborted before any member was queried");
-  using whole = manyListeners(signal);
   const startedMs = Date.now();
   const monotonicMs = monotonicNowMs();
   const databases = await Promise.all(
     [...targets].map(async ([database, members]) => ({
       database,
-      members: await observeDatabase(members, { ...options, signal: whole.signal }),
+      members: await observeDatabase(members, options),
     })),
   );
   if (signal?.aborted) throw new ClusterError("ABORTED", "observe: aborted");
@@ -108,16 +105,6 @@ export function bootId(): string {
 /** Returns the time since the machine was started in ms, the same for all processes. */
 export function monotonicNowMs(): number {
   return Number(process.hrtime.bigint() / 1_000_000n);
-}
-
-/** Returns a signal that follows the one of the caller and allows one listener per question. */
-export function manyListeners(signal: AbortSignal | undefined): { readonly signal: AbortSignal } & Disposable {
-  const own = new AbortController();
-  setMaxListeners(0, own.signal);
-  const onAbort = (): void => own.abort(signal?.reason);
-  followAbort(signal, onAbort);
-  if (signal?.aborted) onAbort();
-  return { signal: own.signal, [Symbol.dispose]: () => unfollowAbort(signal, onAbort) };
 }
 
 /** Asks the server of one database of one member. A watch passes `watched`, because its `target` lacks the client addresses. */

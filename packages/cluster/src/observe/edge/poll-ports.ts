@@ -4,7 +4,7 @@ import type { Site } from "../../site/site.ts";
 import { remotesHere, type Target, targetsOf } from "../../site/targets.ts";
 import type { MemberObservation, Observation } from "../types.ts";
 import { askServer } from "./ask.ts";
-import { askedOf, manyListeners } from "./observe.ts";
+import { askedOf } from "./observe.ts";
 
 export interface PollOptions {
   /** Schema names, or "nb" and "sb". */
@@ -20,8 +20,7 @@ export async function pollClientPorts(site: Site, options: PollOptions): Promise
     remotesHere(target).filter((remote) => !remote.startsWith("ssl:") || site.tls?.certificate !== undefined);
   if (targets.some(([, servers]) => servers.some((target) => portsOf(target).length === 0))) return undefined;
 
-  using listeners = manyListeners(options.signal);
-  const ask = { timeoutMs: options.timeoutMs, tls: tlsOf(site), signal: listeners.signal };
+  const ask = { timeoutMs: options.timeoutMs, tls: tlsOf(site), signal: options.signal };
   const poll = async (target: Target): Promise<MemberObservation> => {
     const server = await askServer({ ...target, runner: undefined, remotes: portsOf(target) }, ask);
     return { member: target.member, asked: askedOf(target), server };

@@ -2,8 +2,7 @@
  * A live observation. A monitor of `_Server` reports changes immediately, and a regular question shows that the server is alive.
  * Control sockets are asked regularly, and immediately when a monitor reports a change.
  */
-import { setMaxListeners } from "node:events";
-import { followAbort, unfollowAbort } from "@ovnha/client/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 import { ClusterError } from "../../error.ts";
 import { type ObservedChange, changesSince, hasChanged, type Known } from "../changes.ts";
 import { accessesOf } from "../../reach/edge/access.ts";
@@ -19,7 +18,6 @@ import { followServer } from "./follow-server.ts";
 import { pause } from "./pause.ts";
 import {
   askedOf,
-  manyListeners,
   bootId,
   monotonicNowMs,
   OBSERVE_TIMEOUT_MS,
@@ -177,8 +175,7 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
   /** Starts a new round whenever the servers behind the site's host names change. */
   async #followNames(site: Site): Promise<void> {
     const { signal } = this.#end;
-    using lookups = manyListeners(signal);
-    const names = new ServerNames(lookups.signal);
+    const names = new ServerNames(signal);
     while (!signal.aborted) {
       const members = accessesOf(await names.expandSite(site, this.#options.tls));
       await this.#endRound();
@@ -191,7 +188,6 @@ export class Watch implements AsyncIterableIterator<WatchUpdate>, AsyncDisposabl
 
   #startRound(): void {
     this.#round = new AbortController();
-    setMaxListeners(0, this.#round.signal);
     for (const live of [...this.#databases.values()].flat()) this.#follow(live);
   }
 

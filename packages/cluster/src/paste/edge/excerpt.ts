@@ -1,5 +1,5 @@
 /** Keeps what matters of a text of any length: its end, and the statuses, errors and warnings before that. */
-import { textOfBytes } from "../../input/text.ts";
+import { textOfBytes } from "@ovnha/client/util/text";
 import { limitLine } from "../../observe/log-lines.ts";
 import type { PastedText } from "../types.ts";
 import { ERROR, FAILURE, WARNING } from "../unexplained.ts";

@@ -1,6 +1,6 @@
 /** Runs commands in the pod of a member. What became of a pod is read from the list of pods, never from an error of kubectl. */
 import { kubectlRunner, localRunner, type Runner, RunnerError } from "@ovnha/runner";
-import { followAbort, unfollowAbort } from "@ovnha/client/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 import { forwarded } from "../../arguments.ts";
 import { PodError } from "../../control/tool-failure.ts";
 import { kubectlGet } from "../kubernetes/edge/kubectl-get.ts";

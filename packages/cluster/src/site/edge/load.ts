@@ -3,10 +3,10 @@ import { constants, type Stats } from "node:fs";
 import { open } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, normalize, resolve } from "node:path";
+import { textOfBytes, withUnixLines } from "@ovnha/client/util/text";
 import { archiveOf } from "@ovnha/dbfile/stream";
 import { shellWord } from "@ovnha/client/internal";
 import { ClusterError } from "../../error.ts";
-import { textOfBytes } from "../../input/text.ts";
 import { parseSite } from "../parse.ts";
 import type { Site } from "../site.ts";
 
@@ -80,9 +80,7 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
     throw invalid(
       `is larger than the ${SITE_BYTES_MAX / 2 ** 20} MiB limit for a site file; check that the path is correct`,
     );
-  return textOfBytes(Buffer.concat(chunks), (why) => {
-    throw invalid(why);
-  });
+  return withUnixLines(textOfBytes(Buffer.concat(chunks)));
 }
 
 async function* trustedPieces(path: string, invalid: (what: string) => Error): AsyncGenerator<Uint8Array, void> {

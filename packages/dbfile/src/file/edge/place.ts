@@ -1,7 +1,8 @@
 /** Creates new files. They appear when they are complete, and never replace a file. */
 import { randomBytes } from "node:crypto";
-import { type FileHandle, link, lstat, open, realpath, rename, rm, unlink } from "node:fs/promises";
+import { type FileHandle, lstat, open, realpath, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
+import { renameWithoutReplacing, syncDirectory } from "@ovnha/client/util/edge/files";
 import { DbFileError } from "../../error.ts";
 import { hasCode, isMissing } from "./errno.ts";
 import { lockState } from "./lock.ts";
@@ -32,17 +33,21 @@ export async function placeNew(path: string, write: (file: FileHandle) => Promis
     } finally {
       await file.close();
     }
-    await moveInto(temporary, target);
+    await renameWithoutReplacing(temporary, target).catch((error: unknown) => {
+      throw hasCode(error, "EEXIST") ? existsError(target) : ioError(target, error);
+    });
   } catch (error) {
     await rm(temporary, { force: true });
     throw error;
   }
   try {
-    await syncFolder(folder);
+    await syncDirectory(folder);
   } catch (error) {
+    // Some file systems cannot sync a directory, and do not need it.
+    if (hasCode(error, "EISDIR", "EPERM", "EACCES", "EINVAL", "ENOTSUP", "EOPNOTSUPP")) return target;
     // After a crash, the name could be missing.
     await rm(target, { force: true });
-    throw error;
+    throw ioError(folder, error);
   }
   return target;
 }
@@ -63,50 +68,6 @@ export async function refuseLocked(path: string): Promise<void> {
   if (lock.state !== "held") return;
   const who = lock.pid === 0 ? "another process" : `process ${lock.pid}`;
   throw new DbFileError("LOCKED", `${path} is locked by ${who} (${lock.lockFile}); stop the server that uses it first`);
-}
-
-async function moveInto(temporary: string, target: string): Promise<void> {
-  try {
-    await link(temporary, target);
-  } catch (error) {
-    if (hasCode(error, "EEXIST")) throw existsError(target);
-    if (!hasCode(error, "EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK")) throw ioError(target, error);
-    await moveWithoutLinks(temporary, target);
-    return;
-  }
-  // The file has its name. A temporary name that remains does no harm.
-  await unlink(temporary).catch(() => undefined);
-}
-
-/** Without hard links, an empty file reserves the name, and is then replaced. */
-async function moveWithoutLinks(temporary: string, target: string): Promise<void> {
-  try {
-    await (await open(target, "wx", FILE_MODE)).close();
-  } catch (error) {
-    throw hasCode(error, "EEXIST") ? existsError(target) : ioError(target, error);
-  }
-  try {
-    await rename(temporary, target);
-  } catch (error) {
-    await rm(target, { force: true });
-    throw ioError(target, error);
-  }
-}
-
-/** Syncs a folder, so that a new name survives a crash. Some file systems cannot do this, and do not need it. */
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, "r").catch((error: unknown) => {
-    if (hasCode(error, "EISDIR", "EPERM", "EACCES")) return undefined;
-    throw ioError(folder, error);
-  });
-  if (handle === undefined) return;
-  try {
-    await handle.sync();
-  } catch (error) {
-    if (!hasCode(error, "EPERM", "EINVAL", "ENOTSUP", "EOPNOTSUPP")) throw ioError(folder, error);
-  } finally {
-    await handle.close();
-  }
 }
 
 function existsError(path: string): DbFileError {

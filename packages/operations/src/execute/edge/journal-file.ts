@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster/core";
 import { BackupError } from "@ovnha/backup/core";
 import { PlanError } from "../../plan/error.ts";
-import { syncFolder } from "@ovnha/backup/internal";
+import { syncDirectory } from "@ovnha/client/util/edge/files";
 import { ioError } from "@ovnha/backup";
 import type { Plan } from "../../plan/plan.ts";
 import { formatLine, type JournalEvent, type JournalLine, parseJournal } from "../../plan/journal.ts";
@@ -35,7 +35,7 @@ export async function openJournal(plan: Plan, site: Site, workFolder: string | u
   if (workFolder === undefined) return IN_MEMORY;
   const path = journalPath(workFolder);
   await makeOwnFolder(workFolder);
-  await syncFolder(dirname(workFolder));
+  await syncDirectory(dirname(workFolder));
   const lockPath = join(workFolder, LOCK_FILE);
   await takeLock(lockPath).catch((error: unknown) => {
     throw ioError(error, lockPath);
@@ -47,7 +47,7 @@ export async function openJournal(plan: Plan, site: Site, workFolder: string | u
     const file = await open(path, "a", 0o600);
     const journal = new JournalFile(events, file, path, lockPath, Buffer.byteLength(text));
     if (torn) await journal.write("\n");
-    await syncFolder(workFolder);
+    await syncDirectory(workFolder);
     return journal;
   } catch (error) {
     await unlink(lockPath);

@@ -1,9 +1,9 @@
 /** The files in which this machine remembers a site. Each is replaced as a whole, and never overwritten in place. */
-import { createHash, randomBytes } from "node:crypto";
-import { lstat, mkdir, open, realpath, rename, rm } from "node:fs/promises";
+import { createHash } from "node:crypto";
+import { lstat, mkdir, realpath } from "node:fs/promises";
 import { homedir } from "node:os";
-import { dirname, join, resolve } from "node:path";
-import { syncFolder } from "@ovnha/backup/internal";
+import { join, resolve } from "node:path";
+import { replaceFile } from "@ovnha/client/util/edge/files";
 import type { History, Site } from "@ovnha/cluster/core";
 import type { z } from "zod";
 import { readOwn } from "../../plan/edge/own-files.ts";
@@ -50,29 +50,15 @@ export async function readState<T>(folder: string, name: string, schema: z.ZodTy
 /** @throws if the state folder cannot be written. */
 export async function writeState(folder: string, name: string, value: unknown): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  await replaceFile(await fileIn(folder, name), value);
+  await writeJson(await fileIn(folder, name), value);
 }
 
 /** Stores a history in a file, for `parseHistory`. A symbolic link stays a link. */
 export function writeHistory(path: string, history: History): Promise<void> {
-  return replaceFile(path, history);
+  return writeJson(path, history);
 }
 
-async function replaceFile(path: string, value: unknown): Promise<void> {
+async function writeJson(path: string, value: unknown): Promise<void> {
   const target = await realpath(path).catch(() => path);
-  const draft = `${target}.${randomBytes(4).toString("hex")}`;
-  try {
-    const file = await open(draft, "wx", 0o640);
-    try {
-      await file.writeFile(`${JSON.stringify(value)}\n`);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(draft, target);
-  } catch (error) {
-    await rm(draft, { force: true });
-    throw error;
-  }
-  await syncFolder(dirname(target));
+  await replaceFile(target, `${JSON.stringify(value)}\n`, { mode: 0o640 });
 }

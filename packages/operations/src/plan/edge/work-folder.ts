@@ -1,8 +1,8 @@
 /** The work folder of a plan: the plan with its site, and the journal. Enough to resume or undo it on this machine. */
 import { createHash } from "node:crypto";
-import { open, rename, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { syncFolder } from "@ovnha/backup/internal";
+import { replaceFile } from "@ovnha/client/util/edge/files";
 import { parseSite } from "@ovnha/cluster";
 import type { Site } from "@ovnha/cluster/core";
 import { PlanError } from "../error.ts";
@@ -130,14 +130,5 @@ export async function keepPlan(plan: Plan, site: Site, workFolder: string): Prom
       remedy: "resume that operation, or choose another work directory",
     });
   }
-  const temporary = `${path}.${process.pid}.tmp`;
-  const file = await open(temporary, "w", 0o600);
-  try {
-    await file.writeFile(`${JSON.stringify({ plan, site }, undefined, 1)}\n`);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(temporary, path);
-  await syncFolder(workFolder);
+  await replaceFile(path, `${JSON.stringify({ plan, site }, undefined, 1)}\n`, { mode: 0o600 });
 }

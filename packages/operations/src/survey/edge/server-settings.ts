@@ -103,7 +103,7 @@ async function monitorTables(
   member: SiteMember,
   key: DatabaseKey,
 ): Promise<JsonObject[][]> {
-  const signal = tools(member.name).callSignal();
+  const { signal } = tools(member.name);
   await using session = openSession(clientRemote(member, key), {
     transport: dialerOf(site),
     tls,

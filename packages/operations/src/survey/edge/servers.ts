@@ -59,7 +59,7 @@ async function askAt(
 ): Promise<Json> {
   if (server.onMember !== true && isNear(remote, server, tools)) {
     // A call that is given up tells the server so; if only the session ended, it would wait for its limit.
-    const signal = tools.callSignal();
+    const { signal } = tools;
     await using session = openSession(remote, { timeoutMs: limitMs, connectMs: limitMs, signal, tls, clock: ownClock });
     return await session.call(method === "query" ? "transact" : method, [...params], { signal });
   }

@@ -1,7 +1,7 @@
 /** Applies a desired state again and again, while this instance holds a lock. */
 import { ClosedError, type Lock, TimeoutError, ValueError } from "@ovnha/client";
 import { isId } from "@ovnha/client/core";
-import { followAbort, unfollowAbort } from "@ovnha/client/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 import type { DesiredState } from "../desired.ts";
 import type { OtherParties, Reconciliation } from "../plan.ts";
 import type { Reconciler } from "./reconciler.ts";

@@ -11,7 +11,7 @@ import {
   ValueError,
   type WaitOptions,
 } from "@ovnha/client";
-import { followAbort, unfollowAbort } from "@ovnha/client/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 import { checkMethods, forwarded } from "../../arguments.ts";
 import * as signatures from "../../signatures.ts";
 import type { Lists } from "../describe.ts";

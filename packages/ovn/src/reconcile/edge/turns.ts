@@ -1,6 +1,6 @@
 /** Lets the calls of one owner run one after the other. Side by side, each would plan without the rows of the others. */
 import { TimeoutError, UnavailableError, ValueError, type WaitOptions } from "@ovnha/client";
-import { followAbort, unfollowAbort } from "@ovnha/client/internal";
+import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
 
 const WAITING_MAX = 100_000;
 

@@ -18,7 +18,7 @@ import { type LinkLimits, SocketLink } from "./link.ts";
 import { connectError } from "./socket-error.ts";
 import { openedInfo } from "./opened-info.ts";
 import type { TlsSource } from "./tls.ts";
-import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 export type ListenOptions = {
   /** For `pssl:`: the certificate and key of this program, and the authority of the servers' certificates. */

@@ -1,6 +1,7 @@
 /** Keys and certificates for `ssl:` and `pssl:` connections. */
 import { readFile, stat } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
+import { textOfBytes } from "../../util/text.ts";
 import { TlsError } from "../../error/index.ts";
 import { publishWarning } from "../../runtime/edge/diagnostics.ts";
 
@@ -134,7 +135,7 @@ async function readAll(paths: Paths, optional: string | undefined): Promise<TlsM
   const read = async (path: string | undefined): Promise<string | undefined> => {
     if (path === undefined) return undefined;
     try {
-      return await readFile(path, "utf8");
+      return textOfBytes(await readFile(path));
     } catch (error) {
       if (path === optional && isMissing(error)) return undefined;
       throw error;

@@ -31,7 +31,7 @@ import type { OnSent, TransactHost, TransactOptions } from "../../transaction/ed
 import { type WaitOptions, within } from "../../runtime/edge/wait.ts";
 import { openView, type ViewOptions } from "../../view/edge/open-view.ts";
 import type { LiveView, OnlyKnown, ShapeOf } from "../../view/typed-view.ts";
-import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 /**
  * A database of an OVSDB server or cluster. It stays connected to a server that can be used, also when the leader

@@ -1,5 +1,5 @@
 import type { Clock } from "./clock.ts";
-import { followAbort, unfollowAbort } from "../abort.ts";
+import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 /** How long a call may wait. */
 export type WaitOptions = {

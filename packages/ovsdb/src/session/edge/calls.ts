@@ -5,7 +5,7 @@ import { publishLatency } from "../../runtime/edge/diagnostics.ts";
 import { patientTimer } from "../../runtime/edge/wait.ts";
 import { afterLoss, errorOfLostCall } from "../lost-call.ts";
 import type { SentOn } from "./life-lock.ts";
-import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 export type CallOptions = {
   readonly signal?: AbortSignal | undefined;

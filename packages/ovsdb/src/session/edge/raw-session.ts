@@ -31,7 +31,7 @@ import {
 } from "../../wire/message.ts";
 import { reasonOf } from "../links.ts";
 import { Calls } from "./calls.ts";
-import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 export type RawSessionOptions = {
   /** For `ssl:` remotes; see `filesTls`. */

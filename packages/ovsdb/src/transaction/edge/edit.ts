@@ -9,7 +9,7 @@ import { type CallContext, commit } from "./transact.ts";
 import { Turn } from "./edit-queue.ts";
 import { retriesFor } from "./retry.ts";
 import type { OnSent, TransactHost, TransactOptions } from "./host.ts";
-import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 export type EditOptions = TransactOptions & {
   /**

@@ -6,7 +6,7 @@ import { type Evidence, NO_EVIDENCE, nextStep, withLeader } from "../outcome.ts"
 import type { CallOptions } from "../../session/edge/calls.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
 import type { SentOn } from "../../session/edge/life-lock.ts";
-import { followAbort, unfollowAbort } from "../../runtime/abort.ts";
+import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 /** What finding out needs of the client. */
 export interface ResolveHost {

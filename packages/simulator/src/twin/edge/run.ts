@@ -1,5 +1,4 @@
 /** Runs a scenario on real servers. */
-import { setMaxListeners } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Scenario, Step } from "../../scenario/scenario.ts";
 import type { Checkpoint, SingleWrite } from "../../run/trace.ts";
@@ -54,7 +53,6 @@ export async function runReal(scenario: Scenario, options: RealRunOptions): Prom
   // Also over once this function is: nothing that still waits may then start a server.
   const over = new AbortController();
   const signal = AbortSignal.any(options.signal === undefined ? [over.signal] : [over.signal, options.signal]);
-  setMaxListeners(0, signal);
   const isInterrupted = (): boolean => options.signal?.aborted === true;
   const sleep = (ms: number): Promise<void> => delay(Math.max(0, ms), undefined, { signal });
   await using hosts = new RealHosts(scenario, { ...options, signal });

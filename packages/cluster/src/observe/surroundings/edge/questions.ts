@@ -1,5 +1,4 @@
 /** Questions to the members besides those of an observation. Members that are down cost no time. */
-import { setMaxListeners } from "node:events";
 import { type DatabaseSchema, type Json, parseSchema } from "@ovnha/client/core";
 import { localRunner } from "@ovnha/runner";
 import { z } from "zod";
@@ -19,9 +18,7 @@ export type Reach = AskOptions & {
 };
 
 /** Returns the ways to these databases of a site. Default: all. */
-export function reachOf(site: Site, parent: AbortSignal, databases?: readonly string[]): Reach {
-  const signal = AbortSignal.any([parent]);
-  setMaxListeners(0, signal);
+export function reachOf(site: Site, signal: AbortSignal, databases?: readonly string[]): Reach {
   const targets = targetsOf(accessesOf(site), databases);
   return { site, targets, tls: tlsOf(site), signal, timeoutMs: 5_000 };
 }

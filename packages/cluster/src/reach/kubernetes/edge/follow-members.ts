@@ -1,6 +1,6 @@
 /** Brings the members of a Kube-OVN site up to date with `NODE_IPS`. */
-import { open, rename, rm } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
+import { replaceFile } from "@ovnha/client/util/edge/files";
 import { ClusterError } from "../../../error.ts";
 import { readDocument } from "../../../site/document.ts";
 import { formatSite } from "../../../site/format.ts";
@@ -39,18 +39,6 @@ export async function updateSiteFile(site: Site, path: string, signal: AbortSign
   const text = formatSite({ ...file, members, expected, values: { ...values, ...found.file.values } }, TITLE, []);
   // No service could start with an invalid file.
   parseSite(text, path);
-  await replaceDurably(path, text);
-}
-
-/** After a power cut, the services start from this file, possibly without an API server. */
-async function replaceDurably(path: string, text: string): Promise<void> {
-  const draft = `${path}.${process.pid}.tmp`;
-  try {
-    await using file = await open(draft, "w", 0o640);
-    await file.writeFile(text);
-    await file.sync();
-    await rename(draft, path);
-  } finally {
-    await rm(draft, { force: true });
-  }
+  // After a power cut, the services start from this file, possibly without an API server.
+  await replaceFile(path, text, { mode: 0o640 });
 }

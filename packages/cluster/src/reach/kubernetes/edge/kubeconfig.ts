@@ -1,6 +1,7 @@
 /** What kubectl will take from its configuration. Reading the files saves a process, and shows whether there is a cluster at all. */
 import { readFile, stat } from "node:fs/promises";
 import { delimiter, join } from "node:path";
+import { textOfBytes } from "@ovnha/client/util/text";
 import { parse } from "yaml";
 import { z } from "zod";
 import type { KubernetesPlace } from "../../../site/aim.ts";
@@ -31,7 +32,7 @@ async function read(path: string): Promise<z.infer<typeof config>> {
   try {
     const about = await stat(path);
     if (!about.isFile() || about.size > BYTES_MAX) return {};
-    return config.parse(parse(await readFile(path, "utf8"), { logLevel: "error" }));
+    return config.parse(parse(textOfBytes(await readFile(path)), { logLevel: "error" }));
   } catch {
     return {};
   }
