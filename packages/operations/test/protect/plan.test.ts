@@ -218,6 +218,7 @@ describe("a host without a recent Node.js", () => {
   test.each([
     ["node2", undefined, /node2: found no Node.*: the disk guard\. Install/],
     ["here", "v25.9.0", /here: found Node.js v25.9.0.*: the keeper, backups, restore tests, the exporter\./],
+    ["node2", "v26.9.0", /node2: found Node.js v26.9.0.*Install Node.js 26.15/],
   ])("is skipped and named, and the others are protected: %s", (name, node, warning) => {
     expect(planInstall(changing(factsOf(""), name, { node }))).toEqual({
       blockers: [],
