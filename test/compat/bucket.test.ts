@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { downloadBucket, listBucket, uploadBackups } from "../../packages/backup/src/index.ts";
-import { readUploadLags } from "../../packages/backup/src/internal.ts";
+import { readUploadLags } from "../../packages/backup/src/offsite/edge/status.ts";
 import { StreamUploader } from "../../packages/backup/src/offsite/edge/stream-uploader.ts";
 import { MemoryBucket } from "../../packages/backup/test/offsite/memory-bucket.ts";
 import { run } from "../../packages/cli/test/support/terminal.ts";

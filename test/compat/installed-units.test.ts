@@ -5,7 +5,8 @@ import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { shipped } from "../../packages/cli/src/protect/shipped.ts";
 import { run, runWith } from "../../packages/cli/test/support/terminal.ts";
-import { assess, parseSite } from "../../packages/cluster/src/index.ts";
+import { assess } from "../../packages/cluster/src/index.ts";
+import { parseSite } from "../../packages/cluster/src/site/parse.ts";
 import {
   PUT_PROGRAM,
   PUT_UNIT,

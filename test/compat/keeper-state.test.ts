@@ -4,12 +4,14 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { memoryOf } from "../../packages/cli/src/site/memory.ts";
-import { diskOf, emptyHistory, serverRowOf } from "../../packages/cluster/src/core.ts";
-import { observe, parseSite, type Site } from "../../packages/cluster/src/index.ts";
+import { emptyHistory } from "../../packages/cluster/src/history/history.ts";
+import { diskOf, serverRowOf } from "../../packages/cluster/src/observe/types.ts";
+import { observe, type Site } from "../../packages/cluster/src/index.ts";
+import { parseSite } from "../../packages/cluster/src/site/parse.ts";
 import { readLedger } from "../../packages/operations/src/keeper/edge/ledger.ts";
 import { SavedState } from "../../packages/operations/src/keeper/edge/saved-state.ts";
 import { findClusterDoubts } from "../../packages/operations/src/memory/edge/identity.ts";
-import { Keeper } from "../../packages/operations/src/watch.ts";
+import { Keeper } from "../../packages/operations/src/index.ts";
 import { SampleCluster } from "../../packages/testkit/src/sample-cluster.ts";
 import { copyOfStored } from "./folders.ts";
 

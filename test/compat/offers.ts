@@ -1,15 +1,16 @@
-/** What a release offers apart from types, as lines of text. A later release may add lines, and may lose none. */
+/** What a release offers, as lines of text. A later release may add lines, and may lose none. */
 import { createProgram } from "../../packages/cli/src/program.ts";
 import { EXIT } from "../../packages/cli/src/terminal/exit.ts";
 import { JSON_VERSION } from "../../packages/cli/src/terminal/json.ts";
 import { fakeTerminal } from "../../packages/cli/test/support/terminal.ts";
-import { METRICS } from "../../packages/cluster/src/metrics.ts";
+import { METRICS } from "../../packages/cluster/src/metrics/exposition.ts";
 import { siteSchema } from "../../packages/cluster/src/site/schema.ts";
-import { scenarioSchema } from "../../packages/simulator/src/core.ts";
+import { scenarioSchema } from "../../packages/simulator/src/scenario/file.ts";
+import { type Exported, readExports } from "../repository/entries.ts";
 
 type Command = Awaited<ReturnType<typeof createProgram>>;
 
-export type Schema = {
+type Schema = {
   readonly type?: string | readonly string[];
   readonly const?: unknown;
   readonly enum?: readonly unknown[];
@@ -24,6 +25,7 @@ export type Schema = {
 /** The offers of this checkout. */
 export async function readOffers(): Promise<string[]> {
   const lines = [
+    ...readExports().flatMap(exportOffers),
     ...commandOffers(await createProgram({ terminal: fakeTerminal() })),
     ...Object.entries(EXIT).map(([name, code]) => `exit code ${code}: ${name}`),
     `JSON version ${JSON_VERSION}`,
@@ -51,8 +53,11 @@ function needsOf(line: string): { readonly place: string; readonly names: readon
   return place === undefined ? undefined : { place, names: names.split(", ").filter((name) => name !== "") };
 }
 
-/** Hidden commands and flags count, and so do aliases: that is how they are deprecated. */
-export function commandOffers(command: Command, parent = ""): string[] {
+function exportOffers({ entry, name, isValue, isType }: Exported): string[] {
+  return [...(isValue ? [`${entry} exports ${name}`] : []), ...(isType ? [`${entry} exports type ${name}`] : [])];
+}
+
+function commandOffers(command: Command, parent = ""): string[] {
   return [command.name(), ...command.aliases()].flatMap((name) => {
     const path = parent + name;
     const lines = [path];
@@ -76,12 +81,12 @@ export function commandOffers(command: Command, parent = ""): string[] {
   });
 }
 
-export function metricOffers(metrics: readonly { name: string; labels: readonly string[] }[]): string[] {
+function metricOffers(metrics: readonly { name: string; labels: readonly string[] }[]): string[] {
   return metrics.flatMap(({ name, labels }) => [`metric ${name}`, ...labels.map((each) => `metric ${name}{${each}}`)]);
 }
 
 /** The keys of a JSON Schema with their types and choices, and which of them may be left out. */
-export function keyOffers(schema: Schema, path: string): string[] {
+function keyOffers(schema: Schema, path: string): string[] {
   const { properties = {}, required = [], additionalProperties: others, items } = schema;
   const choices = schema.enum ?? ("const" in schema ? [schema.const] : undefined);
   const types = [schema.type ?? []].flat().flatMap((type) => (type === "number" ? [type, "integer"] : [type]));

@@ -4,13 +4,14 @@ import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { History } from "../../packages/backup/src/follow/edge/history.ts";
-import { listStreams } from "../../packages/backup/src/internal.ts";
+import { listStreams } from "../../packages/backup/src/catalogue/edge/streams.ts";
 import { readClusterNotes } from "../../packages/backup/src/store/edge/cluster-notes.ts";
 import { readHistory } from "../../packages/cli/src/cluster/history.ts";
 import { memoryOf } from "../../packages/cli/src/site/memory.ts";
 import { run } from "../../packages/cli/test/support/terminal.ts";
-import { parseSite, readSite } from "../../packages/cluster/src/index.ts";
-import { operationsUnderWay } from "../../packages/operations/src/index.ts";
+import { readSite } from "../../packages/cluster/src/index.ts";
+import { parseSite } from "../../packages/cluster/src/site/parse.ts";
+import { operationsUnderWay } from "../../packages/operations/src/execute/lock/edge/under-way.ts";
 import { recordSchema } from "../../packages/operations/src/plan/record.ts";
 import { placesOf } from "../../packages/operations/src/survey/edge/places.ts";
 import { readRecords } from "../../packages/operations/src/survey/edge/records.ts";

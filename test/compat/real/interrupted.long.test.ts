@@ -16,6 +16,10 @@ const RECORDS = releases()
   .filter((release) => existsSync(snapshotPath(release, "restore-moved")))
   .flatMap((release) => ["moved", "started"].map((moment) => [release, moment] as const));
 
+test("the releases have recorded plans", () => {
+  expect(RECORDS.map(([release]) => release)).toEqual(expect.arrayContaining(["07ecdb8", "0abdb71", "3bcfa19"]));
+});
+
 /** All members serve these rows as one cluster, and this machine knows that cluster as the valid one. */
 async function expectWorking(folder: string, names: readonly string[]): Promise<void> {
   for (const member of MEMBERS) for (const key of KEYS) expect(await namesServed(folder, member, key)).toEqual(names);
