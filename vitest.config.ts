@@ -38,7 +38,7 @@ const INTEGRATION_TESTS = [
   "packages/simulator/test/{odds,page}/**/*.test.ts",
   "packages/simulator/test/{cause,determinism,explore,groups,heat-map,page-file,profiles,swarm}.test.ts",
   "examples/test/**/*.test.ts",
-  "test/{compat,examples,platforms,signatures}/**/*.test.ts",
+  "test/{compat,examples,platforms,safety}/**/*.test.ts",
 ];
 
 /** CI runs the tests a second time with Open vSwitch, but only those that may use it. `npm run check` repeats test/compat. */
@@ -99,7 +99,7 @@ export default defineConfig(({ mode }) => {
     ssr: { resolve: { conditions: ["ovnha-source", "node", "import", "module", "default"] } },
     test: {
       include: INCLUDED[mode] ?? [`${FOLDERS}/**/*.test.ts`],
-      setupFiles: ["test/setup/seed.mjs", "test/setup/state.mjs", "test/setup/warnings.mjs"],
+      setupFiles: ["test/setup/seed.mjs", "test/setup/state.mjs"],
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       // Node.js has no such proxy around CommonJS packages, and it makes every call to them slow.

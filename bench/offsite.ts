@@ -1,8 +1,8 @@
 /** The off-site copy on a real S3 server: following 100 MB with upload, and the memory for copying 1 GB in both directions. */
 import { linkSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { digestFile, type Manifest } from "@ovnha/backup";
-import { UPLOAD_STEP_MS } from "@ovnha/backup/internal";
+import type { Manifest } from "@ovnha/backup";
+import { digestFile, UPLOAD_STEP_MS } from "@ovnha/backup/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { bundle } from "@ovnha/testkit/bundle";
 import { realS3, startS3Server } from "@ovnha/testkit/s3";

@@ -1,5 +1,6 @@
 /** The output of `cluster/status` parsed, against a parser that tries a regular expression for each field on each line. */
-import { parseClusterStatus, readStatusAnswer } from "@ovnha/cluster/core";
+import { parseClusterStatus } from "@ovnha/cluster/core";
+import { readStatusAnswer } from "@ovnha/cluster/internal/core";
 import { median, type Row, verdict } from "./support/table.ts";
 
 const STATUS = `8c24

@@ -41,16 +41,4 @@ export function load(application) {
         );
     }
   });
-
-  // Names that an entry has only through its deprecated.ts stay out. The option `exclude` cannot do that: it looks at the
-  // file that declares a name, and not at the file that passes it on.
-  const convertSymbol = converter.convertSymbol.bind(converter);
-  const isDeprecated = (declaration) => /\/deprecated(-core)?\.ts$/.test(declaration.getSourceFile().fileName);
-  converter.convertSymbol = (context, symbol, exportSymbol) => {
-    if (symbol.declarations?.some(isDeprecated)) return;
-    // A function with argument checks is documented as the function that it wraps.
-    const target = context.resolveAliasedSymbol(symbol);
-    const isWrapper = target.valueDeclaration?.getSourceFile().fileName.includes("/src/checked/");
-    convertSymbol(context, isWrapper ? context.checker.getTypeOfSymbol(target).symbol : symbol, exportSymbol);
-  };
 }

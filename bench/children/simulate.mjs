@@ -1,6 +1,6 @@
 // The simulator's promises, measured in a program of its own: prints one line of JSON. `simulate.mjs WHAT [ARGUMENT]`.
 import { findScenario, parseScenario, simulate } from "@ovnha/simulator";
-import { finish, prepareWorld } from "@ovnha/simulator/core";
+import { finish, prepareWorld } from "@ovnha/simulator/internal/core";
 
 const [what, argument] = process.argv.slice(2);
 const IDLE = parseScenario(

@@ -3,7 +3,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import type { FileRow } from "@ovnha/dbfile";
-import { formatRecordHeader, type Magic } from "@ovnha/dbfile/core";
+import type { Magic } from "@ovnha/dbfile/core";
+import { formatRecordHeader } from "@ovnha/dbfile/internal/core";
 import { SCHEMAS } from "@ovnha/testkit";
 
 const PORT_BYTES = 330;

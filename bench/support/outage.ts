@@ -1,7 +1,7 @@
 /** Two of three disks are lost: what happens before, when it is over, and whether all rows are back. */
 import { randomUUID } from "node:crypto";
 import type { SiteMember } from "@ovnha/cluster";
-import { DATABASE_NAMES, type DatabaseKey, databasesOf } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, databasesOf } from "@ovnha/cluster/internal/core";
 import { rawCall, runCommand, serverRow, waitFor } from "@ovnha/testkit";
 import { connected, type Lab, LIMIT_MS, leaderOf, startNorthd, tidy, wipe } from "./large-site.ts";
 

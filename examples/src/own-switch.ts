@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { unixctl } from "@ovnha/cluster";
 import { openVSwitch, VSwitch } from "@ovnha/client/vswitch";
-import { startChild, startServer } from "@ovnha/server";
+import { startServer } from "@ovnha/server";
+import { startChild } from "@ovnha/server/internal";
 
 export interface OwnSwitch extends AsyncDisposable {
   readonly description: string;
@@ -13,6 +14,7 @@ export interface OwnSwitch extends AsyncDisposable {
   receive(name: string, frameBytes: number): Promise<unknown>;
 }
 
+/** Starts a private `Open_vSwitch` database, and an ovs-vswitchd for it, or a mock if none is installed. */
 export async function startOwnSwitch(folder: string): Promise<OwnSwitch> {
   const listen = `punix:${join(folder, "db.sock")}`;
   const server = await startServer({ schema: VSwitch, rows: { Open_vSwitch: [{}] }, listen });

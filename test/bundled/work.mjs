@@ -1,22 +1,23 @@
 // Does real work with every library. scripts/bundles.mjs bundles it, and runs it in a folder that has no node_modules.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { takeBackup, verifyBackup } from "@ovnha/ovsdb/backup";
-import { assess, observe, parseClusterStatus, parseSite, siteOfRemotes } from "@ovnha/ovsdb/cluster";
+import { assess, observe, parseClusterStatus, readSite, siteOfRemotes } from "@ovnha/ovsdb/cluster";
 import { expose } from "@ovnha/ovsdb/cluster/metrics";
 import { replay } from "@ovnha/ovsdb/dbfile";
 import { planRestart, renderPlan } from "@ovnha/ovsdb/operations";
 import { Northbound, openNorthbound } from "@ovnha/ovsdb/ovn";
 import { localRunner } from "@ovnha/ovsdb/runner";
 import { startCluster } from "@ovnha/ovsdb/server";
-import { findScenario, parseScenario, scenario, shippedScenarios, simulate, sweep } from "@ovnha/ovsdb/simulator";
-import { formatScenario, simulatorPage } from "@ovnha/ovsdb/simulator/core";
+import { findScenario, parseScenario, simulate, sweep } from "@ovnha/ovsdb/simulator";
+import { simulatorPage } from "@ovnha/ovsdb/simulator/core";
 
 async function useSite() {
   assert.equal(parseClusterStatus(readFileSync("status.txt", "utf8")).role, "leader");
-  assert.equal(parseSite(readFileSync("site.yaml", "utf8"), "site.yaml").members.length, 3);
+  assert.equal((await readSite("site.yaml")).members.length, 3);
   // The English messages of zod must not have been shaken out.
-  assert.throws(() => parseSite("members: 7", "wrong.yaml"), /wrong\.yaml:1.*list/s);
+  writeFileSync("wrong.yaml", "members: 7", { mode: 0o600 });
+  await assert.rejects(readSite("wrong.yaml"), /wrong\.yaml:1.*list/s);
   assert.equal((await localRunner().run("printf", ["ran"], { timeoutMs: 60_000 })).stdout, "ran");
 }
 
@@ -40,9 +41,8 @@ async function useServers() {
 }
 
 async function useSimulator() {
-  assert.ok(shippedScenarios().length > 10);
   assert.ok(simulate(findScenario("s1"), { seed: 1, trace: "none" }).traceHash);
-  const stop = parseScenario(formatScenario(scenario("stop").at("2s").stop("m2").for("3s").build()));
+  const stop = parseScenario("{ version: 1, name: stop, schedule: [{ at: 2s, stop: m2 }], run: { for: 3s } }");
   // So many seeds would go to workers.
   assert.equal((await sweep(stop, { seeds: 40, workers: 2 })).seeds, 40);
   assert.match(simulatorPage(), /<script/);

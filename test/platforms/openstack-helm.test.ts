@@ -1,7 +1,7 @@
 /** What the commands print before they delete a pod of openstack-helm, against a stand-in for kubectl. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { discoverSite } from "../../packages/cluster/src/index.ts";
+import { discoverSite } from "../../packages/cluster/src/reach/edge/discover.ts";
 import { removeFolder, temporaryFolder } from "../../packages/testkit/src/index.ts";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PLATFORMS, writePlatform } from "../../packages/operations/test/profiles/platforms.ts";

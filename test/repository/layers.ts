@@ -51,5 +51,6 @@ export const BELOW_ALL_DIRECTORIES: readonly string[] = [
   "command.ts",
   "counts.ts",
   "error.ts",
+  "safety.ts",
   "version.ts",
 ];

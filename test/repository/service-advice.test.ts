@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { nextStepText } from "../../packages/cli/src/change/convert.ts";
-import { parseSite } from "../../packages/cluster/src/index.ts";
+import { parseSite } from "../../packages/cluster/src/site/parse.ts";
 import { northdRestartCommands } from "../../packages/operations/src/convert/northd-restart.ts";
 
 const ROOT = join(import.meta.dirname, "../..");

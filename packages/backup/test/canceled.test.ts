@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { createStandalone } from "@ovnha/dbfile";
 import type { Runner } from "@ovnha/runner";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";

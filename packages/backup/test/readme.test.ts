@@ -1,17 +1,13 @@
 /** docs/library/backup.md names every function that exists. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import * as deprecated from "../src/deprecated.ts";
 import * as exported from "../src/index.ts";
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
 const page = read("../../../docs/library/backup.md");
 
 test("the page names every function that users call", () => {
-  const forOtherPackages = ["Host", "digestFile", "fromDbFile", "ioError", "runPaced"];
-  const users = Object.keys(exported).filter(
-    (name) => name !== "BackupError" && !(name in deprecated) && !forOtherPackages.includes(name),
-  );
+  const users = Object.keys(exported).filter((name) => name !== "BackupError");
   const words = new Set(page.match(/\w+/g));
   expect(users.filter((name) => !words.has(name))).toEqual([]);
 });

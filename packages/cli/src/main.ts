@@ -8,7 +8,7 @@ export async function main(): Promise<void> {
   process.on("SIGUSR1", () => {});
   // The single file has no worker module beside it, so a sweep forks the file itself (see rolldown.config.ts).
   if (process.argv[2] === "sweep-worker" && process.send !== undefined) {
-    const { serveSweep } = await import("@ovnha/simulator");
+    const { serveSweep } = await import("@ovnha/simulator/internal");
     return serveSweep();
   }
   const code = await runOvnha(process.argv.slice(2), processTerminal());

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import { createProgram } from "../src/program.ts";

@@ -1,20 +1,11 @@
-/** `@ovnha/cluster/internal`: what the other packages of ovnha need. It is not for programs, and any release may change it. */
-export { endpointOf, hostInAddress, networkEndpoint } from "./address.ts";
-export { mayAccept } from "./findings/client-address.ts";
-export { refillAdvice } from "./findings/client-reset.ts";
-export { localTlsError } from "./findings/local-tls.ts";
-export { leaderByRow } from "./findings/server-rows.ts";
-export { ownPortOf, portOf } from "./site/client-remote.ts";
-export { PodError } from "./control/tool-failure.ts";
-export { northdSample } from "./metrics/northd-sample.ts";
-export { canCommit, hasSteppedDown, judgedServers, ofOvn } from "./notices/databases.ts";
-export { lookUpRows } from "./observe/look-ups/edge/rows.ts";
-export { errorsToLookUp, hasNoWorker, needsDatapaths } from "./notices/readings.ts";
+/** What only the other packages of ovnha need. Users cannot import it. */
+export * from "./internal-core.ts";
+export { endpointOf, hostInAddress, isSameAddress, networkEndpoint, sharesAddress } from "./address.ts";
 export {
-  type Advised,
-  advised,
   adviceOf,
   adviceWithout,
+  advised,
+  type Advised,
   commandLine,
   commandOfWords,
   joinSentences,
@@ -27,12 +18,35 @@ export {
   withoutSiteFile,
   type WithRemedy,
 } from "./advice/advice.ts";
+export { PodError } from "./control/tool-failure.ts";
+export { mayAccept } from "./findings/client-address.ts";
+export { refillAdvice } from "./findings/client-reset.ts";
 export { withRemedyOf } from "./findings/definition.ts";
+export { groupBy } from "./findings/group.ts";
+export { localTlsError } from "./findings/local-tls.ts";
+export { leaderByRow } from "./findings/server-rows.ts";
+export { chooseSiteData, CLOCK_MARGIN_MS, type ClusterChoice, YOUNG_MS } from "./identity/choice.ts";
+export type { ClusterEvidence, DatabaseEvidence, OperatorDecision } from "./identity/evidence.ts";
+export { northdSample } from "./metrics/northd-sample.ts";
+export { compareMasters, type MasterComparison } from "./notices/compare-masters.ts";
+export { canCommit, hasSteppedDown, judgedServers, ofOvn } from "./notices/databases.ts";
 export { diagnose } from "./notices/diagnose.ts";
 export { earlyConversion } from "./notices/early-conversion.ts";
-export { identityRecordPath } from "./observe/disk/identity-records.ts";
+export { doubtText } from "./notices/identity.ts";
+export { REJECTION_REMEDY } from "./notices/kubernetes.ts";
+export { comparedMasters } from "./notices/masters.ts";
 export { RESTART_NORTHD } from "./notices/northd-log.ts";
+export { NOTICES } from "./notices/notices.ts";
+export { errorsToLookUp, hasNoWorker, needsDatapaths } from "./notices/readings.ts";
+export { replacementStep } from "./notices/replacement-step.ts";
+export type { ClusterDoubt } from "./notices/types.ts";
+export { BACKUP_LAG_S, isKeeperSilent, isUploadLate } from "./notices/upkeep.ts";
+export { identityRecordPath } from "./observe/disk/identity-records.ts";
 export { parseSpace, SPACE_FORMAT, usableBytes } from "./observe/disk/usable-space.ts";
+export { pollClientPorts } from "./observe/edge/poll-ports.ts";
+export { keyErrorOf } from "./observe/key-error.ts";
+export { lookUpRows } from "./observe/look-ups/edge/rows.ts";
+export { withObservedMembers } from "./observe/observed-members.ts";
 export {
   BARE_CONVERSION,
   branchOf,
@@ -41,10 +55,6 @@ export {
   releaseOf,
   splitByPreVote,
 } from "./observe/releases.ts";
-export { pollClientPorts } from "./observe/edge/poll-ports.ts";
-export { describeSetAside, type SetAsideWrites } from "./observe/surroundings/set-aside.ts";
-export { REBUILT_INDEX_MIN } from "./quorum/quorum.ts";
-export { keyErrorOf } from "./observe/key-error.ts";
 export { readCertificates } from "./observe/surroundings/edge/certificates.ts";
 export { askChassis } from "./observe/surroundings/edge/chassis.ts";
 export { readContested } from "./observe/surroundings/edge/claims.ts";
@@ -55,21 +65,23 @@ export { callNorthd, type NorthdAnswer, readClients } from "./observe/surroundin
 export { type Reach, reachOf } from "./observe/surroundings/edge/questions.ts";
 export { askGlobalRows, askReading, countDatapaths, readGlobalRowId } from "./observe/surroundings/edge/translation.ts";
 export { globalRowOf } from "./observe/surroundings/global-row.ts";
+export { describeSetAside, type SetAsideWrites } from "./observe/surroundings/set-aside.ts";
 export { findLogWarnings, type LogErrors } from "./paste/server-logs.ts";
 export { kindOfMessage } from "./paste/unexplained.ts";
-export { groupBy } from "./findings/group.ts";
-export { clientRemotesOf } from "./reach/edge/access.ts";
-export { type SiteProblem, SiteSource } from "./reach/edge/site-source.ts";
-export { ServerNames } from "./reach/edge/server-names.ts";
-export { withInterconnect } from "./site/remotes.ts";
-export { withObservedMembers } from "./observe/observed-members.ts";
+export { REBUILT_INDEX_MIN } from "./quorum/quorum.ts";
+export { accessesOf, clientRemotesOf, tlsOf } from "./reach/edge/access.ts";
+export { dialerOf } from "./reach/edge/dialer.ts";
+export { type DiscoveredSite, discoverSite } from "./reach/edge/discover.ts";
 export { clientCommand } from "./reach/edge/query.ts";
+export { hostRunners, runnerOf } from "./reach/edge/runners.ts";
+export { ServerNames } from "./reach/edge/server-names.ts";
+export { type SiteProblem, SiteSource } from "./reach/edge/site-source.ts";
 export { CHART_BACKUPS_PREFIX, KEEPER_PATHS, parseChartDeployment } from "./reach/kubernetes/chart-volumes.ts";
+export { DISK_GUARD, DISK_GUARD_OBJECTS, DISK_GUARD_RECORD } from "./reach/kubernetes/disk-guard.ts";
 export { findOffsiteAddress, reachChartVolumes } from "./reach/kubernetes/edge/chart-volumes.ts";
-export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
+export { publishEvent } from "./reach/kubernetes/edge/events.ts";
 export { kubectlGet } from "./reach/kubernetes/edge/kubectl-get.ts";
-export { NOTICES } from "./notices/notices.ts";
-export { REJECTION_REMEDY } from "./notices/kubernetes.ts";
+export { checkRights } from "./reach/kubernetes/edge/missing-rights.ts";
 export {
   centralPodRejection,
   kubeOvnClusterOf,
@@ -79,28 +91,19 @@ export {
   readObstacles,
   readWorkloadUid,
 } from "./reach/kubernetes/edge/obstacles.ts";
-export { DISK_GUARD, DISK_GUARD_OBJECTS, DISK_GUARD_RECORD } from "./reach/kubernetes/disk-guard.ts";
-export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
-export { signHolds } from "./reach/kubernetes/holds.ts";
-export { KEEPER_RIGHTS } from "./site/keeper.ts";
-export type { KubeOvnMasters, MasterNode } from "./site/masters.ts";
-export { compareMasters, type MasterComparison } from "./notices/compare-masters.ts";
-export { type ReplacementStep, replacementStep } from "./notices/replacement-step.ts";
-export { comparedMasters } from "./notices/masters.ts";
+export { type OwnPod, ownPodsOf, throughFilePods } from "./reach/kubernetes/edge/own-pods.ts";
 export { readNodeAddresses } from "./reach/kubernetes/edge/read-masters.ts";
+export { signHolds } from "./reach/kubernetes/holds.ts";
+export { ownPortOf, portOf } from "./site/client-remote.ts";
+export { siteFiles } from "./site/edge/load.ts";
+export { KEEPER_RIGHTS } from "./site/keeper.ts";
+export { type KubeOvnMasters, waitingMasters } from "./site/masters.ts";
 export { parseSite } from "./site/parse.ts";
+export { withInterconnect } from "./site/remotes.ts";
+export { kubectlOptions, type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
+export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
 export { withoutSecrets } from "./site/without-secrets.ts";
 export { connectionCause, isCostly, isSameCause, urgentRemedy, worstCauses } from "./verdict/causes.ts";
 export { withRelayStarts } from "./verdict/relay-starts.ts";
-export { BACKUP_LAG_S, isKeeperSilent, isUploadLate } from "./notices/upkeep.ts";
-export { runnerOf } from "./reach/edge/runners.ts";
-export { type KubernetesEvent, publishEvent } from "./reach/kubernetes/edge/events.ts";
-export { type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
-export { waitingMasters } from "./site/masters.ts";
-export { worstHealth } from "./verdict/types.ts";
-export { isSameAddress, sharesAddress } from "./address.ts";
-export { doubtText } from "./notices/identity.ts";
-export type { ClusterDoubt } from "./notices/types.ts";
 export { isObjection } from "./verdict/to-findings.ts";
-export { type ClusterChoice, CLOCK_MARGIN_MS, chooseSiteData, YOUNG_MS } from "./identity/choice.ts";
-export type { ClusterEvidence, DatabaseEvidence, OperatorDecision } from "./identity/evidence.ts";
+export { worstHealth } from "./verdict/types.ts";

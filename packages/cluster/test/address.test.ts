@@ -5,12 +5,13 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { filesTls, openSession, type TlsSource } from "@ovnha/client";
 import { formatEndpoint, parseEndpoint } from "@ovnha/client/core";
-import { addressFault } from "@ovnha/raft";
+import { addressFault } from "@ovnha/raft/internal";
 import { freePort, realOvs, removeFolder, SCHEMAS, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { comparable, hostOf, listenerOf } from "../src/address.ts";
-import { parseSite, tlsOf } from "../src/index.ts";
+import { tlsOf } from "../src/reach/edge/access.ts";
+import { parseSite } from "../src/site/parse.ts";
 
 const folder = temporaryFolder();
 afterAll(() => {

@@ -1,9 +1,12 @@
 /** A chassis keeps its flows only while it rejects an empty database, so no advice may reset it onto one. */
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { FINDINGS, type MemberClients, noticesOf } from "../src/core.ts";
+import type { MemberClients } from "../src/core.ts";
+import { FINDINGS } from "../src/findings/index.ts";
+import { NOTICES, noticesOf } from "../src/notices/notices.ts";
 import { RESET_PRECONDITION } from "../src/findings/client-reset.ts";
-import { diagnose, needsDatapaths, NOTICES } from "../src/internal.ts";
+import { diagnose } from "../src/notices/diagnose.ts";
+import { needsDatapaths } from "../src/notices/readings.ts";
 import { adviceIn } from "./paste/samples.ts";
 import { logOf, siteFacts } from "./two-databases.ts";
 

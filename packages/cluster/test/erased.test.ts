@@ -1,8 +1,9 @@
 /** Who is blamed for an erased Southbound, and which advice could cause one. */
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { assess, explainPaste, type MemberClients, noticesOf } from "../src/core.ts";
-import { diagnose } from "../src/internal.ts";
+import { assess, explainPaste, type MemberClients } from "../src/core.ts";
+import { noticesOf } from "../src/notices/notices.ts";
+import { diagnose } from "../src/notices/diagnose.ts";
 import { logOf, siteFacts, splitCluster } from "./two-databases.ts";
 
 const ERASED = { isFromOtherNorthbound: true, datapaths: { north: 10, south: 4 } };

@@ -1,7 +1,8 @@
 /** Growth and rewrite loops are reported, and the routine work of a busy site is not. */
 import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { assess, type History, type NoticeFacts, noticesOf, track } from "../src/core.ts";
+import { assess, type History, type NoticeFacts, track } from "../src/core.ts";
+import { noticesOf } from "../src/notices/notices.ts";
 import { findRewrittenRows } from "../src/observe/surroundings/rewrites.ts";
 
 type Size = readonly [cells: number, networkRows?: number];

@@ -1,7 +1,8 @@
 /** An ovn-northd that still works, but is overloaded or has no usable standby. The log messages are those of OVN 23.03. */
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { explainPaste, type MemberClients, noticesOf } from "../src/core.ts";
+import { explainPaste, type MemberClients } from "../src/core.ts";
+import { noticesOf } from "../src/notices/notices.ts";
 import { cpuLine, EXPIRED, logOf, repeatedLog, siteFacts, splitCluster } from "./two-databases.ts";
 
 const found = (...args: Parameters<typeof siteFacts>): string[] =>

@@ -1,15 +1,9 @@
 /** Each notice appears with its fault, and none on a site that is healthy, busy or has just started. */
 import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import {
-  assess,
-  type MemberClients,
-  needsAnotherReading,
-  type NoticeFacts,
-  noticesOf,
-  type ServiceReading,
-} from "../src/core.ts";
-import { NOTICES } from "../src/notices/notices.ts";
+import { assess, type MemberClients, type NoticeFacts, type ServiceReading } from "../src/core.ts";
+import { NOTICES, noticesOf } from "../src/notices/notices.ts";
+import { needsAnotherReading } from "../src/notices/readings.ts";
 import { cpuLine, EXPIRED, logOf, NORTH, repeatedLog } from "./two-databases.ts";
 
 const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;

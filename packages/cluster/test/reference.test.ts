@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { renderAdvice } from "../src/advice/advice.ts";
-import { AREAS, FINDINGS } from "../src/core.ts";
-import type { FindingDefinition } from "../src/findings/definition.ts";
-import { METRICS } from "../src/metrics.ts";
+import { AREAS, type FindingDefinition } from "../src/findings/definition.ts";
+import { FINDINGS } from "../src/findings/index.ts";
+import { METRICS } from "../src/metrics/exposition.ts";
 import { lockSafeRemedy } from "../src/notices/erased.ts";
 import { NOTICES } from "../src/notices/notices.ts";
 import type { NoticeDefinition } from "../src/notices/types.ts";

@@ -3,64 +3,73 @@
  * nothing, and a function that executes the plan.
  * @module
  */
-export {
-  execute,
-  readOperation,
-  gate,
-  passGate,
-  renderPlan,
-  planKick,
-  planLeave,
-  planRestart,
-  planTimer,
-  surveyRecovery,
-  planRecovery,
-  rehearsePlan,
-  planReplace,
-  planRestore,
-  readSource,
-  surveyRestore,
-} from "./checked/index.ts";
+export { convertSchemas } from "./convert/edge/convert.ts";
+export { type ConversionOptions, type ConversionPlan, planConversion } from "./convert/edge/plan.ts";
+export { type AdvisedExamination, adviseNextStep, type AdviseOptions } from "./examine/edge/advise.ts";
+export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
+export { examine, Examiner } from "./examine/edge/examine.ts";
+export { type PreparedRecovery, prepareRecovery, type RecoveryRequest } from "./examine/edge/prepare-recovery.ts";
+export type { NextStep } from "./examine/next-step.ts";
+export type { OutageCause, OutageRisk } from "./examine/outage.ts";
+export { drill, type DrillOptions } from "./execute/drill/edge/drill.ts";
+export type { FreshBackup } from "./execute/edge/context.ts";
+export { execute } from "./execute/edge/execute.ts";
+export { rehearseInSurvey } from "./execute/edge/rehearse-survey.ts";
 export type { Result } from "./execute/edge/result.ts";
 export type { ExecuteOptions, Progress } from "./execute/edge/run.ts";
-export type { FreshBackup } from "./execute/edge/context.ts";
-export type { Operation } from "./plan/edge/work-folder.ts";
-export type { PlanState } from "./plan/progress.ts";
+export { podDangers } from "./execute/gate/edge/hosts.ts";
+export { type Passage, passGate, type PassOptions } from "./execute/gate/edge/pass.ts";
 export type { GateOptions, GateVerdict } from "./execute/gate/gate.ts";
-export { settleTimeOf } from "./survey/settle-time.ts";
-export { operationsUnderWay, releaseClaims, type UnderWay } from "./execute/lock/edge/under-way.ts";
-export type { Passage, PassOptions } from "./execute/gate/edge/pass.ts";
 export type { GateHold } from "./execute/lock/edge/hold.ts";
-export type { Plan, PlanCode, PlanFinding, RestorePlan } from "./plan/plan.ts";
-export type { RenderOptions } from "./plan/render.ts";
-export type { Step } from "./plan/step.ts";
-export { compareContent, type ContentResult } from "./execute/probe/edge/content.ts";
-export { type ProbeResult, probeWrite } from "./execute/probe/edge/write.ts";
+export type { UnderWay } from "./execute/lock/edge/under-way.ts";
+export type { ContentResult } from "./execute/probe/edge/content.ts";
+export type { ProbeResult } from "./execute/probe/edge/write.ts";
 export type { ProbeTarget as NoOpTarget } from "./execute/probe/test-write.ts";
-export type { RecoveryPlan } from "./planners/recover/plan.ts";
-export { renderRunbook, runbook } from "./planners/recover/runbook.ts";
-export {
-  examine,
-  prepareRecovery,
-  surveySite,
-  readSourceAt,
-  planUndelete,
-  undelete,
-  convertSchemas,
-  planConversion,
-} from "./checked/site.ts";
-export { Examiner } from "./examine/edge/examine.ts";
-export type { Examination, ExamineOptions } from "./examine/edge/examination.ts";
-export type { PreparedRecovery, RecoveryRequest } from "./examine/edge/prepare-recovery.ts";
-export { SiteMemory } from "./memory/edge/site-memory.ts";
-export type { SourceAt, SourceAtOptions } from "./planners/restore/edge/source-at.ts";
-export type { UndeletePlan, UndeleteRequest } from "./undelete/edge/undelete.ts";
-export type { ConversionOptions, ConversionPlan } from "./convert/edge/plan.ts";
-export { Keeper, type KeeperOptions } from "./keeper/edge/keeper.ts";
+export { Keeper, type KeeperBudget, type KeeperOptions } from "./keeper/edge/keeper.ts";
 export type { KeeperEvent } from "./keeper/report.ts";
-export { drill, planDrill, planProtection, protect } from "./checked/watch.ts";
-export type { DrillOptions } from "./execute/drill/edge/drill.ts";
-export type { DrillPlan, PlanDrillOptions } from "./planners/drill.ts";
-export type { PlanProtectionOptions, ProtectOptions } from "./protect/edge/protect.ts";
-export type { ProtectionPlan } from "./protect/types.ts";
+export type { KeeperDecision, KeeperResult } from "./keeper/types.ts";
+export type { DrillPause, DrillRecord } from "./memory/drill-record.ts";
+export { type ChartBackupOptions, withChartBackups } from "./memory/edge/chart-backups.ts";
+export { withOffsiteBackups } from "./memory/edge/offsite.ts";
+export { withRescuedBackups } from "./memory/edge/rescued.ts";
+export { SiteMemory } from "./memory/edge/site-memory.ts";
+export { stateFolder } from "./memory/edge/state-files.ts";
+export { isSiteCluster } from "./memory/edge/unaccepted-clusters.ts";
+export { type Operation, readOperation } from "./plan/edge/work-folder.ts";
 export { PlanError } from "./plan/error.ts";
+export type { Plan, PlanCode, PlanFinding, RestorePlan } from "./plan/plan.ts";
+export type { PlanState } from "./plan/progress.ts";
+export { type RenderFormat, type RenderOptions, renderPlan } from "./plan/render.ts";
+export type { Action, Check, Step, Undo } from "./plan/step.ts";
+export { type DrillPlan, planDrill, type PlanDrillOptions } from "./planners/drill.ts";
+export { type KickPlan, planKick } from "./planners/kick.ts";
+export { planLeave } from "./planners/leave.ts";
+export { surveyRecovery } from "./planners/recover/edge/survey-recovery.ts";
+export { planRecovery, type RecoveryFacts, type RecoveryOptions, type RecoveryPlan } from "./planners/recover/plan.ts";
+export { renderRunbook, runbook, type Runbook } from "./planners/recover/runbook.ts";
+export type { RecoverySummary } from "./planners/recover/summary.ts";
+export type { RemoveOptions } from "./planners/removal.ts";
+export { planReplace } from "./planners/replace/plan.ts";
+export { planRestart, type RestartOptions, type RestartPlan } from "./planners/restart.ts";
+export type { SourceAt } from "./planners/restore/edge/cut-at.ts";
+export { readSourceAt, type SourceAtOptions } from "./planners/restore/edge/source-at.ts";
+export { surveyRestore } from "./planners/restore/edge/survey-restore.ts";
+export type { ReplaceOptions, RestoreOptions } from "./planners/restore/options.ts";
+export { planRestore } from "./planners/restore/plan.ts";
+export { planTimer, type TimerOptions } from "./planners/timer.ts";
+export { checkProtection, type CheckProtectionOptions } from "./protect/check/edge/check.ts";
+export { type OutageSummary, summarizeOutage } from "./protect/check/edge/outage.ts";
+export type { KeeperForecast } from "./protect/check/forecast.ts";
+export type { ProtectionCheck, ProtectionPart } from "./protect/check/types.ts";
+export { planProtection, type PlanProtectionOptions, protect, type ProtectOptions } from "./protect/edge/protect.ts";
+export { findUnprotected, type UnprotectedOptions } from "./protect/edge/unprotected.ts";
+export type { ProtectionPlan, ProtectionStep, Unprotected } from "./protect/types.ts";
+export type { ProtectionFiles } from "./protect/units.ts";
+export { rehearsePlan, type RehearsePlanOptions } from "./rehearse/edge/rehearse-plan.ts";
+export type { SurveyOptions } from "./survey/edge/hosts.ts";
+export type { OffsiteOptions } from "./survey/edge/offsite-backups.ts";
+export { readSource, type SourceOptions } from "./survey/edge/source.ts";
+export { type SiteSurveyOptions, surveySite } from "./survey/edge/survey-site.ts";
+export type { RestoreFacts, SourceFacts } from "./survey/facts.ts";
+export type { Survey } from "./survey/survey.ts";
+export { planUndelete, undelete, type UndeletePlan, type UndeleteRequest } from "./undelete/edge/undelete.ts";

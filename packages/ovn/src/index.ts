@@ -3,22 +3,28 @@
  * `openSouthbound`. This library is not a part of the OVN project.
  * @module
  */
-export type { FakeNorthd, FakeNorthdOptions } from "./edge/fake-northd.ts";
-export { fakeNorthd, openNorthbound, openSouthbound } from "./checked/index.ts";
-export type { NorthboundDatabase, OvnDatabase, OvnOptions, Release, SouthboundDatabase } from "./edge/open.ts";
-export type { DesiredRow, DesiredState } from "./reconcile/desired.ts";
-export { DesiredStateError } from "./reconcile/desired.ts";
+export { fakeNorthd, type FakeNorthd, type FakeNorthdOptions } from "./edge/fake-northd.ts";
+export {
+  type NorthboundDatabase,
+  openNorthbound,
+  openSouthbound,
+  type OvnDatabase,
+  type OvnOptions,
+  type Release,
+  type SouthboundDatabase,
+} from "./edge/open.ts";
+export { type DesiredRow, type DesiredState, DesiredStateError } from "./reconcile/desired.ts";
 export type { KeepStateOptions, KeptState } from "./reconcile/edge/keep.ts";
-export type {
-  NorthboundPlan,
-  OtherParties,
-  PlannedChange,
-  PlannedEffect,
-  ReconcileOptions,
-  Reconciliation,
-  Stranger,
+export {
+  type NorthboundPlan,
+  type OtherParties,
+  type PlannedChange,
+  type PlannedEffect,
+  type ReconcileOptions,
+  type Reconciliation,
+  StalePlanError,
+  type Stranger,
 } from "./reconcile/plan.ts";
-export { StalePlanError } from "./reconcile/plan.ts";
 export { Northbound } from "./schema/northbound.ts";
 export type { UnlistedValue } from "./schema/releases.ts";
 export { Southbound } from "./schema/southbound.ts";

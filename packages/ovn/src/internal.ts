@@ -1,4 +1,4 @@
-/** `@ovnha/ovn/internal`: what OVN requires of Northbound rows beyond the schema. It is only for the packages of this project. */
+/** What only the other packages of ovnha need. Users cannot import it. */
 export { canonicalAddress } from "./reconcile/addresses.ts";
 export { CONFLICT_RULES, type ConflictRule } from "./rules/conflicts.ts";
 export {

@@ -1,6 +1,6 @@
 /** The slips that the compiler refuses, and their correct neighbours. `tsc` fails if one changes sides. Nothing runs. */
 import type { AnySchema, Database, Edit, Row } from "@ovnha/client";
-import type { SelectionOf } from "@ovnha/client/core";
+import type { SelectionOf } from "@ovnha/client/internal";
 import type { Northbound, NorthboundDatabase } from "../src/index.ts";
 
 type Balancer = Row<Northbound, "Load_Balancer">;

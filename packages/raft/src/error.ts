@@ -1,7 +1,5 @@
 /** The reasons for an error. */
 export type RaftErrorCode =
-  /** A function was called with a wrong argument. */
-  | "BAD_ARGUMENT"
   /** A message that ovsdb-server would refuse (ovsdb/raft-rpc.c). */
   | "BAD_MESSAGE"
   /** A header or record that ovsdb-server would refuse to open (ovsdb/raft-private.c). */

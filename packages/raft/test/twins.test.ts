@@ -1,17 +1,10 @@
 /** Each clever function beside one that is too dumb to be wrong. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import {
-  BEHAVIOUR_NAMES,
-  createClusterImage,
-  EffectList,
-  hash32,
-  majority,
-  openNode,
-  profileOf,
-} from "../src/index.ts";
-import { majorityIndex } from "../src/replication/quorum.ts";
-import { SINCE } from "../src/node/profile.ts";
+import { createClusterImage, EffectList, openNode, profileOf } from "../src/index.ts";
+import { hash32 } from "../src/node/chance.ts";
+import { BEHAVIOUR_NAMES, SINCE } from "../src/node/profile.ts";
+import { majority, majorityIndex } from "../src/replication/quorum.ts";
 
 describe("quorum", () => {
   test("a majority is the smallest number that two of them cannot both be without sharing one", async () => {

@@ -14,11 +14,11 @@ import {
   encodeRecord,
   type Json,
   type Message,
-  OLDEST_VERSION,
+  nodeStatus,
   openNode,
   profileOf,
-  nodeStatus,
 } from "../src/index.ts";
+import { OLDEST_VERSION } from "../src/node/profile.ts";
 
 const VERSIONS = new URL("fixtures/versions/", import.meta.url);
 const read = (path: string): string => readFileSync(new URL(path, VERSIONS), "utf8");

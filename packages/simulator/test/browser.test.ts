@@ -7,9 +7,10 @@ import { build } from "tsup";
 import { afterAll, expect, test } from "vitest";
 import * as sources from "../src/core.ts";
 import { builtModule, PAGE_SCRIPT_MODULE } from "../src/edge/page-script.ts";
+import { whatIf } from "../src/plan/what-if.ts";
 
 const CORE = fileURLToPath(new URL("../src/core.ts", import.meta.url));
-const WRITERS_OF_THE_PAGE = ["simulatorPage", "report", "heatMapHtml"];
+const WRITERS_OF_THE_PAGE = ["simulatorPage"];
 
 const folder = temporaryFolder();
 afterAll(() => removeFolder(folder));
@@ -48,7 +49,7 @@ test("the core without the page is one file for browsers, and simulates the same
   for (const library of ["ZodError", "YAMLParseError"]) expect(text).not.toContain(library);
   const core = (await import(path)) as typeof sources;
   const plan = { members: 3, downMs: 2000, wait: 5000 };
-  expect(core.simulate(core.whatIf(plan)).traceHash).toBe(sources.simulate(sources.whatIf(plan)).traceHash);
+  expect(core.simulate(whatIf(plan)).traceHash).toBe(sources.simulate(whatIf(plan)).traceHash);
 });
 
 test("the built core writes the page without Node.js", async () => {

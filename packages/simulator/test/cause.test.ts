@@ -2,7 +2,8 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Cause, causeAt, causesOf, outageCauses, prepareWorld } from "../src/core.ts";
+import { type Cause, causeAt, causesOf, outageCauses } from "../src/run/cause.ts";
+import { prepareWorld } from "../src/run/run.ts";
 import { findScenario, parseScenario, type Scenario, simulate } from "../src/index.ts";
 import { usableLeader } from "../src/world/conditions.ts";
 import type { Host } from "../src/world/host.ts";

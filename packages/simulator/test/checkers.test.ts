@@ -1,5 +1,6 @@
 /** Each checker catches a bug that is planted for it. */
-import { currentEid, ZERO_UUID } from "@ovnha/raft";
+import { currentEid } from "@ovnha/raft";
+import { ZERO_UUID } from "@ovnha/raft/internal";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
 import { CHECKERS, type CheckerName } from "../src/check/check.ts";

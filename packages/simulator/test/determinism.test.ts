@@ -2,7 +2,8 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { findScenario, shippedScenarios, simulate } from "../src/index.ts";
+import { shippedScenarios } from "../src/edge/scenarios.ts";
+import { findScenario, simulate } from "../src/index.ts";
 
 test("the same seed gives the same trace, whatever is traced; another seed another one", () => {
   for (const name of ["s1", "s18", "s6", "s25"].slice(0, sampleSize(4, 2))) {

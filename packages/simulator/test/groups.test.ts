@@ -1,7 +1,8 @@
 /** Two databases on the same hosts: the same faults, chance of their own, and a service that needs both. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
-import { findScenario, parseScenario, report, ScenarioError, simulate, timeline } from "../src/index.ts";
+import { findScenario, parseScenario, ScenarioError, simulate, timeline } from "../src/index.ts";
+import { simulatorPage } from "../src/picture/simulator-page.ts";
 import { withSettings } from "../src/search/diff.ts";
 import { scenarioOf, union } from "../src/run/groups.ts";
 
@@ -103,6 +104,6 @@ test("pictures have a lane for each member of each group", () => {
       .slice(0, 6)
       .map((line) => line.split(" ")[0]),
   ).toEqual(run.members.map(({ name }) => name));
-  expect(report(run, BOTH)).toContain('id="opening"');
+  expect(simulatorPage({ scenario: BOTH })).toContain('id="opening"');
   expect(withSettings(BOTH, "2.17.0").cluster.profile).toBe("2.17.0");
 });

@@ -1,6 +1,6 @@
 /** Every shipped scenario ends as its file says, for many seeds. */
 import { expect, test, vi } from "vitest";
-import { shippedScenarios } from "../src/index.ts";
+import { shippedScenarios } from "../src/edge/scenarios.ts";
 import { unexpected } from "./support/seeds.ts";
 
 vi.setConfig({ testTimeout: 300_000 });

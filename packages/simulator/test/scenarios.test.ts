@@ -1,6 +1,8 @@
 /** Every shipped scenario ends as its file says, and tells why. */
 import { describe, expect, test } from "vitest";
-import { formatScenario, parseScenario, shippedScenarios } from "../src/index.ts";
+import { shippedScenarios } from "../src/edge/scenarios.ts";
+import { parseScenario } from "../src/index.ts";
+import { formatScenario } from "../src/scenario/format.ts";
 import { unexpected } from "./support/seeds.ts";
 
 describe.each(shippedScenarios().map((scenario) => [scenario.name, scenario] as const))("%s", (_name, scenario) => {

@@ -1,6 +1,7 @@
 /** Random schedules find no broken rule in OVSDB's Raft; with reused ids they do, and the smallest is replayable. */
 import { expect, test } from "vitest";
-import { formatScenario, parseScenario, simulate, swarm } from "../src/index.ts";
+import { parseScenario, simulate, swarm } from "../src/index.ts";
+import { formatScenario } from "../src/scenario/format.ts";
 import { disappointments } from "../src/run/expectation.ts";
 
 const base = { members: 3, electionTimerMs: 1000, seed: 1, faultsMax: 8, identityFaults: false } as const;

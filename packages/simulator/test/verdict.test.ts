@@ -1,6 +1,6 @@
 /** A verdict says no more than the run has shown. */
 import { expect, test } from "vitest";
-import { outageCauses } from "../src/core.ts";
+import { outageCauses } from "../src/run/cause.ts";
 import { findScenario, parseScenario, simulate, timeline } from "../src/index.ts";
 
 const runOf = (text: string): ReturnType<typeof simulate> => simulate(parseScenario(`version: 1\nname: v\n${text}`));

@@ -1,6 +1,6 @@
 /** OVN's two databases, each a cluster of its own, described as the members of one deployment. */
 import { join } from "node:path";
-import type { MemberAccess } from "@ovnha/cluster/core";
+import type { MemberAccess } from "@ovnha/cluster/internal/core";
 import { type ClusterOptions, type OvsdbCluster, startCluster } from "./cluster.ts";
 import { SCHEMAS } from "./environment.ts";
 

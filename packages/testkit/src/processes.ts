@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { startChild } from "@ovnha/server";
+import { startChild } from "@ovnha/server/internal";
 
 const folders = new Set<string>();
 const cleaners: (() => void)[] = [];

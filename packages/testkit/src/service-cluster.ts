@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, readlinkSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseSite } from "@ovnha/cluster";
-import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { parseSite } from "@ovnha/cluster/internal";
+import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/internal/core";
 import { createCluster, joinCluster } from "@ovnha/dbfile";
 import {
   atExit,

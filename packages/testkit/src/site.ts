@@ -1,7 +1,8 @@
 /** A real Northbound cluster that a site file describes. Commands of that file start and stop the servers, as systemd does elsewhere. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
+import type { Site, SiteMember } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { freePort, removeFolder, textOf } from "./processes.ts";
 import { serverRow } from "./raw-client.ts";
 import { DATABASE, killIn, SERVICE, siteFileOf, startServiceCluster } from "./service-cluster.ts";

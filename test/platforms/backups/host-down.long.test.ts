@@ -1,6 +1,6 @@
 /** On every platform, the backups go on while any one host is down. The site file is the one that `init` writes. */
 import { readSite } from "../../../packages/cluster/src/index.ts";
-import { PROFILES } from "../../../packages/cluster/src/core.ts";
+import { PROFILES } from "../../../packages/cluster/src/site/profiles.ts";
 import { realOvs } from "../../../packages/testkit/src/index.ts";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { INSTALLATIONS, initSite } from "./platform-sites.ts";

@@ -3,9 +3,10 @@ import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { listStreams } from "../../../packages/backup/src/internal.ts";
+import { listStreams } from "../../../packages/backup/src/catalogue/edge/streams.ts";
 import { readSite } from "../../../packages/cluster/src/index.ts";
-import { clientRemote, DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "../../../packages/cluster/src/core.ts";
+import { clientRemote } from "../../../packages/cluster/src/site/client-remote.ts";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "../../../packages/cluster/src/site/profile.ts";
 import { formatEndpoint, parseEndpoint } from "../../../packages/ovsdb/src/core.ts";
 import {
   type OvsdbCluster,

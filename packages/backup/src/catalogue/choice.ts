@@ -1,5 +1,5 @@
 /** Chooses among the backups that were found in one place. */
-import type { FoundDatabase } from "@ovnha/dbfile/core";
+import type { FoundDatabase } from "@ovnha/dbfile/internal/core";
 import { type Manifest, mayBeOld } from "../store/manifest.ts";
 import { backupOfCompanion } from "../store/names.ts";
 import { searchOrder } from "./coverage.ts";

@@ -1,5 +1,5 @@
 /** The one record that describes a backup of any kind. Every rule of the catalogue works on these records. */
-import type { FoundDatabase } from "@ovnha/dbfile/core";
+import type { FoundDatabase } from "@ovnha/dbfile/internal/core";
 import { type Manifest, mayBeOld } from "../store/manifest.ts";
 import type { IdentityLabel } from "../store/label.ts";
 import { parseMark, type VerifiedMark } from "../store/mark.ts";

@@ -2,7 +2,7 @@
  * Compares a backup with the one before it. A backup without damage can still be worthless, if it was taken from an empty
  * database after all disks were wiped, or from a file that lost most of its records.
  */
-import { isLearnedTable } from "@ovnha/cluster/core";
+import { isLearnedTable } from "@ovnha/cluster/internal/core";
 import { type Described, previousOf } from "./baseline.ts";
 import { hasSameData, type Subject } from "./clusters.ts";
 import { rowCount } from "../counts.ts";

@@ -1,5 +1,5 @@
 /** The places that hold backups, as the catalogue reads them. A store knows no rules. */
-import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { parseSite, sharesAddress } from "@ovnha/cluster/internal";
 import { type CatalogueEntry, hasManifest, isContinuous } from "./entry.ts";
 import { byCluster } from "./order.ts";

@@ -1,5 +1,5 @@
 /** Compares a continuous file with its state file. */
-import type { Inspection } from "@ovnha/dbfile/core";
+import type { Inspection } from "@ovnha/dbfile/internal/core";
 import type { StreamState } from "../store/stream-state.ts";
 import { type ContinuousEntry, continuousEntry } from "./entry.ts";
 

@@ -8,7 +8,7 @@
 import { formatBytes, shellWord } from "@ovnha/client/internal";
 import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
-import { type DirectoryRule, folderOf } from "@ovnha/cluster/core";
+import { type DirectoryRule, folderOf } from "@ovnha/cluster/internal/core";
 
 /** What stat(2), statfs(2) and the mount table report about one folder. */
 export type DirectoryFacts =

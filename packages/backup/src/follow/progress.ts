@@ -1,5 +1,5 @@
 /** Compares a continuous backup with the log indexes that the members report. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { distinctServers, type MemberAnswer, voterCount } from "../take/voters.ts";
 
 /** A member's latest answer. `askedMs` is when the question was sent, in ms since 1970. */

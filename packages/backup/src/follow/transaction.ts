@@ -1,5 +1,5 @@
 /** Converts a monitor's update into a transaction of a standalone database file. */
-import { transactionAnnotations } from "@ovnha/dbfile/core";
+import { transactionAnnotations } from "@ovnha/dbfile/internal/core";
 import type { Json, JsonObject } from "@ovnha/client/core";
 import { BackupError } from "../error.ts";
 import { isObject } from "../take/rows.ts";

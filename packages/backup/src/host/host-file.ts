@@ -1,5 +1,5 @@
 /** A file on a host, as stat(1) reports it. */
-import type { Owner } from "@ovnha/cluster/core";
+import type { Owner } from "@ovnha/cluster/internal/core";
 
 export interface HostFile {
   readonly sizeBytes: number;

@@ -1,5 +1,5 @@
 /** Decides whether a server may be kept busy with one large request. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { type MemberAnswer, voterCount } from "./voters.ts";
 
 /**

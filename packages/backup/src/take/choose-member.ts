@@ -2,7 +2,8 @@
  * Chooses the member of a cluster that a backup is read from. A member that is cut off, or behind, serves old rows without
  * reporting it, so the answers of all members are compared first.
  */
-import { majorityOf, type ServerRow } from "@ovnha/cluster/core";
+import type { ServerRow } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { distinctServers, isRelay, type MemberAnswer, voterCount } from "./voters.ts";
 
 export type ChooseOptions = {

@@ -1,5 +1,5 @@
 /** Matches a list of client addresses with the entries of a site file, which says what the addresses alone do not. */
-import { clientRemote, DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { clientRemote, DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
 import { USUAL_SIZE } from "./voters.ts";
 

@@ -7,7 +7,7 @@ import {
   type DirectoryFacts,
   checkFolders,
 } from "../../src/directories/verdict.ts";
-import { type DirectoryRule, findProfile } from "@ovnha/cluster/core";
+import { type DirectoryRule, findProfile } from "@ovnha/cluster/internal/core";
 
 const GIBI = 2 ** 30;
 const mount = (type: string, readOnly = false): Mount => ({

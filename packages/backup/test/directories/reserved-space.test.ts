@@ -2,14 +2,16 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { chownSync, mkdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { observe, parseSite } from "@ovnha/cluster";
-import { diskOf } from "@ovnha/cluster/core";
+import { observe } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import { diskOf } from "@ovnha/cluster/internal/core";
 import { createStandalone } from "@ovnha/dbfile";
 import { localRunner } from "@ovnha/runner";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { remoteInspector } from "../../src/directories/edge/inspector.ts";
-import { checkDirectories, Host } from "../../src/index.ts";
+import { Host } from "../../src/host/edge/host.ts";
+import { checkDirectories } from "../../src/index.ts";
 
 const SCHEMA = { name: "OVN_Northbound", tables: { T: { columns: { n: { type: "integer" } } } } };
 const MEBI = 2 ** 20;

@@ -16,7 +16,7 @@ import { fillLab } from "@ovnha/testkit/lab-database";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { listStreams } from "../../src/internal.ts";
+import { listStreams } from "../../src/catalogue/edge/streams.ts";
 import { expectCurrent, rowsOfFile, SCHEMA } from "./running.ts";
 
 const name = fc.constantFrom("a", "b", "c", "é\n", "");

@@ -16,7 +16,8 @@ import { fillLab } from "@ovnha/testkit/lab-database";
 import { describe, expect, test } from "vitest";
 import { GAP_MS } from "../../src/follow/edge/stream-file.ts";
 import { followBackup, takeBackup, verifyBackup } from "../../src/index.ts";
-import { covers, listStreams } from "../../src/internal.ts";
+import { covers } from "../../src/catalogue/coverage.ts";
+import { listStreams } from "../../src/catalogue/edge/streams.ts";
 import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, skipTime, startFollowing } from "./running.ts";
 
 const HAS_FLOCK = process.platform === "linux";

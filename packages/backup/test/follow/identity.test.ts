@@ -1,7 +1,8 @@
 /** A continuous backup that starts in an empty directory, with a bucket that may have the site's earlier data. */
 import { realOvs, startCluster, waitFor } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
-import { listStreams, noteAcceptance, writeClusterNotes } from "../../src/internal.ts";
+import { listStreams } from "../../src/catalogue/edge/streams.ts";
+import { noteAcceptance, writeClusterNotes } from "../../src/store/edge/cluster-notes.ts";
 import { MemoryBucket } from "../offsite/memory-bucket.ts";
 import { expectCurrent, SCHEMA, startFollowing } from "./running.ts";
 

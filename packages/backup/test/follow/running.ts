@@ -5,7 +5,7 @@ import { type OvsdbCluster, removeFolder, runCommand, temporaryFolder, waitFor }
 import { LAB_SCHEMA } from "@ovnha/testkit/lab-database";
 import { expect, onTestFinished, vi } from "vitest";
 import { type FollowEvent, followBackup, type FollowOptions } from "../../src/index.ts";
-import { listStreams } from "../../src/internal.ts";
+import { listStreams } from "../../src/catalogue/edge/streams.ts";
 
 export const SCHEMA = {
   ...LAB_SCHEMA,

@@ -5,7 +5,7 @@ import { readSite } from "@ovnha/cluster";
 import { ovsdbTransact, realOvs, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { downloadBucket } from "../../src/index.ts";
-import { readUploadLags } from "../../src/internal.ts";
+import { readUploadLags } from "../../src/offsite/edge/status.ts";
 import { MemoryBucket } from "../offsite/memory-bucket.ts";
 import { expectCurrent, rowsOfFile, rowsOfServer, SCHEMA, skipTime, startFollowing } from "./running.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { localRunner } from "@ovnha/runner";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { Host } from "../../src/index.ts";
+import { Host } from "../../src/host/edge/host.ts";
 
 test.skipIf(process.platform !== "linux")("its old file is still moved back", async ({ onTestFinished }) => {
   const folder = temporaryFolder();

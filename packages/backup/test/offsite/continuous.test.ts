@@ -6,7 +6,7 @@ import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { beforeEach, expect, test, vi } from "vitest";
 import { BackupError, downloadBucket, listBucket } from "../../src/index.ts";
-import { readUploadLags } from "../../src/internal.ts";
+import { readUploadLags } from "../../src/offsite/edge/status.ts";
 import { chainOf, mergeOffset } from "../../src/offsite/chain.ts";
 import { uploadContinuously } from "../../src/offsite/edge/upload-loop.ts";
 import { newSegment, SEGMENT_BYTES_MAX } from "../../src/offsite/layout.ts";

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { temporaryFolder } from "@ovnha/testkit";
 import { beforeEach, expect, test } from "vitest";
 import { BackupError, downloadBucket, listBucket } from "../../src/index.ts";
-import { problemsHidingData } from "../../src/internal.ts";
+import { problemsHidingData } from "../../src/offsite/copies.ts";
 import { MemoryBucket } from "./memory-bucket.ts";
 import { expectCurrent, restore } from "./restored.ts";
 import { SimulatedSite, uuid } from "./simulated-site.ts";

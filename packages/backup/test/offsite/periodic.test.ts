@@ -15,7 +15,9 @@ import {
   rotateBucket,
   uploadBackups,
 } from "../../src/index.ts";
-import { adoptBackups, readRemoteCatalogue, readUploadLags } from "../../src/internal.ts";
+import { adoptBackups } from "../../src/offsite/edge/adopt.ts";
+import { readUploadLags } from "../../src/offsite/edge/status.ts";
+import { readRemoteCatalogue } from "../../src/remote/edge/catalogue.ts";
 import { removeBackup } from "../../src/store/edge/remove.ts";
 import { MemoryBucket } from "./memory-bucket.ts";
 import { restore } from "./restored.ts";

@@ -10,7 +10,7 @@ import { readText } from "../../src/offsite/edge/stored-backups.ts";
 import { ADDRESS, EMPTY, KEYS, serve } from "./mock-server.ts";
 import { MemoryBucket } from "./memory-bucket.ts";
 import { SimulatedSite } from "./simulated-site.ts";
-import { readUploadLags } from "../../src/internal.ts";
+import { readUploadLags } from "../../src/offsite/edge/status.ts";
 
 const VIRTUAL = { OVNHA_S3_ADDRESSING_STYLE: "virtual", AWS_ENDPOINT_URL: "https://a.invalid:9000/" };
 

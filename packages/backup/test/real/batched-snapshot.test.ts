@@ -3,7 +3,8 @@ import { type JsonObject, parseSchema } from "@ovnha/client/core";
 import { type OvsdbCluster, ovsdbTransact, startCluster } from "@ovnha/testkit";
 import { fillLab, LAB_SCHEMA } from "@ovnha/testkit/lab-database";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { BatchedSnapshot, type OnRow, RowSession } from "../../src/internal.ts";
+import { BatchedSnapshot } from "../../src/take/edge/batched-snapshot.ts";
+import { type OnRow, RowSession } from "../../src/take/edge/row-session.ts";
 import { persistentColumns } from "../../src/take/rows.ts";
 
 const schema = parseSchema(LAB_SCHEMA as unknown as Json);

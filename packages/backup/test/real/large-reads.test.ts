@@ -6,7 +6,7 @@ import { type Dialer, socketDialer } from "@ovnha/client/transport";
 import { type OvsdbCluster, serverRow, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { LAB_SCHEMA, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readLiveRows } from "../../src/internal.ts";
+import { readLiveRows } from "../../src/take/edge/live-rows.ts";
 import { takeFromServer } from "../../src/take/edge/from-server.ts";
 
 const ROWS = 1_100;

@@ -2,7 +2,7 @@ import { type OvsdbCluster, SCHEMAS, startCluster, startProxy, temporaryFolder, 
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { fillLab, LAB_SCHEMA, namesIn, persistentRows, rowsOfFile } from "@ovnha/testkit/lab-database";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { openDatabase } from "@ovnha/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { listBackups, takeBackup } from "../../src/index.ts";

@@ -6,7 +6,8 @@ import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { beforeEach, expect, test } from "vitest";
 import { listBackups, takeBackup, verifyBackup } from "../../src/index.ts";
-import { downloadBackups, listStreams } from "../../src/internal.ts";
+import { listStreams } from "../../src/catalogue/edge/streams.ts";
+import { downloadBackups } from "../../src/remote/edge/download.ts";
 
 const REAL = "aaaaaaaa-0000-4000-8000-000000000000";
 const EMPTY = "bbbbbbbb-0000-4000-8000-000000000000";

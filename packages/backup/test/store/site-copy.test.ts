@@ -1,7 +1,8 @@
 /** The copy of the site file that is stored beside each backup. */
 import { mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite, readSite } from "@ovnha/cluster";
+import { readSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";
 import { namesIn } from "@ovnha/testkit/lab-database";

@@ -8,7 +8,7 @@ import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { chooseBackups, type DatabaseSource, takeArchive, verifyBackup } from "../../src/index.ts";
-import { receiveArchive } from "../../src/internal.ts";
+import { receiveArchive } from "../../src/archive/edge/archive.ts";
 import { tarHeader } from "../../src/archive/tar.ts";
 
 const folder = temporaryFolder();

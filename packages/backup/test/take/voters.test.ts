@@ -1,7 +1,8 @@
 /** Which addresses count as voters, when a server is a relay or has several addresses. */
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite, type ServerRow } from "@ovnha/cluster";
+import type { ServerRow } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import type { Json } from "@ovnha/client";
 import { temporaryFolder } from "@ovnha/testkit";
 import { fakeMember } from "@ovnha/testkit/fake-member";

@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect, replay } from "@ovnha/dbfile";
-import { appliesSchemaChanges } from "@ovnha/dbfile/core";
+import { appliesSchemaChanges } from "@ovnha/dbfile/internal/core";
 import { openDatabase } from "@ovnha/client";
 import { fileFact, ovsdbTransact, realOvs, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { LAB_SCHEMA, fillLab, namesIn, rowsOfFile } from "@ovnha/testkit/lab-database";

@@ -1,7 +1,8 @@
 /** `ovnha backup check-dirs`: whether the folders of a member survive a reboot, and are still its own. */
 import { type CheckedDirectories, checkDirectories, type CheckFinding } from "@ovnha/backup";
-import { parseSite, type Site } from "@ovnha/cluster";
-import { DATABASE_KEYS, DATABASE_NAMES, findProfile } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import { DATABASE_KEYS, DATABASE_NAMES, findProfile } from "@ovnha/cluster/internal/core";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";
 import { databaseNamed } from "../site/members.ts";

@@ -1,8 +1,7 @@
 /** What a command says about the choice of its backups. */
-import { chooseBackups } from "@ovnha/backup";
-import type { Choice, Wanted } from "@ovnha/backup/core";
+import { type Choice, chooseBackups, type Wanted } from "@ovnha/backup";
 import { findSite, readSite, type Site } from "@ovnha/cluster";
-import type { FoundDatabase } from "@ovnha/dbfile/core";
+import type { FoundDatabase } from "@ovnha/dbfile/internal/core";
 import { completeCommand } from "../report/advice.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted } from "../site/site.ts";

@@ -1,9 +1,8 @@
 /** `ovnha backup list`: the backups of a folder, by their manifests, and those without one. */
 import { relative } from "node:path";
 import { type FoundBackups, listBucket, searchBackups } from "@ovnha/backup";
-import { totalRows } from "@ovnha/backup/core";
-import { isContinuous, isBucketAddress } from "@ovnha/backup/internal";
-import type { FoundDatabase } from "@ovnha/dbfile/core";
+import { isBucketAddress, isContinuous, totalRows } from "@ovnha/backup/internal";
+import type { FoundDatabase } from "@ovnha/dbfile/internal/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { completeCommand } from "../report/advice.ts";

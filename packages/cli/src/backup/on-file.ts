@@ -1,5 +1,5 @@
 /** The errors of work on a database file. */
-import { fromDbFile } from "@ovnha/backup";
+import { fromDbFile } from "@ovnha/backup/internal";
 import { DbFileError } from "@ovnha/dbfile";
 
 /** Runs work on a file; its errors name the file and say what to do. */

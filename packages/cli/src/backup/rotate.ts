@@ -1,7 +1,6 @@
 /** `ovnha backup rotate`: removes backups that no rule keeps. */
 import { posix } from "node:path";
-import { BackupError, openBucket, rotate, rotateBucket, type Rotated } from "@ovnha/backup";
-import type { RotationPolicy } from "@ovnha/backup/core";
+import { BackupError, openBucket, rotate, rotateBucket, type Rotated, type RotationPolicy } from "@ovnha/backup";
 import { isBackupName, isBucketAddress } from "@ovnha/backup/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";

@@ -1,13 +1,12 @@
 /** Where `backup take` reads each database: the servers of the site, and files where no server can be used. */
 import type { DatabaseSource, TakeOptions } from "@ovnha/backup";
 import { isBucketAddress } from "@ovnha/backup/internal";
-import { tlsOf } from "@ovnha/cluster";
-import { DATABASE_OF, databaseName, type Site } from "@ovnha/cluster/core";
+import { clientRemotesOf, tlsOf } from "@ovnha/cluster/internal";
+import { DATABASE_OF, databaseName, type Site } from "@ovnha/cluster/internal/core";
 import { inspect } from "@ovnha/dbfile";
 import { parseRemotes } from "@ovnha/client/core";
 import { onFile } from "./on-file.ts";
 import type { SiteFlags } from "../site/options.ts";
-import { clientRemotesOf } from "@ovnha/cluster/internal";
 import { resolveSite } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import type { RiskFlags } from "../terminal/risk.ts";

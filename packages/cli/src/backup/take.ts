@@ -1,6 +1,7 @@
 /** `ovnha backup take`: backs up the databases of the site as one set. */
 import { basename } from "node:path";
 import {
+  mayBeOld,
   takeArchive,
   takeBackup,
   type TakenBackup,
@@ -9,10 +10,9 @@ import {
   verifyBackup,
   type VerifyReport,
 } from "@ovnha/backup";
-import { totalRows, mayBeOld } from "@ovnha/backup/core";
-import { databaseName } from "@ovnha/cluster/core";
+import { totalRows } from "@ovnha/backup/internal";
+import { databaseName } from "@ovnha/cluster/internal/core";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { completeCommand, completeCommands } from "../report/advice.ts";
 import { addSiteOptions } from "../site/options.ts";
@@ -94,7 +94,7 @@ async function takeToOutput(flags: TakeFlags, terminal: Terminal): Promise<numbe
   if (flags.json === true) throw new UsageError("--into - and --json both need standard output; leave out --json");
   const aside = { ...terminal, out: terminal.err };
   const options = await optionsOf(flags, aside);
-  const taken = await takeArchive(output, forwarded(options));
+  const taken = await takeArchive(output, options);
   printTaken(aside, { ...taken, warnings: taken.warnings.map((text) => completeCommands(text, flags)) }, flags);
   return exitOf(taken, taken.backups.filter(isDoubtful), options, flags);
 }

@@ -1,6 +1,6 @@
 /** `--accept WARNING` of the commands that pass the gate. */
 import { ClusterError } from "@ovnha/cluster/core";
-import { checkAccepted } from "@ovnha/operations/core";
+import { checkAccepted } from "@ovnha/operations/internal";
 import { type Command, InvalidArgumentError } from "commander";
 import { riskName } from "../terminal/risk.ts";
 

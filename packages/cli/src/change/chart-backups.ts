@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from "node:path";
 import { STREAM_DIRECTORY } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster";
 import { CHART_BACKUPS_PREFIX } from "@ovnha/cluster/internal";
-import { withChartBackups, withRescuedBackups } from "@ovnha/operations/site";
+import { withChartBackups, withRescuedBackups } from "@ovnha/operations";
 import { memoryOf } from "../site/memory.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { printNote } from "../terminal/text.ts";

@@ -1,7 +1,7 @@
 /** `ovnha convert`: gives both databases the schemas of the OVN that is installed. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { renderAdvice, RESTART_NORTHD } from "@ovnha/cluster/internal";
-import { type ConversionOptions, type ConversionPlan, convertSchemas, planConversion } from "@ovnha/operations/site";
+import { type ConversionOptions, type ConversionPlan, convertSchemas, planConversion } from "@ovnha/operations";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { completeCommands } from "../report/advice.ts";

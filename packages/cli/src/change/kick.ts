@@ -1,8 +1,9 @@
 /** `ovnha kick`: removes a dead member from its cluster. */
-import { hostOf, type Site, type Verdict } from "@ovnha/cluster/core";
+import type { Verdict } from "@ovnha/cluster/core";
+import { hostOf, type Site } from "@ovnha/cluster/internal/core";
 import { kubeOvnClusterOf, readNodeAddresses } from "@ovnha/cluster/internal";
 import { planKick } from "@ovnha/operations";
-import { combinePlans } from "@ovnha/operations/core";
+import { combinePlans } from "@ovnha/operations/internal";
 import type { Command } from "commander";
 import { survey } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";

@@ -1,6 +1,6 @@
 /** `ovnha leave`: makes a running member leave its cluster. */
 import { planLeave } from "@ovnha/operations";
-import { combinePlans } from "@ovnha/operations/core";
+import { combinePlans } from "@ovnha/operations/internal";
 import type { Command } from "commander";
 import { survey } from "../report/examine.ts";
 import type { CommandContext } from "../command.ts";

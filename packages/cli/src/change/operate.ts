@@ -1,9 +1,9 @@
 /** Prints a plan, asks once, and carries it out. Every command that changes a cluster ends here. */
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { execute, type ExecuteOptions, type Plan, type Progress, renderPlan, type Result } from "@ovnha/operations";
-import { asideName, isByHand, isHalfDone } from "@ovnha/operations/core";
+import { asideName, isByHand, isHalfDone } from "@ovnha/operations/internal";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/client/internal";
 import { recommends } from "@ovnha/cluster/internal";
 import { completeCommands } from "../report/advice.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
@@ -112,7 +112,7 @@ export async function executeShown(plan: Plan, terminal: Terminal, options: Show
       const text = isDetail || isUsual ? undefined : progressText(progress);
       if (text !== undefined) print({ ...terminal, out: terminal.err }, `${text}\n`);
     };
-    return await execute(plan, forwarded({ ...options, outageMs, signal, onProgress }));
+    return await execute(plan, { ...options, outageMs, signal, onProgress });
   } finally {
     signal.removeEventListener("abort", onAbort);
     terminal.progress.setWork?.("finishing");

@@ -1,7 +1,8 @@
 /** What `recover` and `runbook` plan from. */
 import { isIPv4 } from "node:net";
 import type { Site } from "@ovnha/cluster";
-import { DATABASE_NAMES, type DatabaseKey, databasesOf, type History } from "@ovnha/cluster/core";
+import type { History } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, databasesOf } from "@ovnha/cluster/internal/core";
 import type { Command } from "commander";
 import { memoryOf } from "../site/memory.ts";
 import { databaseNamed, memberNamed } from "../site/members.ts";

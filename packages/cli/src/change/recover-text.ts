@@ -1,9 +1,8 @@
 /** What `ovnha recover` prints before its question and at its end. */
 import { existsSync } from "node:fs";
 import type { Site } from "@ovnha/cluster";
-import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
-import { asideName, isHalfDone, rehearsalText } from "@ovnha/operations/core";
-import type { Examination } from "@ovnha/operations/site";
+import type { Examination, PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
+import { asideName, isHalfDone, rehearsalText } from "@ovnha/operations/internal";
 import { completeCommands, renderRemedy } from "../report/advice.ts";
 import { type Notice, printNotices } from "../report/notices.ts";
 import type { SiteFlags } from "../site/options.ts";

@@ -1,8 +1,13 @@
 /** `ovnha recover`: one command from a broken cluster to one that works, for both databases. */
 import type { Site } from "@ovnha/cluster";
-import { type PlanFinding, type RecoveryPlan, renderPlan } from "@ovnha/operations";
-import { type PreparedRecovery, prepareRecovery } from "@ovnha/operations/site";
-import { PlanError } from "@ovnha/operations/core";
+import {
+  PlanError,
+  type PlanFinding,
+  type PreparedRecovery,
+  prepareRecovery,
+  type RecoveryPlan,
+  renderPlan,
+} from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import { showingAddresses } from "../backup/bucket.ts";
 import { memoryOf } from "../site/memory.ts";

@@ -1,8 +1,8 @@
 /** Rehearses a plan before it is shown. */
-import type { Observation, Site } from "@ovnha/cluster/core";
-import { type Plan, rehearsePlan } from "@ovnha/operations";
-import { kubeOvnBlocker, podDangers } from "@ovnha/operations/site";
-import { forwarded } from "@ovnha/client/internal";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { type Plan, podDangers, rehearsePlan } from "@ovnha/operations";
+import { kubeOvnBlocker } from "@ovnha/operations/internal";
 import { examineShown } from "../report/examine.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -30,7 +30,7 @@ export async function rehearsed<P extends Plan>(
         ? await examineShown(site, {}, terminal, { depth: "databases", samples: 1 })
         : { observation: evidence.observation, before: evidence.history };
     progress.show("simulating the plan …");
-    return await rehearsePlan(plan, site, observation, forwarded({ ...evidence, history, variationsMax, signal }));
+    return await rehearsePlan(plan, site, observation, { ...evidence, history, variationsMax, signal });
   } finally {
     progress.clear();
   }

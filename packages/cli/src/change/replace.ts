@@ -1,9 +1,8 @@
 /** `ovnha replace` and `ovnha join`: give a member new files, with which it joins the others. */
 import { resolve } from "node:path";
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
-import { planReplace } from "@ovnha/operations";
-import { rehearseInSurvey, surveySite } from "@ovnha/operations/site";
-import { ACCEPTABLE } from "@ovnha/operations/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
+import { planReplace, rehearseInSurvey, surveySite } from "@ovnha/operations";
+import { ACCEPTABLE } from "@ovnha/operations/internal";
 import type { Command } from "commander";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";

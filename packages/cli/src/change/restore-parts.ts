@@ -2,10 +2,11 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { takeBackup, verifyBackup } from "@ovnha/backup";
-import { type Site, tlsOf } from "@ovnha/cluster";
-import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster";
+import { tlsOf } from "@ovnha/cluster/internal";
+import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import type { FreshBackup, PlanCode } from "@ovnha/operations";
-import { ACCEPTABLE } from "@ovnha/operations/core";
+import { ACCEPTABLE } from "@ovnha/operations/internal";
 import { type Command, Option } from "commander";
 import { riskName } from "../terminal/risk.ts";
 

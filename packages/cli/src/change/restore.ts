@@ -1,19 +1,21 @@
 /** `ovnha restore`: builds the cluster again from backups or database files; resumes or takes back what was begun. */
 import { resolve } from "node:path";
-import type { Choice } from "@ovnha/backup/core";
+import type { Choice } from "@ovnha/backup";
 import { aboutFile, BUCKET_COPIES } from "@ovnha/backup/internal";
 import { readSite, type Site } from "@ovnha/cluster";
 import {
   type Plan,
-  type PlanState,
+  PlanError,
   planRestore,
+  type PlanState,
   readOperation,
   readSource,
+  rehearseInSurvey,
   renderPlan,
   type RestorePlan,
+  surveySite,
 } from "@ovnha/operations";
-import { rehearseInSurvey, surveySite, withAlternative } from "@ovnha/operations/site";
-import { ACCEPTABLE, PlanError } from "@ovnha/operations/core";
+import { ACCEPTABLE, withAlternative } from "@ovnha/operations/internal";
 import { type Command, Option } from "commander";
 import { showingAddresses } from "../backup/bucket.ts";
 import { chooseIn, noBackupFolder } from "../backup/folder.ts";

@@ -1,6 +1,6 @@
 /** Finds the full ids of servers. A status shows only the first four digits, and a dead member cannot be asked. */
-import { hostRunners } from "@ovnha/cluster";
-import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { hostRunners } from "@ovnha/cluster/internal";
+import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 
 /** A member list in a database file: `"<server id>": "<Raft address>"`. */
 const SERVER = '"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}": ?"(tcp|ssl|unix):[^"]*"';

@@ -9,9 +9,9 @@ import {
   SiteCatalogue,
 } from "@ovnha/backup/internal";
 import type { Site } from "@ovnha/cluster";
-import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/internal/core";
 import { findOffsiteAddress } from "@ovnha/cluster/internal";
-import { PlanError } from "@ovnha/operations/core";
+import { PlanError } from "@ovnha/operations";
 import type { Inputs, Selection } from "../backup/input.ts";
 import { quoted } from "../site/site.ts";
 

@@ -1,6 +1,6 @@
 /** `ovnha undelete`: brings a deleted row of Northbound back, on the running cluster. */
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
-import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations/site";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
+import { planUndelete, undelete, type UndeletePlan } from "@ovnha/operations";
 import type { Command } from "commander";
 import { chosenBackups } from "../backup/folder.ts";
 import { Inputs } from "../backup/input.ts";

@@ -1,6 +1,5 @@
 /** The site of a command that stops servers or changes files. */
-import type { Site } from "@ovnha/cluster";
-import { withWorkloads } from "@ovnha/cluster/kubernetes";
+import { type Site, withWorkloads } from "@ovnha/cluster";
 import type { Terminal } from "../terminal/terminal.ts";
 import { printNote } from "../terminal/text.ts";
 

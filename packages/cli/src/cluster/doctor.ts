@@ -1,9 +1,16 @@
 /** `ovnha doctor`: takes several samples, reads the logs, and says what is wrong, why, and what to do. */
-import type { Site, Verdict } from "@ovnha/cluster/core";
+import type { Verdict } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { urgentRemedy, worstCauses } from "@ovnha/cluster/internal";
-import { outlineRecovery } from "@ovnha/operations/core";
-import { type AdvisedExamination, adviseNextStep, type Examination } from "@ovnha/operations/site";
-import { checkProtection, type OutageSummary, summarizeOutage } from "@ovnha/operations/watch";
+import { outlineRecovery } from "@ovnha/operations/internal";
+import {
+  type AdvisedExamination,
+  adviseNextStep,
+  checkProtection,
+  type Examination,
+  type OutageSummary,
+  summarizeOutage,
+} from "@ovnha/operations";
 import type { Command } from "commander";
 import { printSummary } from "../report/summary.ts";
 import { shortenForRecovery, shortenNotice } from "../report/outage.ts";

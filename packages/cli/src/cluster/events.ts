@@ -1,15 +1,6 @@
 /** What happened between two observations of a cluster, one event for each thing that an operator would tell. */
-import {
-  type FindingCause,
-  groupByCause,
-  type DatabaseObservation,
-  type DatabaseVerdict,
-  type Finding,
-  type Health,
-  type Observation,
-  statusOf,
-  type Verdict,
-} from "@ovnha/cluster/core";
+import type { DatabaseObservation, DatabaseVerdict, Finding, Health, Observation, Verdict } from "@ovnha/cluster/core";
+import { type FindingCause, groupByCause, statusOf } from "@ovnha/cluster/internal/core";
 import { count, duration } from "../terminal/text.ts";
 import { type Notice, noticeLine } from "../report/notices.ts";
 import { HEALTH_WORDS } from "../report/render.ts";

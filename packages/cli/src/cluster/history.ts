@@ -1,6 +1,6 @@
 /** `--history FILE`: what earlier runs observed. */
 import type { History } from "@ovnha/cluster/core";
-import { parseHistory, writeHistory } from "@ovnha/operations/site";
+import { parseHistory, writeHistory } from "@ovnha/operations/internal";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { parseJson, readText } from "../terminal/read.ts";

@@ -1,6 +1,6 @@
 /** Shows and ends what keeps other operations out: holds of the gate, and claims of plans. */
 import type { Site } from "@ovnha/cluster";
-import { releaseClaims } from "@ovnha/operations";
+import { releaseClaims } from "@ovnha/operations/internal";
 import type { SiteFlags } from "../site/options.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { confirm, type ConfirmFlags } from "../terminal/confirm.ts";

@@ -2,9 +2,8 @@
 import type { History, Site } from "@ovnha/cluster";
 import type { SiteSource } from "@ovnha/cluster/internal";
 import { expose } from "@ovnha/cluster/metrics";
-import { Examiner } from "@ovnha/operations/site";
+import { Examiner } from "@ovnha/operations";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
@@ -101,18 +100,15 @@ class Exporter implements Disposable {
   }
 
   #newExaminer(): Examiner {
-    return new Examiner(
-      this.#site,
-      forwarded({
-        ...examineOptions(this.#site, this.#flags, this.#terminal),
-        history: this.#history,
-        probe: this.#flags.probe,
-        onUnreadable: (source, reason) =>
-          this.#terminal.err(
-            `ovnha: cannot collect metrics for ${source}: ${reason}. Continuing with the other metrics.\n`,
-          ),
-      }),
-    );
+    return new Examiner(this.#site, {
+      ...examineOptions(this.#site, this.#flags, this.#terminal),
+      history: this.#history,
+      probe: this.#flags.probe,
+      onUnreadable: (source, reason) =>
+        this.#terminal.err(
+          `ovnha: cannot collect metrics for ${source}: ${reason}. Continuing with the other metrics.\n`,
+        ),
+    });
   }
 
   async #observe(): Promise<string> {

@@ -1,7 +1,7 @@
 /** Reads pasted text from files, folders and standard input. */
 import { addAbortSignal } from "node:stream";
 import { ClusterError } from "@ovnha/cluster/core";
-import { explainPaste, type PasteReport, readPastes } from "@ovnha/cluster/paste";
+import { explainPaste, type PasteReport, readPastes } from "@ovnha/cluster";
 import { UsageError } from "../terminal/errors.ts";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";

@@ -1,11 +1,6 @@
 /** `ovnha doctor FILE…`: explains pasted statuses and logs. It uses no site file, no cluster and no memory of earlier runs. */
-import {
-  groupByCause,
-  type DatabaseObservation,
-  type DatabaseVerdict,
-  type PasteReport,
-  weightOf,
-} from "@ovnha/cluster/core";
+import type { DatabaseObservation, DatabaseVerdict, PasteReport } from "@ovnha/cluster/core";
+import { groupByCause, weightOf } from "@ovnha/cluster/internal/core";
 import { NOTICES } from "@ovnha/cluster/internal";
 import type { Command } from "commander";
 import { quoted } from "../site/site.ts";

@@ -1,6 +1,12 @@
 /** `ovnha runbook`: every step of a repair, with the real ids and paths, to be followed by hand; or one page to print. */
-import { planRecovery, renderRunbook, runbook, surveyRecovery } from "@ovnha/operations";
-import { rehearseInSurvey, withOffsiteBackups } from "@ovnha/operations/site";
+import {
+  planRecovery,
+  rehearseInSurvey,
+  renderRunbook,
+  runbook,
+  surveyRecovery,
+  withOffsiteBackups,
+} from "@ovnha/operations";
 import { type Command, Option } from "commander";
 import type { AdvisedCommand } from "@ovnha/cluster/core";
 import { addRecoveryOptions, knownOf, type RecoveryFlags } from "../change/recover-facts.ts";

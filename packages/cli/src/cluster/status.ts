@@ -1,8 +1,7 @@
 /** `ovnha status`: asks every member, and prints one table for each database, or a page. */
 import { siteAround } from "@ovnha/cluster";
-import { Examiner } from "@ovnha/operations/site";
+import { Examiner } from "@ovnha/operations";
 import { type Command, Option } from "commander";
-import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import type { Snapshot } from "../page/status-page.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
@@ -48,10 +47,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       if (start !== "" && other !== "")
         throw new UsageError(`${start.trim()} and${other} both select a cluster. Use only one of them.`);
       const site =
-        start === ""
-          ? await resolveSite(flags, terminal)
-          : await siteAround(forwarded(flags), { signal: terminal.signal });
-      using examiner = new Examiner(site, forwarded({ ...examineOptions(site, flags, terminal), depth: "glance" }));
+        start === "" ? await resolveSite(flags, terminal) : await siteAround(flags, { signal: terminal.signal });
+      using examiner = new Examiner(site, { ...examineOptions(site, flags, terminal), depth: "glance" });
       // The other commands cannot discover a cluster, so they need the site file that `nextCommands` writes.
       const target = start === "" ? flags : { ...flags, site: "site.yaml" };
       const takeSnapshot = async (): Promise<Snapshot> => {

@@ -1,7 +1,6 @@
 /** `ovnha watch`: the table of `status`, live; in a pipe, one line for each event. */
-import { Examiner } from "@ovnha/operations/site";
+import { Examiner } from "@ovnha/operations";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { addSiteOptions, type SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";
@@ -38,10 +37,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       let state: EventState = {};
       let noticed: Noticed = new Map();
       try {
-        using examiner = new Examiner(
-          site,
-          forwarded({ ...examineOptions(site, flags, terminal), depth: "glance", signal }),
-        );
+        using examiner = new Examiner(site, { ...examineOptions(site, flags, terminal), depth: "glance", signal });
         // Regular updates keep the ages on the screen current, and confirm findings that need time.
         for await (const { health, observation, verdict, ...examined } of examiner.watch(pollMs)) {
           const notices = typedNotices(examined.notices, flags);

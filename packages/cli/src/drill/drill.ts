@@ -1,7 +1,6 @@
 /** `ovnha drill`: rehearses a fail-over on the live cluster, and prints one line about it. */
-import type { Site } from "@ovnha/cluster/core";
-import { renderPlan } from "@ovnha/operations";
-import { drill, type DrillRecord, planDrill } from "@ovnha/operations/watch";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { drill, type DrillRecord, planDrill, renderPlan } from "@ovnha/operations";
 import type { Command } from "commander";
 import { addChangeOptions, type ChangeFlags } from "../change/operate.ts";
 import { rehearsed } from "../change/rehearsed.ts";

@@ -1,7 +1,7 @@
 /** `ovnha file diff`: the rows that differ between files, backups or the running cluster. */
 import { takeBackup } from "@ovnha/backup";
 import { scratchFolder } from "@ovnha/backup/internal";
-import { type ChangedRow, changedRows } from "@ovnha/dbfile/stream";
+import { type ChangedRow, changedRows } from "@ovnha/dbfile";
 import type { Command } from "commander";
 import { findSources } from "../backup/sources.ts";
 import type { CommandContext } from "../command.ts";

@@ -7,9 +7,9 @@ import {
   readContinuousEntry,
   syncedDamage,
 } from "@ovnha/backup/internal";
-import { nearestWord } from "@ovnha/cluster/core";
-import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
-import { findRows, type FoundRow, refuseLostSnapshot, schemaOf } from "@ovnha/dbfile/stream";
+import { nearestWord } from "@ovnha/client/util/nearest-word";
+import { type DbFile, DbFileError, findRows, type FoundRow, openDbFile } from "@ovnha/dbfile";
+import { refuseLostSnapshot, schemaOf } from "@ovnha/dbfile/internal";
 import { type DatabaseSchema, parseSchema } from "@ovnha/client/core";
 import { onFile } from "../backup/on-file.ts";
 import { UsageError } from "../terminal/errors.ts";

@@ -1,7 +1,6 @@
 /** `ovnha file history`: every change of one row that a database file holds. */
 import { history, type RowChange } from "@ovnha/dbfile";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { printEach } from "../terminal/each.ts";
 import { EXIT } from "../terminal/exit.ts";
@@ -33,9 +32,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         // A uuid can also be a name, as for the ports of Neutron.
         const found = await chooseRow(terminal, file, { table, row }, options);
         const uuid = found?.uuid ?? (UUID.test(row) ? row : undefined);
-        const { changes, leftOut } = await newest(
-          uuid === undefined ? [] : history(file, { table, uuid }, forwarded(options)),
-        );
+        const { changes, leftOut } = await newest(uuid === undefined ? [] : history(file, { table, uuid }, options));
         end(changes.length > 0 ? EXIT.good : EXIT.warning);
         if (json === true)
           return printJson(terminal, {

@@ -1,6 +1,6 @@
 /** `ovnha file show`: the tables of a database file, or its rows. */
 import { checkMoment } from "@ovnha/backup/internal";
-import { countRows, type ListedRow, listRows } from "@ovnha/dbfile/stream";
+import { countRows, type ListedRow, listRows } from "@ovnha/dbfile";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { moment } from "../terminal/arguments.ts";

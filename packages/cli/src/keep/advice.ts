@@ -1,9 +1,7 @@
 /** The next step that the keeper's events name. */
 import { hostname } from "node:os";
 import type { Site } from "@ovnha/cluster";
-import type { KeeperEvent } from "@ovnha/operations/watch";
-import type { PlanFinding } from "@ovnha/operations";
-import type { KeeperDecision } from "@ovnha/operations/core";
+import type { KeeperDecision, KeeperEvent, PlanFinding } from "@ovnha/operations";
 import { adviceOf, advised, ovnha, renderAdvice, withFullStop } from "@ovnha/cluster/internal";
 import type { Advice } from "@ovnha/cluster/core";
 import { completeCommands, renderCommand, renderRemedy } from "../report/advice.ts";

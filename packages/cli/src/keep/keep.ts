@@ -1,8 +1,8 @@
 /** `ovnha keep`: watches the cluster, proposes repairs, and carries out those that the site file allows. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Site } from "@ovnha/cluster";
-import { databasesOf } from "@ovnha/cluster/core";
-import { checkProtection, Keeper } from "@ovnha/operations/watch";
+import { databasesOf } from "@ovnha/cluster/internal/core";
+import { checkProtection, Keeper } from "@ovnha/operations";
 import type { Command } from "commander";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";

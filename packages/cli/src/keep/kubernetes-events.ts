@@ -1,7 +1,7 @@
 /** Turns the keeper's events into Kubernetes Events. */
 import type { Site } from "@ovnha/cluster";
 import { describeSetAside, type PodSpec, publishEvent } from "@ovnha/cluster/internal";
-import type { KeeperEvent } from "@ovnha/operations/watch";
+import type { KeeperEvent } from "@ovnha/operations";
 import { RunnerError } from "@ovnha/runner";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { Failure } from "./post.ts";

@@ -2,8 +2,7 @@
 import type { Site } from "@ovnha/cluster";
 import type { FoundNotice } from "@ovnha/cluster/core";
 import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
-import type { KeeperDecision } from "@ovnha/operations/core";
-import type { KeeperEvent } from "@ovnha/operations/watch";
+import type { KeeperDecision, KeeperEvent } from "@ovnha/operations";
 import type { SiteFlags } from "../site/options.ts";
 import { printJsonLine } from "../terminal/json.ts";
 import { visibleLine } from "../terminal/output.ts";

@@ -1,6 +1,6 @@
 /** Reports each loss of protection once, and its return. */
 import type { FoundNotice } from "@ovnha/cluster/core";
-import type { ProtectionCheck, ProtectionPart } from "@ovnha/operations/watch";
+import type { ProtectionCheck, ProtectionPart } from "@ovnha/operations";
 import { PART_LABELS } from "../report/protection.ts";
 
 /** The time between checks. A loss must be found twice, because services need a moment after a boot or a restore. */

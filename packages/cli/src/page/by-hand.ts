@@ -1,6 +1,12 @@
 /** The steps of the one-page runbook for an operator without ovnha. They read, or start a server with its own file. */
-import { kubectlOptions } from "@ovnha/cluster";
-import { DATABASE_NAMES, type DatabaseKey, type RunnerSpec, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { kubectlOptions } from "@ovnha/cluster/internal";
+import {
+  DATABASE_NAMES,
+  type DatabaseKey,
+  type RunnerSpec,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/internal/core";
 import { quoted } from "../site/site.ts";
 import { type Markup, markup } from "./markup.ts";
 

@@ -1,15 +1,6 @@
 /** One database on the status page: its members with their links and log positions, its findings, and the logs. */
-import {
-  type FindingCause,
-  groupByCause,
-  type DatabaseObservation,
-  type DatabaseVerdict,
-  type DiskFacts,
-  diskOf,
-  type Finding,
-  recentLines,
-  viewDatabase,
-} from "@ovnha/cluster/core";
+import type { DatabaseObservation, DatabaseVerdict, DiskFacts, Finding } from "@ovnha/cluster/core";
+import { diskOf, type FindingCause, groupByCause, recentLines, viewDatabase } from "@ovnha/cluster/internal/core";
 import { urgentRemedy } from "@ovnha/cluster/internal";
 import { type MemberRow, memberRows } from "../report/member-rows.ts";
 import { evidenceLabel, factsOf, sightingsOf } from "../report/render.ts";

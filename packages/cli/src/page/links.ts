@@ -1,5 +1,5 @@
 /** The members of one database on a circle, with the Raft links between them. */
-import { type DatabaseView, linkState } from "@ovnha/cluster/core";
+import { type DatabaseView, linkState } from "@ovnha/cluster/internal/core";
 import { type MemberRow, OTHER_CLUSTER, STALE_ID } from "../report/member-rows.ts";
 import { type Markup, markup, shortened } from "./markup.ts";
 

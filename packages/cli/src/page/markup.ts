@@ -1,5 +1,5 @@
 /** HTML in which every value is escaped, unless it is markup itself. Members, logs and files may send hostile text. */
-import { escaped } from "@ovnha/simulator/core";
+import { escaped } from "@ovnha/simulator/internal/core";
 import { visibleLine } from "../terminal/output.ts";
 
 export class Markup {

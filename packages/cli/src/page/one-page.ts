@@ -6,8 +6,8 @@ import {
   majorityOf,
   type RunnerSpec,
   type Site,
-} from "@ovnha/cluster/core";
-import { htmlPage } from "@ovnha/simulator/core";
+} from "@ovnha/cluster/internal/core";
+import { htmlPage } from "@ovnha/simulator/internal/core";
 import { quoted } from "../site/site.ts";
 import { count } from "../terminal/text.ts";
 import { byHand, forMembers, membersOf } from "./by-hand.ts";

@@ -1,7 +1,8 @@
 /** The page of `ovnha status --html`: the verdict and the next command first, and then each database. */
-import { groupByCause, type DatabaseVerdict, type Health, type Observation, type Verdict } from "@ovnha/cluster/core";
+import type { DatabaseVerdict, Health, Observation, Verdict } from "@ovnha/cluster/core";
+import { groupByCause } from "@ovnha/cluster/internal/core";
 import type { UnderWay } from "@ovnha/operations";
-import { htmlPage } from "@ovnha/simulator/core";
+import { htmlPage } from "@ovnha/simulator/internal/core";
 import { HEALTH_WORDS, headline } from "../report/render.ts";
 import { shownNotices } from "../report/conclusion.ts";
 import type { Notice } from "../report/notices.ts";

@@ -7,9 +7,8 @@ import {
   protect,
   type ProtectionPlan,
   type Unprotected,
-} from "@ovnha/operations/watch";
+} from "@ovnha/operations";
 import type { Command } from "commander";
-import { forwarded } from "@ovnha/client/internal";
 import type { CommandContext } from "../command.ts";
 import { completeCommands } from "../report/advice.ts";
 import { checkText } from "../report/protection.ts";
@@ -113,7 +112,7 @@ async function run(flags: Flags, terminal: Terminal): Promise<number> {
     terminal.progress.setWork?.(title);
     print({ ...terminal, out: terminal.err }, `[${number}/${plan.steps.length}] ${at}: ${title}\n`);
   };
-  if (hasSteps) await protect(site, plan, forwarded({ ...options, onStep }));
+  if (hasSteps) await protect(site, plan, { ...options, onStep });
   // The plan may have added a line to the site file.
   const left = isUndo || site.path === undefined ? [] : await findUnprotected(await readSite(site.path), options);
   const unprotected = typedUnprotected(left, flags);

@@ -1,7 +1,7 @@
 /** What `protect` installs. Every build replaces this module with `builtShipped`, because a bundle has no files beside it. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ProtectionFiles } from "@ovnha/operations/watch";
+import type { ProtectionFiles } from "@ovnha/operations";
 
 /** From the sources, the program is that of the last `npm run build`. */
 export function shipped(): ProtectionFiles {

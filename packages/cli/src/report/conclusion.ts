@@ -1,9 +1,8 @@
 /** The end of `status` and `doctor`: the exit code, and the last lines. */
-import { type Finding, type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
+import type { Finding, Health, Verdict } from "@ovnha/cluster/core";
+import { weightOf } from "@ovnha/cluster/internal/core";
 import { worstCauses } from "@ovnha/cluster/internal";
-import type { UnderWay } from "@ovnha/operations";
-import type { Examination } from "@ovnha/operations/site";
-import type { ProtectionPart } from "@ovnha/operations/watch";
+import type { Examination, ProtectionPart, UnderWay } from "@ovnha/operations";
 import { type Notice, printNotices } from "./notices.ts";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";

@@ -1,6 +1,6 @@
 /** Examines the site that the flags name. */
 import type { Site } from "@ovnha/cluster";
-import { type Examination, type ExamineOptions, examine } from "@ovnha/operations/site";
+import { type Examination, examine, type ExamineOptions } from "@ovnha/operations";
 import { memoryOf } from "../site/memory.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { resolveSite } from "../site/site.ts";

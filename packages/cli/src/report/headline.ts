@@ -1,5 +1,5 @@
 /** The first line of `status` and `doctor`: the overall health, and the most serious problem. */
-import { weightOf } from "@ovnha/cluster/core";
+import { weightOf } from "@ovnha/cluster/internal/core";
 import { worstCauses } from "@ovnha/cluster/internal";
 import { EXIT, exitOfHealth } from "../terminal/exit.ts";
 import { visibleLine } from "../terminal/output.ts";

@@ -1,6 +1,6 @@
 /** Prints the warnings and errors in the logs that the diagnosis does not explain. */
 import { groupBy, kindOfMessage } from "@ovnha/cluster/internal";
-import type { Examination } from "@ovnha/operations/site";
+import type { Examination } from "@ovnha/operations";
 import { visibleLine } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { count, duration, print } from "../terminal/text.ts";

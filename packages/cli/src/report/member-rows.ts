@@ -1,14 +1,12 @@
 /** The members of one database, as the table of the terminal and that of the page show them. */
-import {
-  type ClusterStatus,
-  type DatabaseObservation,
-  type DatabaseVerdict,
-  type MemberObservation,
-  serverRowOf,
-  statusOf,
-  viewDatabase,
-  type Voter,
+import type {
+  ClusterStatus,
+  DatabaseObservation,
+  DatabaseVerdict,
+  MemberObservation,
+  Voter,
 } from "@ovnha/cluster/core";
+import { serverRowOf, statusOf, viewDatabase } from "@ovnha/cluster/internal/core";
 import { duration } from "../terminal/text.ts";
 import { stateOf } from "./state.ts";
 

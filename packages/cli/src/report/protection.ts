@@ -1,5 +1,5 @@
 /** The result of a protection check, for the terminal. */
-import type { ProtectionCheck, ProtectionPart } from "@ovnha/operations/watch";
+import type { ProtectionCheck, ProtectionPart } from "@ovnha/operations";
 import { visibleLine } from "../terminal/output.ts";
 import { duration } from "../terminal/text.ts";
 

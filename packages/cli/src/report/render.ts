@@ -1,15 +1,14 @@
 /** An observation and its verdict as text: a headline, a table and the findings of each database. */
-import {
-  type FindingCause,
-  groupByCause,
-  type DatabaseObservation,
-  type DatabaseVerdict,
-  type Finding,
-  type Health,
-  type Observation,
-  type Severity,
-  type Verdict,
+import type {
+  DatabaseObservation,
+  DatabaseVerdict,
+  Finding,
+  Health,
+  Observation,
+  Severity,
+  Verdict,
 } from "@ovnha/cluster/core";
+import { type FindingCause, groupByCause } from "@ovnha/cluster/internal/core";
 import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";

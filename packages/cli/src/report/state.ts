@@ -1,5 +1,6 @@
 /** What a member does, in a word. */
-import { type ClusterStatus, type MemberObservation, serverRowOf } from "@ovnha/cluster/core";
+import type { ClusterStatus, MemberObservation } from "@ovnha/cluster/core";
+import { serverRowOf } from "@ovnha/cluster/internal/core";
 
 const SHORT: Readonly<Record<string, string>> = {
   "cluster member": "member",

@@ -1,5 +1,5 @@
 /** The lines before the next command in an outage. Together with that command, they fit a screen of 80 by 24. */
-import type { KeeperForecast, OutageCause, OutageRisk, OutageSummary } from "@ovnha/operations/watch";
+import type { KeeperForecast, OutageCause, OutageRisk, OutageSummary } from "@ovnha/operations";
 import { visibleLine } from "../terminal/output.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { duration, print } from "../terminal/text.ts";

@@ -1,5 +1,5 @@
 /** What is not protected yet, for the terminal. */
-import type { ProtectionCheck, ProtectionPart, Unprotected } from "@ovnha/operations/watch";
+import type { ProtectionCheck, ProtectionPart, Unprotected } from "@ovnha/operations";
 import { problemsText } from "./protection.ts";
 import type { SiteFlags } from "../site/options.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { Northbound } from "@ovnha/ovn";
 import { formatSchema, type Json, type JsonObject, parseEndpoint } from "@ovnha/client/core";
 import { type Command, InvalidArgumentError, Option } from "commander";

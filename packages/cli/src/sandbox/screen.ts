@@ -1,7 +1,7 @@
 /** What a sandbox shows: commands to try, and its members. */
 import { basename, isAbsolute } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { table } from "../terminal/text.ts";
 import { wrap } from "../terminal/wrap.ts";

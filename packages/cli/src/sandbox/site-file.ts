@@ -1,6 +1,6 @@
 /** The site file of a sandbox. Its commands go to the sandbox's control socket, where those of a real site go to systemd. */
 import { dirname, join } from "node:path";
-import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import type { ClusterMember } from "@ovnha/server";
 import { stringify } from "yaml";
 

@@ -1,5 +1,5 @@
 /** `ovnha sim sweep --every-state`: every order of messages and timers of a small cluster, without time. */
-import { exploreSteps } from "@ovnha/simulator/core";
+import { exploreSteps } from "@ovnha/simulator/internal/core";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";

@@ -1,8 +1,8 @@
 /** `ovnha sim list`: the shipped scenarios, one of them, or the JSON Schema of scenario files. */
 import { readFileSync, statSync } from "node:fs";
 import { textOfBytes, withUnixLines } from "@ovnha/client/util/text";
-import { shippedFiles, shippedScenarios } from "@ovnha/simulator";
-import { scenarioSchema } from "@ovnha/simulator/core";
+import { shippedFiles, shippedScenarios } from "@ovnha/simulator/internal";
+import { scenarioSchema } from "@ovnha/simulator/internal/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { EXIT } from "../terminal/exit.ts";

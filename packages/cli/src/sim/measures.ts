@@ -1,5 +1,5 @@
 /** `ovnha sim twin --measures`: what was measured on real servers of 3.1.0 and 3.7.1, beside the simulator. */
-import { MEASURE_ROWS, measureRows, SURE_SEEDS } from "@ovnha/simulator/core";
+import { MEASURE_ROWS, measureRows, SURE_SEEDS } from "@ovnha/simulator/internal/core";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";

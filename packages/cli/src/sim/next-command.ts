@@ -1,5 +1,5 @@
 /** The command that an answer ends with. */
-import { quote } from "@ovnha/runner";
+import { quote } from "@ovnha/runner/internal";
 import type { Terminal } from "../terminal/terminal.ts";
 import { print } from "../terminal/text.ts";
 

@@ -1,5 +1,5 @@
 /** `ovnha sim odds`: how long the quorum is missing in a year, for sizes, zones and silent ids. */
-import { type Odds, odds } from "@ovnha/simulator/core";
+import { odds, type Odds } from "@ovnha/simulator/internal/core";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";
 import { integer, list, option, time } from "../terminal/arguments.ts";

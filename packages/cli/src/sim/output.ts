@@ -1,5 +1,6 @@
 /** How a run and its verdict are printed, and which exit code a verdict has. */
-import { outageCauses, type Run, type Scenario, storyOf, timeline, type VerdictWord } from "@ovnha/simulator/core";
+import { type Run, type Scenario, storyOf, timeline, type VerdictWord } from "@ovnha/simulator/core";
+import { outageCauses } from "@ovnha/simulator/internal/core";
 import { EXIT } from "../terminal/exit.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, duration, print } from "../terminal/text.ts";

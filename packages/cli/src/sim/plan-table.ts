@@ -1,19 +1,15 @@
 /** A table of restart plans: the wait between two stops against the time that each member is down. */
 import { heatMap } from "@ovnha/simulator";
+import { type HeatMap, type LiveCluster, type MapCell, type PlanWord, simulatorPage } from "@ovnha/simulator/core";
 import {
-  type HeatMap,
   heatMapSvg,
-  type LiveCluster,
   MAP_WORDS,
-  type MapCell,
   mapTitle,
-  type PlanWord,
   shortSeconds,
-  simulatorPage,
   smallestWaits,
   timeText,
   waitText,
-} from "@ovnha/simulator/core";
+} from "@ovnha/simulator/internal/core";
 import { EXIT } from "../terminal/exit.ts";
 import { writeOutput } from "../terminal/files.ts";
 import { printJson } from "../terminal/json.ts";

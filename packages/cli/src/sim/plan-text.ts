@@ -1,5 +1,6 @@
 /** How `ovnha sim plan` prints its advice. */
-import { type LiveCluster, type PlanVariant, type RestartAdvice, stopCommand } from "@ovnha/simulator/core";
+import type { LiveCluster, PlanVariant, RestartAdvice } from "@ovnha/simulator/core";
+import { stopCommand } from "@ovnha/simulator/internal/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, duration, print } from "../terminal/text.ts";
 import { printManual } from "./plan-manual.ts";

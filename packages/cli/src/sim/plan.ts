@@ -1,6 +1,7 @@
 /** `ovnha sim plan`: judges a rolling restart, and finds the smallest change that makes it safe. */
 import type { Command } from "commander";
-import { type LiveCluster, planWait, whatIf } from "@ovnha/simulator/core";
+import { type LiveCluster, planWait } from "@ovnha/simulator/core";
+import { whatIf } from "@ovnha/simulator/internal/core";
 import type { CommandContext } from "../command.ts";
 import { integer, list, option, time } from "../terminal/arguments.ts";
 import { type KubernetesFlags, placeIn } from "../site/kubernetes.ts";
@@ -107,7 +108,8 @@ async function judge(
   terminal: Terminal,
 ): Promise<number> {
   if (options.write !== undefined) {
-    const { formatScenario, simulatorPage } = await import("@ovnha/simulator/core");
+    const { simulatorPage } = await import("@ovnha/simulator/core");
+    const { formatScenario } = await import("@ovnha/simulator/internal/core");
     const scenario = whatIf(question);
     writeOutput(
       options.write,

@@ -1,5 +1,6 @@
 /** `ovnha sim sweep` without a scenario: random schedules of faults, until a rule of Raft breaks. */
-import { failuresOf, findingOf, formatScenario, storyOf, swarm } from "@ovnha/simulator/core";
+import { storyOf, swarm } from "@ovnha/simulator/core";
+import { failuresOf, findingOf, formatScenario } from "@ovnha/simulator/internal/core";
 import { EXIT } from "../terminal/exit.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";

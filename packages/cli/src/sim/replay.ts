@@ -1,6 +1,7 @@
 /** `ovnha sim replay`: runs a saved failure again, or makes a failing schedule as small as possible. */
-import { quote } from "@ovnha/runner";
-import { OUTCOMES, replayFinding, type Scenario, shrink, simulate } from "@ovnha/simulator/core";
+import { quote } from "@ovnha/runner/internal";
+import { type Scenario, shrink, simulate } from "@ovnha/simulator/core";
+import { OUTCOMES, replayFinding } from "@ovnha/simulator/internal/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { integer } from "../terminal/arguments.ts";

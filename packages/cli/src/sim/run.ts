@@ -1,7 +1,7 @@
 /** `ovnha sim run`: one seed of a scenario, or the same scenario under two settings. */
-import type { Diff } from "@ovnha/simulator";
-import type { Scenario } from "@ovnha/simulator/core";
-import { disappointments, mermaid, outageCauses, simulate, simulatorPage } from "@ovnha/simulator/core";
+import type { Diff } from "@ovnha/simulator/internal";
+import { mermaid, type Scenario, simulate, simulatorPage } from "@ovnha/simulator/core";
+import { disappointments, outageCauses } from "@ovnha/simulator/internal/core";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { integer, time } from "../terminal/arguments.ts";
@@ -89,7 +89,7 @@ async function runOne(name: string, given: Scenario, options: Options, terminal:
 async function compare(name: string, left: Scenario, options: Options, terminal: Terminal): Promise<number> {
   const settings = options.compare ?? "";
   const right = await change(left, settings);
-  const { compareRuns } = await import("@ovnha/simulator/core");
+  const { compareRuns } = await import("@ovnha/simulator/internal/core");
   const { signal } = terminal;
   const found = await withProgress(terminal, (onProgress) =>
     compareRuns(left, right, { seeds: options.seeds, signal, onProgress, breathe }),

@@ -1,6 +1,6 @@
 /** The scenarios that a command line names, with settings: `s5`, `my-plan.yaml`, `s1@3.1.0`, `s1@timer=5s,members=5`. */
 import { existsSync } from "node:fs";
-import { parseDuration } from "@ovnha/cluster/core";
+import { parseDuration } from "@ovnha/cluster/internal/core";
 import { profileOf } from "@ovnha/raft";
 import type { Scenario } from "@ovnha/simulator/core";
 import { InvalidArgumentError } from "commander";
@@ -22,7 +22,7 @@ export function splitSettings(text: string): { readonly source: string; readonly
 
 /** Returns the scenario with another release, election timer, size or behaviour. */
 export async function change(scenario: Scenario, settings: string): Promise<Scenario> {
-  const { withSettings } = await import("@ovnha/simulator/core");
+  const { withSettings } = await import("@ovnha/simulator/internal/core");
   return withSettings(scenario, settings);
 }
 

@@ -1,5 +1,6 @@
 /** The smallest schedule that fails: how it is saved and printed. */
-import { formatScenario, type Scenario, type Shrunk, storyOf } from "@ovnha/simulator/core";
+import { type Scenario, type Shrunk, storyOf } from "@ovnha/simulator/core";
+import { formatScenario } from "@ovnha/simulator/internal/core";
 import { writeOutput } from "../terminal/files.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print } from "../terminal/text.ts";

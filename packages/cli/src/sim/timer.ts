@@ -1,5 +1,5 @@
 /** `ovnha sim timer`: the smallest election timer that rarely mistakes a busy leader for a dead one. */
-import { advise, type TimerAdvice } from "@ovnha/simulator/core";
+import { advise, type TimerAdvice } from "@ovnha/simulator/internal/core";
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import type { CommandContext } from "../command.ts";

@@ -1,7 +1,7 @@
 /** `ovnha sim twin`: runs scenarios on real servers and in the simulator, and compares. */
 import { profileOf } from "@ovnha/raft";
 import { ServerProcess } from "@ovnha/server";
-import { shippedScenarios } from "@ovnha/simulator";
+import { shippedScenarios } from "@ovnha/simulator/internal";
 import {
   type Comparison,
   compare,

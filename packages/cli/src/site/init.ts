@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { replaceFile } from "@ovnha/client/util/edge/files";
-import { ClusterError, type DiscoveredSite, discoverSite, siteFiles, siteHere } from "@ovnha/cluster";
-import { findKubeOvn } from "@ovnha/cluster/kubernetes";
+import { ClusterError, findKubeOvn, siteHere } from "@ovnha/cluster";
+import { type DiscoveredSite, discoverSite, siteFiles } from "@ovnha/cluster/internal";
 import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../terminal/errors.ts";

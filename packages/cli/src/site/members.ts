@@ -1,5 +1,5 @@
 /** Names of members and databases in arguments. */
-import { databaseName, databasesOf, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { databaseName, databasesOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { UsageError } from "../terminal/errors.ts";
 
 /** @throws UsageError if the site has no such member */

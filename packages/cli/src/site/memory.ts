@@ -1,6 +1,6 @@
 /** The memory of a site, in the state folder of the user who runs the command. */
 import type { Site } from "@ovnha/cluster";
-import { SiteMemory, stateFolder } from "@ovnha/operations/site";
+import { SiteMemory, stateFolder } from "@ovnha/operations";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export function memoryOf(site: Site, { environment }: Pick<Terminal, "environment">): SiteMemory {

@@ -1,7 +1,6 @@
 /** Decides which cluster a command is about. */
-import { ClusterError, findSite, parseSite, readSite, type Site, siteHere, siteOfRemotes } from "@ovnha/cluster";
-import { findKubeOvn } from "@ovnha/cluster/kubernetes";
-import { withInterconnect } from "@ovnha/cluster/internal";
+import { ClusterError, findKubeOvn, findSite, readSite, type Site, siteHere, siteOfRemotes } from "@ovnha/cluster";
+import { parseSite, withInterconnect } from "@ovnha/cluster/internal";
 import { RunnerError } from "@ovnha/runner";
 import { UsageError } from "../terminal/errors.ts";
 import type { Terminal } from "../terminal/terminal.ts";

@@ -1,7 +1,6 @@
 /** An `.ovsschema` file or a database file that the command line names. */
 import { stat } from "node:fs/promises";
-import { DbFile } from "@ovnha/dbfile";
-import { schemaOf } from "@ovnha/dbfile/stream";
+import { DbFile, schemaOf } from "@ovnha/dbfile/internal";
 import { type Json, parseJsonExact, parseSchema } from "@ovnha/client/core";
 import { UsageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/read.ts";

@@ -68,7 +68,8 @@ async function schemaOfServer(remote: string, database: string | undefined, term
 
 /** As with `--nb`, an `ssl:` address uses the keys of the site file, if there is one. */
 async function tlsOfSite({ environment }: Terminal): Promise<TlsSource | undefined> {
-  const { findSite, tlsOf } = await import("@ovnha/cluster");
+  const { findSite } = await import("@ovnha/cluster");
+  const { tlsOf } = await import("@ovnha/cluster/internal");
   const site = await findSite(environment);
   return site && tlsOf(site);
 }

@@ -1,6 +1,7 @@
 /** Every finding has advice that a test follows, or an instruction for the operator. No advice leads back to itself. */
 import { readFileSync } from "node:fs";
-import { assess, type FindingCode, FINDINGS } from "@ovnha/cluster/core";
+import { assess, type FindingCode } from "@ovnha/cluster/core";
+import { FINDINGS } from "@ovnha/cluster/internal/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, it } from "vitest";
 import { completeCommands } from "../../src/report/advice.ts";

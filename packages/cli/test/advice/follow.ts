@@ -2,7 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSite } from "@ovnha/cluster";
-import { examine, parseHistory, SiteMemory, stateFolder } from "@ovnha/operations/site";
+import { examine, SiteMemory, stateFolder } from "@ovnha/operations";
+import { parseHistory } from "@ovnha/operations/internal";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { type Loopback, startLoopback } from "@ovnha/testkit/loopback";
 import { writesOn } from "@ovnha/testkit/loopback/content";

@@ -1,5 +1,6 @@
 /** During an outage, the risk and the next command appear once each. */
-import { assess, FINDINGS, type Verdict } from "@ovnha/cluster/core";
+import { assess, type Verdict } from "@ovnha/cluster/core";
+import { FINDINGS } from "@ovnha/cluster/internal/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, it } from "vitest";
 import { adviceOf, advised, withRemedyOf } from "@ovnha/cluster/internal";

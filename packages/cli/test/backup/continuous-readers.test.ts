@@ -3,9 +3,9 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncat
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { chooseBackups, verifyBackups } from "@ovnha/backup";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { createCluster } from "@ovnha/dbfile";
-import { readSourceAt, type SourceAt } from "@ovnha/operations/site";
+import { readSourceAt, type SourceAt } from "@ovnha/operations";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { minute, writeStream } from "../support/database-text.ts";

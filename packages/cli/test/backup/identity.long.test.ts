@@ -1,9 +1,7 @@
 /** Random histories on real servers and a real bucket. Every command must agree with the generator about whose data is whose. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { Keeper } from "@ovnha/operations";
-import type { KeeperDecision } from "@ovnha/operations/core";
-import { stateFolder } from "@ovnha/operations/site";
+import { Keeper, type KeeperDecision, stateFolder } from "@ovnha/operations";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback } from "@ovnha/testkit/loopback";
 import { firstRows } from "@ovnha/testkit/loopback/content";

@@ -5,9 +5,8 @@ import { temporaryFolder } from "@ovnha/testkit";
 import { CID, writeMember } from "@ovnha/testkit/member-files";
 
 import { describe, expect, test } from "vitest";
-import { listBackups, rotate, takeBackup, verifyBackup } from "@ovnha/backup";
-import type { Manifest } from "@ovnha/backup/core";
-import { lossesSince, previousOf } from "@ovnha/backup/core";
+import { listBackups, type Manifest, rotate, takeBackup, verifyBackup } from "@ovnha/backup";
+import { lossesSince, previousOf } from "@ovnha/backup/internal";
 import { run } from "../support/terminal.ts";
 
 const DAY_MS = 86_400_000;

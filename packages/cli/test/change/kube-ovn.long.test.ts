@@ -1,7 +1,7 @@
 /** `ovnha recover` with the commands of the profile kube-ovn, over real ssh, on real servers. */
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { DATABASE_KEYS } from "@ovnha/cluster/core";
+import { DATABASE_KEYS } from "@ovnha/cluster/internal/core";
 import { realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { type KubeOvn, NODES, startKubeOvn } from "@ovnha/testkit/kube-ovn";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";

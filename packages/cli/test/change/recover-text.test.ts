@@ -1,6 +1,7 @@
 /** The command that `ovnha recover` offers next is one that is not refused for the same reason. */
 import type { PlanFinding, RecoveryPlan, Result } from "@ovnha/operations";
-import { parseSite, type Site } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { expect, test } from "vitest";
 import { printEnd, printQuestions } from "../../src/change/recover-text.ts";
 import { fakeTerminal } from "../support/terminal.ts";

@@ -1,5 +1,6 @@
 /** One cause is one finding in the text and on the page. */
-import { assess, groupByCause, type Finding, type FindingCode, FINDINGS } from "@ovnha/cluster/core";
+import { assess, type Finding, type FindingCode } from "@ovnha/cluster/core";
+import { FINDINGS, groupByCause } from "@ovnha/cluster/internal/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";

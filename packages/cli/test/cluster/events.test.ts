@@ -1,5 +1,6 @@
 /** The events of `ovnha watch`. */
-import { assess, emptyHistory, type Observation, track } from "@ovnha/cluster/core";
+import { assess, type Observation, track } from "@ovnha/cluster/core";
+import { emptyHistory } from "@ovnha/cluster/internal/core";
 import { SampleCluster, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 import * as fc from "fast-check";

@@ -1,6 +1,7 @@
 /** The table of `ovnha status`. */
 import { stripVTControlCharacters } from "node:util";
-import { assess, type Observation, readStatusAnswer } from "@ovnha/cluster/core";
+import { assess, type Observation } from "@ovnha/cluster/core";
+import { readStatusAnswer } from "@ovnha/cluster/internal/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { LAB_SAMPLES } from "@ovnha/testkit/status-samples";
 

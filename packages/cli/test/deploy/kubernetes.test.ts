@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { findProfile } from "@ovnha/cluster/core";
+import { findProfile } from "@ovnha/cluster/internal/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { validate } from "dockerfile-utils";
 import { expect, test } from "vitest";

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { observe, readSite, type Site } from "@ovnha/cluster";
-import { drill, type DrillOptions, type DrillPlan, type DrillRecord, planDrill } from "@ovnha/operations/watch";
+import { drill, type DrillOptions, type DrillPlan, type DrillRecord, planDrill } from "@ovnha/operations";
 import { dumpRows, rawCall, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { type ServiceCommands, startServiceCommands } from "@ovnha/testkit/service-commands";

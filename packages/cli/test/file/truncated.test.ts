@@ -2,11 +2,9 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
-import { compact, createCluster } from "@ovnha/dbfile";
-import { countRows, createClusterFiles, flatten } from "@ovnha/dbfile/stream";
-import { readSource } from "@ovnha/operations";
-import { readSourceAt } from "@ovnha/operations/site";
+import { parseSite } from "@ovnha/cluster/internal";
+import { compact, countRows, createCluster, createClusterFiles, flatten } from "@ovnha/dbfile";
+import { readSource, readSourceAt } from "@ovnha/operations";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { addsSwitch, minute, record, SCHEMA } from "../support/database-text.ts";

@@ -1,6 +1,6 @@
 /** The advice in the keeper's alerts. */
 import { siteOfRemotes } from "@ovnha/cluster";
-import type { KeeperDecision } from "@ovnha/operations/core";
+import type { KeeperDecision } from "@ovnha/operations";
 import { expect, it } from "vitest";
 import type { Advice } from "@ovnha/cluster/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";

@@ -1,6 +1,6 @@
 /** The names in the keeper's log, on which programs can rely. */
-import type { KeeperEvent } from "@ovnha/operations/watch";
-import { parseSite } from "@ovnha/cluster";
+import type { KeeperEvent } from "@ovnha/operations";
+import { parseSite } from "@ovnha/cluster/internal";
 import { expect, test } from "vitest";
 import { KeeperLog } from "../../src/keep/log.ts";
 import type { Terminal } from "../../src/terminal/terminal.ts";

@@ -1,5 +1,5 @@
 /** When the keeper checks the protection, and which changes it reports. */
-import type { ProtectionPart } from "@ovnha/operations/watch";
+import type { ProtectionPart } from "@ovnha/operations";
 import { expect, test } from "vitest";
 import { ProtectionWatch } from "../../src/keep/protection.ts";
 

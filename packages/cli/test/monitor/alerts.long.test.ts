@@ -1,7 +1,7 @@
 /** Real servers, ovn-northd, the exporter and Prometheus with the project's rules. `bench/alerts.ts` measures the times. */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { waitFor } from "@ovnha/testkit";
 import { ALARMS, canLab, commandOf, monitorLab, SITE_FILE, startLab } from "@ovnha/testkit/lab";
 import { makePki } from "@ovnha/testkit/pki";

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { observe, readSite } from "@ovnha/cluster";
-import { Examiner, prepareRecovery } from "@ovnha/operations/site";
+import { Examiner, prepareRecovery } from "@ovnha/operations";
 import { realOvs, SCHEMAS, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import { OvnSite } from "./ovn-site.ts";

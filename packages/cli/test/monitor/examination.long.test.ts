@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readSite } from "@ovnha/cluster";
-import { examine, prepareRecovery, stateFolder } from "@ovnha/operations/site";
+import { examine, prepareRecovery, stateFolder } from "@ovnha/operations";
 import { realOvs, runCommand, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";

@@ -3,7 +3,7 @@ import { type ChildProcess, execSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { DATABASE_OF } from "@ovnha/cluster/core";
+import { DATABASE_OF } from "@ovnha/cluster/internal/core";
 import { freePort, runCommand, SCHEMAS, startProcess, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { onTestFinished } from "vitest";
 import type { Notice } from "../../src/report/notices.ts";

@@ -1,8 +1,8 @@
 /** The status page and the one-page runbook as text. `browser.long.test.ts` opens them. */
 import { readFileSync } from "node:fs";
-import { parseSite } from "@ovnha/cluster";
-import { assess, PROFILES } from "@ovnha/cluster/core";
-import { diagnose } from "@ovnha/cluster/internal";
+import { diagnose, parseSite } from "@ovnha/cluster/internal";
+import { assess } from "@ovnha/cluster/core";
+import { PROFILES } from "@ovnha/cluster/internal/core";
 import { CLUSTER_ID, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { onePage } from "../../src/page/one-page.ts";

@@ -1,6 +1,8 @@
 /** Snapshots and sites for the tests of pages. */
-import { parseSite, type Site } from "@ovnha/cluster";
-import { assess, findProfile, type Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import { assess, type Observation } from "@ovnha/cluster/core";
+import { findProfile } from "@ovnha/cluster/internal/core";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import type { Snapshot } from "../../src/page/status-page.ts";
 

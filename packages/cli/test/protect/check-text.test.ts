@@ -1,5 +1,5 @@
 /** The screen of `ovnha protect --check`. */
-import type { ProtectionCheck } from "@ovnha/operations/watch";
+import type { ProtectionCheck } from "@ovnha/operations";
 import { expect, test } from "vitest";
 import { checkText } from "../../src/report/protection.ts";
 

@@ -1,8 +1,9 @@
 /** The protection check and the keeper's Events, with a script in place of kubectl. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Observation, parseSite } from "@ovnha/cluster";
-import { checkProtection } from "@ovnha/operations/watch";
+import type { Observation } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import { checkProtection } from "@ovnha/operations";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";

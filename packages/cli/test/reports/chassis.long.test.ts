@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { observe } from "@ovnha/cluster";
 import { reachOf, readContested } from "@ovnha/cluster/internal";
-import { Examiner, SiteMemory, stateFolder } from "@ovnha/operations/site";
+import { Examiner, SiteMemory, stateFolder } from "@ovnha/operations";
 import { localRunner } from "@ovnha/runner";
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
 import type { Loopback } from "@ovnha/testkit/loopback";

@@ -2,10 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readSite } from "@ovnha/cluster";
-import { explainPaste } from "@ovnha/cluster/paste";
-import { decideKeeper } from "@ovnha/operations/core";
-import { type Examination, examine } from "@ovnha/operations/site";
+import { explainPaste, readSite } from "@ovnha/cluster";
+import { decideKeeper } from "@ovnha/operations/internal";
+import { type Examination, examine } from "@ovnha/operations";
 import { openDatabase } from "@ovnha/client";
 import { realOvs, runCommand, SCHEMAS, waitFor } from "@ovnha/testkit";
 import { type Loopback, ovnha, startLoopback } from "@ovnha/testkit/loopback";

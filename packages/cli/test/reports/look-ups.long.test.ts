@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { observe, readSite } from "@ovnha/cluster";
 import { lookUpRows, reachOf } from "@ovnha/cluster/internal";
-import { examine } from "@ovnha/operations/site";
+import { examine } from "@ovnha/operations";
 import { realOvs } from "@ovnha/testkit";
 import type { Loopback } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";

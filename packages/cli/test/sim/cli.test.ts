@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { VERB_NAMES } from "@ovnha/simulator/core";
+import { VERB_NAMES } from "@ovnha/simulator/internal/core";
 import { parsed, run, runWith } from "../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "ovnha-sim-"));

@@ -1,6 +1,6 @@
 /** The simulator agrees with what was measured on real servers of 3.1.0 and 3.7.1. */
 import { expect, test, vi } from "vitest";
-import { measure } from "@ovnha/simulator/core";
+import { measure } from "@ovnha/simulator/internal/core";
 import { run } from "../support/terminal.ts";
 
 vi.setConfig({ testTimeout: 300_000 });

@@ -1,10 +1,10 @@
 /** Kube-OVN is found with a kubeconfig and nothing else, while no server runs. A script stands in for kubectl. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Observation, parseSite, type Site, siteHere } from "@ovnha/cluster";
-import type { Plan } from "@ovnha/operations";
-import { kubeOvnBlocker } from "@ovnha/operations/site";
-import { findUnprotected } from "@ovnha/operations/watch";
+import { type Observation, type Site, siteHere } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import { findUnprotected, type Plan } from "@ovnha/operations";
+import { kubeOvnBlocker } from "@ovnha/operations/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";

@@ -1,10 +1,9 @@
 /** The services' source of members follows NODE_IPS. A script stands in for kubectl. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readSite, type Site } from "@ovnha/cluster";
+import { findKubeOvn, readSite, type Site } from "@ovnha/cluster";
 import { SiteSource } from "@ovnha/cluster/internal";
-import { findKubeOvn } from "@ovnha/cluster/kubernetes";
-import { stateFolder } from "@ovnha/operations/site";
+import { stateFolder } from "@ovnha/operations";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
 import { beforeEach, expect, test, vi } from "vitest";

@@ -1,7 +1,7 @@
 /** The commands read addresses, durations, sizes and files as people write them. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shippedFiles } from "@ovnha/simulator";
+import { shippedFiles } from "@ovnha/simulator/internal";
 import { removeFolder, SCHEMAS, startCluster, startStandalone, temporaryFolder } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";
 import * as fc from "fast-check";

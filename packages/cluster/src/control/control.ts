@@ -1,5 +1,6 @@
 /** The control commands of ovsdb-server with types. */
-import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft";
+import { checkSafetyOptions } from "@ovnha/client/util/safety-options";
+import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft/internal";
 import { ClusterError } from "../error.ts";
 import { readStatusAnswer } from "../status/parse.ts";
 import type { StatusAnswer } from "../status/types.ts";
@@ -12,7 +13,13 @@ import {
   readStorageStatus,
   readSyncStatus,
 } from "./answers.ts";
-import type { ControlCaller, ControlCallOptions, JsonAnswer, StorageStatus } from "./types.ts";
+import {
+  type ControlCaller,
+  type ControlCallOptions,
+  changesSomething,
+  type JsonAnswer,
+  type StorageStatus,
+} from "./types.ts";
 
 type Options = ControlCallOptions;
 
@@ -33,12 +40,14 @@ export class Control {
   }
 
   /** Sends any command, like `ovs-appctl`. */
-  call(command: string, args: readonly string[] = [], options: Options = {}): Promise<string> {
+  async call(command: string, args: readonly string[] = [], options: Options = {}): Promise<string> {
+    refuseDryRun(command, options);
     return this.#caller.call(command, args, options);
   }
 
   /** Sends any command in JSON mode. Releases before 3.4 answer with text. */
-  callJson(command: string, args: readonly string[] = [], options: Options = {}): Promise<JsonAnswer> {
+  async callJson(command: string, args: readonly string[] = [], options: Options = {}): Promise<JsonAnswer> {
+    refuseDryRun(command, options);
     return this.#caller.callJson(command, args, options);
   }
 
@@ -228,4 +237,9 @@ function inRange(what: string, value: number, min: number, max: number): void {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return;
   const range = max === Number.MAX_SAFE_INTEGER ? `a whole number of at least ${min}` : `from ${min} to ${max}`;
   throw new ClusterError("INVALID_VALUE", `${what} must be ${range}, not ${value}`);
+}
+
+function refuseDryRun(command: string, options: Options): void {
+  const rules = { writes: changesSomething(command) };
+  checkSafetyOptions(command, options, rules, (message) => new ClusterError("INVALID_VALUE", message));
 }

@@ -1,5 +1,6 @@
 /** Why `ovs-appctl`, `ovn-appctl` or `ovsdb-client` got no answer where a runner runs. */
-import { failureOf, RunnerError, type RunResult, signalOf } from "@ovnha/runner";
+import { failureOf, RunnerError, type RunResult } from "@ovnha/runner";
+import { signalOf } from "@ovnha/runner/internal";
 import type { NoAnswerReason } from "../error.ts";
 
 /** A pod could not be reached, and the list of pods shows why. */

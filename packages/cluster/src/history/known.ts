@@ -1,5 +1,5 @@
 /** Which cluster is the valid one, and how much it holds. A loss never replaces what is known. */
-import { majority } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import type { Quorum } from "../quorum/types.ts";
 import { type DatabaseView, isSameId } from "../quorum/view.ts";
 import { type Committed, type DatabaseHistory, EMPTY_DATABASE, type KnownCluster } from "./history.ts";

@@ -1,5 +1,5 @@
 /** Counts votes: which configured servers are alive, and whether they are a majority (Raft thesis, §4.1). */
-import { majority as majorityOf } from "@ovnha/raft";
+import { majority as majorityOf } from "@ovnha/raft/internal";
 import {
   type ConfiguredServer,
   type DatabaseView,

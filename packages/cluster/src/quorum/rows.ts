@@ -1,5 +1,5 @@
 /** What the rows of `_Server` show about the quorum. They list no members, so the observed ones may be only some of them. */
-import { majority } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import type { QuorumState } from "./types.ts";
 import type { DatabaseView } from "./view.ts";
 

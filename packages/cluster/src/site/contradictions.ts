@@ -2,8 +2,8 @@
  * Mistakes of a site file that show only when its parts are compared. The checks take what is well-formed and skip the rest,
  * so that these mistakes are listed together with those of the schema.
  */
+import { nearestWord } from "@ovnha/client/util/nearest-word";
 import { ClusterError } from "../error.ts";
-import { nearestWord } from "@ovnha/client/internal";
 import { databaseName, MEMBERS_MAX } from "./targets.ts";
 import { aimFile, type KubernetesPlace } from "./aim.ts";
 import type { KeyPath, Mistake } from "./mistakes.ts";

@@ -1,6 +1,6 @@
 /** Turns what the schema of the site file refuses into sentences with a cause and a remedy. */
+import { nearestWord } from "@ovnha/client/util/nearest-word";
 import { z } from "zod";
-import { nearestWord } from "@ovnha/client/internal";
 import { siteSchema } from "./schema.ts";
 
 export type KeyPath = readonly PropertyKey[];

@@ -1,6 +1,6 @@
 /** The kinds of values in a site file. Each message is the rest of a sentence about the key, with the remedy. */
 import { parseEndpoint, parseRemotes } from "@ovnha/client/core";
-import { addressFault, ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft";
+import { addressFault, ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft/internal";
 import { z } from "zod";
 import { hostInAddress, hostOf } from "../address.ts";
 import { parseDuration } from "../input/quantities.ts";

@@ -9,7 +9,9 @@ import {
   withoutSiteFile,
   type WithRemedy,
 } from "../../src/advice/advice.ts";
-import { assess, explainPaste, FINDINGS, groupByCause, type MemberObservation } from "../../src/core.ts";
+import { assess, explainPaste, type MemberObservation } from "../../src/core.ts";
+import { FINDINGS } from "../../src/findings/index.ts";
+import { groupByCause } from "../../src/verdict/causes.ts";
 import { NOTICES } from "../../src/notices/notices.ts";
 
 import { adviceIn } from "../paste/samples.ts";

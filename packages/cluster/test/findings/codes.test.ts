@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { assess, type Expected, type Finding, FINDINGS } from "../../src/index.ts";
+import { FINDINGS } from "../../src/findings/index.ts";
+import { assess, type Expected, type Finding } from "../../src/index.ts";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { CASES, OVER_TIME } from "./cases.ts";
 import { INCIDENTS } from "./incidents.ts";

@@ -1,6 +1,6 @@
 /** How much of a log is read: the work for a line is bounded, whoever wrote it. */
 import { describe, expect, it } from "vitest";
-import { FINDINGS } from "../../src/index.ts";
+import { FINDINGS } from "../../src/findings/index.ts";
 import { LINE_CHARACTERS_MAX, recentLines } from "../../src/observe/log-lines.ts";
 import { AT_MS } from "@ovnha/testkit/sample-cluster";
 

@@ -1,5 +1,6 @@
+import { nearestWord } from "@ovnha/client/util/nearest-word";
 import { expect, test } from "vitest";
-import { nearestWord, parseDuration, parseSize } from "../../src/core.ts";
+import { parseDuration, parseSize } from "../../src/input/quantities.ts";
 
 test.each([
   ["250us", 0.25],

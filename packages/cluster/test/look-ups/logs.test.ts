@@ -8,7 +8,7 @@ import { linesOf } from "../../src/observe/log-lines.ts";
 import { lookUpElections } from "../../src/observe/look-ups/elections.ts";
 import { failedNamesIn } from "../../src/observe/look-ups/host-names.ts";
 import { lookUpPeers } from "../../src/observe/look-ups/peers.ts";
-import { explainPaste } from "../../src/paste.ts";
+import { explainPaste } from "../../src/index.ts";
 import { withLog, withoutLinks } from "../findings/start-cases.ts";
 
 const STARTED = "vlog|INFO|opened log file /var/log/ovn/ovsdb-server-nb.log";

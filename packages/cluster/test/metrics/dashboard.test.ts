@@ -1,7 +1,7 @@
 /** `OVNHA_UPDATE=1` writes the dashboard. A long test of the command line runs its queries on a real Prometheus. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { METRICS } from "../../src/metrics.ts";
+import { METRICS } from "../../src/metrics/exposition.ts";
 import { DASHBOARD } from "./dashboard.ts";
 
 const FILE = new URL("../../grafana/ovn-cluster.json", import.meta.url);

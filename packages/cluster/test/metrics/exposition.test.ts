@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { assess } from "../../src/index.ts";
-import { expose, METRICS } from "../../src/metrics.ts";
+import { expose } from "../../src/metrics.ts";
+import { METRICS } from "../../src/metrics/exposition.ts";
 import { SampleCluster, changeRow, rowsOnly, noAnswer } from "@ovnha/testkit/sample-cluster";
 import { LAB_SAMPLES, memberOf, observationOf } from "@ovnha/testkit/status-samples";
 

@@ -1,7 +1,7 @@
 /** How processes have ended, from logs that ovsdb-server 3.1.0 wrote. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { crashLoopOf, lastErrorOf } from "../../src/core.ts";
+import { crashLoopOf, lastErrorOf } from "../../src/observe/crashes.ts";
 import { linesOf, ofPresentServer } from "../../src/observe/log-lines.ts";
 
 const recorded = (name: string): string =>

@@ -5,8 +5,8 @@ import { localRunner } from "@ovnha/runner";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { usePath } from "@ovnha/testkit/client-path";
 import { afterAll, expect, test } from "vitest";
-import { parseSite } from "../../src/index.ts";
-import { readStoppedNorthd } from "../../src/internal.ts";
+import { parseSite } from "../../src/site/parse.ts";
+import { readStoppedNorthd } from "../../src/observe/surroundings/edge/northd-container.ts";
 
 const folder = temporaryFolder();
 afterAll(() => removeFolder(folder));

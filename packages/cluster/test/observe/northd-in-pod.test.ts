@@ -1,7 +1,7 @@
 import { RunnerError } from "@ovnha/runner";
 import { expect, test } from "vitest";
 import { PodError } from "../../src/control/tool-failure.ts";
-import { callNorthd } from "../../src/internal.ts";
+import { callNorthd } from "../../src/observe/surroundings/edge/northd.ts";
 
 test.each([
   ["NO_POD", "stopped"],

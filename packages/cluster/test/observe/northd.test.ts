@@ -2,12 +2,15 @@
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { observe, parseSite, unixctl } from "../../src/index.ts";
+import { observe, unixctl } from "../../src/index.ts";
+import { parseSite } from "../../src/site/parse.ts";
 import type { NorthdSample } from "../../src/metrics.ts";
 import { localRunner, type Runner } from "@ovnha/runner";
 import { ovsdbTransact, realOvs, SCHEMAS, startProcess, startStandalone, waitFor } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
-import { askReading, northdSample, reachOf } from "../../src/internal.ts";
+import { northdSample } from "../../src/metrics/northd-sample.ts";
+import { reachOf } from "../../src/observe/surroundings/edge/questions.ts";
+import { askReading } from "../../src/observe/surroundings/edge/translation.ts";
 import { cpuLine, logOf } from "../two-databases.ts";
 
 test.skipIf(realOvs() === "skip").each(["socket", "ovs-appctl"])(

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { changesSince, hasChanged } from "../../src/observe/changes.ts";
+import { changesBetween, changesSince, hasChanged } from "../../src/observe/changes.ts";
 import { targetsOf } from "../../src/site/targets.ts";
 import { changed, dueMs, newPace } from "../../src/observe/pace.ts";
 import { readServerAnswer } from "../../src/observe/server-row.ts";
-import { changesBetween, type MemberObservation, type Observation, parseClusterStatus } from "../../src/index.ts";
+import { type MemberObservation, type Observation, parseClusterStatus } from "../../src/index.ts";
 
 const STATUS = (role: string, term: number): string => `a1b2
 Name: OVN_Northbound

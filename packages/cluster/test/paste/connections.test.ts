@@ -1,6 +1,7 @@
 /** Failed listens, failed connections and schema mismatches in pasted logs. */
 import { expect, test } from "vitest";
-import { explainPaste, FINDINGS } from "../../src/core.ts";
+import { explainPaste } from "../../src/core.ts";
+import { FINDINGS } from "../../src/findings/index.ts";
 import { codesOf } from "./samples.ts";
 
 const logOf = (...texts: string[]): string =>

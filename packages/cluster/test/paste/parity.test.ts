@@ -1,7 +1,8 @@
 /** Whatever a live examination concludes from the log of a server, a paste concludes too. notices.test.ts does the same for clients. */
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { explainPaste, FINDINGS } from "../../src/core.ts";
+import { explainPaste } from "../../src/core.ts";
+import { FINDINGS } from "../../src/findings/index.ts";
 import { CASES } from "../findings/cases.ts";
 import { codesOf, outputsOf, SESSIONS } from "./samples.ts";
 

@@ -2,7 +2,9 @@
 import { AT_MS, addressOf, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { assess, explainPaste, type Finding, formatClusterStatus, groupByCause, statusOf } from "../../src/core.ts";
+import { assess, explainPaste, type Finding, formatClusterStatus } from "../../src/core.ts";
+import { statusOf } from "../../src/observe/types.ts";
+import { groupByCause } from "../../src/verdict/causes.ts";
 import { timedLog } from "../findings/log-cases.ts";
 import { adviceIn, codesOf } from "./samples.ts";
 

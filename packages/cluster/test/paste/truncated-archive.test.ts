@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { explainPaste, readPastes } from "../../src/paste.ts";
+import { explainPaste, readPastes } from "../../src/index.ts";
 import { STATUSES } from "./samples.ts";
 
 test.each([100, 3_000, 10_000])("a truncated tar.gz is read up to the cut in a log of %i lines", async (length) => {

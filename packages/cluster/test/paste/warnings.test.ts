@@ -3,8 +3,8 @@ import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { assess, track } from "../../src/core.ts";
-import { findLogWarnings } from "../../src/internal.ts";
-import { explainPaste } from "../../src/paste.ts";
+import { findLogWarnings } from "../../src/paste/server-logs.ts";
+import { explainPaste } from "../../src/index.ts";
 import { timedLog } from "../findings/log-cases.ts";
 import { dropOf } from "../findings/start-cases.ts";
 

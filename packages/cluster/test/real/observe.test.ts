@@ -9,13 +9,11 @@ import {
   type DatabaseObservation,
   formatClusterStatus,
   type MemberObservation,
-  observe,
   type Observation,
+  observe,
   parseClusterStatus,
-  serverRowOf,
-  statusOf,
 } from "../../src/index.ts";
-import { answered } from "../../src/observe/types.ts";
+import { answered, serverRowOf, statusOf } from "../../src/observe/types.ts";
 
 const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"] as const;
 

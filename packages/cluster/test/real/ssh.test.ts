@@ -4,8 +4,10 @@ import { realOvs } from "@ovnha/testkit";
 import { startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { startSshd } from "@ovnha/testkit/sshd";
 import { afterAll, expect, it } from "vitest";
-import { isFrozen, showsStopped, viewDatabase } from "../../src/core.ts";
-import { type DatabaseObservation, observe, parseSite } from "../../src/index.ts";
+import { isFrozen, showsStopped } from "../../src/core.ts";
+import { viewDatabase } from "../../src/quorum/view.ts";
+import { type DatabaseObservation, observe } from "../../src/index.ts";
+import { parseSite } from "../../src/site/parse.ts";
 
 const sshd = realOvs() === "present" ? await startSshd() : undefined;
 afterAll(() => sshd?.[Symbol.asyncDispose]());

@@ -1,6 +1,7 @@
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ObservedChange, serverRowOf, statusOf, watch, type WatchUpdate } from "../../src/index.ts";
+import { type ObservedChange, watch, type WatchUpdate } from "../../src/index.ts";
+import { serverRowOf, statusOf } from "../../src/observe/types.ts";
 
 const [NB, SB] = ["OVN_Northbound", "OVN_Southbound"] as const;
 

@@ -3,7 +3,8 @@ import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { discoverSite, parseSite } from "../../src/index.ts";
+import { discoverSite } from "../../src/reach/edge/discover.ts";
+import { parseSite } from "../../src/site/parse.ts";
 
 const status = (name: string, port: number): string => `a508
 Name: ${name}

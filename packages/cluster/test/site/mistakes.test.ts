@@ -2,7 +2,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";
-import { ClusterError, parseSite } from "../../src/index.ts";
+import { ClusterError } from "../../src/index.ts";
+import { parseSite } from "../../src/site/parse.ts";
 
 const parse = (text: string) => ({ ...parseSite(text, "s"), text: undefined });
 

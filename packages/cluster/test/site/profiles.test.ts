@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { ClusterError, parseSite } from "../../src/index.ts";
+import { ClusterError } from "../../src/index.ts";
+import { parseSite } from "../../src/site/parse.ts";
 import { DATABASE_KEYS, fillCommand, fillCommands, folderOf } from "../../src/site/profile.ts";
 import { findProfile, PROFILES } from "../../src/site/profiles.ts";
 import { recognizeProfile } from "../../src/site/which-profile.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { accessesOf, parseSite } from "../../src/index.ts";
+import { accessesOf } from "../../src/reach/edge/access.ts";
+import { parseSite } from "../../src/site/parse.ts";
 
 test("a control socket that two members of this machine name for the interconnection is used for neither", () => {
   const controlsOf = (...controls: readonly string[]): unknown[] => {

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
-import { accessesOf, hostRunners, parseSite } from "../../src/index.ts";
+import { accessesOf } from "../../src/reach/edge/access.ts";
+import { hostRunners } from "../../src/reach/edge/runners.ts";
+import { parseSite } from "../../src/site/parse.ts";
 
 it("sudo applies to the hosts of the members, unless a member says otherwise", () => {
   const text =

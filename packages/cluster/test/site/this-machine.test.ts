@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseSite } from "../../src/index.ts";
+import { parseSite } from "../../src/site/parse.ts";
 import { placeOf } from "../../src/reach/edge/this-machine.ts";
 
 test.each([

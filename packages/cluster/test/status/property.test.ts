@@ -2,7 +2,8 @@ import { anyText } from "@ovnha/testkit/any-text";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ClusterError, formatClusterStatus, parseClusterStatus, readStatusAnswer } from "../../src/core.ts";
+import { ClusterError, formatClusterStatus, parseClusterStatus } from "../../src/core.ts";
+import { readStatusAnswer } from "../../src/status/parse.ts";
 import { SAMPLES } from "@ovnha/testkit/status-samples";
 import { anyStatus } from "../support/statuses.ts";
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type ClusterStatus, formatClusterStatus, parseClusterStatus, readStatusAnswer } from "../../src/core.ts";
+import { type ClusterStatus, formatClusterStatus, parseClusterStatus } from "../../src/core.ts";
+import { readStatusAnswer } from "../../src/status/parse.ts";
 import { LAB_SAMPLES, type Sample, type SampleFacts, SAMPLES } from "@ovnha/testkit/status-samples";
 
 function factsOf(status: ClusterStatus): SampleFacts {

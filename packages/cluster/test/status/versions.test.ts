@@ -5,7 +5,8 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { type ClusterStatus, formatClusterStatus, parseClusterStatus, readStatusAnswer } from "../../src/core.ts";
+import { type ClusterStatus, formatClusterStatus, parseClusterStatus } from "../../src/core.ts";
+import { readStatusAnswer } from "../../src/status/parse.ts";
 
 type Facts = {
   readonly sid: string;

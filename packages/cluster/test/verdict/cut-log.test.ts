@@ -1,7 +1,8 @@
 /** A log that has lost committed entries, and what only looks like it. */
 import { AT_MS, CLUSTER_ID, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { EMPTY_DATABASE, type History, track } from "../../src/core.ts";
+import { type History, track } from "../../src/core.ts";
+import { EMPTY_DATABASE } from "../../src/history/history.ts";
 
 /** The sample cluster is in term 7, and its log ends with entry 100. */
 function knowing(index: number, term: number, atMs = AT_MS - 60_000, clusterId = CLUSTER_ID): History {

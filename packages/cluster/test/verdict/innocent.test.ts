@@ -2,7 +2,8 @@
 import { AT_MS, idOf, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
 import type { NoAnswerReason } from "../../src/error.ts";
-import { assess, emptyHistory, track } from "../../src/index.ts";
+import { emptyHistory } from "../../src/history/history.ts";
+import { assess, track } from "../../src/index.ts";
 
 const findingsOf = (built: SampleCluster) => assess(built.observation()).databases[0]?.findings ?? [];
 

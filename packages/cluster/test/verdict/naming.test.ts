@@ -1,6 +1,7 @@
 /** Whose id a silent one is: known, or not said. */
 import { describe, expect, it } from "vitest";
-import { assess, emptyHistory, type Observation, track, type Voter } from "../../src/index.ts";
+import { emptyHistory } from "../../src/history/history.ts";
+import { assess, type Observation, track, type Voter } from "../../src/index.ts";
 import { addressOf, SampleCluster, keyOf, nameOf, shortOf } from "@ovnha/testkit/sample-cluster";
 
 const hosts = (built: SampleCluster, host = (index: number): string => `10.0.0.${index}`): SampleCluster => {

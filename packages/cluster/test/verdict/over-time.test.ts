@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { emptyHistory, type FindingCode, type History, track } from "../../src/index.ts";
+import { emptyHistory } from "../../src/history/history.ts";
+import { type FindingCode, type History, track } from "../../src/index.ts";
 import { addressOf, SampleCluster, idOf, keyOf, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 /** Judged again and again, `stepMs` apart. */

@@ -1,6 +1,7 @@
 /** What `--nb` and `--sb` alone can show: rows of `_Server`, and no status at all. */
 import { describe, expect, it } from "vitest";
-import { assess, type DatabaseVerdict, emptyHistory, type Health, track } from "../../src/index.ts";
+import { emptyHistory } from "../../src/history/history.ts";
+import { assess, type DatabaseVerdict, type Health, track } from "../../src/index.ts";
 import { SampleCluster, changeRow, CLUSTER_ID, rowsOnly, noAnswer, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 function judged(built: SampleCluster): DatabaseVerdict {

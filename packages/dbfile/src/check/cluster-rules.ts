@@ -1,5 +1,6 @@
 /** Rules that hold between the files of one cluster (thesis Figure 3.2 and §4.1). */
-import { majority, type Servers } from "@ovnha/raft";
+import type { Servers } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import { type FileFinding, finding } from "./finding.ts";
 import { compareLogs, type Entries } from "./log-matching.ts";
 import type { MemberLog } from "./member-log.ts";

@@ -1,16 +1,12 @@
 /** The log in one member's file, and what is wrong with it without comparing it with others. */
 import { ZERO_UUID } from "@ovnha/client/core";
+import type { EntryRecord, Header, LogRecord, MemberHeader, Servers } from "@ovnha/raft";
 import {
   ELECTION_TIMER_DEFAULT_MS,
   ELECTION_TIMER_MAX_MS,
   ELECTION_TIMER_MIN_MS,
-  type EntryRecord,
-  type Header,
   isOnlyMember,
-  type LogRecord,
-  type MemberHeader,
-  type Servers,
-} from "@ovnha/raft";
+} from "@ovnha/raft/internal";
 import { Budget } from "../budget.ts";
 import type { Damage } from "../record/record.ts";
 import { EntryTable } from "./entries.ts";

@@ -1,5 +1,5 @@
 /** Which of some files a recovery should start from, and what each would lose. */
-import { majority } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import type { FileFinding } from "./finding.ts";
 import { compareLastLog, currentServers } from "./cluster-rules.ts";
 import type { MemberLog } from "./member-log.ts";

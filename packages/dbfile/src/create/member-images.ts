@@ -1,6 +1,5 @@
 /** The headers and first records of all members of a new cluster. */
 import { createClusterImage, type DiskImage } from "@ovnha/raft";
-import { forwarded } from "../arguments.ts";
 import { DbFileError } from "../error.ts";
 import { checkElectionTimer, checkId, checkIndex, checkServers } from "./new-member.ts";
 
@@ -34,6 +33,6 @@ export function memberImages(cluster: Cluster): (name: string) => DiskImage[] {
   const timer = timerMs === undefined ? {} : { electionTimerMs: timerMs };
   return (name) =>
     checked.map(({ serverId: sid, localAddress: address, servers }) =>
-      createClusterImage(forwarded({ sid, cid, eid, servers, index, name, address, data: null, ...timer })),
+      createClusterImage({ sid, cid, eid, servers, index, name, address, data: null, ...timer }),
     );
 }

@@ -1,6 +1,6 @@
 /** Checks the arguments for the file of a new member, as ovsdb-tool and ovsdb-server do. */
 import { isUuid, ZERO_UUID } from "@ovnha/client/core";
-import { addressFault, ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft";
+import { addressFault, ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft/internal";
 import { DbFileError } from "../error.ts";
 
 /** @throws DbFileError `ARGUMENT` */

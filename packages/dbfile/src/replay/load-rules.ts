@@ -1,5 +1,5 @@
 /** What ovsdb-server requires of a schema and of the first rows under it, besides a valid syntax. */
-import { addressFault } from "@ovnha/raft";
+import { addressFault } from "@ovnha/raft/internal";
 import { Budget } from "../budget.ts";
 import { checkContent } from "../content/check-content.ts";
 import { DbFileError } from "../error.ts";

@@ -1,13 +1,7 @@
 /** Reads a whole file once, and keeps only ids, the state of the log, and the end of the readable part. */
 import { ZERO_UUID } from "@ovnha/client/core";
-import {
-  ELECTION_TIMER_DEFAULT_MS,
-  type EntryRecord,
-  isOnlyMember,
-  type JoiningHeader,
-  type MemberHeader,
-  type Servers,
-} from "@ovnha/raft";
+import type { EntryRecord, JoiningHeader, MemberHeader, Servers } from "@ovnha/raft";
+import { ELECTION_TIMER_DEFAULT_MS, isOnlyMember } from "@ovnha/raft/internal";
 import { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
 import { EntryPlaces } from "./entry-places.ts";

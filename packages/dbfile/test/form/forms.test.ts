@@ -6,7 +6,8 @@ import * as zlib from "node:zlib";
 import { temporaryFolder } from "@ovnha/testkit";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { DbFile, DbFileError, inspect, openDbFile, rank } from "../../src/index.ts";
+import { DbFile } from "../../src/file/edge/db-file.ts";
+import { DbFileError, inspect, openDbFile, rank } from "../../src/index.ts";
 import { CLUSTER, STANDALONE } from "../support/samples.ts";
 
 const has = (programs: string): boolean =>

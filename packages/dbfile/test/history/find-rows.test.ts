@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { findRows, type FoundRow } from "../../src/stream.ts";
+import { findRows, type FoundRow } from "../../src/index.ts";
 import { dbFile, fileBytes } from "../support/memory-file.ts";
 import { at, row, SCHEMA, STANDALONE } from "../support/samples.ts";
 

@@ -15,6 +15,7 @@ import {
   waitFor,
 } from "@ovnha/testkit";
 import { openRecording } from "@ovnha/testkit/recording";
+import { lockState } from "../../src/file/edge/lock.ts";
 import {
   checkCluster,
   createCluster,
@@ -22,7 +23,6 @@ import {
   DbFileError,
   type FileRow,
   joinCluster,
-  lockState,
 } from "../../src/index.ts";
 import { LAB, operations } from "../support/lab.ts";
 import { digest, fileRows, ovsdbTool, type Rows, servedRows, serverRows, toolCheck } from "../support/oracle.ts";

@@ -4,9 +4,17 @@ import { join } from "node:path";
 import { temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
 import { RecordSieve } from "../../src/check/record-sieve.ts";
-import { checkCluster, clusterToStandalone, countRows, inspect, quickCheck, rank, replay } from "../../src/index.ts";
+import {
+  checkCluster,
+  clusterToStandalone,
+  countRows,
+  createClusterFiles,
+  inspect,
+  quickCheck,
+  rank,
+  replay,
+} from "../../src/index.ts";
 import { transactionAnnotations } from "../../src/record/annotations.ts";
-import { createClusterFiles } from "../../src/stream.ts";
 import { CID, eid, row, SCHEMA, SID } from "../support/samples.ts";
 import { rawRecord } from "../support/unusual.ts";
 

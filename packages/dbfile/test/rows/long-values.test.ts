@@ -11,7 +11,8 @@ import {
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checkContent, type ContentFault, DatabaseContent } from "../../src/core.ts";
+import { checkContent, type ContentFault } from "../../src/core.ts";
+import { DatabaseContent } from "../../src/rows/database-content.ts";
 import { decodeInSlices, diffInSlices, rowPieces, SLICE_ELEMENTS } from "../../src/rows/long-values.ts";
 import { readUuidText } from "../../src/rows/uuid-bytes.ts";
 import { finish, parseInSlices, sameJson, SLICE_BYTES, textPieces } from "../../src/scan/slices.ts";

@@ -5,6 +5,7 @@ import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { damagedBytes, makeHostileFiles } from "@ovnha/testkit/hostile-files";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { lockState } from "../../src/file/edge/lock.ts";
 import {
   checkCluster,
   clusterToStandalone,
@@ -14,7 +15,6 @@ import {
   diff,
   history,
   inspect,
-  lockState,
   rank,
   readRecords,
   replay,

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { Json } from "@ovnha/client/core";
 import { stringifyJson } from "@ovnha/client/core";
-import { DbFile } from "../../src/index.ts";
+import { DbFile } from "../../src/file/edge/db-file.ts";
 import { formatRecord, type Magic } from "../../src/record/record.ts";
 import type { ReadableFile } from "../../src/file/edge/file.ts";
 

@@ -1,5 +1,5 @@
 /** The commands with which an operator restarts ovn-northd on every member without losing a database server. */
-import type { Site, SiteMember } from "@ovnha/cluster/core";
+import type { Site, SiteMember } from "@ovnha/cluster/internal/core";
 
 type Command = readonly string[];
 

@@ -1,5 +1,5 @@
 /** How old the last periodic backup may be. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 
 /** A nightly backup may be two hours late. */
 const AGE_MAX_HOURS = 26;

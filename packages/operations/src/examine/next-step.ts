@@ -1,14 +1,6 @@
 /** What `ovnha recover` would do about the problems that an examination has found. */
-import {
-  DATABASE_NAMES,
-  type Finding,
-  type FindingCause,
-  type FoundNotice,
-  groupByCause,
-  type Site,
-  type Verdict,
-  weightOf,
-} from "@ovnha/cluster/core";
+import type { Finding, FoundNotice, Verdict } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type FindingCause, groupByCause, type Site, weightOf } from "@ovnha/cluster/internal/core";
 import { adviceWithout, recommends, urgentRemedy } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import { NEEDS_HOST_ACCESS } from "../plan/site-file-advice.ts";

@@ -1,5 +1,6 @@
 /** The few facts about an outage that an operator needs first: its causes, and what it puts at risk. */
-import { type DatabaseVerdict, type FoundNotice, type Health, type Verdict, weightOf } from "@ovnha/cluster/core";
+import type { DatabaseVerdict, FoundNotice, Health, Verdict } from "@ovnha/cluster/core";
+import { weightOf } from "@ovnha/cluster/internal/core";
 import { isCostly, NOTICES, worstCauses } from "@ovnha/cluster/internal";
 import type { NextStep } from "./next-step.ts";
 

@@ -1,6 +1,6 @@
 /** Removes from an examination's remedies the commands that their planners would refuse now. */
-import { type FoundNotice, groupByCause } from "@ovnha/cluster/core";
-import type { FindingCause, Verdict } from "@ovnha/cluster/core";
+import type { FoundNotice, Verdict } from "@ovnha/cluster/core";
+import { type FindingCause, groupByCause } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, commandLine, commandOfWords, withRemedyOf } from "@ovnha/cluster/internal";
 import { type AdviceFacts, checkAdvice, checkCommand } from "../planners/check-advice.ts";
 

@@ -1,5 +1,5 @@
 /** Which client addresses must still work at the end of an operation, and how to reopen one that does not. */
-import type { DatabaseKey, Site } from "@ovnha/cluster/core";
+import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import { hostInAddress, networkEndpoint, ownPortOf, portOf } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";

@@ -17,7 +17,7 @@
  * - If a bare majority starts first, its servers can still time out while loading, and the last member loads later.
  * - A transfer with a higher term deposes a leader that was elected while the message was in transit.
  */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 
 /** The term of a new database file. An election increments the term first, so this term never has a leader. */
 const FIRST_TERM = 1;

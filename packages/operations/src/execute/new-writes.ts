@@ -1,5 +1,6 @@
 /** Decides from the members' files whether clients have written to the clusters that a plan has created. */
-import { DATABASE_NAMES, diskOf, type Observation } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, diskOf } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../plan/plan.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** The table of everything that the keeper can do. docs/reference/keeper-rules.md is generated from it. */
-import type { KeeperRight } from "@ovnha/cluster/core";
+import type { KeeperRight } from "@ovnha/cluster/internal/core";
 import { KEYS } from "./attempts.ts";
 import {
   liveMembersVisible,

@@ -1,5 +1,5 @@
 /** Keeps a continuous backup from preventing a rebuild. The backup follows the leader, so it is often ahead of a survivor. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { continuousBackupOf } from "../planners/recover/continuous.ts";
 import { type Decision, isSavedFile } from "../steps/decision.ts";
 import type { SourceFacts } from "../survey/facts.ts";

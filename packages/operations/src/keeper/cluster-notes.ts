@@ -1,6 +1,7 @@
 /** Decides what the keeper tells the backup processes that share its backup directory. */
 import type { ClusterNote } from "@ovnha/backup/internal";
-import { type History, type Observation, statusOf } from "@ovnha/cluster/core";
+import type { History, Observation } from "@ovnha/cluster/core";
+import { statusOf } from "@ovnha/cluster/internal/core";
 import { clusterIdOf, presentClusters } from "../survey/identity-records.ts";
 
 /** Returns a note for each cluster on the members. Only a leader's timer counts, because another member's may be outdated. */

@@ -1,5 +1,5 @@
 /** Everything that one decision of the keeper is based on: the facts, and what the recovery planner concludes from them. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { RecoveryFacts } from "../planners/recover/plan.ts";
 import type { Decision } from "../steps/decision.ts";
 import type { Replacement } from "./replacement.ts";

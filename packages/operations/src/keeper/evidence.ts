@@ -1,5 +1,6 @@
 /** Measures how long each need has been observed without a break. */
-import { elapsedBetween, type Observation } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { elapsedBetween } from "@ovnha/cluster/internal/core";
 
 export const SIGHTINGS_MIN = 3;
 /** A longer gap between two observations restarts the evidence time, in ms. */

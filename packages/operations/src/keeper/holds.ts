@@ -1,5 +1,5 @@
 /** Builds the plans that keep wiped members down until a rebuild or restore, and that let them run again if none can follow. */
-import { HERE } from "@ovnha/cluster/core";
+import { HERE } from "@ovnha/cluster/internal/core";
 import { step } from "../plan/step.ts";
 import { repairContext } from "../planners/recover/steps.ts";
 import { control, controlEffects, run, type Target } from "../steps/context.ts";

@@ -1,5 +1,5 @@
 /** What the site file allows the keeper. */
-import type { KeeperRight, Site } from "@ovnha/cluster/core";
+import type { KeeperRight, Site } from "@ovnha/cluster/internal/core";
 import { KEEPER_DEFAULTS } from "../survey/keeper-defaults.ts";
 
 /** Returns the keeper's limits, with defaults for those that the site file omits. */

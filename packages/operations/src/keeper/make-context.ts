@@ -1,5 +1,6 @@
 /** Derives the context of one decision from the keeper's facts. */
-import { diskOf, hostOf, type Observation, type Site, statusOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { diskOf, hostOf, type Site, statusOf } from "@ovnha/cluster/internal/core";
 import { unfinishedRecords } from "../plan/record.ts";
 import { decide } from "../planners/recover/decide.ts";
 import { type Decision, isInDoubt } from "../steps/decision.ts";

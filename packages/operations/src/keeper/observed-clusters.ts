@@ -1,11 +1,6 @@
 /** What a keeper learns about the site's cluster in each round, to decide later whether a surviving file has the newest data. */
-import {
-  type History,
-  type MemberObservation,
-  type Observation,
-  type ServerRow,
-  serverRowOf,
-} from "@ovnha/cluster/core";
+import type { History, MemberObservation, Observation, ServerRow } from "@ovnha/cluster/core";
+import { serverRowOf } from "@ovnha/cluster/internal/core";
 import { memberServerIds, statusesOfCluster, unknownServerIds } from "../survey/unknown-servers.ts";
 import { raftMembersOf } from "../survey/raft-members.ts";
 

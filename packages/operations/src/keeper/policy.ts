@@ -1,5 +1,5 @@
 /** What a keeper does next: one pure function. `ovnha keep` and the simulation in `npm run proof:keeper` both call it. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { ACTIONS } from "./actions.ts";
 import { authorize, checkPreconditions, needOf, silencesOf } from "./authorize.ts";
 import { chooseContext } from "./choose-context.ts";

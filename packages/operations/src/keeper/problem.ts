@@ -1,5 +1,5 @@
 /** Describes a fault that no action of the keeper can repair. */
-import { folderOf, weightOf } from "@ovnha/cluster/core";
+import { folderOf, weightOf } from "@ovnha/cluster/internal/core";
 import { checkTasks } from "../planners/check-advice.ts";
 import { restoredBackup } from "../planners/recover/continuous.ts";
 import { summarize } from "../planners/recover/summary.ts";

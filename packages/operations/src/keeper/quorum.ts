@@ -1,5 +1,5 @@
 /** Whether the site's own cluster can commit, for the events `no-quorum` and `quorum`. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { isStopped } from "../survey/conditions.ts";
 import type { Server } from "../survey/server.ts";
 import type { Situation } from "../survey/situation.ts";

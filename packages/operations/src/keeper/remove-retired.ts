@@ -1,5 +1,5 @@
 /** Proposes the removal of a retired Kube-OVN master's voters, with the steps and checks of `ovnha kick`. */
-import { hostOf } from "@ovnha/cluster/core";
+import { hostOf } from "@ovnha/cluster/internal/core";
 import { type KickPlan, planKick } from "../planners/kick.ts";
 import { isWhole } from "../survey/server.ts";
 import type { Situation } from "../survey/situation.ts";

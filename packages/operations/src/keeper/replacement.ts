@@ -1,5 +1,5 @@
 /** What the keeper knows about a Kube-OVN master that is being replaced. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { compareMasters, type MasterComparison, type RepairObstacles } from "@ovnha/cluster/internal";
 import { type Situation, situationsOf } from "../survey/situation.ts";
 import { hasOtherCluster } from "./quorum.ts";

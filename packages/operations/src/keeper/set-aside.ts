@@ -1,5 +1,5 @@
 /** Finds the Northbound files that an action takes out of service. They may hold acknowledged writes that the real cluster lacks. */
-import { DATABASE_NAMES, diskOf, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, diskOf, type Site } from "@ovnha/cluster/internal/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";
 import { memberOf, pathsOf } from "../plan/site.ts";

@@ -1,5 +1,6 @@
 /** The input and the output of the keeper's policy. */
-import type { KeeperRight, Verdict } from "@ovnha/cluster/core";
+import type { Verdict } from "@ovnha/cluster/core";
+import type { KeeperRight } from "@ovnha/cluster/internal/core";
 import type { RepairObstacles, SetAsideWrites } from "@ovnha/cluster/internal";
 import type { ClusterDoubt } from "@ovnha/cluster/internal";
 import type { Plan } from "../plan/plan.ts";

@@ -1,5 +1,6 @@
 /** Tells a disk that was wiped from one that is not mounted yet. In both cases the folder is empty, but the second still has the rows. */
-import { type DiskFacts, diskOf, type History, type Observation } from "@ovnha/cluster/core";
+import type { DiskFacts, History, Observation } from "@ovnha/cluster/core";
+import { diskOf } from "@ovnha/cluster/internal/core";
 import { changesOf, type Decision } from "../steps/decision.ts";
 import { isSameAddress, type Server } from "../survey/server.ts";
 import { raftMembersOf } from "../survey/raft-members.ts";

@@ -1,5 +1,6 @@
 /** What a keeper does about a lost cluster that it knows only from the off-site copy, as after its pod has moved. */
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, type History, type Observation } from "@ovnha/cluster/core";
+import type { History, Observation } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { type ClusterDoubt, chooseSiteData, type DatabaseEvidence } from "@ovnha/cluster/internal";
 import type { Decision } from "../steps/decision.ts";
 import { clustersOf } from "../survey/clusters.ts";

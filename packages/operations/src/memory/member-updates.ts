@@ -1,15 +1,13 @@
 /** Decides which identity records are written to the members. `survey/recorded-evidence.ts` interprets them. */
-import {
-  type DatabaseObservation,
-  diskOf,
-  EMPTY_DATABASE,
-  type History,
-  type IdentityRecords,
-  type KnownCluster,
-  type MemberObservation,
-  type Observation,
-  serverRowOf,
+import type {
+  DatabaseObservation,
+  History,
+  IdentityRecords,
+  KnownCluster,
+  MemberObservation,
+  Observation,
 } from "@ovnha/cluster/core";
+import { diskOf, EMPTY_DATABASE, serverRowOf } from "@ovnha/cluster/internal/core";
 import {
   type Acceptance,
   acceptanceOf,

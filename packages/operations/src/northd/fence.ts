@@ -2,7 +2,7 @@
  * Says which steps run behind the fence. To fence a Southbound server, ovnha steals its `ovn_northd` lock, so that no ovn-northd can
  * write through it, including instances that ovnha cannot see.
  */
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../plan/plan.ts";
 import type { Step } from "../plan/step.ts";
 import { serving } from "../steps/context.ts";

@@ -1,5 +1,5 @@
 /** Keeps a plan's database steps from passing Southbound's lock to an instance that is reading another Northbound. */
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
 import { alsoDown } from "../plan/site.ts";

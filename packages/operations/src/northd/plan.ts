@@ -2,7 +2,7 @@
  * Adds everything about ovn-northd to a plan. The invariant: no step and no undo passes Southbound's lock to an instance that could
  * write the rows of another Northbound. docs/design/northd.md explains the rules and their limits.
  */
-import { DATABASE_KEYS, type Site } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, type Site } from "@ovnha/cluster/internal/core";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import type { PlanRecord } from "../plan/record.ts";
 import type { Action, Step } from "../plan/step.ts";

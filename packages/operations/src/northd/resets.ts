@@ -7,7 +7,7 @@ import {
   northdFolder,
   type Site,
   type SiteMember,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { type Action, type Step, step } from "../plan/step.ts";
 import { commandText } from "../plan/text.ts";
 import type { Instance } from "./state.ts";

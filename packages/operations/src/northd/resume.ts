@@ -1,5 +1,5 @@
 /** The checks that the executor makes just before it resumes an instance. They also apply to plans that an earlier version stored. */
-import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../plan/plan.ts";
 import type { Direction } from "../plan/progress.ts";
 

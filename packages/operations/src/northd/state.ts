@@ -1,5 +1,5 @@
 /** What is known about each ovn-northd, and about the clusters that it could connect to. */
-import { type DatabaseKey, majorityOf, northdFolder, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { type DatabaseKey, majorityOf, northdFolder, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { openRecords, type PlanRecord, pausingRecords } from "../plan/record.ts";
 import { serving } from "../steps/context.ts";
 import { type Decision, discardOf } from "../steps/decision.ts";

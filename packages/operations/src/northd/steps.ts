@@ -1,5 +1,5 @@
 /** Builds the steps that pause, resume and start ovn-northd. Only `plan.ts` in this directory decides when they are safe. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { type Action, type Step, step, type Undo } from "../plan/step.ts";
 import { type PlanContext, run } from "../steps/context.ts";

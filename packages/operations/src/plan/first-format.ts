@@ -2,7 +2,7 @@
  * Translates a stored restore plan of format 1 into a plan of today, with the same steps, so that its journal stays valid.
  * That format has no rehearsal and does not look at the cluster again, so only those directions are offered that are safe anyway.
  */
-import { baseName, DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { baseName, DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 import type { JournalLine } from "./journal.ts";
 import { type Plan, type PlanFinding, PLAN_VERSION } from "./plan.ts";

@@ -1,5 +1,5 @@
 /** What a plan that has not ended keeps stopped, paused or held. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { Plan } from "./plan.ts";
 import { hasBegun, type PlanState } from "./progress.ts";
 import { isHalfDone } from "./unfinished.ts";

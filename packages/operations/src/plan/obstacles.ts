@@ -1,5 +1,5 @@
 /** The refusals that Kubernetes and Kube-OVN's own automation make necessary. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import {
   advised,
   type KubeOvnMasters,

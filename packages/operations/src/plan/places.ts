@@ -1,5 +1,5 @@
 /** Names that steps and their execution share: folders for files that are moved aside, and facts about files. */
-import { baseName, folderOf, type Site } from "@ovnha/cluster/core";
+import { baseName, folderOf, type Site } from "@ovnha/cluster/internal/core";
 import type { Action, FactRef } from "./step.ts";
 
 /** The beginning of the names of folders in which a restore keeps old and new files, beside the database. */

@@ -1,5 +1,6 @@
 /** A plan: what may be done to a cluster, why it must not be done now, and what to know before it is done. Plain data. */
-import type { Advice, ClientReset, DatabaseKey, Observation } from "@ovnha/cluster/core";
+import type { Advice, Observation } from "@ovnha/cluster/core";
+import type { ClientReset, DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { Step } from "./step.ts";
 
 /** Raised when an older program would misread a stored plan. */

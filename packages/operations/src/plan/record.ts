@@ -4,7 +4,14 @@
  *
  * The user of the database server can write such a file too. So it holds no command and no path that is ever used.
  */
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, HERE, type Site } from "@ovnha/cluster/core";
+import {
+  DATABASE_KEYS,
+  DATABASE_NAMES,
+  type DatabaseKey,
+  databasesOf,
+  HERE,
+  type Site,
+} from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 import { notActivated, provedCluster, REJECTED_BY } from "./places.ts";
 import type { Plan } from "./plan.ts";

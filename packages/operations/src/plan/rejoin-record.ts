@@ -2,7 +2,7 @@
  * What the members remember of a rejoin. Between the removal of the old server ID and the join, the cluster does not list the
  * member's address. If the plan is interrupted there, only this record shows that the address belongs to the cluster.
  */
-import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, type Site } from "@ovnha/cluster/internal/core";
 import { isSameAddress } from "@ovnha/cluster/internal";
 import type { Plan } from "./plan.ts";
 import type { PlanState } from "./progress.ts";

@@ -1,5 +1,5 @@
 /** Plans for people: plain text for a terminal, Markdown for a ticket; or JSON for other programs. */
-import { type ClientReset, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
+import { type ClientReset, DATABASE_NAMES, HERE } from "@ovnha/cluster/internal/core";
 import type { Plan, PlanFinding, RestorePlan } from "./plan.ts";
 import { isByHand, type Step } from "./step.ts";
 import { actionText, checkText, commandText, visible } from "./text.ts";

@@ -1,5 +1,5 @@
 /** The places, commands and databases that a plan involves. */
-import { type Command, HERE } from "@ovnha/cluster/core";
+import { type Command, HERE } from "@ovnha/cluster/internal/core";
 import type { Plan } from "./plan.ts";
 
 /** Every place that an action or a check of the plan names. */

@@ -1,5 +1,6 @@
 /** What a server reports about itself, as far as plans need it. */
-import { DATABASE_NAMES, type DatabaseKey, majorityOf, type ServerRow, type SiteMember } from "@ovnha/cluster/core";
+import type { ServerRow } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, majorityOf, type SiteMember } from "@ovnha/cluster/internal/core";
 import type { ServerRef } from "./step.ts";
 
 /** The row of `_Server.Database` (ovsdb-server(5)). */

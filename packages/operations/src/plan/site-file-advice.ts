@@ -1,5 +1,6 @@
 /** Advice for a site that was detected, or given as client addresses, and so has no site file to edit. */
-import type { AdvisedCommand, Site } from "@ovnha/cluster/core";
+import type { AdvisedCommand } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "./plan.ts";
 

@@ -8,7 +8,7 @@ import {
   HERE,
   type Site,
   type SiteMember,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { StepEffect } from "./effect.ts";
 import type { Action, RunAction } from "./step.ts";

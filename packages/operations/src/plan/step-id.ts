@@ -1,5 +1,5 @@
 /** The ids of steps. Journals store them, and the code that reads a plan's progress asks for them, so they never change. */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 
 /** Each occurs at most once in a plan, and is about the whole site. */
 export type SiteStepId =

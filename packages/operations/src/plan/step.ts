@@ -1,5 +1,5 @@
 /** One step of a plan, as plain data: an operator reads it, `execute` carries it out, and a journal records it. */
-import type { Command, DatabaseKey, Owner } from "@ovnha/cluster/core";
+import type { Command, DatabaseKey, Owner } from "@ovnha/cluster/internal/core";
 import type { Condition } from "./condition.ts";
 import type { StepEffect } from "./effect.ts";
 import type { ServerSettings } from "./server-settings.ts";

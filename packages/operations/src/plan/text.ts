@@ -1,5 +1,5 @@
 /** Parts of plans in words: commands as a shell reads them, actions and conditions. */
-import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/core";
+import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/internal/core";
 import { formatBytes } from "@ovnha/client/internal";
 import type { Condition } from "./condition.ts";
 import { plural } from "./plural.ts";

@@ -1,6 +1,6 @@
 /** Checks each command in a remedy against its planner, so that no advice names a command that would be refused. */
-import { type AdvisedCommand, assess, type History } from "@ovnha/cluster/core";
-import type { Observation, Site, Verdict } from "@ovnha/cluster/core";
+import { type AdvisedCommand, assess, type History, type Observation, type Verdict } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import {
   adviceOf,
   adviceWithout,

@@ -1,6 +1,8 @@
 /** Plans a drill: each leader hands over, and one member may be restarted. The gate must open before and after each of these. */
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { advised } from "@ovnha/cluster/internal";
+import { checkOptions } from "../safety.ts";
 import { FIND_CAUSE } from "./no-leader.ts";
 import { withSiteFileHints } from "../plan/site-file-advice.ts";
 import { CONVERT_TO_CLUSTER } from "../survey/unclustered.ts";
@@ -27,6 +29,7 @@ const RECOVER_MS = 120_000;
 
 /** Plans a drill of all observed databases that are clustered. It is refused unless each is healthy and could lose a member. */
 export function planDrill(site: Site, seen: Observation, options: PlanDrillOptions = {}): DrillPlan {
+  checkOptions("planDrill", options);
   const { restart, accept, pauseMsMax = Math.max(10_000, 2 * settleTimeOf(seen)) } = options;
   const judged = judge(seen, expectedBy(site, options));
   const databases = [...judged].flatMap(([name, { verdict }]) => (verdict.health === "not-applicable" ? [] : [name]));

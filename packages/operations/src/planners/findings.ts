@@ -1,6 +1,6 @@
 /** Judges the sources and the hosts of a restore. */
 import { whyCannotStart } from "./cannot-start.ts";
-import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/internal/core";
 import { formatBytes } from "@ovnha/client/internal";
 import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";

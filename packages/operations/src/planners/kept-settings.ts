@@ -1,5 +1,5 @@
 /** Tells the operator which server settings a plan keeps instead of restoring them. */
-import { HERE } from "@ovnha/cluster/core";
+import { HERE } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { describeSettings } from "../plan/server-settings.ts";
 import type { SourceFacts } from "../survey/facts.ts";

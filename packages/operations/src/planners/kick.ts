@@ -1,6 +1,8 @@
 /** Removes a dead server from the cluster. */
-import { hostOf, type Observation, type Site, statusOf, type Voter } from "@ovnha/cluster/core";
+import type { Observation, Voter } from "@ovnha/cluster/core";
+import { hostOf, type Site, statusOf } from "@ovnha/cluster/internal/core";
 import { advised, type Advised, ovnha } from "@ovnha/cluster/internal";
+import { checkOptions } from "../safety.ts";
 import { relayRefusal, whyNoCluster } from "../survey/unclustered.ts";
 import { expectedBy, isDead, judge, type Judged, quorumWithout, silenceMs } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
@@ -42,6 +44,7 @@ function bareHost(target: string): string {
  * reports it as silent, if only a part of its id is known, or if the remaining servers would have no majority.
  */
 export function planKick(site: Site, seen: Observation, target: string, options: RemoveOptions): KickPlan {
+  checkOptions("planKick", options);
   const { database } = options;
   const judged = judge(seen, expectedBy(site, options)).get(database);
   const base = { kind: "kick", title: `Remove ${target} from ${database}`, databases: [database] } as const;

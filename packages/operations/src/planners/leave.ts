@@ -1,5 +1,7 @@
 /** Lets a live member leave its cluster. */
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { checkOptions } from "../safety.ts";
 import { expectedBy, judge, quorumWithout } from "../survey/conditions.ts";
 import { relayRefusal } from "../survey/unclustered.ts";
 import { makePlan, type Plan } from "../plan/plan.ts";
@@ -12,6 +14,7 @@ import { removalBlockers, type RemoveOptions, sizeWarnings } from "./removal.ts"
 
 /** Plans that a member leaves the cluster of one database. It transfers its leadership first. */
 export function planLeave(site: Site, seen: Observation, member: string, options: RemoveOptions): Plan {
+  checkOptions("planLeave", options);
   const { database } = options;
   const judged = judge(seen, expectedBy(site, options)).get(database);
   const base = { kind: "leave", title: `Make ${member} leave the ${database} cluster`, databases: [database] } as const;

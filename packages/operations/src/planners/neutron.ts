@@ -1,6 +1,7 @@
 /** Neutron compares only its own SQL tables, so it does not notice that Northbound has gone back to earlier rows. */
 import { vlanTagWarnings } from "../survey/vlan-tags.ts";
-import type { Advice, DatabaseKey, Site } from "@ovnha/cluster/core";
+import type { Advice } from "@ovnha/cluster/core";
+import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import { ovnha, partsOf, refillAdvice } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";

@@ -2,7 +2,7 @@
  * A backup lacks the ports that were made since, and the chassis drop their flows as soon as Southbound says so. So a restore can
  * have two stages: Northbound with a paused ovn-northd, and then, once the operator has had the ports written again, Southbound.
  */
-import { type DatabaseKey, databasesOf, northdFolder, type Site } from "@ovnha/cluster/core";
+import { type DatabaseKey, databasesOf, northdFolder, type Site } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { type Step, step } from "../plan/step.ts";

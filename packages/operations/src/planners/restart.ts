@@ -1,13 +1,9 @@
 /** Restarts members one after another, each only when the gate is open. */
-import {
-  type DatabaseObservation,
-  type DatabaseView,
-  type Observation,
-  type Site,
-  viewDatabase,
-} from "@ovnha/cluster/core";
+import type { DatabaseObservation, Observation } from "@ovnha/cluster/core";
+import { type DatabaseView, type Site, viewDatabase } from "@ovnha/cluster/internal/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../plan/plural.ts";
+import { checkOptions } from "../safety.ts";
 import { checkAccepted, CRASHING, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
 import { relayRefusal, whyNoCluster } from "../survey/unclustered.ts";
 import { isOnlyObserved, expectedBy, judge, type JudgeOptions, type Judged } from "../survey/conditions.ts";
@@ -46,6 +42,7 @@ export function nextMember(
 
 /** Plans a rolling restart. It is refused while any database is unhealthy, or could not lose a member. */
 export function planRestart(site: Site, seen: Observation, options: RestartOptions = {}): RestartPlan {
+  checkOptions("planRestart", options);
   const judged = judge(seen, expectedBy(site, options));
   const members = options.members ?? membersIn(seen.databases.map((database) => viewDatabase(database)));
   const order = members

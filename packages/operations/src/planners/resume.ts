@@ -1,5 +1,5 @@
 /** Applies the permission to an interrupted plan, before it is resumed. The site may have changed since it was confirmed. */
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";

@@ -1,6 +1,8 @@
 /** Changes the election timer: through the leader, at most by a factor of two at a time, each change committed first. */
-import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, type Observation, type Site } from "@ovnha/cluster/core";
-import { timerLadder } from "@ovnha/simulator/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, type Site } from "@ovnha/cluster/internal/core";
+import { timerLadder } from "@ovnha/simulator/internal/core";
+import { checkOptions } from "../safety.ts";
 import { expectedBy, judge, type JudgeOptions } from "../survey/conditions.ts";
 import { makePlan, type Plan, type PlanFinding } from "../plan/plan.ts";
 import { appctl } from "../plan/site.ts";
@@ -16,6 +18,7 @@ export type TimerOptions = JudgeOptions & {
 
 /** Plans to set the election timer of one database to `toMs`. */
 export function planTimer(site: Site, seen: Observation, toMs: number, options: TimerOptions): Plan {
+  checkOptions("planTimer", options);
   const { database } = options;
   const base = {
     kind: "timer",

@@ -1,5 +1,5 @@
 /** What the single executable, which contains Node.js, needs from a host. */
-import { folderOf } from "@ovnha/cluster/core";
+import { folderOf } from "@ovnha/cluster/internal/core";
 import { formatBytes } from "@ovnha/client/internal";
 import { compareVersions } from "../planners/findings.ts";
 import type { Elf } from "./elf.ts";

@@ -1,7 +1,7 @@
 /** Decides what `protect` installs. Each step enables its units last, so the next run repeats a step that was interrupted. */
 import { type Binary, binaryObstacle } from "./binary.ts";
-import { baseName, DATABASE_OF, type Observation, serverRowOf } from "@ovnha/cluster/core";
-import type { Site, SiteMember, Verdict } from "@ovnha/cluster/core";
+import type { Observation, Verdict } from "@ovnha/cluster/core";
+import { baseName, DATABASE_OF, serverRowOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { localTlsError, parseSite } from "@ovnha/cluster/internal";
 import { stopMarkerIn, streamDirectoryIn } from "../examine/continuous-backup.ts";
 import { IDENTITY_PATH } from "../survey/facts.ts";

@@ -1,5 +1,5 @@
 /** Decides what `protect --undo` removes: only files that `protect` wrote, and that nothing else needs. */
-import { baseName, DATABASE_KEYS } from "@ovnha/cluster/core";
+import { baseName, DATABASE_KEYS } from "@ovnha/cluster/internal/core";
 import { stopMarkerIn } from "../examine/continuous-backup.ts";
 import { IDENTITY_PATH } from "../survey/facts.ts";
 import { MARK_STOPPED, REMOVE, removeUnits, script } from "./host-scripts.ts";

@@ -1,5 +1,5 @@
 /** What a plan that was begun has left on the members, and no observation shows: its new cluster, and the files that it set aside. */
-import type { LoadedFile } from "@ovnha/simulator/core";
+import type { LoadedFile } from "@ovnha/simulator/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { PlanState } from "../plan/progress.ts";

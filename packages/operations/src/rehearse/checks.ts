@@ -1,5 +1,6 @@
 /** The checks of a step, asked of simulated servers. Conditions are judged by the code that `execute` uses. */
-import { assess, computeQuorum, type Site, viewDatabase } from "@ovnha/cluster/core";
+import { assess } from "@ovnha/cluster/core";
+import { computeQuorum, type Site, viewDatabase } from "@ovnha/cluster/internal/core";
 import { holds, type Judged } from "../survey/conditions.ts";
 import type { Condition } from "../plan/condition.ts";
 import { hasQuorum } from "../plan/server.ts";

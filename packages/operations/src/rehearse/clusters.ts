@@ -1,5 +1,5 @@
 /** Which cluster is the site's own if the members have files of several, and which others a plan must leave alone. */
-import type { LoadedMember } from "@ovnha/simulator/core";
+import type { LoadedMember } from "@ovnha/simulator/internal/core";
 import { newestFirst } from "./files.ts";
 
 export interface Clusters {

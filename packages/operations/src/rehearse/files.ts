@@ -1,6 +1,7 @@
 /** The file of a simulated server, from the facts about the real file or from the status of the real server. */
-import { type ClusterStatus, diskOf, type FileFacts, type MemberView, type ServerLine } from "@ovnha/cluster/core";
-import type { LoadedFile, LoadedLog, LoadedMember } from "@ovnha/simulator/core";
+import type { ClusterStatus, FileFacts, MemberView, ServerLine } from "@ovnha/cluster/core";
+import { diskOf } from "@ovnha/cluster/internal/core";
+import type { LoadedFile, LoadedLog, LoadedMember } from "@ovnha/simulator/internal/core";
 import { flawOf } from "../survey/file-conditions.ts";
 
 /** The election timer of ovsdb-server if none is reported, in ms. */

@@ -1,5 +1,5 @@
 /** What a database has when it is left alone, and what of that is gone after a plan. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import type { KnownMember } from "./known.ts";
 import type { Content, Stage } from "./stage.ts";

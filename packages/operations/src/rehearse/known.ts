@@ -1,20 +1,16 @@
 /** What an observation shows about each server of one database, and what it leaves open. */
+import type { ClusterStatus, DatabaseObservation, FileFacts, History, MemberView } from "@ovnha/cluster/core";
 import {
-  type ClusterStatus,
   comparable,
   type DatabaseKey,
-  type DatabaseObservation,
   diskOf,
-  type FileFacts,
+  linkState,
   ownWords,
   recentLines,
-  type History,
-  linkState,
-  type MemberView,
   type Site,
   viewDatabase,
-} from "@ovnha/cluster/core";
-import type { LoadedFile, LoadedMember } from "@ovnha/simulator/core";
+} from "@ovnha/cluster/internal/core";
+import type { LoadedFile, LoadedMember } from "@ovnha/simulator/internal/core";
 import { isStopped } from "../survey/conditions.ts";
 import type { RestoreFacts } from "../survey/facts.ts";
 import { isDeclaredStopped } from "../survey/stopped.ts";

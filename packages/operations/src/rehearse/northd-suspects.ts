@@ -2,7 +2,7 @@
  * The initial states of ovn-northd that a simulation considers. A survey cannot see every instance or the lock's queue, so each state
  * assumes the worst about one instance, the suspect: only the lock holder, if there is one, is ahead of it.
  */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { Knowledge } from "./known.ts";
 import {
   connectedTo,

@@ -1,5 +1,5 @@
 /** Applies a plan to the models of ovn-northd, and reports whether one of them erases Southbound. */
-import { DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { Action } from "../plan/step.ts";

@@ -1,5 +1,6 @@
 /** Checks the effects of any plan against what Kubernetes and Kube-OVN allow. The simulated servers model neither. */
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { UnsafeLeaderChecker } from "@ovnha/cluster/internal";
 import type { StepEffect } from "../plan/effect.ts";
 import { podsRejected, selfManaged, tooFewServers } from "../plan/obstacles.ts";

@@ -1,5 +1,6 @@
 /** A rehearsal: a plan runs in one variation after another, until one of them shows a harm. */
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { Plan, PlanFinding } from "../plan/plan.ts";
 import { hasServed, initialState, nextMove, type PlanState } from "../plan/progress.ts";
 import { afterBeginning, remainingEffects } from "./begun.ts";

@@ -1,6 +1,6 @@
 /** One database in one variation: its simulated servers, and the effects of steps on them. */
 import type { DatabaseObservation } from "@ovnha/cluster/core";
-import { type LoadedMachine, LoadedWorld } from "@ovnha/simulator/core";
+import { type LoadedMachine, LoadedWorld } from "@ovnha/simulator/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { type Clusters, clustersOf } from "./clusters.ts";
 import type { KnownDatabase, KnownMember } from "./known.ts";

@@ -1,6 +1,6 @@
 /** Runs a plan once on simulated servers. The result depends only on the plan, on what is known, and on a number. */
-import type { Site } from "@ovnha/cluster/core";
-import { drawsOf } from "@ovnha/simulator/core";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { drawsOf } from "@ovnha/simulator/internal/core";
 import { fencedDuring } from "../northd/fence.ts";
 import { hasServed, initialState, nextMove, type PlanState } from "../plan/progress.ts";
 import type { StepEffect } from "../plan/effect.ts";

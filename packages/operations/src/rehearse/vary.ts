@@ -1,5 +1,5 @@
 /** One way in which the things may be that an observation leaves open. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { withLog } from "./files.ts";
 import type { KnownMember } from "./known.ts";
 

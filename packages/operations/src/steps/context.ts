@@ -7,7 +7,7 @@ import {
   type LayoutProfile,
   type Site,
   type SiteMember,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { serviceActions, serviceEffects } from "../plan/site.ts";
 import type { Action, Check } from "../plan/step.ts";

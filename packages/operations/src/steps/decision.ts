@@ -1,5 +1,5 @@
 /** What happens to one database, without commands. Planners make decisions, and the step library turns them into steps. */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import type { Listed, Server } from "../survey/server.ts";

@@ -1,5 +1,5 @@
 /** How much room a restore needs, disk by disk: databases and the work folder may share one. */
-import { DATABASE_NAMES, type DatabaseKey, folderOf, HERE, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, folderOf, HERE, type Site } from "@ovnha/cluster/internal/core";
 import type { RestoreFacts } from "../survey/facts.ts";
 
 export interface DiskNeed {

@@ -1,5 +1,5 @@
 /** Steps that change files of the members. */
-import { baseName, folderOf } from "@ovnha/cluster/core";
+import { baseName, folderOf } from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { type Action, type Check, type Step, step } from "../plan/step.ts";
 import { asideFolder, asideName, hashOf } from "../plan/places.ts";

@@ -11,7 +11,7 @@
  *
  * `liftSteps` has the only exception: the plan's own start needs a guard that accepts a missing file.
  */
-import { DATABASE_KEYS, type DatabaseKey, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, type DatabaseKey, type SiteMember } from "@ovnha/cluster/internal/core";
 import { type Action, type Step, step, type Undo } from "../plan/step.ts";
 import { hostFacts, stoppedWith } from "../survey/facts.ts";
 import { type PlanContext, run, type Target } from "./context.ts";

@@ -1,5 +1,5 @@
 /** Makes a leader hand its leadership to another member. */
-import { DATABASE_NAMES, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { appctl, memberOf, pathsOf } from "../plan/site.ts";
 import { observed, type Step, step } from "../plan/step.ts";

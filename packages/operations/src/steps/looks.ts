@@ -1,5 +1,5 @@
 /** Steps that only read: they show the operator what the plan is based on. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { appctl } from "../plan/site.ts";
 import { type Step, step } from "../plan/step.ts";
 

@@ -1,5 +1,5 @@
 /** The steps that bring members back into a cluster that keeps its id. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { serverRef } from "../plan/server.ts";
 import { silenceMs } from "../survey/conditions.ts";
 import type { Condition } from "../plan/condition.ts";

@@ -1,5 +1,5 @@
 /** The steps that put new clusters in the place of the members' files, in their order. A rebuild and a restore both use them. */
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../plan/effect.ts";
 import { rowsIn } from "../plan/places.ts";
 import { serverRef } from "../plan/server.ts";

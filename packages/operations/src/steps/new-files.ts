@@ -1,6 +1,6 @@
 /** Steps that make the files of a new cluster in the work folder, while the old servers still run. */
 import { firstIndex } from "@ovnha/backup/internal";
-import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import { type Action, type FinishedCluster, type Step, step } from "../plan/step.ts";
 import type { SourceFacts } from "../survey/facts.ts";
 import { fileWord, type PlanContext, serving, type Target, workFile } from "./context.ts";

@@ -6,7 +6,7 @@ import {
   folderOf,
   type Site,
   type SiteMember,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { renderAdvice, RESTART_NORTHD } from "@ovnha/cluster/internal";
 import { serverRef } from "../plan/server.ts";
 import { isInDatabasePod } from "../plan/site.ts";

@@ -1,5 +1,5 @@
 /** The step that removes a server id from a cluster. `kick`, `replace`, `recover` and the keeper all use it. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { appctl } from "../plan/site.ts";
 import { type Check, observed, type Step, step } from "../plan/step.ts";
 import type { StepId } from "../plan/step-id.ts";

@@ -1,5 +1,11 @@
 /** Steps that stop, start and check servers. */
-import { clientRemote, DATABASE_NAMES, type DatabaseKey, folderOf, type SiteMember } from "@ovnha/cluster/core";
+import {
+  clientRemote,
+  DATABASE_NAMES,
+  type DatabaseKey,
+  folderOf,
+  type SiteMember,
+} from "@ovnha/cluster/internal/core";
 import { plural } from "../plan/plural.ts";
 import { type DiskNeed, ROOM_BYTES } from "./disk-needs.ts";
 import { hadFiles } from "../survey/facts.ts";

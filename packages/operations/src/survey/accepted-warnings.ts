@@ -1,5 +1,7 @@
 /** The warnings in spite of which an operator may take a member down. None of them may cost the quorum. */
-import { ClusterError, type Finding, type FindingCode, FINDINGS, nearestWord } from "@ovnha/cluster/core";
+import { nearestWord } from "@ovnha/client/util/nearest-word";
+import { ClusterError, type Finding, type FindingCode } from "@ovnha/cluster/core";
+import { FINDINGS } from "@ovnha/cluster/internal/core";
 import { isObjection } from "@ovnha/cluster/internal";
 import type { Judged } from "./conditions.ts";
 

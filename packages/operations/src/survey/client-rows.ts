@@ -1,5 +1,5 @@
 /** Which rows are lost when a database is set aside. */
-import { type DatabaseKey, isLearnedTable } from "@ovnha/cluster/core";
+import { type DatabaseKey, isLearnedTable } from "@ovnha/cluster/internal/core";
 
 /** The tables that clients fill. The others are filled by start scripts, or by ovn-northd, which computes them again. */
 const CLIENT_TABLES = {

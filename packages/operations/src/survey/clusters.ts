@@ -1,5 +1,5 @@
 /** Groups the servers by cluster, and judges the clusters that are not the site's own. */
-import { type DatabaseKey, majorityOf } from "@ovnha/cluster/core";
+import { type DatabaseKey, majorityOf } from "@ovnha/cluster/internal/core";
 import { formerAddresses } from "./former-addresses.ts";
 import { isSameAddress, type Listed, type Server } from "./server.ts";
 import type { Evidence } from "./survey.ts";

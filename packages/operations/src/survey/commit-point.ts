@@ -1,5 +1,6 @@
 /** Decides which plans have replaced a cluster, and which have only prepared files for that. */
-import { DATABASE_NAMES, diskOf, type MemberObservation, type Observation, serverRowOf } from "@ovnha/cluster/core";
+import type { MemberObservation, Observation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, diskOf, serverRowOf } from "@ovnha/cluster/internal/core";
 import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
 import { hostFacts, type SourceFacts } from "./facts.ts";

@@ -1,21 +1,30 @@
 /** Whether a condition holds in an observation. A condition that the observation does not show does not hold. */
-import { formatDuration, judgeTime, type Moment, momentOf, showsStopped } from "@ovnha/cluster/core";
-import { isObjection } from "@ovnha/cluster/internal";
-import type { Expected, Observation, Site } from "@ovnha/cluster/core";
-import type { DatabaseHistory, History } from "@ovnha/cluster/core";
-import { assess } from "@ovnha/cluster/core";
-import { majorityOf } from "@ovnha/cluster/core";
-import type { DatabaseVerdict, Voter } from "@ovnha/cluster/core";
+import {
+  assess,
+  type DatabaseHistory,
+  type DatabaseVerdict,
+  type Expected,
+  type History,
+  type MemberView,
+  type Observation,
+  showsStopped,
+  type Voter,
+} from "@ovnha/cluster/core";
 import {
   arrivalsOf,
   type DatabaseView,
+  formatDuration,
+  judgeTime,
   keyOf,
   lineOf,
   linkState,
-  type MemberView,
+  majorityOf,
+  type Moment,
+  momentOf,
+  type Site,
   viewDatabase,
-} from "@ovnha/cluster/core";
-import { forwarded } from "../arguments.ts";
+} from "@ovnha/cluster/internal/core";
+import { isObjection } from "@ovnha/cluster/internal";
 import type { Condition } from "../plan/condition.ts";
 import { plural } from "../plan/plural.ts";
 import { fileFailure } from "./file-conditions.ts";
@@ -54,7 +63,7 @@ export function expectedTimerMs({ expected }: Pick<JudgeOptions, "expected">, da
 }
 
 export function judge(observation: Observation, options: JudgeOptions = {}): Map<string, Judged> {
-  const verdict = assess(observation, forwarded(options));
+  const verdict = assess(observation, options);
   const judged = new Map<string, Judged>();
   for (const seen of observation.databases) {
     const one = verdict.databases.find(({ database }) => database === seen.database);

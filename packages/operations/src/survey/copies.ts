@@ -1,5 +1,5 @@
 /** Describes the data of one cluster for the permission. */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { CLOCK_MARGIN_MS } from "@ovnha/cluster/internal";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";
 import { isAbandonedRestore } from "./commit-point.ts";

@@ -1,5 +1,5 @@
 /** Chooses the election timer of a cluster that is created from a backup. Large sites raise it to keep their leader. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import { expectedTimerMs } from "./conditions.ts";
 import type { MemberTimer, RestoreFacts, SourceFacts } from "./facts.ts";

@@ -1,7 +1,7 @@
 /** What a survey finds on the hosts of the members, and in the files from which a cluster can be made. */
-import { DATABASE_KEYS, type DatabaseKey, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, type DatabaseKey, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import type { PlanRecord } from "../plan/record.ts";
-import type { HostFile } from "@ovnha/backup/core";
+import type { HostFile } from "@ovnha/backup/internal";
 import type { ConfiguredServer, ServerFacts } from "../plan/server.ts";
 import type { ServerSettings } from "../plan/server-settings.ts";
 

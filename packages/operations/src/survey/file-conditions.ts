@@ -1,5 +1,6 @@
 /** Conditions on the files of members. They keep a plan from acting on what was true when it was made. */
-import { type ClusterStatus, type DatabaseView, type DiskFacts, diskOf } from "@ovnha/cluster/core";
+import type { ClusterStatus, DiskFacts } from "@ovnha/cluster/core";
+import { type DatabaseView, diskOf } from "@ovnha/cluster/internal/core";
 import type { Condition } from "../plan/condition.ts";
 
 export type FileCondition = Extract<Condition, { readonly type: "has-file" | "same-cluster" | "no-newer-file" }>;

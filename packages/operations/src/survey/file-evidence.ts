@@ -1,5 +1,5 @@
 /** Collects what files say about each cluster: those in use on the members, those that plans have set aside, and the backups. */
-import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import { type ClusterEvidence, REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import { clustersOf, isOneWorkload } from "./clusters.ts";
 import type { SourceFacts } from "./facts.ts";

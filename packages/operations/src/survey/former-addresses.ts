@@ -1,5 +1,5 @@
 /** The Raft addresses that the site's cluster has listed before, according to the members' records and the history. */
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { hostFacts } from "./facts.ts";
 import { isSameAddress } from "./server.ts";
 import type { Evidence } from "./survey.ts";

@@ -1,14 +1,12 @@
 /** Reads the keeper's record and the operator's acceptance from the members' disks, and which clusters the members have. */
-import {
-  type DatabaseObservation,
-  diskOf,
-  type IdentityRecords,
-  type KnownCluster,
-  type MemberObservation,
-  type Observation,
-  serverRowOf,
-  statusOf,
+import type {
+  DatabaseObservation,
+  IdentityRecords,
+  KnownCluster,
+  MemberObservation,
+  Observation,
 } from "@ovnha/cluster/core";
+import { diskOf, serverRowOf, statusOf } from "@ovnha/cluster/internal/core";
 
 export type SiteRecord = NonNullable<IdentityRecords["site"]>;
 export type Acceptance = NonNullable<IdentityRecords["accepted"]>;

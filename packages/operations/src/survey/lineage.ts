@@ -1,5 +1,6 @@
 /** Which cluster has become which, according to what the members remember. */
-import type { DatabaseKey, KnownCluster } from "@ovnha/cluster/core";
+import type { KnownCluster } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { INDEX_MAX, type PlanRecord, type Succession } from "../plan/record.ts";
 
 export class Lineage {

@@ -1,6 +1,6 @@
 /** Decides whether a recovery needs the off-site copy of a database, after the members and the local backups were read. */
 import type { CatalogueEntry } from "@ovnha/backup";
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { YOUNG_MS } from "@ovnha/cluster/internal";
 import { unfinishedRecords } from "../plan/record.ts";
 import { KEEPER_DEFAULTS } from "./keeper-defaults.ts";

@@ -1,5 +1,6 @@
 /** Asks `chooseSiteData` which cluster is the site's own, with everything that a survey has found. */
-import { DATABASE_NAMES, type DatabaseKey, type DatabaseObservation, type KnownCluster } from "@ovnha/cluster/core";
+import type { DatabaseObservation, KnownCluster } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import {
   type ClusterChoice,
   type ClusterEvidence,

@@ -1,5 +1,5 @@
 /** The protocol in a Raft address: `tcp:` or `ssl:`. A server keeps it until it gets a new database file. */
-import type { DatabaseKey, SiteMember } from "@ovnha/cluster/core";
+import type { DatabaseKey, SiteMember } from "@ovnha/cluster/internal/core";
 import { isSameAddress, type Listed, newestFirst, type Server } from "./server.ts";
 
 export type Protocol = "tcp" | "ssl";

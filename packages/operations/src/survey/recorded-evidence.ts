@@ -1,5 +1,6 @@
 /** Collects what the records say about the site's cluster: saved state, the keeper's record, acceptances and plans. */
-import type { DatabaseKey, DatabaseObservation, KnownCluster } from "@ovnha/cluster/core";
+import type { DatabaseObservation, KnownCluster } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { ClusterEvidence, DatabaseEvidence, OperatorDecision } from "@ovnha/cluster/internal";
 import { type PlanRecord, type Succession, unfinishedRecords } from "../plan/record.ts";
 import { acceptanceOf, presentClusters, siteRecordOf, workedAtMs } from "./identity-records.ts";

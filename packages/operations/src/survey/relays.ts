@@ -6,21 +6,17 @@
  * - it does not respond, has no database file, and has no server ID in the saved state; and
  * - the Raft configuration has `expected.members` servers (default: 3), all of which belong to other entries.
  */
+import { assess, type DatabaseObservation, type History, type Observation, type Verdict } from "@ovnha/cluster/core";
 import {
-  assess,
   DATABASE_KEYS,
   DATABASE_NAMES,
   type DatabaseKey,
-  type DatabaseObservation,
   emptyHistory,
-  type History,
-  type Observation,
   remember,
   type Site,
   type SiteMember,
-  type Verdict,
   viewDatabase,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../plan/plan.ts";
 import { keyOfDatabase, memberOf } from "../plan/site.ts";

@@ -1,14 +1,6 @@
 /** One member's server of one database, from everything that was observed: its answers, its process and its file. */
-import {
-  type DatabaseKey,
-  type DiskFacts,
-  diskOf,
-  type FileFacts,
-  hostOf,
-  isFrozen,
-  type MemberView,
-  type SiteMember,
-} from "@ovnha/cluster/core";
+import { type DiskFacts, type FileFacts, isFrozen, type MemberView } from "@ovnha/cluster/core";
+import { type DatabaseKey, diskOf, hostOf, type SiteMember } from "@ovnha/cluster/internal/core";
 import { isSameAddress } from "@ovnha/cluster/internal";
 import { isStopped } from "./conditions.ts";
 import { hostFacts, type RestoreFacts } from "./facts.ts";

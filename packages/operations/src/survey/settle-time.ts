@@ -1,5 +1,6 @@
 /** The time for which a cluster is watched before it counts as healthy. */
-import { type Observation, SETTLE_TIMERS, statusOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { SETTLE_TIMERS, statusOf } from "@ovnha/cluster/internal/core";
 
 /** The election timer of ovsdb-server if a member reports none, in ms. */
 const TIMER_MS = 1_000;

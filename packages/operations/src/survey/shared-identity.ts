@@ -1,16 +1,13 @@
 /** Updates a machine's saved state from the records on the members, so that all machines agree on the site's own cluster. */
+import type { DatabaseObservation, History, KnownCluster, Observation } from "@ovnha/cluster/core";
 import {
   DATABASE_KEYS,
   DATABASE_NAMES,
   type DatabaseKey,
-  type DatabaseObservation,
   diskOf,
   EMPTY_DATABASE,
-  type History,
-  type KnownCluster,
-  type Observation,
   serverRowOf,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { type ClusterEvidence, chooseSiteData } from "@ovnha/cluster/internal";
 import type { PlanRecord } from "../plan/record.ts";
 import { acceptanceOf, clusterIdOf, presentClusters, siteRecordOf } from "./identity-records.ts";

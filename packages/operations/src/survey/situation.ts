@@ -1,16 +1,14 @@
 /** What is known about one database before anything is decided. */
+import type { DatabaseObservation, Observation, Voter } from "@ovnha/cluster/core";
 import {
   DATABASE_KEYS,
   DATABASE_NAMES,
-  databasesOf,
   type DatabaseKey,
-  type DatabaseObservation,
+  databasesOf,
   majorityOf,
-  type Observation,
   type Site,
   viewDatabase,
-  type Voter,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { clustersOf } from "./clusters.ts";
 import { expectedBy, expectedTimerMs, judge, type Judged } from "./conditions.ts";
 import { type PlanRecord, unfinishedRecords } from "../plan/record.ts";

@@ -1,5 +1,5 @@
 /** Interprets the operator's statement that some servers are off and will stay off. */
-import { hostOf } from "@ovnha/cluster/core";
+import { hostOf } from "@ovnha/cluster/internal/core";
 import type { Server } from "./server.ts";
 import { idsAt, isHeard, type Situation } from "./situation.ts";
 

@@ -1,5 +1,6 @@
 /** One picture of the whole site. `surveySite` takes it, and every planner that moves files works from it. */
-import type { DatabaseKey, FoundNotice, History, Observation, Verdict } from "@ovnha/cluster/core";
+import type { FoundNotice, History, Observation, Verdict } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { PlanCode } from "../plan/plan.ts";
 import type { JudgeOptions } from "./conditions.ts";
 import type { RestoreFacts, SourceFacts } from "./facts.ts";

@@ -1,5 +1,5 @@
 /** Databases that are no Raft cluster. No plan changes the roles of their servers, because another program or a person manages them. */
-import { layoutOf } from "@ovnha/cluster/core";
+import { layoutOf } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../plan/plan.ts";
 import type { Judged } from "./conditions.ts";
 

@@ -1,5 +1,6 @@
 /** Finds Raft servers that belong to the site's cluster, although neither the site file nor the surviving members list them. */
-import { type ClusterStatus, diskOf, type MemberObservation, statusOf } from "@ovnha/cluster/core";
+import type { ClusterStatus, MemberObservation } from "@ovnha/cluster/core";
+import { diskOf, statusOf } from "@ovnha/cluster/internal/core";
 
 /** `cluster/status` prints this for a connection whose peer has not sent its ID, such as a port check. */
 const ANONYMOUS = "0000";

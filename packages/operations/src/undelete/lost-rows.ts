@@ -1,6 +1,6 @@
 /** What belonged to a row while it existed: its children, and the references of other rows to them. */
 import type { DatabaseContent, TableRows } from "@ovnha/dbfile";
-import { describeRow } from "@ovnha/dbfile/stream";
+import { describeRow } from "@ovnha/dbfile/internal";
 import type { AnyRow, Atom, BaseType, ColumnSchema, JsonObject, TableSchema, Value } from "@ovnha/client/core";
 
 export type TableRow = { readonly table: string; readonly row: AnyRow };

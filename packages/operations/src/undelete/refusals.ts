@@ -1,5 +1,5 @@
 /** Why no row was chosen to be brought back. */
-import type { FoundRow } from "@ovnha/dbfile/stream";
+import type { FoundRow } from "@ovnha/dbfile";
 import type { AnyRow } from "@ovnha/client/core";
 import { timeText } from "../planners/recover/time-text.ts";
 import type { UndeleteBlocker, UndeleteChanges } from "./plan.ts";

@@ -1,5 +1,5 @@
 /** The plan of a drill, and the comparison with earlier drills. */
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
 import { planDrill } from "../../src/planners/drill.ts";

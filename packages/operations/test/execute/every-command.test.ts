@@ -6,7 +6,7 @@ import { createCluster, inspect, joinCluster, replay } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { findProfile, HERE, type LayoutProfile, type Site } from "@ovnha/cluster/core";
+import { findProfile, HERE, type LayoutProfile, type Site } from "@ovnha/cluster/internal/core";
 import {
   execute,
   type ExecuteOptions,

@@ -2,8 +2,8 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { Host } from "@ovnha/backup";
-import { createClusterFiles } from "@ovnha/dbfile/stream";
+import { Host } from "@ovnha/backup/internal";
+import { createClusterFiles } from "@ovnha/dbfile";
 import { filesTls } from "@ovnha/client";
 import { localRunner } from "@ovnha/runner";
 import {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { BackupError } from "@ovnha/backup/core";
+import { BackupError } from "@ovnha/backup";
 import { type Plan, planReplace, planRestore } from "../../src/index.ts";
 import type { JournalEvent } from "../../src/plan/journal.ts";
 import { applyEvent, foldJournal, initialState, nextMove } from "../../src/plan/progress.ts";

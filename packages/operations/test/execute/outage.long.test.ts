@@ -1,7 +1,7 @@
 /** A plan outlasts the loss of ssh. Each member is a real sshd behind a port of its own, which the test closes. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { findProfile, type Site } from "@ovnha/cluster/core";
+import { findProfile, type Site } from "@ovnha/cluster/internal/core";
 import { type CuttingProxy, removeFolder, startProxy, temporaryFolder } from "@ovnha/testkit";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { startSshd } from "@ovnha/testkit/sshd";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createCluster, joinCluster } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, expect, test } from "vitest";
-import { findProfile, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { findProfile, HERE, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import {
   execute,
   type ExecuteOptions,

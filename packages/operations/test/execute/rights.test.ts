@@ -1,7 +1,7 @@
 /** A plan asks Kubernetes for its rights before its first step. A script stands in for kubectl, and denies every deletion. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { findProfile, HERE } from "@ovnha/cluster/core";
+import { findProfile, HERE } from "@ovnha/cluster/internal/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { afterAll, expect, test } from "vitest";

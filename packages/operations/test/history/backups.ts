@@ -1,7 +1,7 @@
 /** The backup directory, and the dumps that an operator keeps elsewhere. ovnha's catalogue decides each backup's label and mark. */
 import type { CatalogueEntry, Manifest } from "@ovnha/backup";
 import { describeDoubt, type Identity, SiteCatalogue } from "@ovnha/backup/internal";
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import type { SourceFacts } from "../../src/survey/facts.ts";
 import { FILE_BYTES } from "./observation.ts";
 import { addressOf, BACKUP_DIRECTORY, type ClusterFile, type Data, rowsOf, site, type World } from "./world.ts";

@@ -1,5 +1,5 @@
 /** Runs each command on the present state of a site, and compares what it would do with the oracle and with the other commands. */
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../src/plan/plan.ts";
 import { planRecovery, type RecoveryPlan } from "../../src/planners/recover/plan.ts";
 import type { Backups } from "./backups.ts";

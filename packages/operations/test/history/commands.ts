@@ -1,13 +1,6 @@
 /** ovnha's commands on one operator's machine, up to the point at which they would change something. */
-import {
-  DATABASE_KEYS,
-  DATABASE_NAMES,
-  EMPTY_DATABASE,
-  emptyHistory,
-  type History,
-  type Observation,
-  track,
-} from "@ovnha/cluster/core";
+import { type History, type Observation, track } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, EMPTY_DATABASE, emptyHistory } from "@ovnha/cluster/internal/core";
 import { learnClusters, type ObservedClusters } from "../../src/keeper/observed-clusters.ts";
 import { decideKeeper } from "../../src/keeper/policy.ts";
 import type { KeeperDecision } from "../../src/keeper/types.ts";

@@ -1,5 +1,5 @@
 /** The places in which ovnha can see data, and what a plan does with them. */
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../../src/plan/effect.ts";
 import type { Plan } from "../../src/plan/plan.ts";
 import type { Backups } from "./backups.ts";

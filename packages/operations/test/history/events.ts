@@ -1,5 +1,5 @@
 /** The events of which a site's history consists. An event that is impossible when its turn comes is skipped. */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { Progress } from "./execution.ts";
 import { DAY_MS, HOUR_MS } from "./world.ts";
 

@@ -1,5 +1,5 @@
 /** Carries out ovnha's plans on the model, completely or up to a point, and reverts them. */
-import { DATABASE_KEYS, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { StepEffect } from "../../src/plan/effect.ts";
 import type { Plan } from "../../src/plan/plan.ts";
 import { type PlanRecord, successionOf } from "../../src/plan/record.ts";

@@ -1,14 +1,6 @@
 /** What ovnha observes of the servers and the hosts. */
-import {
-  type ClusterStatus,
-  DATABASE_KEYS,
-  DATABASE_NAMES,
-  type DatabaseKey,
-  type DiskFacts,
-  type MemberObservation,
-  type Observation,
-  type PeerConnection,
-} from "@ovnha/cluster/core";
+import type { ClusterStatus, DiskFacts, MemberObservation, Observation, PeerConnection } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { mergeRecords } from "../../src/plan/record.ts";
 import { type MemberFacts, type RestoreFacts, uuidsFor } from "../../src/survey/facts.ts";
 import { hostsOf } from "../rehearse/states.ts";

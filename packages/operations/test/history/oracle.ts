@@ -2,7 +2,7 @@
  * Decides which writes a command may leave behind without asking. It uses the truth of the model and the limits of the design, and
  * none of ovnha's code. If the recorded facts also fit a history in which the command is right, the command is right.
  */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { PlanRecord } from "../../src/plan/record.ts";
 import type { Copy } from "./copies.ts";
 import { type Batch, DAY_MS, type Data, type Line, type Moment, rowsOf, WEEK_MS, type World } from "./world.ts";

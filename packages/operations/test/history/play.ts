@@ -1,5 +1,5 @@
 /** Plays a history on the model, and checks ovnha's commands at each recovery and at the end. */
-import { DATABASE_KEYS, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../src/plan/plan.ts";
 import { Backups, type SavedFile } from "./backups.ts";
 import { Checks, type Outcomes, type Violation } from "./checks.ts";

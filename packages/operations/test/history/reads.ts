@@ -2,7 +2,7 @@
 import * as backup from "@ovnha/backup";
 import * as backupInternal from "@ovnha/backup/internal";
 import * as cluster from "@ovnha/cluster";
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import * as clusterInternal from "@ovnha/cluster/internal";
 import { vi } from "vitest";
 import * as clusterFacts from "../../src/survey/edge/cluster-facts.ts";
@@ -18,7 +18,7 @@ import { addressOf, type ClusterFile, rowsOf, SITE_FILE, site, type World } from
 
 /** Replaces the reads and the clock until the result is disposed of. No host has a runner, so nothing can be reached. */
 export function mockReads(world: World, backups: Backups): Disposable {
-  const host = (name: string) => ({ name }) as backup.Host;
+  const host = (name: string) => ({ name }) as backupInternal.Host;
   const list = async (database: string) => backups.entries(database === DATABASE_NAMES.nb ? "nb" : "sb");
   const mocks = [
     vi.spyOn(Date, "now").mockImplementation(() => world.nowMs),

@@ -1,6 +1,7 @@
 /** The true state of a site with three members: its files, its servers, and every write that a client has had acknowledged. */
-import { parseSite } from "@ovnha/cluster";
-import { DATABASE_KEYS, type DatabaseKey, type IdentityRecords, type Site } from "@ovnha/cluster/core";
+import { parseSite } from "@ovnha/cluster/internal";
+import type { IdentityRecords } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, type DatabaseKey, type Site } from "@ovnha/cluster/internal/core";
 import type { PlanRecord } from "../../src/plan/record.ts";
 import type { AsideFile } from "../../src/survey/facts.ts";
 

@@ -1,20 +1,13 @@
 /** The keeper as an agent of the simulator. It has the policy and the plans of `ovnha keep`, and stands in for `keeper/edge/`. */
-import {
-  diskOf,
-  serverRowOf,
-  statusOf,
-  EMPTY_DATABASE,
-  type History,
-  majorityOf,
-  type Observation,
-  type Site,
-  track,
-} from "@ovnha/cluster/core";
+import { type History, type Observation, track } from "@ovnha/cluster/core";
+import { diskOf, EMPTY_DATABASE, majorityOf, serverRowOf, type Site, statusOf } from "@ovnha/cluster/internal/core";
 import type { Agent } from "@ovnha/simulator/core";
-import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
+import type { KeeperDecision } from "../../src/index.ts";
+import type { KeeperEvidence } from "../../src/keeper/evidence.ts";
+import { DANGER, decideKeeper } from "../../src/keeper/policy.ts";
+import type { PastAction } from "../../src/keeper/types.ts";
 import { ACTIONS } from "../../src/keeper/actions.ts";
 import { learnClusters, type ObservedClusters } from "../../src/keeper/observed-clusters.ts";
-import { DANGER } from "../../src/keeper/policy.ts";
 import { learnVolumes, type Volumes } from "../../src/keeper/volumes.ts";
 import type { Step } from "../../src/plan/step.ts";
 import { NB } from "../rehearse/states.ts";

@@ -1,6 +1,6 @@
 /** When the keeper stops a newly bootstrapped cluster, and how it treats ovn-northd. */
 import { describe, expect, test } from "vitest";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { rehearseInSurvey } from "../../src/index.ts";
 import { both, record, rivals, site, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER, State } from "../rehearse/states.ts";
 import { type Case, DISK, decisions, did, firstAlone, founding, last, PAUSED, seen, stepsOf } from "./rounds.ts";

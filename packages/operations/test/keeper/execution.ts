@@ -1,5 +1,6 @@
 /** Carries out a plan on simulated hosts, as `execute` does: its checks, its files, its records, and the undo of a rebuild. */
-import { type History, type Observation, serverRowOf, type Site, statusOf } from "@ovnha/cluster/core";
+import type { History, Observation } from "@ovnha/cluster/core";
+import { serverRowOf, type Site, statusOf } from "@ovnha/cluster/internal/core";
 import type { AgentAction } from "@ovnha/simulator/core";
 import { OUTAGE_MS } from "../../src/execute/edge/links.ts";
 import { hasChangedCluster } from "../../src/keeper/outcome.ts";

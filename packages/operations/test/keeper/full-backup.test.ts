@@ -1,6 +1,7 @@
 /** When the keeper takes a full backup, with a mock of the backup package. */
 import { listBackups, takeBackup, verifyBackup } from "@ovnha/backup";
-import { EMPTY_DATABASE, type KnownCluster } from "@ovnha/cluster/core";
+import type { KnownCluster } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE } from "@ovnha/cluster/internal/core";
 import { beforeEach, expect, test, vi } from "vitest";
 import { FullBackup } from "../../src/keeper/edge/full-backup.ts";
 import { site } from "../recovery/surveys.ts";

@@ -1,6 +1,6 @@
 /** Without an original on any member, the keeper keeps wiped members down only while its restore can follow. */
 import { describe, expect, test } from "vitest";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { rehearseInSurvey } from "../../src/index.ts";
 import { DAY_MS, record, rivals, site, spares, surveyOf } from "../recovery/surveys.ts";
 import { CLUSTER, NB, OTHER, type State } from "../rehearse/states.ts";
 import { type Case, decisions, did, founding, LAST, seen, twoWiped } from "./rounds.ts";

@@ -1,6 +1,6 @@
 /** What the simulator lacks of a host: the other files in the folder of the database, and a disk that is not mounted. */
-import type { prepareWorld } from "@ovnha/simulator/core";
-import type { PastAction } from "../../src/core.ts";
+import type { prepareWorld } from "@ovnha/simulator/internal/core";
+import type { PastAction } from "../../src/keeper/types.ts";
 import type { PlanRecord } from "../../src/plan/record.ts";
 
 export type World = ReturnType<typeof prepareWorld>;

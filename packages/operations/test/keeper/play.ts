@@ -1,5 +1,6 @@
 /** Runs one schedule, and finds out what became of the cluster. A second cluster that a start script made is no substitute for it. */
-import { type Agent, prepareWorld, type StepAction } from "@ovnha/simulator/core";
+import type { Agent, StepAction } from "@ovnha/simulator/core";
+import { prepareWorld } from "@ovnha/simulator/internal/core";
 import { runContinuousBackup } from "./continuous.ts";
 import { clusterOf, Hosts } from "./hosts.ts";
 import type { Schedule } from "./schedules.ts";

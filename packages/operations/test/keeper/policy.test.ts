@@ -1,8 +1,12 @@
 /** What the keeper decides, and above all what it leaves alone. */
-import { type KeeperLimits, type Site, track, type History } from "@ovnha/cluster/core";
+import { type History, track } from "@ovnha/cluster/core";
+import type { KeeperLimits, Site } from "@ovnha/cluster/internal/core";
 import { AT_MS, addressOf, changeRow, idOf, noAnswer, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
-import { decideKeeper, type KeeperDecision, type KeeperEvidence, type KeeperFacts } from "../../src/core.ts";
+import type { KeeperDecision } from "../../src/index.ts";
+import type { KeeperEvidence } from "../../src/keeper/evidence.ts";
+import { decideKeeper } from "../../src/keeper/policy.ts";
+import type { KeeperFacts } from "../../src/keeper/types.ts";
 import { actsOf, leaderless, surveyed, wipe, withFile } from "../recovery/sample.ts";
 import { BY_HAND, SITE, siteWith } from "../support/planned.ts";
 

@@ -1,7 +1,8 @@
 /** A sample of `npm run proof:keeper`, and the planted bugs that show that its measures find harm. */
-import { diskOf, hostOf, statusOf } from "@ovnha/cluster/core";
+import { diskOf, hostOf, statusOf } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
-import { decideKeeper, type KeeperFacts } from "../../src/core.ts";
+import { decideKeeper } from "../../src/keeper/policy.ts";
+import type { KeeperFacts } from "../../src/keeper/types.ts";
 import { NB } from "../rehearse/states.ts";
 import { keeperAgent } from "./agent.ts";
 import type { Contender } from "./play.ts";

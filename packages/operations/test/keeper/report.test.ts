@@ -1,6 +1,6 @@
 /** Which events a sequence of rounds produces. */
 import { expect, test } from "vitest";
-import type { KeeperDecision } from "../../src/core.ts";
+import type { KeeperDecision } from "../../src/index.ts";
 import { hasOtherCluster, hasQuorum } from "../../src/keeper/quorum.ts";
 import { Reporter } from "../../src/keeper/report.ts";
 import { situationsOf } from "../../src/survey/situation.ts";

@@ -1,9 +1,13 @@
 /** The replacement of a Kube-OVN master: what `doctor`, `recover`, `kick` and the keeper make of each stage. */
-import { assess, type KeeperLimits, noticesOf, type Site } from "@ovnha/cluster/core";
+import { assess } from "@ovnha/cluster/core";
+import { type KeeperLimits, noticesOf, type Site } from "@ovnha/cluster/internal/core";
 import { comparedMasters, diagnose, type KubeOvnMasters, type RepairObstacles } from "@ovnha/cluster/internal";
 import { addressOf, AT_MS, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
-import { decideKeeper, type KeeperDecision, type KeeperEvidence, type PastAction } from "../../src/core.ts";
+import type { KeeperDecision } from "../../src/index.ts";
+import type { KeeperEvidence } from "../../src/keeper/evidence.ts";
+import { decideKeeper } from "../../src/keeper/policy.ts";
+import type { PastAction } from "../../src/keeper/types.ts";
 import { podMayNotReturn } from "../../src/plan/obstacles.ts";
 import { countActionsToday } from "../../src/keeper/past-actions.ts";
 import { planKick } from "../../src/planners/kick.ts";

@@ -1,5 +1,6 @@
 /** Models of two checkers that Kube-OVN has shipped and taken back. Each runs beside every member, and asks every 5 s. */
-import { type Observation, statusOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { statusOf } from "@ovnha/cluster/internal/core";
 import type { Agent, AgentAction } from "@ovnha/simulator/core";
 
 /** Kubernetes starts a container again after 10 s, and doubles that time up to 5 minutes. */

@@ -1,12 +1,10 @@
 /** Runs the keeper's policy for a few rounds on a simulated site with both databases. */
-import { EMPTY_DATABASE, type History, type KeeperLimits, type KeeperRight } from "@ovnha/cluster/core";
-import {
-  decideKeeper,
-  type KeeperDecision,
-  type KeeperEvidence,
-  type KeeperFacts,
-  type PastAction,
-} from "../../src/core.ts";
+import type { History } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE, type KeeperLimits, type KeeperRight } from "@ovnha/cluster/internal/core";
+import type { KeeperDecision } from "../../src/index.ts";
+import type { KeeperEvidence } from "../../src/keeper/evidence.ts";
+import { decideKeeper } from "../../src/keeper/policy.ts";
+import type { KeeperFacts, PastAction } from "../../src/keeper/types.ts";
 import { learnVolumes } from "../../src/keeper/volumes.ts";
 import type { Survey } from "../../src/survey/survey.ts";
 import { type More, record, site, surveyOf } from "../recovery/surveys.ts";

@@ -1,8 +1,8 @@
 /** Random schedules: faults that overlap, an operator who acts without looking, and a site file that may be out of date. */
-import { parseSite } from "@ovnha/cluster";
-import { majorityOf, type Site } from "@ovnha/cluster/core";
-import { KEEPER_RIGHTS } from "@ovnha/cluster/internal";
-import { readScenario, type Scenario } from "@ovnha/simulator/core";
+import { KEEPER_RIGHTS, parseSite } from "@ovnha/cluster/internal";
+import { majorityOf, type Site } from "@ovnha/cluster/internal/core";
+import type { Scenario } from "@ovnha/simulator/core";
+import { readScenario } from "@ovnha/simulator/internal/core";
 import { DAY_MS } from "../../src/keeper/attempts.ts";
 import type { AgentOptions, Kill } from "./agent.ts";
 import type { BackupFaults } from "./continuous.ts";

@@ -1,8 +1,17 @@
 /** A Kube-OVN that manages its own membership is only observed. */
-import { assess, noticesOf, type Site } from "@ovnha/cluster/core";
+import { assess } from "@ovnha/cluster/core";
+import { noticesOf, type Site } from "@ovnha/cluster/internal/core";
 import { describe, expect, test } from "vitest";
-import { decideKeeper, type KeeperDecision, type KeeperEvidence } from "../../src/core.ts";
-import { planKick, planRecovery, planReplace, planRestore, rehearsePlan } from "../../src/index.ts";
+import {
+  type KeeperDecision,
+  planKick,
+  planRecovery,
+  planReplace,
+  planRestore,
+  rehearsePlan,
+} from "../../src/index.ts";
+import type { KeeperEvidence } from "../../src/keeper/evidence.ts";
+import { decideKeeper } from "../../src/keeper/policy.ts";
 import { ACTIONS } from "../../src/keeper/actions.ts";
 import { notSelfManaged } from "../../src/keeper/preconditions/self-managed.ts";
 import { spares, surveyOf } from "../recovery/surveys.ts";

@@ -1,9 +1,9 @@
 /** The keeper starts Southbound only once a discarded Northbound has stopped. */
-import { EMPTY_DATABASE, type Site } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE, type Site } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
 import { contextOf } from "../../src/keeper/make-context.ts";
 import { propose } from "../../src/keeper/propose.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { rehearseInSurvey } from "../../src/index.ts";
 import type { Survey } from "../../src/survey/survey.ts";
 import { CLUSTER, hostsOf, idOf, NB, observed, SB, State, siteOf } from "../rehearse/states.ts";
 

@@ -1,5 +1,5 @@
 /** Collects the steps of one random schedule. */
-import { drawsOf } from "@ovnha/simulator/core";
+import { drawsOf } from "@ovnha/simulator/internal/core";
 
 export type Mount = { readonly atMs: number; readonly member: string; readonly isMounted: boolean };
 

@@ -1,13 +1,6 @@
 /** What the lookout of a keeper would find on simulated hosts. */
-import {
-  diskOf,
-  EMPTY_DATABASE,
-  HERE,
-  type History,
-  type MemberObservation,
-  type Observation,
-  type Site,
-} from "@ovnha/cluster/core";
+import type { History, MemberObservation, Observation } from "@ovnha/cluster/core";
+import { diskOf, EMPTY_DATABASE, HERE, type Site } from "@ovnha/cluster/internal/core";
 import { mergeRecords, type PlanRecord } from "../../src/plan/record.ts";
 import { isAheadOfMembers } from "../../src/survey/edge/spares.ts";
 import { type AsideFile, type MemberFacts, type SourceFacts, uuidsFor } from "../../src/survey/facts.ts";

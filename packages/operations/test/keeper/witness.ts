@@ -1,5 +1,6 @@
 /** Watches a keeper with full knowledge of all disks, and judges each rebuild when it happens. */
-import { majorityOf, type Observation, serverRowOf, statusOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { majorityOf, serverRowOf, statusOf } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../src/plan/plan.ts";
 import { clusterOf, endOf, type Hosts, type Image, type World } from "./hosts.ts";
 

@@ -1,14 +1,15 @@
 /** The operation lock on real folders, through a real shell. */
 import { chmodSync, mkdirSync, readdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { findProfile, type Site } from "@ovnha/cluster/core";
+import { findProfile, type Site } from "@ovnha/cluster/internal/core";
 import { localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import * as fc from "fast-check";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { openJournal } from "../../src/execute/edge/journal-file.ts";
 import { initialState, type PlanState } from "../../src/plan/progress.ts";
-import { type Plan, planRestore, releaseClaims } from "../../src/index.ts";
+import { releaseClaims } from "../../src/execute/lock/edge/under-way.ts";
+import { type Plan, planRestore } from "../../src/index.ts";
 import { type Claim, claimFolders, LIFE_MS, parseCopies, stateOf } from "../../src/execute/lock/claim.ts";
 import { listFolders } from "../../src/execute/lock/edge/folder.ts";
 import { protect, type Protection, type ProtectOptions } from "../../src/execute/lock/edge/protect.ts";

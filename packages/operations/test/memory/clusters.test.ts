@@ -1,9 +1,10 @@
 /** What this machine remembers about a site. */
 import { chmodSync, statSync } from "node:fs";
-import { parseSite, type Site } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { CLUSTER_ID, idOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, it } from "vitest";
-import { SiteMemory, stateFolder } from "../../src/site.ts";
+import { SiteMemory, stateFolder } from "../../src/index.ts";
 
 const memoryAt = (site: Site, environment: NodeJS.ProcessEnv) => new SiteMemory(site, stateFolder(site, environment));
 

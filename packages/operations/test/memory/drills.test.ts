@@ -1,11 +1,12 @@
 /** The records of drills in the state folder of a site. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite, type Site } from "@ovnha/cluster";
-import type { DrillRecord } from "@ovnha/operations/watch";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import type { DrillRecord } from "@ovnha/operations";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { SiteMemory, stateFolder } from "../../src/site.ts";
+import { SiteMemory, stateFolder } from "../../src/index.ts";
 import { lastDrill } from "../../src/memory/drill-record.ts";
 
 const memoryAt = (site: Site, environment: NodeJS.ProcessEnv) => new SiteMemory(site, stateFolder(site, environment));

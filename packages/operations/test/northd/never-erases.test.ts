@@ -2,13 +2,13 @@
  * No plan and no undo lets ovn-northd erase Southbound where doing nothing would not. Each simulated run also checks what happens if
  * ovnha dies after a step, and the odd runs undo the plan after each step in turn. docs/design/northd.md lists the exceptions.
  */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { expect, it } from "vitest";
 import type { Plan } from "../../src/plan/plan.ts";
 import type { Step } from "../../src/plan/step.ts";
 import { hasEffects } from "../../src/rehearse/variation.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { rehearseInSurvey } from "../../src/index.ts";
 import type { Survey } from "../../src/survey/survey.ts";
 import { plansFor, randomSite } from "./sites.ts";
 

@@ -11,7 +11,7 @@ import { step } from "../../src/plan/step.ts";
 import { hasOnlyPaused } from "../../src/plan/unfinished.ts";
 import { planRecovery } from "../../src/planners/recover/plan.ts";
 import { planTakeBack } from "../../src/planners/recover/take-back.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { rehearseInSurvey } from "../../src/index.ts";
 import { firstAlone } from "../keeper/rounds.ts";
 import {
   acts,

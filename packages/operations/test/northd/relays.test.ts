@@ -1,5 +1,5 @@
 /** The keeper plans with the site as it is written, relays included. */
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { expect, test } from "vitest";
 import { canSouthboundServe, northdSituation } from "../../src/northd/state.ts";
 import { site, surveyOf } from "../recovery/surveys.ts";

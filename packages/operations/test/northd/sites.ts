@@ -1,6 +1,6 @@
 /** Random sites with split brains, unreachable hosts and misled instances of ovn-northd, and every plan that ovnha makes for them. */
-import type { Site } from "@ovnha/cluster/core";
-import { drawsOf } from "@ovnha/simulator/core";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { drawsOf } from "@ovnha/simulator/internal/core";
 import { contextOf } from "../../src/keeper/make-context.ts";
 import { propose } from "../../src/keeper/propose.ts";
 import type { Plan } from "../../src/plan/plan.ts";

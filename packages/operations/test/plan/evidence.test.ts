@@ -1,8 +1,8 @@
 /** What a log or a file says of a member takes nothing from it unless what is seen today is of the same time. */
 import { describe, expect, it } from "vitest";
 import { recoveryOf, withFile } from "../recovery/sample.ts";
-import { emptyHistory, type Finding, track } from "@ovnha/cluster/core";
-import { ofLastProcess, recentLines } from "@ovnha/cluster/core";
+import { type Finding, track } from "@ovnha/cluster/core";
+import { emptyHistory, ofLastProcess, recentLines } from "@ovnha/cluster/internal/core";
 import { SampleCluster, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 const stamped = (atMs: number, number: number, text: string): string =>

@@ -2,7 +2,8 @@
 import type { DiskFacts } from "@ovnha/cluster/core";
 import { AT_MS, nameOf, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { gate, type GateOptions } from "../../src/index.ts";
+import { gate } from "../../src/execute/gate/gate.ts";
+import type { GateOptions } from "../../src/index.ts";
 
 function codes(built: SampleCluster, options: GateOptions = {}): string[] {
   const previous = built.observation(AT_MS - 3_000);

@@ -1,6 +1,7 @@
 /** The gate where one says that it has no cluster, and the others say nothing. */
 import { describe, expect, it } from "vitest";
-import { assess, emptyHistory, remember } from "@ovnha/cluster/core";
+import { assess } from "@ovnha/cluster/core";
+import { emptyHistory, remember } from "@ovnha/cluster/internal/core";
 import { gate } from "../../src/execute/gate/gate.ts";
 import { SampleCluster, nameOf, noAnswer, AT_MS } from "@ovnha/testkit/sample-cluster";
 

@@ -1,7 +1,8 @@
 /** What a log says about which server; the lines are those of real servers. */
 import { describe, expect, it } from "vitest";
 import { recoveryOf } from "../recovery/sample.ts";
-import { assess, emptyHistory, type Finding, track } from "@ovnha/cluster/core";
+import { assess, type Finding, track } from "@ovnha/cluster/core";
+import { emptyHistory } from "@ovnha/cluster/internal/core";
 import { SampleCluster, CLUSTER_ID, idOf, nameOf, shortOf, noAnswer, AT_MS } from "@ovnha/testkit/sample-cluster";
 
 const line = (module: string, text: string): string => `2023-11-14T22:12:30.000Z|00012|${module}|${text}\n`;

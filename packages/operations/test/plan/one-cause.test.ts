@@ -1,7 +1,8 @@
 /** One cause is told once, and what follows from it is not called a trouble of its own. */
 import { describe, expect, it } from "vitest";
 import { actsOf, recoveryOf, takenBy } from "../recovery/sample.ts";
-import { assess, emptyHistory, type FindingCode, track } from "@ovnha/cluster/core";
+import { assess, type FindingCode, track } from "@ovnha/cluster/core";
+import { emptyHistory } from "@ovnha/cluster/internal/core";
 import { gate, planKick, planLeave } from "../support/planned.ts";
 import { addressOf, SampleCluster, idOf, keyOf, nameOf, shortOf, AT_MS } from "@ovnha/testkit/sample-cluster";
 

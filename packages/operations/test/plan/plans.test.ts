@@ -1,7 +1,8 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { assess, majorityOf, type Observation, toleranceOf } from "@ovnha/cluster/core";
+import { assess, type Observation } from "@ovnha/cluster/core";
+import { majorityOf, toleranceOf } from "@ovnha/cluster/internal/core";
 import {
   gate,
   type GateReason,

@@ -1,7 +1,7 @@
 /** The gate beside members of different releases. */
 import { AT_MS, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { expect, test } from "vitest";
-import { gate } from "../../src/index.ts";
+import { gate } from "../../src/execute/gate/gate.ts";
 
 const RELEASES: Readonly<Record<string, string>> = { o: "3.1.0", p: "3.2.6", n: "3.3.0", m: "3.10.1" };
 

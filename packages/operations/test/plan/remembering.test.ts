@@ -1,7 +1,8 @@
 /** What is remembered of a cluster from look to look, and by which clock. */
 import { describe, expect, it } from "vitest";
 import { askedBy, recoveryOf, takenBy } from "../recovery/sample.ts";
-import { assess, emptyHistory, type Finding, type Observation, track } from "@ovnha/cluster/core";
+import { assess, type Finding, type Observation, track } from "@ovnha/cluster/core";
+import { emptyHistory } from "@ovnha/cluster/internal/core";
 import { gate, planKick } from "../support/planned.ts";
 import {
   addressOf,

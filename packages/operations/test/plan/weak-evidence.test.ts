@@ -1,5 +1,6 @@
 /** Lines that an outsider or ovnha itself can cause change neither the health, nor the gate, nor a recovery. */
-import { assess, FINDINGS, type Observation, ownWords, recentLines, track } from "@ovnha/cluster/core";
+import { assess, type Observation, track } from "@ovnha/cluster/core";
+import { FINDINGS, ownWords, recentLines } from "@ovnha/cluster/internal/core";
 import { addressOf, AT_MS, nameOf, noAnswer, SampleCluster, shortOf } from "@ovnha/testkit/sample-cluster";
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";

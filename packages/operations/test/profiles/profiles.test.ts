@@ -1,8 +1,10 @@
 /** Each profile of a platform, from `init` to its commands, against stand-ins for kubectl and ssh with recorded answers. */
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { accessesOf, discoverSite, hostRunners, observe, parseSite } from "@ovnha/cluster";
-import { assess, DATABASE_NAMES, type Observation, type Site, statusOf } from "@ovnha/cluster/core";
+import { observe } from "@ovnha/cluster";
+import { accessesOf, discoverSite, hostRunners, parseSite } from "@ovnha/cluster/internal";
+import { assess, type Observation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site, statusOf } from "@ovnha/cluster/internal/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { placesOf } from "../../src/survey/edge/places.ts";

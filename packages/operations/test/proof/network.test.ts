@@ -1,7 +1,7 @@
 /** What follows the databases in Kube-OVN, with a kubectl that gives prepared answers. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { localRunner, type Runner, type RunResult } from "@ovnha/runner";
 import { temporaryFolder } from "@ovnha/testkit";
 import { describe, expect, it } from "vitest";

@@ -1,7 +1,6 @@
 /** The answer of the protection check, for one change at a time to a protected site. */
-import { VERSION } from "@ovnha/backup/core";
-import type { RemoteCatalogue, UploadLag } from "@ovnha/backup/internal";
-import { parseSite } from "@ovnha/cluster";
+import { type RemoteCatalogue, type UploadLag, VERSION } from "@ovnha/backup/internal";
+import { parseSite } from "@ovnha/cluster/internal";
 import { expect, test } from "vitest";
 import type { LastDecision } from "../../src/memory/formats.ts";
 import { evaluateProtection } from "../../src/protect/check/evaluate.ts";

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test } from "vitest";
 import { guardOf, PROGRAM } from "../../src/protect/units.ts";

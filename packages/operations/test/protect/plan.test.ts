@@ -1,6 +1,7 @@
 /** What `protect` and its undo decide. The trials `protect*` of the lab carry such plans out, with a real systemd. */
 import { readdirSync, readFileSync } from "node:fs";
-import { assess, parseSite } from "@ovnha/cluster";
+import { assess } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { changeRow, idOf, noAnswer, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, test } from "vitest";
 import { keyFileStatus } from "../../src/protect/check/key-file.ts";

@@ -1,7 +1,8 @@
 /** What keeps `protect` from changing anything, and what `doctor` says of a guard. The hosts' answers are given, so no unit is read. */
 import { chownSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { observe, parseSite, type Site } from "@ovnha/cluster";
+import { observe, type Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { startSite } from "@ovnha/testkit/site";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
@@ -9,7 +10,7 @@ import { SiteMemory } from "../../src/memory/edge/site-memory.ts";
 import { readHosts } from "../../src/protect/edge/hosts.ts";
 import { readHostState } from "../../src/protect/host-scripts.ts";
 import { serverIdsOf } from "../../src/protect/plan.ts";
-import { findUnprotected, planProtection, protect } from "../../src/watch.ts";
+import { findUnprotected, planProtection, protect } from "../../src/index.ts";
 
 vi.mock("../../src/protect/edge/hosts.ts", { spy: true });
 

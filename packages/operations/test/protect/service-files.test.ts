@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { localRunner } from "@ovnha/runner";
 import { expect, onTestFinished, test } from "vitest";
 import {

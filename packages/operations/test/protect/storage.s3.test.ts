@@ -1,7 +1,7 @@
 /** What `protect` says about directories in RAM, the key file and the bucket. */
 import { chmodSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { realS3, startS3Server } from "@ovnha/testkit/s3";
 import { afterAll, expect, test } from "vitest";

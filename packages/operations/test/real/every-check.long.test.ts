@@ -1,7 +1,8 @@
 /** Every step whose title promises a check passes on a healthy site, and fails with a reason when what it checks is broken. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { observe, parseSite } from "@ovnha/cluster";
+import { observe } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { localRunner, type Runner } from "@ovnha/runner";
 import { rawCall, realOvs } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback } from "@ovnha/testkit/loopback";

@@ -1,7 +1,8 @@
 /** One host name for all members, as a headless Kubernetes Service provides. */
 import dns from "node:dns";
 import { followBackup, takeBackup } from "@ovnha/backup";
-import { discoverSite, type Observation, observe, parseSite, siteOfRemotes, watch } from "@ovnha/cluster";
+import { type Observation, observe, siteOfRemotes, watch } from "@ovnha/cluster";
+import { discoverSite, parseSite } from "@ovnha/cluster/internal";
 import { openDatabase } from "@ovnha/client";
 import { type Dialer, lookupEndpoints, socketDialer } from "@ovnha/client/transport";
 import { freePort, type OvsdbCluster, realOvs, SCHEMAS, startCluster, temporaryFolder, waitFor } from "@ovnha/testkit";

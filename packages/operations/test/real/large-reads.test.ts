@@ -5,7 +5,7 @@ import { type Dialer, socketDialer } from "@ovnha/client/transport";
 import { type OvsdbCluster, serverRow, startCluster, waitFor } from "@ovnha/testkit";
 import { LAB_SCHEMA } from "@ovnha/testkit/lab-database";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { compareContent } from "../../src/index.ts";
+import { compareContent } from "../../src/execute/probe/edge/content.ts";
 
 const ROWS = 2_500;
 let cluster: OvsdbCluster;

@@ -2,7 +2,7 @@
 import { type OvsdbCluster, realOvs, SCHEMAS, startCluster, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openSession, type RawSession } from "@ovnha/client";
-import { probeWrite } from "../../src/index.ts";
+import { probeWrite } from "../../src/execute/probe/edge/write.ts";
 
 const NB = "OVN_Northbound";
 

@@ -2,8 +2,8 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { parseSite } from "@ovnha/cluster/internal";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { localRunner } from "@ovnha/runner";
 import {
   createFirstFile,

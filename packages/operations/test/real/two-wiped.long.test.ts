@@ -5,8 +5,7 @@ import { dirname, join } from "node:path";
 import { rawCall, realOvs, runCommand, SCHEMAS, serverRow, waitFor } from "@ovnha/testkit";
 import { type RealSite, startSite } from "@ovnha/testkit/site";
 import { describe, expect, test, vi } from "vitest";
-import { execute, type Progress, planRecovery, surveyRecovery } from "../../src/index.ts";
-import { prepareRecovery } from "../../src/site.ts";
+import { execute, planRecovery, prepareRecovery, type Progress, surveyRecovery } from "../../src/index.ts";
 
 // A survey stops early only if it has read the disks within its first pause. On a busy machine that takes longer.
 const pauses = vi.hoisted(() => ({ areEndless: false }));

@@ -1,5 +1,5 @@
 /** Following the planner's advice ends each outage. `npm run pairs -- --advice` does the same on real servers. */
-import { drawsOf } from "@ovnha/simulator/core";
+import { drawsOf } from "@ovnha/simulator/internal/core";
 import { failureLines, followAdvice } from "@ovnha/testkit/advice/driver";
 import { expect, it } from "vitest";
 import { FAULTS, type Fault, NB, State } from "../rehearse/states.ts";

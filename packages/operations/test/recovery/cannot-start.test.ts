@@ -1,8 +1,8 @@
 /** No plan moves the file of a server that could not be started afterwards. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Host } from "@ovnha/backup";
-import { parseSite } from "@ovnha/cluster";
+import { Host } from "@ovnha/backup/internal";
+import { parseSite } from "@ovnha/cluster/internal";
 import { localRunner } from "@ovnha/runner";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test, vi } from "vitest";

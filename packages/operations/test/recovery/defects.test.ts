@@ -1,5 +1,6 @@
 /** Proposals that did harm when they were carried out on real servers. */
-import { assess, EMPTY_DATABASE, type History, type Observation } from "@ovnha/cluster/core";
+import { assess, type History, type Observation } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE } from "@ovnha/cluster/internal/core";
 import { describe, expect, it } from "vitest";
 import { checkCondition } from "../../src/survey/conditions.ts";
 import { planKick } from "../../src/planners/kick.ts";

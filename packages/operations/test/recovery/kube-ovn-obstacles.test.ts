@@ -1,5 +1,5 @@
 /** Plans on a Kube-OVN site whose leader checker deletes files, or whose API server rejects pods. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { RepairObstacles } from "@ovnha/cluster/internal";
 import { describe, expect, test } from "vitest";
 import {

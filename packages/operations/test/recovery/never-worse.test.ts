@@ -2,7 +2,8 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { assess, emptyHistory, type FileFacts, type Observation, track } from "@ovnha/cluster/core";
+import { assess, type FileFacts, type Observation, track } from "@ovnha/cluster/core";
+import { emptyHistory } from "@ovnha/cluster/internal/core";
 import { addressOf, AT_MS, changeRow, idOf, noAnswer, rowsOnly, SampleCluster } from "@ovnha/testkit/sample-cluster";
 import { initialState } from "../../src/plan/progress.ts";
 import { isHalfDone } from "../../src/plan/unfinished.ts";

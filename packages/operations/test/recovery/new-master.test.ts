@@ -1,7 +1,6 @@
 /** A new Kube-OVN master comes first in NODE_IPS while there is no quorum, and bootstraps an empty cluster. */
 import { expect, test } from "vitest";
-import { planRecovery } from "../../src/index.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { planRecovery, rehearseInSurvey } from "../../src/index.ts";
 import { CLUSTER, hostsOf, NB, OTHER, observed, SB, State, siteOf } from "../rehearse/states.ts";
 import { remembers, rivals, spares } from "./surveys.ts";
 

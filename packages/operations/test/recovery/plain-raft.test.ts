@@ -1,8 +1,7 @@
 /** Incus has TLS for clients and plain Raft. A short site file with `tls` gives `ssl:` for both. */
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { expect, test } from "vitest";
-import { planRecovery, planRestore } from "../../src/index.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { planRecovery, planRestore, rehearseInSurvey } from "../../src/index.ts";
 import type { State } from "../rehearse/states.ts";
 import { site, spares, surveyOf } from "./surveys.ts";
 

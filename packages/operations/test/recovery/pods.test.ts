@@ -1,7 +1,8 @@
 /** Plans for a platform whose pods run both databases. `kube-ovn.long.test.ts` of the command carries such plans out. */
-import { parseSite, type Site, type SiteMember } from "@ovnha/cluster";
+import type { Site, SiteMember } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { expect, test } from "vitest";
-import { decideKeeper } from "../../src/core.ts";
+import { decideKeeper } from "../../src/keeper/policy.ts";
 import { simulationKey } from "../../src/keeper/retry.ts";
 import { renderRunbook, runbook } from "../../src/planners/recover/runbook.ts";
 import { planRecovery, planReplace, planRestore, renderPlan } from "../../src/index.ts";

@@ -1,5 +1,6 @@
 /** The questions of a recovery are built from fields, whatever their wording. */
-import { type FindingCode, FINDINGS } from "@ovnha/cluster/core";
+import type { FindingCode } from "@ovnha/cluster/core";
+import { FINDINGS } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
 import { advised, recommends, withRemedyOf } from "@ovnha/cluster/internal";
 import { aboutMembers, manualRemedy } from "../../src/planners/recover/repair.ts";

@@ -1,5 +1,7 @@
-import { parseSite, type Site } from "@ovnha/cluster";
-import { diskOf, layoutOf, type MemberObservation, viewDatabase } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import type { MemberObservation } from "@ovnha/cluster/core";
+import { diskOf, layoutOf, viewDatabase } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
 import { planKick, planLeave, planRecovery, planReplace, planRestart, planRestore } from "../../src/index.ts";
 import { siteRecordUpdates } from "../../src/memory/member-updates.ts";

@@ -4,7 +4,7 @@ import type { Plan } from "../../src/plan/plan.ts";
 import { initialState, type PlanState } from "../../src/plan/progress.ts";
 import { recordOf } from "../../src/plan/record.ts";
 import { planRestore } from "../../src/planners/restore/plan.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { rehearseInSurvey } from "../../src/index.ts";
 import { contestedClusters } from "../../src/survey/contested.ts";
 import { situationsOf } from "../../src/survey/situation.ts";
 import type { Survey } from "../../src/survey/survey.ts";

@@ -1,5 +1,6 @@
 /** Recoveries of sample clusters, whose statuses a test writes line by line. */
-import { type DiskFacts, type FileFacts, type Observation, type Site, statusOf } from "@ovnha/cluster/core";
+import type { DiskFacts, FileFacts, Observation } from "@ovnha/cluster/core";
+import { type Site, statusOf } from "@ovnha/cluster/internal/core";
 import {
   addressOf,
   AT_MS,

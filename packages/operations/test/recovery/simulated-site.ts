@@ -1,15 +1,16 @@
 /** A broken Northbound on simulated servers, on which the advice driver runs the plans of `planRecovery`. */
-import { drawsOf } from "@ovnha/simulator/core";
+import { drawsOf } from "@ovnha/simulator/internal/core";
 import type { ManualTask, Situation } from "@ovnha/testkit/advice/driver";
 import type { Reply } from "@ovnha/testkit/advice/reply";
 import { ASKS_TO } from "@ovnha/testkit/advice/requests";
-import type { MemberObservation, Site } from "@ovnha/cluster/core";
+import type { MemberObservation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { PATIENCE_MS, type Step } from "../../src/plan/step.ts";
 import { planRecovery, type RecoveryPlan } from "../../src/planners/recover/plan.ts";
 import { Checker } from "../../src/rehearse/checks.ts";
 import { standingOf } from "../../src/rehearse/harm.ts";
 import { Stage } from "../../src/rehearse/stage.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { rehearseInSurvey } from "../../src/index.ts";
 import { CLUSTER, hostsOf, idOf, NB, observed, siteOf, type State } from "../rehearse/states.ts";
 
 const SETTLE_MS = 20_000;

@@ -1,4 +1,4 @@
-import { EMPTY_DATABASE } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE } from "@ovnha/cluster/internal/core";
 import { describe, expect, it } from "vitest";
 import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";

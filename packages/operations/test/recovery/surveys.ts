@@ -1,9 +1,9 @@
 /** Surveys of a whole site of simulated servers, and what tests ask about the plans for them. */
-import { EMPTY_DATABASE, type History } from "@ovnha/cluster/core";
-import { planRecovery, type RecoveryPlan } from "../../src/index.ts";
+import type { History } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE } from "@ovnha/cluster/internal/core";
+import { planRecovery, type RecoveryPlan, rehearseInSurvey } from "../../src/index.ts";
 import type { PlanRecord } from "../../src/plan/record.ts";
 import type { RecoveryOptions } from "../../src/planners/recover/plan.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
 import type { MemberFacts, RestoreFacts, SourceFacts } from "../../src/survey/facts.ts";
 import type { ClusterFacts, Survey } from "../../src/survey/survey.ts";
 import { addressOf, CLUSTER, hostsOf, idOf, NB, OTHER, observed, SB, State, siteOf } from "../rehearse/states.ts";

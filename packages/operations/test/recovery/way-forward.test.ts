@@ -1,5 +1,6 @@
 /** A refusal names the step that removes it. */
-import { assess, type Observation, type Site } from "@ovnha/cluster/core";
+import { assess, type Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { siteOfRemotes } from "@ovnha/cluster";
 import { describe, expect, test } from "vitest";
 import { advised } from "@ovnha/cluster/internal";

@@ -1,6 +1,7 @@
 /** How a member comes back: what each plan does, in which order, and what it does not do. */
 import { describe, expect, it } from "vitest";
-import { emptyHistory, type FileFacts, type History, track } from "@ovnha/cluster/core";
+import { type FileFacts, type History, track } from "@ovnha/cluster/core";
+import { emptyHistory } from "@ovnha/cluster/internal/core";
 import { renderPlan, type RecoveryPlan, renderRunbook, runbook } from "../../src/index.ts";
 import { BY_HAND } from "../support/planned.ts";
 import {

@@ -1,7 +1,8 @@
 /** The runbook of a site that only kubectl reaches. The trial `runbook` of the Kubernetes lab follows a whole one. */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { parseSite, type Site } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { inspect, replay } from "@ovnha/dbfile";
 import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { writeFileSync } from "node:fs";

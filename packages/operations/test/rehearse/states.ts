@@ -1,7 +1,8 @@
 /** Clusters with faults, as an operator observes them. Simulated servers give the answers. */
-import { parseSite } from "@ovnha/cluster";
-import type { MemberObservation, Observation, Site } from "@ovnha/cluster/core";
-import { type LoadedFile, type LoadedLog, type LoadedMember, LoadedWorld } from "@ovnha/simulator/core";
+import { parseSite } from "@ovnha/cluster/internal";
+import type { MemberObservation, Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { type LoadedFile, type LoadedLog, type LoadedMember, LoadedWorld } from "@ovnha/simulator/internal/core";
 import type { Plan } from "../../src/plan/plan.ts";
 import { rehearsePlan, type RehearsePlanOptions } from "../../src/rehearse/edge/rehearse-plan.ts";
 import type { MemberDatabaseFacts, RestoreFacts } from "../../src/survey/facts.ts";

@@ -1,6 +1,6 @@
 /** What keeps a replacement, a recovery and the keeper from adding a voter. */
 import { expect, test } from "vitest";
-import { decideKeeper } from "../../src/core.ts";
+import { decideKeeper } from "../../src/keeper/policy.ts";
 import { planRecovery, planReplace } from "../../src/index.ts";
 import { CLUSTER, hostsOf, observed, State, siteOf } from "../rehearse/states.ts";
 

@@ -1,5 +1,5 @@
 /** The replacement of one member. */
-import type { DatabaseKey, Site } from "@ovnha/cluster/core";
+import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
 import { planReplace, type RestorePlan } from "../../src/index.ts";
 import type { ReplaceOptions } from "../../src/planners/restore/options.ts";

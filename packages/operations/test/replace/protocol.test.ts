@@ -1,7 +1,6 @@
 import type { Site } from "@ovnha/cluster";
 import { expect, test } from "vitest";
-import { type Plan, planRecovery, planReplace } from "../../src/index.ts";
-import { rehearseInSurvey } from "../../src/site.ts";
+import { type Plan, planRecovery, planReplace, rehearseInSurvey } from "../../src/index.ts";
 import type { MemberDatabaseFacts } from "../../src/survey/facts.ts";
 import { certificatesIn } from "../../src/survey/protocol.ts";
 import type { Survey } from "../../src/survey/survey.ts";

@@ -1,5 +1,5 @@
 /** A replacement never decides between two clusters on its own. */
-import { EMPTY_DATABASE } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
 import { type PlanCode, planReplace } from "../../src/index.ts";
 import type { PlanRecord } from "../../src/plan/record.ts";

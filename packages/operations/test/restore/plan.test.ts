@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { findProfile } from "@ovnha/cluster/core";
-import type { Action } from "../../src/core.ts";
-import { planRestore, type RestorePlan, renderPlan } from "../../src/index.ts";
+import { findProfile } from "@ovnha/cluster/internal/core";
+import { type Action, planRestore, renderPlan, type RestorePlan } from "../../src/index.ts";
 import { initialState } from "../../src/plan/progress.ts";
 import { checkPlan } from "../../src/plan/schema.ts";
 import type { MemberDatabaseFacts, RestoreFacts, RowReference, SourceFacts } from "../../src/survey/facts.ts";

@@ -1,5 +1,5 @@
 /** A restore on a site that earlier plans have changed. */
-import { findProfile } from "@ovnha/cluster/core";
+import { findProfile } from "@ovnha/cluster/internal/core";
 import { describe, expect, test } from "vitest";
 import { type PlanCode, planRestore, type RestorePlan } from "../../src/index.ts";
 import { provedCluster } from "../../src/plan/places.ts";

@@ -8,7 +8,7 @@ import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, wri
 import { basename, dirname } from "node:path";
 import type { Runner, RunOptions, RunResult } from "@ovnha/runner";
 import { createCluster, type FileRow, inspect, joinCluster, replay } from "@ovnha/dbfile";
-import { type FileOperation, HOST_SCRIPT, IN_THE_WAY } from "@ovnha/backup/core";
+import { type FileOperation, HOST_SCRIPT, IN_THE_WAY } from "@ovnha/backup/internal";
 
 /** What all hosts of one world share. */
 export interface World {

@@ -1,6 +1,7 @@
 /** Plans as tests read them: the one command of each step, conditions as they are, and warnings as texts. */
-import type { Command, Observation, Site } from "@ovnha/cluster/core";
-import { parseSite } from "@ovnha/cluster";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Command, Site } from "@ovnha/cluster/internal/core";
+import { parseSite } from "@ovnha/cluster/internal";
 import type { Condition } from "../../src/plan/condition.ts";
 import type { Plan } from "../../src/plan/plan.ts";
 import { renderPlan as render } from "../../src/plan/render.ts";
@@ -91,4 +92,4 @@ export { checkCondition } from "../../src/survey/conditions.ts";
 export { gate, type GateReason } from "../../src/execute/gate/gate.ts";
 export type { Condition } from "../../src/plan/condition.ts";
 export type { PlanCode } from "../../src/plan/plan.ts";
-export { timerLadder } from "@ovnha/simulator/core";
+export { timerLadder } from "@ovnha/simulator/internal/core";

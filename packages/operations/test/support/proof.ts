@@ -1,5 +1,5 @@
 /** Runs the steps of a proof as a plan of their own. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { execute, type ExecuteOptions, type Result, type Step } from "../../src/index.ts";
 import { makePlan } from "../../src/plan/plan.ts";
 import { checkPlan } from "../../src/plan/schema.ts";

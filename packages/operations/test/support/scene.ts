@@ -1,5 +1,11 @@
 /** A site and what was found on its members, as values, for tests of planning. */
-import { type DatabaseKey, findProfile, type LayoutProfile, type Site, type SiteMember } from "@ovnha/cluster/core";
+import {
+  type DatabaseKey,
+  findProfile,
+  type LayoutProfile,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/internal/core";
 import type { MemberDatabaseFacts, RestoreFacts, SourceFacts } from "../../src/survey/facts.ts";
 
 export const NOW_MS: number = Date.UTC(2026, 10, 25, 20);

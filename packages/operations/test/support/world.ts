@@ -1,5 +1,5 @@
 /** A cluster of three whose members do what a fake runner is told, and a clock that moves with each observation. */
-import { HOST_SCRIPT } from "@ovnha/backup/core";
+import { HOST_SCRIPT } from "@ovnha/backup/internal";
 import type { Observation } from "@ovnha/cluster/core";
 import type { Runner, RunOptions, RunResult } from "@ovnha/runner";
 import { SampleCluster, nameOf, AT_MS } from "@ovnha/testkit/sample-cluster";

@@ -1,5 +1,5 @@
 /** When a member may be started beside a server that calls itself the leader. */
-import { viewDatabase } from "@ovnha/cluster/core";
+import { viewDatabase } from "@ovnha/cluster/internal/core";
 import { expect, test } from "vitest";
 import { fileFailure } from "../../src/survey/file-conditions.ts";
 import { NB, observed, State } from "../rehearse/states.ts";

@@ -1,5 +1,6 @@
 /** The evidence that an address has belonged to the site's cluster, after its server ID was removed. */
-import { DATABASE_NAMES, EMPTY_DATABASE, type History, type Site } from "@ovnha/cluster/core";
+import type { History } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, EMPTY_DATABASE, type Site } from "@ovnha/cluster/internal/core";
 import { describe, expect, test } from "vitest";
 import { MemberRecords } from "../../src/execute/edge/member-records.ts";
 import { initialState } from "../../src/plan/progress.ts";

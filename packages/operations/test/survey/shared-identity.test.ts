@@ -1,11 +1,6 @@
 /** How the records on the members change a machine's saved state, and the decisions that follow. */
-import {
-  EMPTY_DATABASE,
-  type History,
-  type IdentityRecords,
-  type KnownCluster,
-  type Observation,
-} from "@ovnha/cluster/core";
+import type { History, IdentityRecords, KnownCluster, Observation } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE } from "@ovnha/cluster/internal/core";
 import { describe, expect, test } from "vitest";
 import { newAcceptance, siteRecordUpdates, uncontestedClusters } from "../../src/memory/member-updates.ts";
 import type { Acceptance, SiteRecord } from "../../src/survey/identity-records.ts";

@@ -1,6 +1,5 @@
 /** A stand-in for ovn-northd and the hypervisors, for tests of programs that wait for them. */
 import { type Database, type LiveReplica, type OpenOptions, OvsdbError, openDatabase } from "@ovnha/client";
-import { forwarded } from "../arguments.ts";
 import { Northbound } from "../schema/northbound.ts";
 
 /** The options of {@link fakeNorthd}. */
@@ -39,7 +38,7 @@ export async function fakeNorthd(
 ): Promise<FakeNorthd> {
   const { remote, transport } =
     typeof server === "object" && "remote" in server ? server : { remote: server, transport: undefined };
-  const database = await openDatabase(Northbound, forwarded({ ...options, remote, ...(transport && { transport }) }));
+  const database = await openDatabase(Northbound, { ...options, remote, ...(transport && { transport }) });
   try {
     const rows = await database.replicate(SELECTION, { require: ["NB_Global", "Logical_Switch_Port"] });
     return await new StandIn(database, rows, bound === "all").start();

@@ -9,7 +9,6 @@ import {
   ValueError,
 } from "@ovnha/client";
 import { SchemaError } from "@ovnha/client/core";
-import { forwarded } from "../arguments.ts";
 import { type ReconcilerMethods, reconcilerMethods } from "../reconcile/edge/methods.ts";
 import { NORTHBOUND_RELEASES, Northbound, type NorthboundRelease } from "../schema/northbound.ts";
 import { describeSchema, isOlder, type ReleaseFacts, withReleases } from "../schema/releases.ts";
@@ -65,7 +64,7 @@ async function open<S extends AnySchema>(
     const known = releases.map(({ name }) => `"${name}"`).join(", ");
     throw new ValueError(undefined, undefined, `oldest is ${JSON.stringify(oldest)}; give one of ${known}`);
   }
-  const database = await openDatabase(schema, forwarded(options));
+  const database = await openDatabase(schema, options);
   const served = database.server.schema;
   if (needed !== undefined && isOlder(served, needed)) {
     await database.close();

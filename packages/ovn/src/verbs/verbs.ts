@@ -1,10 +1,8 @@
 /** The verbs of `change`. They only write down a part of a desired state, which the reconciler then applies. */
 import { ValueError } from "@ovnha/client";
-import { checkArguments } from "../arguments.ts";
 import { Amendment } from "../reconcile/compare.ts";
 import type { DesiredColumns, DesiredRow, RootTable } from "../reconcile/desired.ts";
 import { DERIVED, isRecord, MODE, type Mode, NOT_PLAIN } from "../reconcile/match.ts";
-import * as signatures from "../signatures.ts";
 
 /** The verbs for one row. Until `ensure` is called, the row must exist, and it can belong to any owner. */
 export interface RowVerbs<Columns> {
@@ -104,7 +102,6 @@ class Verbs implements SwitchVerbs, RouterVerbs {
   }
 
   remove(options: { readonly ifExists?: boolean | undefined } = {}): void {
-    checkArguments(signatures.verbRemove, [options]);
     this.#row[MODE] = options.ifExists ? "remove if exists" : "remove";
   }
 

@@ -2,7 +2,7 @@
 import { channel } from "node:diagnostics_channel";
 import { UnavailableError } from "@ovnha/client";
 import { startStandalone } from "@ovnha/testkit";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { type DesiredState, openNorthbound } from "../../src/index.ts";
 import { Turns } from "../../src/reconcile/edge/turns.ts";
 import { factsOf, NEWEST, namesOf, startNorthbound } from "../support/ovn.ts";
@@ -56,7 +56,6 @@ test("the verbs of one owner do not conflict with each other", async () => {
 });
 
 test("dryRun writes nothing, and only a misspelled one is refused", async () => {
-  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   await using ovn = await startNorthbound();
   const { nb } = ovn;
   await nb.apply(web());
@@ -76,7 +75,6 @@ test("dryRun writes nothing, and only a misspelled one is refused", async () => 
   const options = { lock: "me", dryRun: true };
   expect(() => nb.keep(() => ({ owner }), options)).toThrow(expect.objectContaining({ code: "VALUE" }));
   expect(await factsOf(nb)).toEqual(before);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('"comment"'), { code: "OVNHA_UNKNOWN_OPTION" }]]);
 });
 
 test("without a server, the waiting calls do not each get the client's limit again", async () => {

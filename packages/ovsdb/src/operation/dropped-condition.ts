@@ -1,8 +1,8 @@
 /**
- * Refuses options that hold a condition anywhere but in `where`. Other unknown options only cause a warning, but without its
+ * Refuses options that hold a condition anywhere but in `where`. Other unknown options are ignored, but without its
  * condition a call would select every row.
  */
-import { nearestWord } from "../arguments/nearest.ts";
+import { nearestWord } from "../util/nearest-word.ts";
 import { ValueError } from "../error/index.ts";
 import { findColumn, type TableSchema } from "../schema/schema.ts";
 import { isRelation } from "./condition.ts";

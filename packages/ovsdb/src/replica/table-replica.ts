@@ -26,8 +26,6 @@ import type { ChangesOptions } from "./stream-options.ts";
 import type { KeyLike, MultiIndex, TableIndex, UniqueIndex } from "./table-index.ts";
 import type { TableStore } from "./table-store.ts";
 import { type UntilOptions, until } from "./until.ts";
-import { checkMethods } from "../arguments.ts";
-import * as signatures from "../signatures.ts";
 
 /** A stream of changes. It is subscribed from the moment it is made; `return()`, its signal or `await using` end it. */
 export type ChangesOf<R = Row> = AsyncIterableIterator<Change<R>> & AsyncDisposable;
@@ -89,7 +87,6 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
   constructor(store: TableStore, hub: Hub) {
     this.#store = store;
     this.#hub = hub;
-    checkMethods(this, signatures.methodsOfTableReplica);
   }
 
   get name(): string {

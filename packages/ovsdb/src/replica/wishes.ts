@@ -1,9 +1,7 @@
 /** Reads the arguments of `replicate` and `setConditions`, and refuses those that would replicate rows that were not meant. */
-import { checkArguments } from "../arguments.ts";
 import { ValueError } from "../error/index.ts";
 import { hasClause, hasWhere, rejectDroppedCondition } from "../operation/dropped-condition.ts";
 import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
-import * as signatures from "../signatures.ts";
 import type { TableWish } from "./selection.ts";
 
 /** Returns what `selection` asks of each table. `program` has no tables if the database was opened by its name. */
@@ -55,12 +53,8 @@ function wishOf(name: string, table: TableSchema | undefined, wish: unknown): Ta
   if (typeof wish === "object" && "anyOf" in wish)
     throw new ValueError(name, undefined, "anyOf is a condition; write where: { anyOf: [...] }");
   if (table !== undefined) rejectDroppedCondition(table, wish, usageFor(name));
-  return tableSelection(wish);
-}
-
-function tableSelection(options: Partial<TableWish>): TableWish {
-  checkArguments(signatures.tableSelection, [options]);
-  return { columns: options.columns, where: options.where, indexes: options.indexes ?? [] };
+  const { columns, where, indexes } = wish as Partial<TableWish>;
+  return { columns, where, indexes: indexes ?? [] };
 }
 
 function misplacedWhere(): ValueError {

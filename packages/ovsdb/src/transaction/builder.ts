@@ -1,4 +1,6 @@
 import { ValueError } from "../error/index.ts";
+import { argumentError } from "../safety.ts";
+import { checkSafetyOptions } from "../util/safety-options.ts";
 import type { Json, JsonObject } from "../wire/json.ts";
 import type { Operation, OperationEncoder as Encoder } from "../operation/encoder.ts";
 import { queryOf } from "../operation/dropped-condition.ts";
@@ -10,8 +12,6 @@ import { References, referringColumns } from "./references.ts";
 import { type RowExpectationLike, rowExpectation } from "./rows.ts";
 import { Survival } from "./survival.ts";
 import { answered, InsertedRow, PendingCount, PendingRows } from "./symbols.ts";
-import { checkArguments } from "../arguments.ts";
-import * as signatures from "../signatures.ts";
 import { rejectDryRun, wrongCall } from "./wrong-call.ts";
 
 /** How many operations one transaction may have; ovsdb-server itself has no limit but its memory. */
@@ -46,7 +46,7 @@ export class RowsTouched extends PendingCount {
   expect(rows: RowExpectationLike): this {
     if (typeof rows !== "number") {
       if (rows === undefined || rows === null) throw wrongCall("the number of rows is missing", "expect({ min: 1 })");
-      checkArguments(signatures.txExpect, [rows]);
+      checkSafetyOptions("expect", rows, { options: { min: "number", max: "number" } }, argumentError);
     }
     const expectation = rowExpectation(rows);
     this.#operation.expectation = expectation;
@@ -152,7 +152,6 @@ export class TransactionBuilder {
     if (row === undefined || row === null) throw wrongCall("the row is missing", usage);
     if (row instanceof Promise) throw wrongCall("the row is a promise; await it before the transaction", usage);
     rejectDryRun(options);
-    if (options !== undefined) checkArguments(signatures.txInsert, [table, row, options]);
     const uuidName = `row${this.#nextId}`;
     const json = this.scope.run(() => this.#encoder.insert(table, row, { uuid: options?.uuid, uuidName }));
     const inserted = new InsertedRow(this.add("caller", json), table, uuidName, this.scope);
@@ -180,7 +179,6 @@ export class TransactionBuilder {
     table: string,
     options: { readonly where?: unknown; readonly columns?: readonly string[] } = {},
   ): PendingRows<Record<string, unknown>> {
-    checkArguments(signatures.txSelect, [table, options]);
     const { where, columns } = queryOf(this.#encoder, table, options);
     return this.where(table, where).select(columns);
   }
@@ -200,7 +198,6 @@ export class TransactionBuilder {
       readonly timeout: number;
     },
   ): void {
-    checkArguments(signatures.txWaitUntil, [table, wait]);
     const json = this.scope.run(() => this.#encoder.wait(table, wait));
     this.add("caller", json);
   }

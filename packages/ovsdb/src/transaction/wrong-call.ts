@@ -1,6 +1,6 @@
-import { argumentError } from "../arguments.ts";
+import { argumentError } from "../safety.ts";
 
-/** Creates the error for a wrong argument of an operation. Operations run once for each row, so they have no wrapper. */
+/** Creates the error for a wrong argument of an operation. */
 export function wrongCall(problem: string, usage: string): Error {
   return argumentError(`${problem}. Usage: ${usage}`);
 }

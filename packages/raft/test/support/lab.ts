@@ -3,27 +3,27 @@
  * just enough to tell stories about nodes; the simulator is for the rest of the world.
  */
 import {
-  entryRecord,
   appliedEid,
   createClusterImage,
   currentEid,
   deadlineMs,
   type DiskImage,
   type Effects,
-  type LogRecord,
   type Header,
-  type Json,
   joinClusterImage,
+  type Json,
   type LogEntry,
+  type LogRecord,
   type Message,
   openNode,
+  precheck,
   type Profile,
   profileOf,
-  precheck,
   type RaftNode,
   stepInto,
   type Uuid,
 } from "../../src/index.ts";
+import { entryRecord } from "../../src/log/record.ts";
 import { Clock } from "./clock.ts";
 import { type Member, uuidOf } from "./member.ts";
 

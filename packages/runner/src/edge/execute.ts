@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { checkArguments, type CommandLine } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
+import { checkRunOptions } from "../safety.ts";
 import type { Preface } from "./preface.ts";
 import type { RunOptions, RunResult } from "../types.ts";
 import { Limits } from "./limits.ts";
@@ -37,6 +38,7 @@ export async function execute(
   graceMs: number = GRACE_MS,
 ): Promise<RunResult> {
   checkArguments(command, args);
+  checkRunOptions(options);
   const { input, timeoutMs = TIMEOUT_MS, outputBytesMax = OUTPUT_BYTES_MAX, signal, ownGroup = false } = options;
   const isAborted = (): boolean => signal?.aborted === true;
   if (isAborted()) throw canceled(command, signal);

@@ -1,7 +1,7 @@
 /** Sends the questions that are asked of one place at the same moment as one command. */
-import { forwarded } from "../arguments.ts";
 import { checkArguments } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
+import { checkRunOptions } from "../safety.ts";
 import { frameReader } from "./frames.ts";
 import { CANNOT_JOIN, joinScript } from "../join-script.ts";
 import { reasonOf } from "../marks.ts";
@@ -43,8 +43,9 @@ export function joiningRunner(runner: Runner, { keepsShell = false }: { readonly
     name: runner.name,
     async run(command, args, options) {
       const mayJoin = options?.readsOnly === true || (keepsShell && options?.isRepeatable === true);
-      if (!canJoin || !mayJoin || options.input !== undefined) return runner.run(command, args, forwarded(options));
+      if (!canJoin || !mayJoin || options.input !== undefined) return runner.run(command, args, options);
       checkArguments(command, args);
+      checkRunOptions(options);
       const question = new Question([command, ...args], options);
       if (waiting.push(question) === 1) setTimeout(flush, GATHER_MS);
       return question.answer;

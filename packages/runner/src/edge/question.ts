@@ -1,5 +1,4 @@
 /** A command that is sent together with others. */
-import { forwarded } from "../arguments.ts";
 import type { CommandLine } from "../command-line.ts";
 import { signalOf } from "../failure.ts";
 import type { Frame } from "./frames.ts";
@@ -61,7 +60,7 @@ export class Question {
 
   askAlone(runner: Runner): void {
     const [command, ...args] = this.line;
-    if (this.isOpen) this.#settle((async () => runner.run(command, args, forwarded(this.#options)))());
+    if (this.isOpen) this.#settle((async () => runner.run(command, args, this.#options))());
   }
 
   take({ kind, value }: Frame): void {

@@ -1,4 +1,4 @@
-import { forwarded } from "../arguments.ts";
+import { checkSafetyOptions } from "@ovnha/client/util/safety-options";
 import {
   checkArguments,
   type KubectlOptions,
@@ -9,6 +9,7 @@ import {
 } from "../command-line.ts";
 import { RunnerError } from "../error.ts";
 import { LOGGED_IN, loginCommand, markedArguments, reasonOf, unmark } from "../marks.ts";
+import { argumentError, KUBERNETES_PLACE } from "../safety.ts";
 import { Preface } from "./preface.ts";
 import type { Runner, RunResult } from "../types.ts";
 import { execute, type Surroundings } from "./execute.ts";
@@ -24,6 +25,7 @@ const NO_SHELL = /exec: \\*"sh\\*": executable file not found|executable file `s
 
 /** Returns a runner for a pod. It uses `kubectl exec`, and rejects with `UNREACHABLE` if kubectl itself fails. */
 export function kubectlRunner(options: KubectlOptions): Runner {
+  checkSafetyOptions("kubectlRunner", options, KUBERNETES_PLACE, argumentError);
   const name = `pod ${options.namespace === undefined ? "" : `${options.namespace}/`}${options.pod}`;
   return {
     name,
@@ -79,11 +81,7 @@ export function sudoRunner(runner: Runner): Runner {
       checkArguments(command, args);
       // Without a terminal, sudo cannot change its mode, and does not rely on a password that expires in the middle of the work.
       const limits = runner.name === "local" ? { ...options, ownGroup: true } : options;
-      const marked = await runner.run(
-        "sudo",
-        ["-n", "--", "sh", ...markedArguments("sudo", command, args)],
-        forwarded(limits),
-      );
+      const marked = await runner.run("sudo", ["-n", "--", "sh", ...markedArguments("sudo", command, args)], limits);
       const { result, hasStarted } = unmark("sudo", marked);
       if (hasStarted || result.exitCode === 0) return result;
       const remedy =

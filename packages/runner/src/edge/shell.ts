@@ -1,6 +1,5 @@
 /** A shell that stays at a place, and takes one group of questions after the other. */
 import { PassThrough } from "node:stream";
-import { forwarded } from "../arguments.ts";
 import { RunnerError } from "../error.ts";
 import { type Frame, frameReader } from "./frames.ts";
 import { moreCommands, SHELL_START } from "../join-script.ts";
@@ -62,7 +61,7 @@ class Shell {
     this.#input.write(SHELL_START);
     const onStdout = frameReader((frame) => this.#take(frame));
     const options = { input: this.#input, timeoutMs: LIFE_MS, signal: this.#stop.signal, onStdout, inBackground: true };
-    (async () => runner.run("sh", ["-s"], forwarded(options)))().then(
+    (async () => runner.run("sh", ["-s"], options))().then(
       (result) => this.#end(this.#incomplete(reasonOf(result)), result),
       (error: unknown) => this.#end(error),
     );

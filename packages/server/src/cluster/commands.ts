@@ -1,14 +1,14 @@
 /** The commands of a member's control socket, with the answers of ovsdb-server (ovsdb-server(1), ovs-appctl(8)). */
 import {
-  type ControlAnswer,
   changeElectionTimer,
   clusterKick,
   clusterLeave,
+  type ControlAnswer,
   type Effects,
   failureTest,
   type RaftNode,
-  ZERO_UUID,
 } from "@ovnha/raft";
+import { ZERO_UUID } from "@ovnha/raft/internal";
 import type { Counter } from "./coverage.ts";
 import type { LogLevels } from "./log-levels.ts";
 import { statusText } from "./status-text.ts";

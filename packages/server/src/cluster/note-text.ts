@@ -1,5 +1,6 @@
 /** Events of a Raft node as lines of ovsdb-server's log. The findings of `@ovnha/cluster` search for these words. */
-import { majority, type Note, type RaftNode } from "@ovnha/raft";
+import type { Note, RaftNode } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 
 const short = (id: string): string => id.slice(0, 4);
 

@@ -1,6 +1,7 @@
 /** The database of a member: it follows the committed entries of the log, and has a row in `_Server`. */
 import { type Json, parseSchema } from "@ovnha/client/core";
-import { isConnected, type LogEntry, type RaftNode, ZERO_UUID } from "@ovnha/raft";
+import { isConnected, type LogEntry, type RaftNode } from "@ovnha/raft";
+import { ZERO_UUID } from "@ovnha/raft/internal";
 import type { ClusterLog, Served } from "../session/served.ts";
 import type { DatabaseServer } from "../session/server.ts";
 import type { ServerDatabase } from "../session/server-database.ts";

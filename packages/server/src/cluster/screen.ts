@@ -2,18 +2,8 @@
  * Messages that no member of a working cluster sends. `@ovnha/raft` trusts its peers as ovsdb-server does, and would abort on
  * these, or write a file that it cannot read again. A member in a test's process closes the session instead.
  */
-import {
-  addressFault,
-  ELECTION_TIMER_MAX_MS,
-  ELECTION_TIMER_MIN_MS,
-  type LogEntry,
-  logEnd,
-  type Message,
-  type RaftNode,
-  termAt,
-  termOf,
-  ZERO_UUID,
-} from "@ovnha/raft";
+import { logEnd, type LogEntry, type Message, type RaftNode, termAt } from "@ovnha/raft";
+import { addressFault, ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, termOf, ZERO_UUID } from "@ovnha/raft/internal";
 
 /** Servers in a configuration, and servers that join at one time. A member dials each of them. */
 const SERVERS_MAX = 64;

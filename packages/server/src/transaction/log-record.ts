@@ -1,5 +1,5 @@
 /** Transactions as they are stored in database files and sent between members of a cluster (ovsdb(5)). */
-import { transactionAnnotations, transactionEnd } from "@ovnha/dbfile/core";
+import { transactionAnnotations, transactionEnd } from "@ovnha/dbfile/internal/core";
 import { type Datum, isUuid, type Json, type JsonObject } from "@ovnha/client/core";
 import { syntaxError } from "../error.ts";
 import { isObject } from "../operation/members.ts";

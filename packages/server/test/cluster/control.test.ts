@@ -2,8 +2,10 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
-import { assess, type Control, observe, parseSite, unixctl } from "@ovnha/cluster";
-import { checkCluster, createStandalone, lockState } from "@ovnha/dbfile";
+import { assess, type Control, observe, unixctl } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
+import { checkCluster, createStandalone } from "@ovnha/dbfile";
+import { lockState } from "@ovnha/dbfile/internal";
 import { openDatabase } from "@ovnha/client";
 import { rawCall, removeFolder, temporaryFolder, waitFor } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

@@ -1,7 +1,7 @@
 /** Rounds of faults in a cluster of ovsdb-server processes and members of ours, while clients write. */
 import { dirname, join } from "node:path";
 import { openDatabase } from "@ovnha/client";
-import { hash32 } from "@ovnha/raft";
+import { hash32 } from "@ovnha/raft/internal";
 import {
   dumpRows,
   Hopeless,

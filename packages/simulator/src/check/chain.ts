@@ -2,7 +2,8 @@
  * The entries of a file as hashes: each covers all entries up to its index. Two logs with the same hash at an index are equal up
  * to it, so that prefixes are compared in one step.
  */
-import { hashBits, type LogEntry } from "@ovnha/raft";
+import type { LogEntry } from "@ovnha/raft";
+import { hashBits } from "@ovnha/raft/internal";
 import type { ClusterRecord } from "./cluster.ts";
 
 export class Chain {

@@ -2,15 +2,8 @@
  * The invariants of Raft, each checked at the time at which it could break (Raft thesis, §3.2 and §3.6.3; the rules
  * about the disk are OVSDB's). The checkers see what every server does and what every disk holds, not what servers think.
  */
-import {
-  type DiskImage,
-  type LogEntry,
-  type Message,
-  type RaftNode,
-  syncedIndexNeeded,
-  termOf,
-  ZERO_UUID,
-} from "@ovnha/raft";
+import type { DiskImage, LogEntry, Message, RaftNode } from "@ovnha/raft";
+import { syncedIndexNeeded, termOf, ZERO_UUID } from "@ovnha/raft/internal";
 import type { Recorder } from "../run/recorder.ts";
 import type { Host } from "../world/host.ts";
 import { Chain } from "./chain.ts";

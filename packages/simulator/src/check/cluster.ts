@@ -1,5 +1,5 @@
 /** Everything that was committed under one cluster id, and the leader of each term. */
-import { ZERO_UUID } from "@ovnha/raft";
+import { ZERO_UUID } from "@ovnha/raft/internal";
 
 /** Entries that are kept behind the newest commit for comparison with logs that are far behind. */
 const KEPT = 200_000;

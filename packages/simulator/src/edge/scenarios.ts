@@ -1,7 +1,7 @@
 /** Finds scenarios: the shipped ones, and files. */
 import { readFileSync, statSync } from "node:fs";
 import { textOfBytes } from "@ovnha/client/util/text";
-import { nearestWord } from "@ovnha/cluster/core";
+import { nearestWord } from "@ovnha/client/util/nearest-word";
 import { ScenarioError } from "../scenario/error.ts";
 import { parseScenario } from "../scenario/yaml.ts";
 import type { Scenario } from "../scenario/scenario.ts";

@@ -7,11 +7,10 @@ import {
   currentEid,
   type DiskImage,
   type Effects,
-  entryRecord,
-  type LogRecord,
   type Header,
   joinClusterImage,
   type LogEntry,
+  type LogRecord,
   type MemberHeader,
   type Message,
   openNode,
@@ -19,6 +18,7 @@ import {
   type RaftNode,
   stepInto,
 } from "@ovnha/raft";
+import { entryRecord } from "@ovnha/raft/internal";
 import { uuidOf } from "../world/ids.ts";
 
 const TIMER_MS = 1000;

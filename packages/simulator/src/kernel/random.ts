@@ -1,5 +1,5 @@
 /** Chance, counted per stream: the n-th draw of a stream does not depend on what other streams do. */
-import { hash32, hashBits } from "@ovnha/raft";
+import { hash32, hashBits } from "@ovnha/raft/internal";
 import type { Delay } from "../scenario/types.ts";
 import { exp, ln, normalQuantile } from "./exact.ts";
 

@@ -1,14 +1,7 @@
 /** Small database files that compare with each other as the real ones do. One entry stands for a whole range of indexes. */
 import type { FileFacts } from "@ovnha/cluster/core";
-import {
-  type DiskImage,
-  ELECTION_TIMER_DEFAULT_MS,
-  entryRecord,
-  joinClusterImage,
-  type LogEntry,
-  type LogRecord,
-  majority,
-} from "@ovnha/raft";
+import { type DiskImage, joinClusterImage, type LogEntry, type LogRecord } from "@ovnha/raft";
+import { ELECTION_TIMER_DEFAULT_MS, entryRecord, majority } from "@ovnha/raft/internal";
 import { eidOf } from "../world/ids.ts";
 import type { LoadedFile, LoadedLog, LoadedMember } from "./state.ts";
 

@@ -1,13 +1,7 @@
 /** One host of a loaded world, and what an operator can do there. */
 import type { MemberObservation } from "@ovnha/cluster/core";
-import {
-  changeElectionTimer,
-  clusterKick,
-  clusterLeave,
-  type DiskImage,
-  ELECTION_TIMER_DEFAULT_MS,
-  joinClusterImage,
-} from "@ovnha/raft";
+import { changeElectionTimer, clusterKick, clusterLeave, type DiskImage, joinClusterImage } from "@ovnha/raft";
+import { ELECTION_TIMER_DEFAULT_MS } from "@ovnha/raft/internal";
 import { observeMember, ROOM_BYTES } from "../agent/observe.ts";
 import type { Host } from "../world/host.ts";
 import { uuidOf } from "../world/ids.ts";

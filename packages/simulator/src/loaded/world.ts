@@ -1,15 +1,6 @@
 /** A world that begins in a given state, healthy or not, instead of with a new cluster. */
-import {
-  currentEid,
-  DEFAULT_VERSION,
-  ELECTION_TIMER_DEFAULT_MS,
-  failureTest,
-  logEnd,
-  majority,
-  type Profile,
-  profileOf,
-  RaftError,
-} from "@ovnha/raft";
+import { currentEid, failureTest, logEnd, type Profile, profileOf, RaftError } from "@ovnha/raft";
+import { DEFAULT_VERSION, ELECTION_TIMER_DEFAULT_MS, majority } from "@ovnha/raft/internal";
 import { Recorder } from "../run/recorder.ts";
 import { DATABASE_BYTES, type Setting } from "../scenario/types.ts";
 import { eidOf, uuidOf } from "../world/ids.ts";

@@ -2,7 +2,7 @@
  * Closed forms: the availability of a cluster and the duration of its elections, without a simulation. The tests
  * compare each with a Monte Carlo estimate. Availabilities are shares of time, times are milliseconds.
  */
-import { majority } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import type { Delay } from "../scenario/types.ts";
 
 /** Minutes of a mean year, 365.25 days. */

@@ -1,5 +1,5 @@
 /** What the page plays: the reader's choices or a scenario, what the reader did to the cluster, and a seed. */
-import { DEFAULT_VERSION } from "@ovnha/raft";
+import { DEFAULT_VERSION } from "@ovnha/raft/internal";
 import type { HeatMap } from "../plan/heat-map.ts";
 import { type RestartPlan, type Wait, whatIf } from "../plan/what-if.ts";
 import { readScenario, writeScenario } from "../scenario/file.ts";

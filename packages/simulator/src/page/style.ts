@@ -27,7 +27,7 @@ textarea{width:100%;font:13px ui-monospace,monospace}input[type=number]{width:7e
 .note h2{display:flex;gap:10px;align-items:center;font-size:22px;line-height:1.2;color:var(--tone)}
 .sign{flex:none;width:26px;border-radius:50%;background:var(--tone);color:var(--card);font-size:16px;line-height:26px;text-align:center}
 .stale>#verdict{opacity:.5;transition:opacity .2s .3s}#summary{margin:6px 4px 0;font-weight:600}#explanation .note{margin-top:12px}#problem{white-space:pre-line;margin-top:12px}#advice{min-height:112px}#advice p{margin-top:0}
-nav{margin:0 4px 12px}#about+#verdict+#others{grid-column:1/-1}
+#about+#verdict+#others{grid-column:1/-1}
 .band{display:grid;grid-auto-flow:column;grid-template:repeat(4,auto)/repeat(50,1fr);gap:2px;max-width:560px;margin-top:8px}.band i{aspect-ratio:1;border-radius:50%;background:var(--plain)}
 .band .safe{background:var(--ok)}.band .brief{background:var(--ok-mid)}.band .outage{background:var(--wait);border-radius:1px}.band :is(.permanent,.violation){background:var(--no);border-radius:1px}
 

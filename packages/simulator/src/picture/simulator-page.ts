@@ -26,7 +26,7 @@ export function simulatorPage(options: PageOptions = {}): string {
   const { scenario, seed = 1, map } = options;
   if (!Number.isSafeInteger(seed) || seed < 0)
     throw new ScenarioError(`seed must be an integer of 0 or more, not ${seed}`);
-  return pageBelow("", scenario === undefined && map !== undefined ? { ...options, ...worstOf(map) } : options);
+  return pageOf(scenario === undefined && map !== undefined ? { ...options, ...worstOf(map) } : options);
 }
 
 /** Below a map, the page plays the cell with the longest outage, and not a cluster that the map is not about. */
@@ -42,20 +42,19 @@ function worstOf(map: HeatMap): PageOptions {
 }
 
 /** A run may be cut short, as by `--until`. A file may not have steps that the run never reaches, nor a run of 0 s. */
-export function writtenForPage(scenario: Scenario): unknown {
+function writtenForPage(scenario: Scenario): unknown {
   const steps = scenario.steps.filter((step) => !("at" in step) || step.at.ms <= scenario.forMs);
   return writeScenario({ ...scenario, steps, forMs: Math.max(1, scenario.forMs) });
 }
 
-/** Returns the page with some HTML above it. */
-export function pageBelow(top: string, { scenario, seed = 1, map }: PageOptions): string {
+function pageOf({ scenario, seed = 1, map }: PageOptions): string {
   const opening: Opening = { scenario: scenario && writtenForPage(scenario), seed, map };
   // The author must learn of a mistake, and not the reader of the page.
   if (opening.scenario !== undefined) readScenario(opening.scenario);
   return htmlPage({
     title: map ? "How long to wait between restarts" : scenario?.title || "What if I restart them like this?",
     style: STYLE,
-    body: `${top}<main id="page"><noscript>This page runs a simulator, so it needs JavaScript.</noscript></main>
+    body: `<main id="page"><noscript>This page runs a simulator, so it needs JavaScript.</noscript></main>
 <script type="application/json" id="opening">${JSON.stringify(opening).replaceAll("<", "\\u003c")}</script>`,
     script: { ...pageScript(), startsWorkers: true },
   });

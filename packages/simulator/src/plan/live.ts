@@ -1,5 +1,6 @@
 /** Turns what the members of a running cluster report into a question for the planner. */
-import { type ClusterStatus, formatDuration, type Observation, serverRowOf, statusOf } from "@ovnha/cluster/core";
+import type { ClusterStatus, Observation } from "@ovnha/cluster/core";
+import { formatDuration, serverRowOf, statusOf } from "@ovnha/cluster/internal/core";
 import { ScenarioError } from "../scenario/error.ts";
 import { counted } from "../plural.ts";
 

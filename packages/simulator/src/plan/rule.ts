@@ -1,5 +1,5 @@
 /** The one rule by which restart plans are judged, and the smallest wait that keeps it. */
-import { majority } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import { runUntilSettled, type Settled } from "./settle.ts";
 import { completePlan, type CompletePlan, type RestartPlan, whatIf } from "./what-if.ts";
 

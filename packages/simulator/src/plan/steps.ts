@@ -1,7 +1,6 @@
 /** A restart plan as an operator carries it out: conditions, commands, and what to do if a condition is not met. */
-import { SETTLE_TIMERS } from "@ovnha/cluster/core";
-import { DATABASE_OF, type DatabaseLayout, findProfile } from "@ovnha/cluster/core";
-import { majority } from "@ovnha/raft";
+import { DATABASE_OF, type DatabaseLayout, findProfile, SETTLE_TIMERS } from "@ovnha/cluster/internal/core";
+import { majority } from "@ovnha/raft/internal";
 import { formatDuration } from "../scenario/duration.ts";
 import type { StopHow } from "../scenario/types.ts";
 import type { Wait } from "./what-if.ts";

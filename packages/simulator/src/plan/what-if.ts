@@ -1,6 +1,6 @@
 /** Turns a restart plan into a scenario. */
-import { SETTLE_TIMERS } from "@ovnha/cluster/core";
-import { DEFAULT_VERSION } from "@ovnha/raft";
+import { SETTLE_TIMERS } from "@ovnha/cluster/internal/core";
+import { DEFAULT_VERSION } from "@ovnha/raft/internal";
 import { ScenarioError } from "../scenario/error.ts";
 import type { Scenario, Step } from "../scenario/scenario.ts";
 import { DATABASE_BYTES, type StopHow } from "../scenario/types.ts";

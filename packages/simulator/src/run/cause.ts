@@ -1,5 +1,5 @@
 /** Why a cluster takes writes or does not, at any moment of a run. Everything is derived from the trace. */
-import { majority } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import type { Outage, ProcessState, Run, TraceEvent } from "./trace.ts";
 
 /** A configured server id. `ghost`: no disk has this id any more. `cut`: a link to `seenBy` is cut, in either direction. */

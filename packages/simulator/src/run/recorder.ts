@@ -1,5 +1,6 @@
 /** Collects what happened: a hash over everything, and as much of the story as is wanted. */
-import { type Message, termOf } from "@ovnha/raft";
+import type { Message } from "@ovnha/raft";
+import { termOf } from "@ovnha/raft/internal";
 import { TraceHash } from "../kernel/random.ts";
 import type { TraceEvent, Violation } from "./trace.ts";
 

@@ -4,21 +4,12 @@ import { finish, prepareWorld, type SimulateOptions } from "./run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Run } from "./trace.ts";
 
-/** The key is the trace, which a shallow copy of a run still has. A key in `Run` would show in every JSON output. */
-const origins = new WeakMap<Run["trace"], Scenario>();
-
-/** Returns the scenario that `simulate` made a run from, if that happened in this process. */
-export function originOf({ trace }: Run): Scenario | undefined {
-  return origins.get(trace);
-}
-
 /**
  * Runs a scenario with one seed and returns everything that happened. The result depends only on the scenario, the release
  * and the seed: it is the same on every machine. Throws `ScenarioError` for a scenario that cannot be run.
  */
 export function simulate(scenario: Scenario, options: SimulateOptions = {}): Run {
   const run = scenario.groups.length > 0 ? simulateGroups(scenario, options) : simulateOne(scenario, options);
-  origins.set(run.trace, scenario);
   const isGuess = run.verdict.word !== "permanent" && guessesJoin(scenario);
   return isGuess ? { ...run, verdict: { ...run.verdict, guessesJoin: true } } : run;
 }

@@ -1,5 +1,6 @@
 /** The verdict of a run, and what an operator can do. */
-import { type Header, logEnd, majority, type RaftNode, type Servers, nodeStatus, termAt } from "@ovnha/raft";
+import { type Header, logEnd, nodeStatus, type RaftNode, type Servers, termAt } from "@ovnha/raft";
+import { majority } from "@ovnha/raft/internal";
 import { NO_RECOVERY, type MemberEnd, type Run } from "./trace.ts";
 import { usableLeader } from "../world/conditions.ts";
 import type { Host } from "../world/host.ts";

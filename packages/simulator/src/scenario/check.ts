@@ -1,5 +1,5 @@
 /** What the fields of a scenario cannot check one by one: members, names and times that refer to each other. */
-import { nearestWord } from "@ovnha/cluster/core";
+import { nearestWord } from "@ovnha/client/util/nearest-word";
 import { formatDuration } from "./duration.ts";
 import type { Scenario } from "./scenario.ts";
 import { targetsOf } from "./step.ts";

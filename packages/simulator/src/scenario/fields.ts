@@ -1,5 +1,5 @@
+import { nearestWord } from "@ovnha/client/util/nearest-word";
 /** How the values of a scenario file are read, written and described. Each kind of value has all three in one place. */
-import { nearestWord } from "@ovnha/cluster/core";
 
 export type JsonSchema = { readonly [key: string]: unknown };
 

@@ -1,5 +1,5 @@
 /** The content of a scenario file: what it consists of, how it is read and written, and its JSON Schema. */
-import { BEHAVIOUR_NAMES, type BehaviourName, DEFAULT_VERSION } from "@ovnha/raft";
+import { BEHAVIOUR_NAMES, type BehaviourName, DEFAULT_VERSION } from "@ovnha/raft/internal";
 import { problemsOf } from "./check.ts";
 import { ScenarioError } from "./error.ts";
 import {

@@ -1,5 +1,5 @@
 /** One step of a schedule: a verb with its keys, and a time or a condition. */
-import { nearestWord } from "@ovnha/cluster/core";
+import { nearestWord } from "@ovnha/client/util/nearest-word";
 import { findVerb, type StepAction, VERB_NAMES, verbOf } from "../verbs/table.ts";
 import {
   choice,

@@ -1,5 +1,5 @@
 /** The values that scenarios are made of. Times are milliseconds of simulated time. */
-import type { BehaviourName } from "@ovnha/raft";
+import type { BehaviourName } from "@ovnha/raft/internal";
 
 /** A distribution of milliseconds. */
 export type Delay =

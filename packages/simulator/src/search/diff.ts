@@ -1,6 +1,7 @@
 /** Compares two releases, timers or cluster sizes under the same schedule. Each seed has the same random numbers in both. */
-import { parseDuration } from "@ovnha/cluster/core";
-import { BEHAVIOUR_NAMES, profileOf } from "@ovnha/raft";
+import { parseDuration } from "@ovnha/cluster/internal/core";
+import { profileOf } from "@ovnha/raft";
+import { BEHAVIOUR_NAMES } from "@ovnha/raft/internal";
 import { ScenarioError } from "../scenario/error.ts";
 import { targetsOf } from "../scenario/step.ts";
 import type { Scenario } from "../scenario/scenario.ts";

@@ -1,5 +1,5 @@
 /** Programs that write and read the database, each at its own rate, with sessions that break and reconnect like those of OVSDB. */
-import { ZERO_UUID } from "@ovnha/raft";
+import { ZERO_UUID } from "@ovnha/raft/internal";
 import type { ClientSpec } from "../scenario/types.ts";
 import type { Outage } from "../run/trace.ts";
 import type { Check } from "../check/check.ts";

@@ -2,16 +2,8 @@
  * A disk that holds one database file: what is written, and how much of it is synced. SIGKILL loses nothing that was
  * written; a power cut keeps what is synced, and a random part of the rest.
  */
-import {
-  type DiskImage,
-  type EntryRecord,
-  entryRecord,
-  type LogRecord,
-  type Header,
-  type LogEntry,
-  type Servers,
-  ZERO_UUID,
-} from "@ovnha/raft";
+import type { DiskImage, EntryRecord, Header, LogEntry, LogRecord, Servers } from "@ovnha/raft";
+import { entryRecord, ZERO_UUID } from "@ovnha/raft/internal";
 import type { Stream } from "../kernel/random.ts";
 
 /** A list that V8 takes for one of objects from the start, so that every push is made in place. */

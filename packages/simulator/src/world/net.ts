@@ -2,7 +2,8 @@
  * A network of TCP connections: each delivers in order or not at all. During a cut, messages wait. They arrive if the cut is
  * healed before the inactivity probe of either end closes the session (lib/reconnect.c).
  */
-import { type Message, probeIntervalMs } from "@ovnha/raft";
+import type { Message } from "@ovnha/raft";
+import { probeIntervalMs } from "@ovnha/raft/internal";
 import { STREAM, Stream } from "../kernel/random.ts";
 import type { Delay, ModelSpec } from "../scenario/types.ts";
 import type { EventQueue } from "../kernel/queue.ts";

@@ -7,11 +7,10 @@ import {
   currentEid,
   deadlineMs,
   type Effects,
-  type LogRecord,
   type Header,
-  hash32,
   isConnected,
   type LogEntry,
+  type LogRecord,
   type Message,
   type Note,
   openNode,
@@ -19,6 +18,7 @@ import {
   type RaftNode,
   stepInto,
 } from "@ovnha/raft";
+import { hash32 } from "@ovnha/raft/internal";
 import type { Chain } from "../check/chain.ts";
 import type { Check } from "../check/check.ts";
 import type { EventQueue } from "../kernel/queue.ts";

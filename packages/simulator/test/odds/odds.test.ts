@@ -2,7 +2,8 @@
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { odds, parseScenario, ScenarioError, simulate } from "../../src/index.ts";
+import { parseScenario, ScenarioError, simulate } from "../../src/index.ts";
+import { odds } from "../../src/odds/odds.ts";
 import { Stream } from "../../src/kernel/random.ts";
 import { YEAR_HOURS, zonedLosses, quorumLosses } from "../../src/odds/repair.ts";
 import {

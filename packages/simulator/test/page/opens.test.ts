@@ -1,7 +1,8 @@
 /** The page opens from a file in Chromium. The long tests beside this one use it. */
 import { hasBrowser } from "@ovnha/testkit/browser";
 import { expect, test } from "vitest";
-import { simulate, whatIf } from "../../src/index.ts";
+import { simulate } from "../../src/index.ts";
+import { whatIf } from "../../src/plan/what-if.ts";
 import { Tab } from "./tab.ts";
 
 test.skipIf(!hasBrowser())("a link gives the run of Node.js, and the page asks the network for nothing", async () => {

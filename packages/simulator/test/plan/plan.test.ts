@@ -1,9 +1,10 @@
 /** The planner refuses what is fatal and proposes what is not; the adviser's rate is what chance and the simulator say. */
 import { sampleSize } from "@ovnha/testkit/sample-size";
 import { describe, expect, test } from "vitest";
-import { advise, parseScenario, planWait, ScenarioError, simulate, whatIf } from "../../src/index.ts";
+import { parseScenario, planWait, ScenarioError, simulate } from "../../src/index.ts";
+import { advise, falseElection, falseElectionsPerDay, timerLadder } from "../../src/plan/advise.ts";
+import { whatIf } from "../../src/plan/what-if.ts";
 import { runSeed } from "../../src/search/sweep.ts";
-import { falseElection, falseElectionsPerDay, timerLadder } from "../../src/plan/advise.ts";
 import { agrees, sample } from "../../src/odds/sampled.ts";
 
 const MASTERS = {

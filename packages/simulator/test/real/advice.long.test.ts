@@ -5,7 +5,8 @@
 import { statSync } from "node:fs";
 import { type OvsdbCluster, rawCall, type RawJson, realOvs, startCluster, waitFor } from "@ovnha/testkit";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { advise, planWait } from "../../src/index.ts";
+import { planWait } from "../../src/index.ts";
+import { advise } from "../../src/plan/advise.ts";
 
 const JOB_MS = 4000;
 const RARE = { p50Ms: 10, p99Ms: 10, perDay: 1 };

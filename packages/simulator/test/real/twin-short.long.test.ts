@@ -7,7 +7,8 @@ import { compare, simulated } from "../../src/twin/edge/compare.ts";
 import { canNetns } from "../../src/twin/edge/networks.ts";
 import { whyNot } from "../../src/twin/edge/possible.ts";
 import { runReal } from "../../src/twin/edge/run.ts";
-import { findScenario, parseScenario, shippedScenarios } from "../../src/index.ts";
+import { shippedScenarios } from "../../src/edge/scenarios.ts";
+import { findScenario, parseScenario } from "../../src/index.ts";
 
 test.skipIf(realOvs() === "skip")("real servers do as the simulator says", { timeout: 200_000 }, async () => {
   const scenario = parseScenario(`version: 1

@@ -1,7 +1,8 @@
 /** A schedule that goes wrong is made small, saved, and found again, also when the code has changed. */
 import { expect, test } from "vitest";
-import { findScenario, formatScenario, parseScenario, replayFinding, shrink, simulate } from "../../src/index.ts";
-import { failuresOf } from "../../src/replay/finding.ts";
+import { findScenario, parseScenario, shrink, simulate } from "../../src/index.ts";
+import { failuresOf, replayFinding } from "../../src/replay/finding.ts";
+import { formatScenario } from "../../src/scenario/format.ts";
 
 /** s7 among steps that have nothing to do with it, and with nothing said about what it should come to. */
 const NOISY = (() => {

@@ -1,6 +1,7 @@
 /** Steps of a schedule that refer to others: the member that an earlier step hit, conditions, and the result of one write. */
 import { expect, test } from "vitest";
-import { formatScenario, parseScenario, type Run, simulate } from "../../src/index.ts";
+import { parseScenario, type Run, simulate } from "../../src/index.ts";
+import { formatScenario } from "../../src/scenario/format.ts";
 
 function run(schedule: readonly string[], options: { profile?: string; clients?: string } = {}): Run {
   const { profile = "3.7.1", clients = "[{ kind: writer, rate: 10/s }]" } = options;

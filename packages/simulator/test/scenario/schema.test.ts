@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { shippedFiles } from "../../src/index.ts";
+import { shippedFiles } from "../../src/edge/scenarios.ts";
 import type { JsonSchema } from "../../src/scenario/fields.ts";
 import { scenarioSchema } from "../../src/scenario/file.ts";
 

@@ -1,5 +1,6 @@
 /** What a power cut leaves of a file. */
-import { createClusterImage, ZERO_UUID } from "@ovnha/raft";
+import { createClusterImage } from "@ovnha/raft";
+import { ZERO_UUID } from "@ovnha/raft/internal";
 import { expect, test } from "vitest";
 import { STREAM, Stream } from "../../src/kernel/random.ts";
 import { Disk } from "../../src/world/disk.ts";

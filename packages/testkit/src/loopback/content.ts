@@ -1,6 +1,6 @@
 /** What tests write to loopback servers, and how they find it again. */
 import type { RawJson } from "../raw-client.ts";
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { LoopbackServer } from "./server.ts";
 
 /** ovn-northd deletes no rows of these tables. */

@@ -4,7 +4,7 @@ import { copyFileSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createFirstFile } from "../ovsdb-tool.ts";
 import { startProcess, textOf } from "../processes.ts";
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { waitFor } from "../wait-for.ts";
 import { type Loopback, oldFileOf } from "./loopback.ts";
 import type { LoopbackServer } from "./server.ts";

@@ -2,11 +2,12 @@
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { parseSite, type Site } from "@ovnha/cluster";
+import type { Site } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { createFirstFile, createJoiningFile } from "../ovsdb-tool.ts";
 import { makePki, type Pki } from "../pki.ts";
 import { serverPath } from "../server-path.ts";
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { waitFor } from "../wait-for.ts";
 import { firstRows, writeOf, writesOn } from "./content.ts";
 import { type Place, reservePlace } from "./machine.ts";

@@ -6,7 +6,7 @@ import { SCHEMAS } from "../environment.ts";
 import { runCommand, textOf } from "../processes.ts";
 import { rawCall, type RawJson, type ServerDatabaseRow, serverRow } from "../raw-client.ts";
 import type { TlsFiles } from "../server.ts";
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { waitFor } from "../wait-for.ts";
 
 const UNIT = fileURLToPath(new URL("unit.sh", import.meta.url));

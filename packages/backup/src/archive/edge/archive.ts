@@ -6,6 +6,7 @@ import { basename, dirname, join } from "node:path";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
 import { formatBytes } from "@ovnha/client/internal";
 import { BackupError } from "../../error.ts";
+import { checkOptions } from "../../safety.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { aborted } from "../../store/edge/publish.ts";
 import { archiveAround } from "../../store/edge/stored.ts";
@@ -44,6 +45,7 @@ export async function takeArchive(
   output: Writable,
   options: Omit<TakeOptions, "into" | "createFolder">,
 ): Promise<TakenSet> {
+  checkOptions("takeArchive", options);
   using folder = scratchFolder();
   const full = new AbortController();
   const signal = options.signal === undefined ? full.signal : AbortSignal.any([options.signal, full.signal]);

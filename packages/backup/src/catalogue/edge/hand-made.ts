@@ -1,8 +1,9 @@
 /** Lists the backups of a folder that have no manifest. Rotation does not know them, so it never removes one. */
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import { DbFile, DbFileError } from "@ovnha/dbfile";
-import type { FoundDatabase } from "@ovnha/dbfile/core";
+import { DbFileError } from "@ovnha/dbfile";
+import { DbFile } from "@ovnha/dbfile/internal";
+import type { FoundDatabase } from "@ovnha/dbfile/internal/core";
 import { BackupError } from "../../error.ts";
 import { backupOfCompanion, manifestName } from "../../store/names.ts";
 import { aboutFile, archiveAround, namesIn } from "../../store/edge/stored.ts";

@@ -1,6 +1,6 @@
 /** Reads the rows of an earlier moment, after checking that the file covers it. */
-import { type DbFile, openDbFile } from "@ovnha/dbfile";
-import { type ListedRow, listRows, refuseLostSnapshot } from "@ovnha/dbfile/stream";
+import { type DbFile, type ListedRow, listRows, openDbFile } from "@ovnha/dbfile";
+import { refuseLostSnapshot } from "@ovnha/dbfile/internal";
 import { BackupError } from "../../error.ts";
 import { isBucketAddress } from "../../store/names.ts";
 import { fromDbFile } from "../../store/edge/file-error.ts";

@@ -1,6 +1,6 @@
 /** Reads the catalogue of one backup directory. */
 import { basename, dirname, join } from "node:path";
-import { listRows } from "@ovnha/dbfile/stream";
+import { listRows } from "@ovnha/dbfile";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { siteName, uncompressedName } from "../../store/names.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";

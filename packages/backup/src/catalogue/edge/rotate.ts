@@ -1,5 +1,6 @@
 /** Removes the backups that a policy does not keep. By default it only reports them. */
 import { BackupError } from "../../error.ts";
+import { checkRetention } from "../../safety.ts";
 import { manifestName } from "../../store/names.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import { planDeletions } from "../deletion.ts";
@@ -41,6 +42,7 @@ const DAY_MS = 86_400_000;
  * @throws BackupError `DAMAGED` if one of them has changed; then nothing is removed
  */
 export async function rotate(options: RotateOptions): Promise<Rotated> {
+  checkRetention("rotate", options);
   const { folder, policy, dryRun = true, nowMs = Date.now(), signal } = options;
   if ((await archiveAround(`${folder}/`, signal)) !== undefined)
     throw new BackupError("ARGUMENT", `cannot rotate backups inside the archive ${folder}`, {

@@ -2,7 +2,7 @@
 import { lstat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster";
-import type { FoundDatabase } from "@ovnha/dbfile/core";
+import type { FoundDatabase } from "@ovnha/dbfile/internal/core";
 import { BackupError } from "../../error.ts";
 import { continuousEntriesIn } from "./streams.ts";
 import { STREAM_DIRECTORY } from "../../store/stream-state.ts";

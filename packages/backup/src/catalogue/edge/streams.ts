@@ -2,7 +2,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { DbFileError, inspect, openDbFile } from "@ovnha/dbfile";
-import { schemaOf } from "@ovnha/dbfile/stream";
+import { schemaOf } from "@ovnha/dbfile/internal";
 import { BackupError } from "../../error.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { aboutFile, namesIn } from "../../store/edge/stored.ts";

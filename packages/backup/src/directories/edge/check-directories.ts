@@ -2,9 +2,15 @@ import { mkdir, unlink, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { hostRunners, type Site, type SiteMember } from "@ovnha/cluster";
-import { runnerAt } from "@ovnha/cluster/core";
-import { type DatabaseKey, type DatabaseLayout, type DirectoryRule, folderOf } from "@ovnha/cluster/core";
+import type { Site, SiteMember } from "@ovnha/cluster";
+import { hostRunners } from "@ovnha/cluster/internal";
+import {
+  type DatabaseKey,
+  type DatabaseLayout,
+  type DirectoryRule,
+  folderOf,
+  runnerAt,
+} from "@ovnha/cluster/internal/core";
 import { DbFileError } from "@ovnha/dbfile";
 import type { Runner } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";

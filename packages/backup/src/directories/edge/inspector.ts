@@ -1,6 +1,6 @@
 /** Reads files and folders of this machine directly, and those of another host through its runner. It changes nothing. */
 import { readdir, readFile, realpath, stat, statfs } from "node:fs/promises";
-import type { DatabaseLayout } from "@ovnha/cluster/core";
+import type { DatabaseLayout } from "@ovnha/cluster/internal/core";
 import { parseSpace, SPACE_FORMAT, usableBytes } from "@ovnha/cluster/internal";
 import { inspect } from "@ovnha/dbfile";
 import { ZERO_UUID } from "@ovnha/client/core";

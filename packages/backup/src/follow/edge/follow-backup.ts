@@ -5,6 +5,7 @@ import { ramWarnings } from "../../directories/edge/ram.ts";
 import { BackupError } from "../../error.ts";
 import type { Bucket } from "../../offsite/bucket.ts";
 import { siteBucket } from "../../identify/edge/identify-cluster.ts";
+import { checkOptions } from "../../safety.ts";
 import { CONNECT_MS } from "../../take/edge/row-session.ts";
 import { folderOf, type TakeOptions } from "../../take/edge/take-backup.ts";
 import type { FollowEvent } from "../events.ts";
@@ -51,6 +52,7 @@ const LOG_BYTES_MIN = 4 * 2 ** 20;
  * @throws BackupError `ARGUMENT`, `NOT_FOUND` or `IO` if the backup cannot start, and `IO` if the last sync fails.
  */
 export async function followBackup(options: FollowOptions): Promise<void> {
+  checkOptions("followBackup", options);
   const { keepBytes = 0, logBytesMin = LOG_BYTES_MIN, connectMs = CONNECT_MS, isSiteCluster } = options;
   for (const [name, value] of Object.entries({ keepBytes, logBytesMin, connectMs }))
     if (typeof value !== "number" || !(value >= 0))

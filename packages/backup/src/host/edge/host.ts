@@ -2,9 +2,8 @@
 import { channel } from "node:diagnostics_channel";
 import { createReadStream, statSync } from "node:fs";
 import type { Runner, RunOptions, RunResult } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
-import { folderOf, type Owner } from "@ovnha/cluster/core";
+import { folderOf, type Owner } from "@ovnha/cluster/internal/core";
 import { parseSpace, SPACE_FORMAT, usableBytes } from "@ovnha/cluster/internal";
 import type { HostFile } from "../host-file.ts";
 import { type FileOperation, IN_THE_WAY, NOT_THE_SAME, scriptArguments } from "../host-script.ts";
@@ -47,7 +46,7 @@ export class Host {
   exec(command: readonly string[], options: Omit<RunOptions, "signal">): Promise<RunResult> {
     const [program = "", ...args] = command;
     const { signal } = this;
-    return this.runner.run(program, args, forwarded({ ...options, ...(signal === undefined ? {} : { signal }) }));
+    return this.runner.run(program, args, { ...options, ...(signal === undefined ? {} : { signal }) });
   }
 
   /** Runs a program that only looks, with English messages, because some of them are parsed. In a pod it may run twice. */

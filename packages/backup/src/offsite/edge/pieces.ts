@@ -2,7 +2,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { open } from "node:fs/promises";
 import type { Writable } from "node:stream";
-import { parseRecordHeader } from "@ovnha/dbfile/core";
+import { parseRecordHeader } from "@ovnha/dbfile/internal/core";
 import { BackupError } from "../../error.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import type { ObjectBody } from "../bucket.ts";

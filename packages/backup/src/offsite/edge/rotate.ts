@@ -3,6 +3,7 @@ import { type ListedBackup, listBackups } from "../../catalogue/edge/list.ts";
 import { planDeletions } from "../../catalogue/deletion.ts";
 import type { RotateOptions } from "../../catalogue/edge/rotate.ts";
 import { type ManifestEntry, type MarkedBackup, manifestEntry } from "../../catalogue/entry.ts";
+import { checkRetention } from "../../safety.ts";
 import { manifestName, verifiedName } from "../../store/names.ts";
 import { type Bucket, deleteIfAllowed, pathIn } from "../bucket.ts";
 import { readEach } from "../read-each.ts";
@@ -22,6 +23,7 @@ export type RotatedBucket = {
  * @throws BackupError `ARGUMENT` for an invalid policy; any code if the directory or the bucket cannot be read
  */
 export async function rotateBucket(bucket: Bucket, options: RotateOptions): Promise<RotatedBucket> {
+  checkRetention("rotateBucket", options);
   const { folder, policy, dryRun = true, nowMs = Date.now(), signal } = options;
   const { backups: locals } = await listBackups(folder, nowMs);
   const request = { cause: "rotation", policy, nowMs } as const;

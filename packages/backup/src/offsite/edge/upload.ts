@@ -2,6 +2,7 @@
 import { type ListedBackup, listBackups } from "../../catalogue/edge/list.ts";
 import { type ManifestEntry, manifestEntry } from "../../catalogue/entry.ts";
 import type { BackupError } from "../../error.ts";
+import { checkOptions } from "../../safety.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { readSmallFile } from "../../store/edge/read-small.ts";
 import { storedPieces } from "../../store/edge/stored.ts";
@@ -30,6 +31,7 @@ export async function uploadBackups(
   bucket: Bucket,
   options: BucketUploadOptions,
 ): Promise<{ readonly uploaded: readonly string[]; readonly readError?: string }> {
+  checkOptions("uploadBackups", options);
   const ledger = new Ledger(options.from, bucket.address);
   try {
     const listing = await listUnlessSlow(bucket, options.signal);

@@ -1,6 +1,6 @@
 /** Creates the members' files of a rebuilt cluster. A restore, a recovery and a restore test all call this one function. */
 import { basename } from "node:path";
-import { type ClusterFiles, createClusterFiles, type NewMemberFile } from "@ovnha/dbfile/stream";
+import { type ClusterFiles, createClusterFiles, type NewMemberFile } from "@ovnha/dbfile";
 import { REBUILT_MARKER } from "../../catalogue/edge/log-start.ts";
 
 /** Every property is required, so that a restore test cannot leave out an option that a restore passes. */

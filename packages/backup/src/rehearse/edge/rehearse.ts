@@ -2,8 +2,7 @@
 import { mkdtemp, rm, statfs, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DatabaseContent, DbFile } from "@ovnha/dbfile";
-import { flatten } from "@ovnha/dbfile/stream";
+import { type DatabaseContent, type DbFile, flatten } from "@ovnha/dbfile";
 import { parseSchema } from "@ovnha/client/core";
 import type { Json } from "@ovnha/client";
 import { formatBytes } from "@ovnha/client/internal";

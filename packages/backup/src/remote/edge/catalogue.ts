@@ -1,6 +1,5 @@
 /** Reads the catalogue and the upload records of a backup directory on any host, with one command. */
 import type { Runner } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 import type { CatalogueEntry } from "../../catalogue/entry.ts";
 import { BackupError } from "../../error.ts";
 import { LEDGER_DIRECTORY } from "../../offsite/edge/ledger.ts";
@@ -38,7 +37,7 @@ export async function readRemoteCatalogue(
   signal: AbortSignal | undefined,
 ): Promise<RemoteCatalogue> {
   const args = ["-c", CATALOGUE_SCRIPT, "ovnha", backups];
-  const { exitCode, stdout, stderr } = await runner.run("sh", args, forwarded({ ...LIST_LIMITS, signal }));
+  const { exitCode, stdout, stderr } = await runner.run("sh", args, { ...LIST_LIMITS, signal });
   if (exitCode !== 0) throw new BackupError("IO", stderr.trim().slice(-500));
   const headEnd = stdout.indexOf("\0");
   const seconds = stdout.slice(stdout.lastIndexOf("\0") + 1);

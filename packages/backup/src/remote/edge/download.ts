@@ -3,7 +3,6 @@ import { createReadStream } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Runner } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { restoreCandidates } from "../../catalogue/candidates.ts";
 import { entriesIn } from "../../catalogue/edge/read.ts";
@@ -105,7 +104,7 @@ async function reusableBytes(
 
 async function list(runner: Runner, { from, signal }: DownloadOptions): Promise<string> {
   const limits = { ...LIST_LIMITS, signal };
-  const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", LIST_SCRIPT, "ovnha", ...from], forwarded(limits));
+  const { exitCode, stdout, stderr } = await runner.run("sh", ["-c", LIST_SCRIPT, "ovnha", ...from], limits);
   if (exitCode === 0) return stdout;
   throw new BackupError("IO", `cannot list the backups in ${runner.name}: ${stderr.trim().slice(-500)}`);
 }

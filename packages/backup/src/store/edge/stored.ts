@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { open, readdir, stat } from "node:fs/promises";
 import { basename, normalize } from "node:path";
-import { type Archive, archiveOf } from "@ovnha/dbfile/stream";
+import { type Archive, archiveOf } from "@ovnha/dbfile/internal";
 import { BackupError } from "../../error.ts";
 import { fromDbFile } from "./file-error.ts";
 import { ioError } from "./io-error.ts";

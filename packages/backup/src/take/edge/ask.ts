@@ -1,20 +1,12 @@
 /** Asks all members of a cluster about one database, through `@ovnha/cluster`. */
 import { existsSync } from "node:fs";
-import { accessesOf, ClusterError, type MemberAccess, observe, type Site, tlsOf } from "@ovnha/cluster";
-import type { ServerNames } from "@ovnha/cluster/internal";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
-import {
-  type MemberObservation,
-  remotesForClients,
-  roleOf,
-  serverRowOf,
-  statusOf,
-  targetsOf,
-} from "@ovnha/cluster/core";
+import { ClusterError, type MemberAccess, observe, type Site } from "@ovnha/cluster";
+import { accessesOf, dialerOf, type ServerNames, tlsOf } from "@ovnha/cluster/internal";
+import type { MemberObservation } from "@ovnha/cluster/core";
+import { remotesForClients, roleOf, serverRowOf, statusOf, targetsOf } from "@ovnha/cluster/internal/core";
 import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
 import { openSession, type TlsSource } from "@ovnha/client";
 import type { Dialer } from "@ovnha/client/transport";
-import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { listedServers } from "../listed-servers.ts";
 import type { MemberAnswer } from "../voters.ts";
@@ -204,7 +196,7 @@ async function answerOf(
 
 async function otherDatabases(remote: string, options: Parameters<typeof openSession>[1]): Promise<string[]> {
   try {
-    await using session = openSession(remote, forwarded(options));
+    await using session = openSession(remote, options);
     const names = await session.call("list_dbs", []);
     return Array.isArray(names) ? names.filter((name) => typeof name === "string" && name !== "_Server") : [];
   } catch {

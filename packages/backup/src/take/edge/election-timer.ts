@@ -1,6 +1,7 @@
 /** Finds a cluster's election timer in the background. The client protocol, which backups use, does not report it. */
-import { accessesOf, type MemberAccess, observe, type Site } from "@ovnha/cluster";
-import { statusOf, targetsOf } from "@ovnha/cluster/core";
+import { type MemberAccess, observe, type Site } from "@ovnha/cluster";
+import { accessesOf } from "@ovnha/cluster/internal";
+import { statusOf, targetsOf } from "@ovnha/cluster/internal/core";
 import { type ClusterNote, readClusterNotes } from "../../store/edge/cluster-notes.ts";
 
 export type TimerSource = {

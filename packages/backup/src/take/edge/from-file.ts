@@ -1,8 +1,7 @@
 /** Reads one database from a member's file into a file that has a temporary name. */
-import { type DbFile, type Inspection, openDbFile } from "@ovnha/dbfile";
-import { countRows, type CountRowsOptions, refuseLostSnapshot } from "@ovnha/dbfile/stream";
+import { countRows, type CountRowsOptions, type DbFile, type Inspection, openDbFile } from "@ovnha/dbfile";
+import { refuseLostSnapshot } from "@ovnha/dbfile/internal";
 import { entryCount } from "../../counts.ts";
-import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { readStreamState } from "../../catalogue/edge/streams.ts";
 import type { StreamState } from "../../store/stream-state.ts";
@@ -132,16 +131,13 @@ async function readContent(
   const committed = about.format === "clustered" ? committedIn(about, chosen) : undefined;
   // Damage hides later notes about what is committed, so all of the readable part is included.
   const isAll = committed === undefined || includeUncommitted || about.damage?.isTorn === false;
-  const { rows, index, stoppedBy, skipped } = await countRows(
-    file,
-    forwarded({
-      ...sink,
-      untilBad: accept === "any",
-      includeUncommitted: true,
-      ...(isAll ? {} : { index: committed }),
-      signal,
-    }),
-  );
+  const { rows, index, stoppedBy, skipped } = await countRows(file, {
+    ...sink,
+    untilBad: accept === "any",
+    includeUncommitted: true,
+    ...(isAll ? {} : { index: committed }),
+    signal,
+  });
   if (Object.keys(rows).length === 0) refuseEmpty(about, accept);
   if (stoppedBy !== undefined)
     warnings.push(`the backup omits the first invalid record and everything after it: ${stoppedBy.message}`);

@@ -1,5 +1,5 @@
 /** Writes a standalone database file row by row, in memory that does not grow with it. */
-import { transactionEnd } from "@ovnha/dbfile/core";
+import { transactionEnd } from "@ovnha/dbfile/internal/core";
 import { createHash, type Hash } from "node:crypto";
 import { closeSync, fchmodSync, fsync, openSync, writeSync } from "node:fs";
 import { promisify } from "node:util";

@@ -3,14 +3,14 @@ import { randomBytes } from "node:crypto";
 import { mkdir, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Site } from "@ovnha/cluster";
-import { ServerNames, withoutSecrets } from "@ovnha/cluster/internal";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
-import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/core";
+import { dialerOf, ServerNames, withoutSecrets } from "@ovnha/cluster/internal";
+import { DATABASE_NAMES, databasesOf } from "@ovnha/cluster/internal/core";
 import type { TlsSource } from "@ovnha/client";
 import { lastElectionTimerMs } from "../../catalogue/baseline.ts";
 import { readableEntries } from "../../catalogue/edge/read.ts";
 import { ramWarnings } from "../../directories/edge/ram.ts";
 import { BackupError } from "../../error.ts";
+import { checkOptions } from "../../safety.ts";
 import { digestFile } from "../../store/edge/digest.ts";
 import { ioError } from "../../store/edge/io-error.ts";
 import { draftPath } from "@ovnha/client/util/edge/files";
@@ -122,6 +122,7 @@ type Source = { readonly database: string; readonly servers: Servers | undefined
  * @throws BackupError; then no file is left behind.
  */
 export async function takeBackup(options: TakeOptions): Promise<TakenSet> {
+  checkOptions("takeBackup", options);
   const { site } = options;
   const startMs = performance.now();
   const gzipLevel = levelOf(options.gzip);

@@ -18,7 +18,6 @@ import {
 } from "@ovnha/dbfile";
 import { type DatabaseSchema, formatSchema, type Json, parseJsonExact, parseSchema } from "@ovnha/client/core";
 import { entryCount } from "../../counts.ts";
-import { forwarded } from "../../arguments.ts";
 import { BackupError } from "../../error.ts";
 import { compareVersions } from "../compare-versions.ts";
 import { VERSION } from "../../version.ts";
@@ -52,7 +51,7 @@ export function nativeTool(): OvsdbTool {
         const member = { path: target, localAddress, electionTimerMs, signal: call?.signal };
         const isDatabase = (await firstBytes(contents)).startsWith("OVSDB ");
         await createCluster(
-          forwarded(isDatabase ? { ...member, source: contents } : { ...member, schema: await schemaOf(contents) }),
+          isDatabase ? { ...member, source: contents } : { ...member, schema: await schemaOf(contents) },
         );
       }),
 
@@ -87,7 +86,7 @@ export function nativeTool(): OvsdbTool {
 
     clusterToStandalone: ({ target, source }, call) =>
       translated(source, async () => {
-        const about = await inspect(source, forwarded(call));
+        const about = await inspect(source, call);
         refuseDamage(source, about, "use the file of another member");
         const made = await clusterToStandalone(source, target, { signal: call?.signal });
         const notices: string[] = [];
@@ -122,7 +121,7 @@ export function nativeTool(): OvsdbTool {
     checkCluster: async (files, call) => {
       if (files.length === 0) throw new BackupError("ARGUMENT", "no file was given");
       return translated(files[0] ?? "", async () => {
-        const { findings, sound, files: checked } = await checkCluster(files, forwarded(call));
+        const { findings, sound, files: checked } = await checkCluster(files, call);
         const errors = findings.filter(({ severity }) => severity === "error");
         const lines = (of: typeof findings): string[] => of.map(({ file, message }) => `${file}: ${message}`);
         return {
@@ -158,9 +157,7 @@ export function nativeTool(): OvsdbTool {
             path: header,
           });
         const ids = { serverId: server_id, clusterId: cluster_id };
-        await joinCluster(
-          forwarded({ path: target, name, localAddress, remotes: remoteAddresses, ...ids, signal: call?.signal }),
-        );
+        await joinCluster({ path: target, name, localAddress, remotes: remoteAddresses, ...ids, signal: call?.signal });
       }),
   };
 }

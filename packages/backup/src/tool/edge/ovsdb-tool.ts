@@ -1,5 +1,5 @@
 /** Calls ovsdb-tool(1). It checks the exit status and the result, because the program exits with 0 for some failures. */
-import { appliesSchemaChanges } from "@ovnha/dbfile/core";
+import { appliesSchemaChanges } from "@ovnha/dbfile/internal/core";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { BackupError } from "../../error.ts";
 import { makeFile, plain } from "./new-file.ts";

@@ -1,5 +1,6 @@
 /** The entry to ovsdb-tool(1) and its native replacement. */
 import { BackupError } from "../../error.ts";
+import { checkOptions, type GuardedCall } from "../../safety.ts";
 import { nativeTool } from "./native-tool.ts";
 import { programTool } from "./ovsdb-tool.ts";
 import type { OvsdbTool, ToolOptions } from "./types.ts";
@@ -16,6 +17,30 @@ import type { OvsdbTool, ToolOptions } from "./types.ts";
  * @throws BackupError `ARGUMENT`; each call `NO_TOOL`, `TOOL_FAILED`, `EXISTS`, `UNSUPPORTED`, `LIMIT`, `ABORTED`, …
  */
 export function ovsdbTool(options: ToolOptions = {}): OvsdbTool {
+  const tool = chooseEngine(options);
+  return {
+    ...tool,
+    compact: guarded("compact", tool.compact),
+    convert: guarded("convert", tool.convert),
+    transact: guarded("transact", tool.transact),
+    joinCluster: guarded("joinCluster", tool.joinCluster),
+    fixCluster: guarded("fixCluster", tool.fixCluster),
+    rejoinCluster: guarded("rejoinCluster", tool.rejoinCluster),
+  };
+}
+
+/** Checks the safety options in each argument of a method that writes. */
+function guarded<Given extends unknown[], Result>(
+  name: GuardedCall,
+  method: (...given: Given) => Promise<Result>,
+): (...given: Given) => Promise<Result> {
+  return async (...given) => {
+    for (const argument of given) checkOptions(name, argument);
+    return method(...given);
+  };
+}
+
+function chooseEngine(options: ToolOptions): OvsdbTool {
   const { engine = "auto", runner, command } = options;
   const isElsewhere = runner !== undefined || command !== undefined;
   if (engine === "ovsdb-tool" || (engine === "auto" && isElsewhere)) return programTool(options);

@@ -2,7 +2,6 @@
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
-import { forwarded } from "../../arguments.ts";
 import type { Digest } from "../../store/edge/digest.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import { fromDbFile } from "../../store/edge/file-error.ts";
@@ -23,7 +22,7 @@ export async function openBackup(
 ): Promise<DbFile | undefined> {
   const expected = manifest?.file.contentBytes ?? Number.POSITIVE_INFINITY;
   try {
-    const file = await openDbFile(path, forwarded({ ...options, bytesMax: Math.min(options.bytesMax, expected) }));
+    const file = await openDbFile(path, { ...options, bytesMax: Math.min(options.bytesMax, expected) });
     if (manifest !== undefined && file.sizeBytes !== expected)
       problems.add("MANIFEST", `the unpacked database has ${file.sizeBytes} bytes, but the manifest says ${expected}`);
     return file;

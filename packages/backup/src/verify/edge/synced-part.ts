@@ -1,5 +1,5 @@
 /** Limits the check of a continuous backup's file to the part that never changes. */
-import { DbFile } from "@ovnha/dbfile";
+import { DbFile } from "@ovnha/dbfile/internal";
 import type { ContinuousEntry } from "../../catalogue/entry.ts";
 import type { Problems } from "../problem.ts";
 

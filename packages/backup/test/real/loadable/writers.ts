@@ -4,11 +4,12 @@ import {
   clusterToStandalone,
   compact,
   createCluster,
+  createClusterFiles,
   createStandalone,
   type FileRow,
+  flatten,
   joinCluster,
 } from "@ovnha/dbfile";
-import { createClusterFiles, flatten } from "@ovnha/dbfile/stream";
 import type { JsonObject } from "@ovnha/client/core";
 import * as fc from "fast-check";
 import { ADDRESS, fileBytes, type Format, id, SCHEMA, validRecords } from "./valid-files.ts";

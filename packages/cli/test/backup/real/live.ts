@@ -7,7 +7,7 @@ import { createStandalone, type FileRow, replay } from "@ovnha/dbfile";
 import { differences } from "@ovnha/dbfile/core";
 import { rawCall, type RawJson, SCHEMAS, serverRow, waitFor } from "@ovnha/testkit";
 import { makeSouthbound } from "@ovnha/testkit/southbound";
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { listBackups } from "@ovnha/backup";
 import { ovnhaProgram } from "@ovnha/testkit/ovnha-program";
 import { type ServiceCluster, SERVICE, startServiceCluster } from "@ovnha/testkit/service-cluster";

@@ -7,7 +7,7 @@ import { dumpRows, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { type Sshd, startSshd } from "@ovnha/testkit/sshd";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { checkDirectories, ovsdbTool } from "@ovnha/backup";
-import { parseSite } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import { run } from "../../support/terminal.ts";
 import { writeLabSite } from "./commands.ts";
 import { createSource, DATABASE, type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";

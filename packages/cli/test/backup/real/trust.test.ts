@@ -3,7 +3,7 @@ import { createWriteStream, existsSync, mkdtempSync, rmSync, writeFileSync } fro
 import { join } from "node:path";
 import { followBackup, type FollowEvent, listBackups, takeArchive, takeBackup, verifyBackup } from "@ovnha/backup";
 import { writeClusterNotes } from "@ovnha/backup/internal";
-import { Keeper, type KeeperEvent } from "@ovnha/operations/watch";
+import { Keeper, type KeeperEvent } from "@ovnha/operations";
 import { temporaryFolder, waitFor } from "@ovnha/testkit";
 import { type Loopback, startLoopback } from "@ovnha/testkit/loopback";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";

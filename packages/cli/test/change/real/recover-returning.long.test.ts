@@ -1,8 +1,7 @@
 /** Hosts return with the files that they had before a rebuild without them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { execute } from "@ovnha/operations";
-import { prepareRecovery } from "@ovnha/operations/site";
+import { execute, prepareRecovery } from "@ovnha/operations";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, expect, it } from "vitest";

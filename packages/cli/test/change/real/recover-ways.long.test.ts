@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { realOvs, runCommand } from "@ovnha/testkit";
 import { fault, type Loopback, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, it } from "vitest";
-import { execute, planRecovery, type RecoveryPlan, surveyRecovery } from "@ovnha/operations";
-import { stateFolder } from "@ovnha/operations/site";
+import { execute, planRecovery, type RecoveryPlan, stateFolder, surveyRecovery } from "@ovnha/operations";
 import { runWith } from "../../support/terminal.ts";
 
 async function expectRun(lab: Loopback, args: string, code: number): Promise<string> {

@@ -1,8 +1,7 @@
 /** Clients go on writing to an accidental cluster while the operator reads the plan, and between two runs. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { execute } from "@ovnha/operations";
-import { prepareRecovery } from "@ovnha/operations/site";
+import { execute, prepareRecovery } from "@ovnha/operations";
 import { realOvs } from "@ovnha/testkit";
 import { fault, type Loopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, expect, it } from "vitest";

@@ -1,8 +1,8 @@
 /** A real Southbound relay is listed in the site file, and is stopped when two members lose their disks. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { discoverSite, parseSite } from "@ovnha/cluster";
-import { Keeper } from "@ovnha/operations/watch";
+import { discoverSite, parseSite } from "@ovnha/cluster/internal";
+import { Keeper } from "@ovnha/operations";
 import { realOvs, serverRow, startStandalone, waitFor } from "@ovnha/testkit";
 import { fault, type Loopback, ovnha, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";

@@ -3,7 +3,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "@ovnha/dbfile";
-import { readSourceAt } from "@ovnha/operations/site";
+import { readSourceAt } from "@ovnha/operations";
 import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { type Loopback, ovnha, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listStreams } from "@ovnha/backup/internal";
-import { schemaOf } from "@ovnha/dbfile/stream";
+import { schemaOf } from "@ovnha/dbfile/internal";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { type Loopback, ovnha, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, expect, onTestFinished, test } from "vitest";

@@ -1,8 +1,7 @@
 /** The only member has lost its disk, and serves a new cluster. The site file does not name the folder of the backups. */
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { planRestore, readSource, surveyRestore } from "@ovnha/operations";
-import { stateFolder } from "@ovnha/operations/site";
+import { planRestore, readSource, stateFolder, surveyRestore } from "@ovnha/operations";
 import { realOvs } from "@ovnha/testkit";
 import { fault, type Loopback, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, expect, it, onTestFinished } from "vitest";

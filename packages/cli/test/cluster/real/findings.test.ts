@@ -1,7 +1,8 @@
 /** Faults of real servers, and what the operator reads about them. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { connect } from "node:net";
-import { accessesOf, assess, type DatabaseVerdict, observe, type Verdict } from "@ovnha/cluster";
+import { assess, type DatabaseVerdict, observe, type Verdict } from "@ovnha/cluster";
+import { accessesOf } from "@ovnha/cluster/internal";
 import { localRunner } from "@ovnha/runner";
 import { rawCall, realOvs, waitFor } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";

@@ -2,8 +2,9 @@
 import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rotate } from "@ovnha/backup";
-import { assess, discoverSite, observe, parseSite, siteHere, siteOfRemotes, type Verdict, watch } from "@ovnha/cluster";
-import { findProfile, type LayoutProfile } from "@ovnha/cluster/core";
+import { assess, observe, siteHere, siteOfRemotes, type Verdict, watch } from "@ovnha/cluster";
+import { discoverSite, parseSite } from "@ovnha/cluster/internal";
+import { findProfile, type LayoutProfile } from "@ovnha/cluster/internal/core";
 import { expose } from "@ovnha/cluster/metrics";
 import {
   type OvsdbServer,

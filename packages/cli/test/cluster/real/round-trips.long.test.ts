@@ -1,9 +1,9 @@
 /** How many commands reach each host and pod. The stand-ins for ssh and kubectl count them, and run them on this machine. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { accessesOf, observe, readSite } from "@ovnha/cluster";
-import { diskOf } from "@ovnha/cluster/core";
-import { endedByConversion } from "@ovnha/cluster/internal";
+import { observe, readSite } from "@ovnha/cluster";
+import { accessesOf, endedByConversion } from "@ovnha/cluster/internal";
+import { diskOf } from "@ovnha/cluster/internal/core";
 import { ovsdbTransact } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";

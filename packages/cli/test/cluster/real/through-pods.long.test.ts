@@ -2,9 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSite } from "@ovnha/cluster";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
-import { clientRemote } from "@ovnha/cluster/core";
+import { dialerOf, parseSite } from "@ovnha/cluster/internal";
+import { clientRemote } from "@ovnha/cluster/internal/core";
 import { openSession } from "@ovnha/client";
 import { freePort, ovsdbTransact } from "@ovnha/testkit";
 import { clientPath, usePath } from "@ovnha/testkit/client-path";

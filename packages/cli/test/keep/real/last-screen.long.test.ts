@@ -1,7 +1,7 @@
 /** In an outage, the last screen of `doctor` has the cause, the risk, the keeper's forecast and one command. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { OutageSummary } from "@ovnha/operations/watch";
+import type { OutageSummary } from "@ovnha/operations";
 import { realOvs, waitFor } from "@ovnha/testkit";
 import { fault, startLoopback } from "@ovnha/testkit/loopback";
 import { describe, expect, test } from "vitest";

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSite } from "@ovnha/cluster/internal";
-import { Keeper } from "@ovnha/operations/watch";
+import { Keeper } from "@ovnha/operations";
 import { realOvs, runCommand, waitFor } from "@ovnha/testkit";
 import { type KubeOvn, startKubeOvn } from "@ovnha/testkit/kube-ovn";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";

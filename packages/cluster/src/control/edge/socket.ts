@@ -4,9 +4,8 @@
  */
 import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError } from "@ovnha/client";
 import { socketDialer } from "@ovnha/client/transport";
-import { ownClock } from "@ovnha/runner";
+import { ownClock } from "@ovnha/runner/internal";
 import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
-import { forwarded } from "../../arguments.ts";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";
 import {
@@ -63,19 +62,17 @@ class SocketCaller implements ControlCaller {
   }
 
   async call(command: string, args: readonly string[] = [], options: ControlCallOptions = {}): Promise<string> {
-    const text = await this.#converse(command, options, (session) =>
-      session.call(command, [...args], forwarded(UNLIMITED)),
-    );
+    const text = await this.#converse(command, options, (session) => session.call(command, [...args], UNLIMITED));
     return plainText(this.name, command, text);
   }
 
   async callJson(command: string, args: readonly string[] = [], options: ControlCallOptions = {}): Promise<JsonAnswer> {
     const answer = await this.#converse(command, options, async (session) => {
       // Earlier releases refuse this and then answer with text.
-      const mode = session.call("set-options", ["--format", "json"], forwarded(UNLIMITED)).catch((error: unknown) => {
+      const mode = session.call("set-options", ["--format", "json"], UNLIMITED).catch((error: unknown) => {
         if (!(error instanceof OvsdbError) || error.origin !== "remote") throw error;
       });
-      const [, value] = await Promise.all([mode, session.call(command, [...args], forwarded(UNLIMITED))]);
+      const [, value] = await Promise.all([mode, session.call(command, [...args], UNLIMITED)]);
       return value;
     });
     if (typeof answer === "string") return { type: "text", text: withoutLineFeed(answer) };

@@ -1,6 +1,6 @@
 /** The facts about a database file, from what `@ovnha/dbfile` found in it. */
 import type { DbFile, Inspection } from "@ovnha/dbfile";
-import { parseRecordHeader } from "@ovnha/dbfile/core";
+import { parseRecordHeader } from "@ovnha/dbfile/internal/core";
 import type { FileFacts } from "../types.ts";
 
 /** What the content of a file shows. */

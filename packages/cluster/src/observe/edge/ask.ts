@@ -11,8 +11,8 @@ import {
   TransportError,
 } from "@ovnha/client";
 import type { Dialer } from "@ovnha/client/transport";
-import { ownClock, RunnerError } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
+import { RunnerError } from "@ovnha/runner";
+import { ownClock } from "@ovnha/runner/internal";
 import type { Control } from "../../control/control.ts";
 import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../../error.ts";
 import { DATABASE_OF, databaseName, remotesHere, type Target } from "../../site/targets.ts";
@@ -162,7 +162,7 @@ function askHere<T>(target: Target, { params, read }: Question<T>, options: AskO
   const { remotes, runner, socket, toolPrefix } = target;
   return timed(remotes.join(","), async () => {
     try {
-      await using session = openSession([...remotes], forwarded(sessionOptions(options)));
+      await using session = openSession([...remotes], sessionOptions(options));
       return read(await unlessRaftPort(session, session.call("transact", params, { timeoutMs: options.timeoutMs })));
     } catch (error) {
       if (runner === undefined || socket === undefined || !isForAnotherName(error)) throw error;

@@ -1,7 +1,6 @@
 /** Follows the row of one database in `_Server` until the signal is aborted. It connects again after a restart. */
 import { type Json, OvsdbError, openSession, type RawSession, type TlsSource } from "@ovnha/client";
 import type { Dialer } from "@ovnha/client/transport";
-import { forwarded } from "../../arguments.ts";
 import { ClusterError } from "../../error.ts";
 import type { Target } from "../../site/targets.ts";
 import { readServerRow, selectServer } from "../server-row.ts";
@@ -26,7 +25,7 @@ const MONITORED = ["name", "model", "connected", "leader", "cid", "sid"];
 export async function followServer(target: Target, options: FollowOptions): Promise<void> {
   const { signal, pollMs } = options;
   while (!signal.aborted) {
-    const session = openSession([...target.remotes], forwarded(sessionOptions(options)));
+    const session = openSession([...target.remotes], sessionOptions(options));
     try {
       await followSession(session, target, options);
     } finally {

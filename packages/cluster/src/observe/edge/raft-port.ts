@@ -1,6 +1,6 @@
 /** Recognizes a Raft port, which accepts a client's connection but never answers its requests. */
 import type { RawSession } from "@ovnha/client";
-import { ownClock } from "@ovnha/runner";
+import { ownClock } from "@ovnha/runner/internal";
 import { ClusterError } from "../../error.ts";
 
 /** A server that answers sooner gets no further requests. */

@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { DbFileError } from "@ovnha/dbfile";
-import { contentsOf } from "@ovnha/dbfile/stream";
+import { contentsOf } from "@ovnha/dbfile/internal";
 import { ClusterError } from "../../error.ts";
 import { LINE_CHARACTERS_MAX } from "../../observe/log-lines.ts";
 import { refuse } from "../read.ts";

@@ -1,6 +1,5 @@
 /** kolla runs its containers with Docker or with Podman, and each engine can keep its volumes anywhere. */
 import type { Runner } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 import { KOLLA, kollaUnit } from "../../site/layouts/hosts.ts";
 import { baseName, type DatabaseKey, type DatabaseLayout, type LayoutProfile } from "../../site/profile.ts";
 
@@ -21,7 +20,7 @@ export async function kollaHost(
   signal: AbortSignal | undefined,
 ): Promise<KollaHost> {
   const limits = { timeoutMs: ASK_MS, signal };
-  const { stdout: units } = await runner.run("cat", serves.map(kollaUnit), forwarded(limits));
+  const { stdout: units } = await runner.run("cat", serves.map(kollaUnit), limits);
   const engine = /^ExecStart=\S*\bpodman /m.test(units) ? "podman" : "docker";
   const assumed: DatabaseKey[] = [];
   const layout = async (key: DatabaseKey): Promise<DatabaseLayout> => {
@@ -29,7 +28,7 @@ export async function kollaHost(
     const volume = `ovn_${key}_db`;
     const inspect = [engine, "volume", "inspect", "--format={{.Mountpoint}}", volume];
     // Through env, a missing engine is an exit code on this machine too.
-    const { stdout } = await runner.run("env", inspect, forwarded(limits));
+    const { stdout } = await runner.run("env", inspect, limits);
     const [named] = /^\/.+/m.exec(stdout) ?? [];
     if (named === undefined && serves.includes(key)) assumed.push(key);
     const folder = named ?? `${USUAL_VOLUMES[engine]}/${volume}/_data`;

@@ -1,6 +1,5 @@
 /** Finds out how commands must run on a host, so that they reach the sockets and files of its servers. */
 import { type Runner, RunnerError } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 import { DATABASE_KEYS, type LayoutProfile } from "../../site/profile.ts";
 import { runnerOfSsh } from "../../site/runner-spec.ts";
 import type { MemberFile } from "../../site/site-file.ts";
@@ -42,12 +41,12 @@ export async function loginAt(
   const spec = ssh === undefined ? { kind: "local" as const } : runnerOfSsh(ssh);
   const plain: Login = { runner: runnerOf(spec), isDirect: isDirect(spec), sudo: false };
   const limits = { timeoutMs: ASK_MS, signal };
-  const { stdout } = await plain.runner.run("sh", ["-c", RIGHTS_SCRIPT, "ovnha", ...paths], forwarded(limits));
+  const { stdout } = await plain.runner.run("sh", ["-c", RIGHTS_SCRIPT, "ovnha", ...paths], limits);
   if (!stdout.split("\n").includes("denied")) return plain;
   const withSudo = { ...spec, sudo: true };
   const runner = runnerOf(withSudo);
   try {
-    await runner.run("true", [], forwarded(limits));
+    await runner.run("true", [], limits);
     return { runner, isDirect: isDirect(withSudo), sudo: true };
   } catch (error) {
     if (!(error instanceof RunnerError) || (error.code !== "NOT_STARTED" && error.code !== "NOT_FOUND")) throw error;

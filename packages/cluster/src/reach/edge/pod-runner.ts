@@ -1,7 +1,6 @@
 /** Runs commands in the pod of a member. What became of a pod is read from the list of pods, never from an error of kubectl. */
 import { kubectlRunner, localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
-import { forwarded } from "../../arguments.ts";
 import { PodError } from "../../control/tool-failure.ts";
 import { kubectlGet } from "../kubernetes/edge/kubectl-get.ts";
 import { denial } from "../kubernetes/edge/missing-rights.ts";
@@ -111,7 +110,7 @@ export function lastOutputOf(spec: PodSpec): () => Promise<string | undefined> {
       ...(container === undefined ? [] : [`--container=${container}`]),
       "--tail=50",
     ];
-    const { stdout } = await localRunner().run(kubectl, [...kubectlOptions(spec), ...words], forwarded(LOGS_LIMITS));
+    const { stdout } = await localRunner().run(kubectl, [...kubectlOptions(spec), ...words], LOGS_LIMITS);
     return stdout;
   };
   let reading: Promise<string | undefined> | undefined;
@@ -165,8 +164,7 @@ export function podRunner(spec: PodSpec): PodRunner {
     return known;
   };
   return {
-    name:
-      spec.pod === undefined ? `pod ${selector} on ${node}` : kubectlRunner(forwarded({ ...spec, pod: spec.pod })).name,
+    name: spec.pod === undefined ? `pod ${selector} on ${node}` : kubectlRunner({ ...spec, pod: spec.pod }).name,
     forget() {
       known = spec.pod;
     },
@@ -178,7 +176,7 @@ export function podRunner(spec: PodSpec): PodRunner {
       let pod = isFresh ? await currentPod(spec, options?.signal) : undefined;
       for (let name = last ?? nameOf(pod); ; isFresh = true) {
         try {
-          return await kubectlRunner(forwarded({ ...spec, pod: name })).run(command, args, forwarded(options));
+          return await kubectlRunner({ ...spec, pod: name }).run(command, args, options);
         } catch (error) {
           if (!(error instanceof RunnerError) || error.code !== "UNREACHABLE") throw error;
           // A command that has started may have done its work, so it is not repeated.

@@ -1,6 +1,5 @@
 /** Runners for the places that a site names. */
 import { joiningRunner, localRunner, type Runner, RunnerError, sshRunner, sudoRunner } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 import { FilePodRunner } from "../kubernetes/edge/file-pod-runner.ts";
 import { HERE, type RunnerSpec, type Site } from "../../site/site.ts";
 import { podRunner } from "./pod-runner.ts";
@@ -34,7 +33,7 @@ function newRunner(spec: RunnerSpec): Shared {
     case "local":
       return isDirect(spec) ? localRunner() : joiningRunner(sudoRunner(localRunner()));
     case "ssh":
-      return joiningRunner(spec.sudo === true ? sudoRunner(sshRunner(forwarded(spec))) : sshRunner(forwarded(spec)));
+      return joiningRunner(spec.sudo === true ? sudoRunner(sshRunner(spec)) : sshRunner(spec));
     case "pod": {
       if (spec.filePod !== undefined) return new FilePodRunner(spec, spec.filePod, runnerOf);
       const pod = podRunner(spec);

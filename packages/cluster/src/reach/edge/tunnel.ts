@@ -1,7 +1,6 @@
 /** A stream to a Unix socket in a pod or on a host, through the input and output of a command. The socket needs no certificate. */
 import { Duplex, PassThrough } from "node:stream";
 import type { Runner } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 import { lastWords } from "../../control/tool-failure.ts";
 
 /** What the command prints when it is connected. Everything after it comes from the server. */
@@ -85,7 +84,7 @@ export function openTunnel(runner: Runner, { path, prefix }: SocketPlace, signal
     const options = { input, timeoutMs: LIFE_MS, signal: end.signal, onStdout, holdStdout };
     const [program = "", ...args] = [...prefix, "sh", "-c", RELAY, "ovnha", PERL, PYTHON, path];
     runner
-      .run(program, args, forwarded(options))
+      .run(program, args, options)
       .then(({ stderr }) => reject(new Error(`${runner.name}: ${lastWords(stderr)}`)), reject)
       .finally(() => {
         signal.removeEventListener("abort", giveUp);

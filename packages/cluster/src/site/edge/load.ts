@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, normalize, resolve } from "node:path";
 import { textOfBytes, withUnixLines } from "@ovnha/client/util/text";
-import { archiveOf } from "@ovnha/dbfile/stream";
+import { archiveOf } from "@ovnha/dbfile/internal";
 import { shellWord } from "@ovnha/client/internal";
 import { ClusterError } from "../../error.ts";
 import { parseSite } from "../parse.ts";

@@ -4,7 +4,7 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { realOvs, removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { parseSite } from "../../../src/index.ts";
+import { parseSite } from "../../../src/site/parse.ts";
 import { beforeJoin } from "../../../src/reach/kubernetes/before-join.ts";
 import { liveSite, type PlacedPod } from "../../../src/reach/kubernetes/live-site.ts";
 import { needsLabel, nodeSelectorsOf } from "../../../src/reach/kubernetes/master-nodes.ts";

@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryFolder } from "@ovnha/testkit";
 import { expect, test } from "vitest";
-import { parseSite } from "../../../src/index.ts";
-import { ownPodsOf, signHolds, throughFilePods } from "../../../src/internal.ts";
+import { parseSite } from "../../../src/site/parse.ts";
+import { ownPodsOf, throughFilePods } from "../../../src/reach/kubernetes/edge/own-pods.ts";
+import { CentralHolds, signHolds } from "../../../src/reach/kubernetes/holds.ts";
 import { runnerOf } from "../../../src/reach/edge/runners.ts";
-import { CentralHolds } from "../../../src/reach/kubernetes/holds.ts";
 import type { Workload } from "../../../src/reach/kubernetes/workloads.ts";
 
 const CENTRAL = { labels: { app: "ovn-central" }, container: "c", podSpec: { containers: [] } } as unknown as Workload;

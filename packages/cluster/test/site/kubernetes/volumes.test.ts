@@ -1,6 +1,6 @@
 /** Which volumes of a StatefulSet a pod of ovnha may mount. The lab of Kubernetes carries out the plans. */
 import { expect, test } from "vitest";
-import { parseSite } from "../../../src/index.ts";
+import { parseSite } from "../../../src/site/parse.ts";
 import { readerPodOf } from "../../../src/reach/kubernetes/file-pod.ts";
 import { liveSite } from "../../../src/reach/kubernetes/live-site.ts";
 import {

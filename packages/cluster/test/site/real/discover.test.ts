@@ -6,15 +6,10 @@ import { clientPath, usePath } from "@ovnha/testkit/client-path";
 import { type OvnClusters, startOvnClusters } from "@ovnha/testkit/ovn-clusters";
 import { startSshd } from "@ovnha/testkit/sshd";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  discoverSite,
-  observe,
-  parseSite,
-  serverRowOf,
-  siteHere,
-  siteOfRemotes,
-  statusOf,
-} from "../../../src/index.ts";
+import { observe, siteHere, siteOfRemotes } from "../../../src/index.ts";
+import { serverRowOf, statusOf } from "../../../src/observe/types.ts";
+import { discoverSite } from "../../../src/reach/edge/discover.ts";
+import { parseSite } from "../../../src/site/parse.ts";
 import { podRunner } from "../../../src/reach/edge/pod-runner.ts";
 import { runnerOf } from "../../../src/reach/edge/runners.ts";
 import type { LayoutProfile } from "../../../src/site/profile.ts";

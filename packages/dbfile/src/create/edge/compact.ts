@@ -7,6 +7,7 @@ import { encodeHeader, encodeRecord, type LogRecord, type MemberHeader } from "@
 import { RowCounts, transactionText } from "../../content/content.ts";
 import { DbFileError } from "../../error.ts";
 import { judge } from "../../check/edge/check-cluster.ts";
+import { checkOptions } from "../../safety.ts";
 import { rowsOf } from "./content-of.ts";
 import { type Created, createStandalone, snapshotText } from "./create.ts";
 import { paced, runPaced } from "../../file/edge/pace.ts";
@@ -38,6 +39,7 @@ export type CompactOptions = {
  * there is no file.
  */
 export async function compact(options: CompactOptions): Promise<Created> {
+  checkOptions("compact", options);
   const { source, target, signal } = options;
   await refuseLocked(source);
   await refuseTaken(target);

@@ -12,6 +12,7 @@ import {
   transactionText,
   withoutEphemeral,
 } from "../../content/content.ts";
+import { checkOptions } from "../../safety.ts";
 import {
   checkAddress,
   checkElectionTimer,
@@ -152,6 +153,7 @@ export type JoinClusterOptions = MemberOptions & {
  * @throws DbFileError `ARGUMENT`, `ABORTED`, `EXISTS`, `LOCKED`, `IO`. After an error there is no file.
  */
 export async function joinCluster(options: JoinClusterOptions): Promise<CreatedMember> {
+  checkOptions("joinCluster", options);
   const localAddress = checkAddress(options.localAddress, "the local address");
   const serverId = options.serverId === undefined ? drawUuid() : checkId(options.serverId, "server ID");
   const clusterId = options.clusterId === undefined ? undefined : checkId(options.clusterId, "cluster ID");

@@ -1,6 +1,5 @@
 /** Database files that are open for reading. What a running server appends later is ignored. */
 import { createHash } from "node:crypto";
-import { checked } from "../../arguments.ts";
 import { DbFileError } from "../../error.ts";
 import { findDatabases } from "../../form/edge/find.ts";
 import { openUnpacked, type UnpackOptions } from "../../form/edge/unpack.ts";
@@ -12,7 +11,6 @@ import { type Span, Window } from "../../scan/window.ts";
 import type { Json } from "@ovnha/client/core";
 import type { Magic } from "../../record/record.ts";
 import { RecordReader, type Walked, type WalkOptions, WINDOW_BYTES } from "../../record/record-reader.ts";
-import * as signatures from "../../signatures.ts";
 import { type Survey, survey } from "../../survey/survey.ts";
 import { latin1Text, type ReadableFile, sha1Hex } from "./file.ts";
 import { newBudget } from "./memory.ts";
@@ -41,8 +39,6 @@ export const SYSTEM: Pick<WalkOptions, "newHash" | "sha1Hex" | "latin1Text"> = {
 const findBytes = (haystack: Uint8Array, needle: Uint8Array): number =>
   Buffer.from(haystack.buffer, haystack.byteOffset, haystack.byteLength).indexOf(needle);
 
-const checkedFind: typeof findDatabases = /* @__PURE__ */ checked(findDatabases, signatures.find);
-
 export class DbFile implements Disposable {
   readonly file: ReadableFile;
   #survey: Survey | undefined;
@@ -64,7 +60,7 @@ export class DbFile implements Disposable {
    * @throws DbFileError `NOT_FOUND`, `IO`, `LIMIT`, `ABORTED`
    */
   static find(path: string, options: FormOptions = {}): Promise<FoundDatabase[]> {
-    return checkedFind(path, options);
+    return findDatabases(path, options);
   }
 
   get path(): string {

@@ -3,14 +3,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type Json, stringifyJson } from "@ovnha/client/core";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
-import {
-  clusterToStandalone,
-  DbFile,
-  type DbFileError,
-  diff,
-  replay,
-  type ToStandaloneOptions,
-} from "../../../src/index.ts";
+import { DbFile } from "../../../src/file/edge/db-file.ts";
+import { clusterToStandalone, type DbFileError, diff, replay, type ToStandaloneOptions } from "../../../src/index.ts";
 import { fileBytes, memoryFile } from "../../support/memory-file.ts";
 import {
   changeOne,

@@ -7,7 +7,7 @@ import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { THREAD_BYTES_MIN } from "../../../src/create/edge/sha256.ts";
 import { DbFile } from "../../../src/file/edge/db-file.ts";
-import { createClusterFiles } from "../../../src/stream.ts";
+import { createClusterFiles } from "../../../src/index.ts";
 import { fileBytes } from "../../support/memory-file.ts";
 
 vi.mock("node:worker_threads", { spy: true });

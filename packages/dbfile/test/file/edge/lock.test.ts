@@ -3,9 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { parseLocks } from "../../../src/file/edge/lock.ts";
-import { lockState } from "../../../src/index.ts";
-import { lockFileOf } from "../../../src/file/edge/lock.ts";
+import { lockFileOf, lockState, parseLocks } from "../../../src/file/edge/lock.ts";
 
 describe("locks", () => {
   let folder: string;

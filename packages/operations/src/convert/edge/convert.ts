@@ -1,9 +1,10 @@
 /** Converts the schemas on the running clusters, under the operation lock and after a verified backup. */
 import { setTimeout as pause } from "node:timers/promises";
 import { takeBackup, verifyBackup } from "@ovnha/backup";
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { protect } from "../../execute/lock/edge/protect.ts";
 import { PlanError } from "../../plan/error.ts";
+import { checkOptions } from "../../safety.ts";
 import { placesOf } from "../../survey/edge/places.ts";
 import { storesDatabase } from "../../survey/relays.ts";
 import { type ConversionOptions, type ConversionPlan, look, planNow } from "./plan.ts";
@@ -23,6 +24,7 @@ export async function convertSchemas(
   plan: ConversionPlan,
   options: ConversionOptions & { readonly onProgress?: ((text: string) => void) | undefined } = {},
 ): Promise<readonly string[]> {
+  checkOptions("convertSchemas", options);
   const { signal, onProgress = () => {} } = options;
   refuseBlockers(plan);
   if (plan.conversions.length === 0) return [];

@@ -1,6 +1,7 @@
 /** Decides whether the databases may get the schemas that are installed on their members. */
 import { observe } from "@ovnha/cluster";
-import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Observation, type Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import { advised, branchOf, ovnha, releaseOf } from "@ovnha/cluster/internal";
 import { formatSchema, stringifyJson } from "@ovnha/client/core";
 import { GATE_EXTRAS } from "../../execute/gate/edge/hosts.ts";

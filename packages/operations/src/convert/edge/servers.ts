@@ -1,5 +1,5 @@
 /** Reaches the servers through their local sockets, because Southbound's access control lets no other client convert. */
-import { DATABASE_NAMES, type DatabaseKey, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, type SiteMember } from "@ovnha/cluster/internal/core";
 import { clientCommand } from "@ovnha/cluster/internal";
 import { type DatabaseSchema, parseJsonExact, parseSchema } from "@ovnha/client/core";
 import { PlanError } from "../../plan/error.ts";

@@ -1,6 +1,7 @@
 /** Checks an examination's advice against the planners, as `ovnha doctor` does. */
-import type { FoundNotice, Site } from "@ovnha/cluster/core";
-import { withWorkloads } from "@ovnha/cluster/kubernetes";
+import type { FoundNotice } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { withWorkloads } from "@ovnha/cluster";
 import { checkTasks, type Refusal } from "../../planners/check-advice.ts";
 import { planConversion } from "../../convert/edge/plan.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";

@@ -1,5 +1,4 @@
 /** The last good backup of each database, by the manifests in the site's folder. */
-import { totalRows } from "@ovnha/backup/core";
 import {
   entriesIn,
   isContinuous,
@@ -7,9 +6,10 @@ import {
   type ManifestEntry,
   readUploadLags,
   SiteCatalogue,
+  totalRows,
 } from "@ovnha/backup/internal";
 import type { Observation, Site } from "@ovnha/cluster";
-import { DATABASE_OF } from "@ovnha/cluster/core";
+import { DATABASE_OF } from "@ovnha/cluster/internal/core";
 import type { BackupSample } from "@ovnha/cluster/metrics";
 import { checkMount } from "../../memory/edge/mount.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";

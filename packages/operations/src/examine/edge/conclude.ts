@@ -1,5 +1,6 @@
 /** From what was read to an examination. */
-import { formatDuration, type FoundNotice, noticesOf, type Site } from "@ovnha/cluster/core";
+import type { FoundNotice } from "@ovnha/cluster/core";
+import { formatDuration, noticesOf, type Site } from "@ovnha/cluster/internal/core";
 import {
   advised,
   diagnose,

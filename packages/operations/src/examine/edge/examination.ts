@@ -1,5 +1,6 @@
 /** All that is known about a site at one moment. */
-import type { FindingCause, FoundNotice, Health, History, Observation, Verdict } from "@ovnha/cluster/core";
+import type { FoundNotice, Health, History, Observation, Verdict } from "@ovnha/cluster/core";
+import type { FindingCause } from "@ovnha/cluster/internal/core";
 import type { SiteSamples } from "@ovnha/cluster/metrics";
 import type { UnderWay } from "../../execute/lock/edge/under-way.ts";
 import type { ContentResult } from "../../execute/probe/edge/content.ts";

@@ -1,7 +1,8 @@
 /** The one examination of a site. Every command that reports on a site prints it, and a recovery plans from it. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe, type ObserveOptions, watch } from "@ovnha/cluster";
-import { type History, type Observation, type Site, track, type Verdict, weightOf } from "@ovnha/cluster/core";
+import { type History, type Observation, track, type Verdict } from "@ovnha/cluster/core";
+import { type Site, weightOf } from "@ovnha/cluster/internal/core";
 import { isObjection, askReading, findLogWarnings, reachOf, ServerNames } from "@ovnha/cluster/internal";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
@@ -11,8 +12,6 @@ import { PacedProbes } from "./paced-probes.ts";
 import { compareContents, probeUntilFast, probeWrites } from "./probes.ts";
 import { Source } from "./source.ts";
 import { mayBeErased, type SourceContext, type SourceDefinition, SOURCES } from "./sources.ts";
-import { forwarded, checkArguments } from "../../arguments.ts";
-import * as signatures from "../../signatures.ts";
 
 const LOGS = ["log", "other logs", "version"] as const;
 const EXTRAS = ["storage", "memory", "disk"] as const;
@@ -36,7 +35,7 @@ type Finish = ReturnType<SourceDefinition<unknown>["ask"]>;
  * @throws ClusterError `INVALID_CONFIG`, or `ABORTED` by the signal.
  */
 export async function examine(site: Site, options: ExamineOptions = {}): Promise<Examination> {
-  using examiner = new Examiner(site, forwarded(options));
+  using examiner = new Examiner(site, options);
   return await examiner.examine();
 }
 
@@ -55,7 +54,6 @@ export class Examiner implements Disposable {
   #previous: Observation | undefined;
 
   constructor(site: Site, options: ExamineOptions = {}) {
-    checkArguments(signatures.newExaminer, [site, options]);
     const { depth = "full", memory = new SiteMemory(site), databases, signal } = options;
     const reach = reachOf(site, AbortSignal.any([this.#stop.signal, ...(signal ? [signal] : [])]), databases);
     const unknown = { isChanging: Promise.resolve(false), translatedMs: Promise.resolve(undefined) };
@@ -147,7 +145,7 @@ export class Examiner implements Disposable {
     let hasNewMembers: boolean;
     do {
       hasNewMembers = false;
-      await using updates = watch(this.#context.reach.site, forwarded(options));
+      await using updates = watch(this.#context.reach.site, options);
       for await (const { observation } of updates) {
         yield await this.#follow(observation, 0, []);
         hasNewMembers = await this.#updateMembers();
@@ -174,7 +172,7 @@ export class Examiner implements Disposable {
   async #observe(asked: Questions): Promise<Observation> {
     const { site, signal } = this.#context.reach;
     const { databases } = this.#options;
-    this.#previous = await observe(site, forwarded({ ...asked, databases, previous: this.#previous, signal }));
+    this.#previous = await observe(site, { ...asked, databases, previous: this.#previous, signal });
     return this.#previous;
   }
 
@@ -204,7 +202,7 @@ export class Examiner implements Disposable {
     if (isWrong(tracked.verdict)) {
       const asked = { extras: LOGS, databases: this.#options.databases, previous: sample, signal: reach.signal };
       this.#logs ??= new Source(LOGS_EVERY_MS, () => {});
-      observation = withLogs(sample, (await this.#logs.get(() => observe(reach.site, forwarded(asked)), 0)).value);
+      observation = withLogs(sample, (await this.#logs.get(() => observe(reach.site, asked), 0)).value);
       tracked = { ...tracked, ...track(tracked.before, observation, { expected: reach.site.expected }) };
     } else this.#logs = undefined;
     // Watching the claims takes seconds. It needs two observations, so the first read must not delay the second.

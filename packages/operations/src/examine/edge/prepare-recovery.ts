@@ -1,6 +1,7 @@
 /** Finds out what `recover` is to do now: a new plan from what is there, the rest of the last one, or an undo. */
 import { setTimeout as pause } from "node:timers/promises";
-import { formatDuration, assess, ClusterError, type Site } from "@ovnha/cluster/core";
+import { assess, ClusterError } from "@ovnha/cluster/core";
+import { formatDuration, type Site } from "@ovnha/cluster/internal/core";
 import { canCommit } from "@ovnha/cluster/internal";
 import { withRemedy } from "@ovnha/client/internal";
 import { withChartBackups } from "../../memory/edge/chart-backups.ts";
@@ -15,6 +16,7 @@ import { surveyRecovery } from "../../planners/recover/edge/survey-recovery.ts";
 import { planRecovery, type RecoveryOptions, type RecoveryPlan } from "../../planners/recover/plan.ts";
 import { planTakeBack } from "../../planners/recover/take-back.ts";
 import type { RehearsePlanOptions } from "../../rehearse/edge/rehearse-plan.ts";
+import { checkOptions } from "../../safety.ts";
 import { CONSENT_MS } from "../../survey/copies.ts";
 import type { OffsiteOptions } from "../../survey/edge/offsite-backups.ts";
 import type { SiteSurveyOptions } from "../../survey/edge/survey-site.ts";
@@ -58,6 +60,7 @@ export interface PreparedRecovery {
  * @throws ClusterError `LOCKED` if another operation is under way; PlanError `NOT_FOUND` if there is nothing to undo.
  */
 export async function prepareRecovery(site: Site, request: RecoveryRequest): Promise<PreparedRecovery> {
+  checkOptions("prepareRecovery", request);
   const { stateFolder, undo = false } = request;
   const databases = request.resynchronized === true ? undefined : request.databases;
   const last = await lastRecovery(stateFolder);

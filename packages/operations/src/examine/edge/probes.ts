@@ -1,8 +1,7 @@
 /** Probes of every database of a site: one write, and the whole content of all members. */
-import { type Site, tlsOf } from "@ovnha/cluster";
-import { clientRemotesOf } from "@ovnha/cluster/internal";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
-import { SLOW_WRITE_MS } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster";
+import { clientRemotesOf, dialerOf, tlsOf } from "@ovnha/cluster/internal";
+import { SLOW_WRITE_MS } from "@ovnha/cluster/internal/core";
 import { compareContent, type ContentResult } from "../../execute/probe/edge/content.ts";
 import { type ProbeResult, probeWrite } from "../../execute/probe/edge/write.ts";
 import type { ProbeTarget } from "../../execute/probe/test-write.ts";

@@ -1,7 +1,8 @@
 /** The table of what an examination reads besides the database servers. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
-import { DATABASE_OF, needsAnotherReading, type NoticeFacts, type ServiceReading } from "@ovnha/cluster/core";
+import type { NoticeFacts, ServiceReading } from "@ovnha/cluster/core";
+import { DATABASE_OF, needsAnotherReading } from "@ovnha/cluster/internal/core";
 import {
   askChassis,
   askGlobalRows,

@@ -1,7 +1,7 @@
 /** Starts, resumes or resets ovn-northd, as far as that is safe now. The site may have changed since the plan was made. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
-import { type DatabaseKey, databasesOf } from "@ovnha/cluster/core";
+import { type DatabaseKey, databasesOf } from "@ovnha/cluster/internal/core";
 import { howToResume, intendedClusters } from "../../northd/resume.ts";
 import { PlanError } from "../../plan/error.ts";
 import { notActivated } from "../../plan/places.ts";

@@ -1,5 +1,5 @@
 /** Whether the conditions of a plan hold that are asked at hosts and servers. The watcher judges the others. */
-import { digestFile } from "@ovnha/backup";
+import { digestFile } from "@ovnha/backup/internal";
 import { formatBytes } from "@ovnha/client/internal";
 import { plural } from "../../plan/plural.ts";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";

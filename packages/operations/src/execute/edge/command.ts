@@ -1,11 +1,11 @@
 /** One command of a step, at its place. If it fails, the error says how much of it may have taken effect. */
-import { formatDuration } from "@ovnha/cluster/core";
+import { formatDuration } from "@ovnha/cluster/internal/core";
 import { RunnerError, type RunResult } from "@ovnha/runner";
-import { BackupError } from "@ovnha/backup/core";
+import { BackupError } from "@ovnha/backup";
 import { signHolds } from "@ovnha/cluster/internal";
 import { whoAmI } from "../lock/edge/token.ts";
 import { PlanError } from "../../plan/error.ts";
-import type { Host } from "@ovnha/backup";
+import type { Host } from "@ovnha/backup/internal";
 import type { RunAction } from "../../plan/step.ts";
 import { commandText } from "../../plan/text.ts";
 import type { Context } from "./context.ts";

@@ -2,16 +2,24 @@
 import { createHash } from "node:crypto";
 import { link, open, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import { createCluster, type DbFile, DbFileError, inspect, joinCluster, openDbFile } from "@ovnha/dbfile";
-import { type ClusterFiles, countRows, type Flattened, flatten } from "@ovnha/dbfile/stream";
-import { forwarded } from "../../arguments.ts";
+import {
+  type ClusterFiles,
+  countRows,
+  createCluster,
+  type DbFile,
+  DbFileError,
+  flatten,
+  type Flattened,
+  inspect,
+  joinCluster,
+  openDbFile,
+} from "@ovnha/dbfile";
 import type { PlanError } from "../../plan/error.ts";
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
-import { createRebuiltFiles, rebuiltComment, storedPieces } from "@ovnha/backup/internal";
-import { digestFile, ioError } from "@ovnha/backup";
+import { createRebuiltFiles, digestFile, ioError, rebuiltComment, storedPieces } from "@ovnha/backup/internal";
 import { plural } from "../../plan/plural.ts";
 import { unreadable } from "../../survey/edge/source.ts";
 import { describeSettings } from "../../plan/server-settings.ts";
@@ -155,7 +163,7 @@ async function makeStandalone(
   const comment = `converted from ${basename(from)} for a restore`;
   // Leaves out what a later leader has overwritten, and what follows damage: the plan refuses damage that was not accepted.
   const options = { includeUncommitted, index: lastIndex, untilBad: true, comment, accept, signal };
-  return { ...(await flatten(file, to, forwarded(options))), name: found.name, pendingDeletion };
+  return { ...(await flatten(file, to, options)), name: found.name, pendingDeletion };
 }
 
 /** Opens the source `from` or its copy. It is unpacked beside `to`, but never to more than its manifest says. */
@@ -302,9 +310,14 @@ async function makeFirstMember(
   common: { readonly source: string; readonly clusterId: string; readonly signal: AbortSignal | undefined },
 ): Promise<Pick<ClusterFiles, "rows" | "sha256">> {
   const comment = rebuiltComment(from);
-  const made = await createCluster(
-    forwarded({ ...common, comment, path: to, localAddress: address, serverId: sid, electionTimerMs }),
-  );
+  const made = await createCluster({
+    ...common,
+    comment,
+    path: to,
+    localAddress: address,
+    serverId: sid,
+    electionTimerMs,
+  });
   const { differences } = await compareFiles(from, to, common.signal);
   if (differences.length === 0) return made;
   throw new UnusablePlanError("INCONSISTENT", `${to} differs from ${from}: ${differences.join(", ")}`, {

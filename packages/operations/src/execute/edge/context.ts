@@ -1,5 +1,5 @@
 /** What actions and checks of one execution are carried out with. */
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import type { FactRef, ServerRef } from "../../plan/step.ts";
 import type { Places } from "../../survey/edge/places.ts";
 

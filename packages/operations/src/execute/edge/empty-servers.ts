@@ -1,5 +1,5 @@
 /** Stops the servers of a new cluster that have started without rows. */
-import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import type { Facts } from "../../plan/journal.ts";
 import { REJECTED_BY } from "../../plan/places.ts";
 import type { Plan } from "../../plan/plan.ts";

@@ -3,7 +3,8 @@ import { accidentText } from "../../plan/text.ts";
 import { PlanError } from "../../plan/error.ts";
 import { observe } from "@ovnha/cluster";
 import type { Observation } from "@ovnha/cluster/core";
-import { checkRights } from "@ovnha/cluster/kubernetes";
+import { checkRights } from "@ovnha/cluster/internal";
+import { checkOptions } from "../../safety.ts";
 import { GATE_EXTRAS, reasonsAtHosts } from "../gate/edge/hosts.ts";
 import { MemberRecords } from "./member-records.ts";
 import { kubeOvnBlocker } from "./obstacles.ts";
@@ -39,6 +40,7 @@ import { planHash, readJournal } from "../../plan/edge/work-folder.ts";
  * `PRECONDITION` if this user lacks a right on Kubernetes.
  */
 export async function execute(plan: Plan, options: ExecuteOptions): Promise<Result> {
+  checkOptions("execute", options);
   const { site, runners, signal, freshBackup } = options;
   const workFolder = options.workFolder ?? plan.workFolder;
   if (workFolder !== undefined && !isAbsolute(workFolder))

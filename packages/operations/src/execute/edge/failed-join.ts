@@ -1,5 +1,11 @@
 /** A server that dies after it was added counts for the majority, and gives no vote. So it is stopped, and its id is removed. */
-import { crashLoopOf, DATABASE_NAMES, type DatabaseKey, lastErrorOf, type SiteMember } from "@ovnha/cluster/core";
+import {
+  crashLoopOf,
+  DATABASE_NAMES,
+  type DatabaseKey,
+  lastErrorOf,
+  type SiteMember,
+} from "@ovnha/cluster/internal/core";
 import { PlanError } from "../../plan/error.ts";
 import { serverRef } from "../../plan/server.ts";
 import { alsoDown, memberOf, serviceActions } from "../../plan/site.ts";

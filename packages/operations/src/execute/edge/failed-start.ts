@@ -1,5 +1,5 @@
 /** Reports the servers that fail to start, and ends a wait that cannot succeed without them. */
-import { DATABASE_NAMES, lastErrorOf, majorityOf, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, lastErrorOf, majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import { serverRef } from "../../plan/server.ts";
 import { memberOf } from "../../plan/site.ts";
 import type { Action, Check, ServerRef, Step } from "../../plan/step.ts";

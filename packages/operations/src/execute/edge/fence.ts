@@ -7,9 +7,8 @@ import {
   readServerAnswer,
   serverQuestion,
   type SiteMember,
-} from "@ovnha/cluster/core";
-import { callNorthd } from "@ovnha/cluster/internal";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
+} from "@ovnha/cluster/internal/core";
+import { callNorthd, dialerOf } from "@ovnha/cluster/internal";
 import { openSession, type RawSession } from "@ovnha/client";
 import { PlanError } from "../../plan/error.ts";
 import { serverRef } from "../../plan/server.ts";

@@ -1,11 +1,11 @@
 /** The journal of an execution: a file that one process alone writes, or, without a work folder, memory. */
 import { type FileHandle, open, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { Site } from "@ovnha/cluster/core";
-import { BackupError } from "@ovnha/backup/core";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { BackupError } from "@ovnha/backup";
 import { PlanError } from "../../plan/error.ts";
 import { syncDirectory } from "@ovnha/client/util/edge/files";
-import { ioError } from "@ovnha/backup";
+import { ioError } from "@ovnha/backup/internal";
 import type { Plan } from "../../plan/plan.ts";
 import { formatLine, type JournalEvent, type JournalLine, parseJournal } from "../../plan/journal.ts";
 import { makeOwnFolder, readOwn } from "../../plan/edge/own-files.ts";

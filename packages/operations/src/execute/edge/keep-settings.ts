@@ -1,11 +1,11 @@
 /** Writes the listeners and the SSL row of the running servers into the data that is restored. */
 import { createHash, randomUUID } from "node:crypto";
 import { appendFile, copyFile, rm } from "node:fs/promises";
-import { ioError } from "@ovnha/backup";
-import type { DatabaseKey } from "@ovnha/cluster/core";
-import { openDbFile } from "@ovnha/dbfile";
+import { ioError } from "@ovnha/backup/internal";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
+import { flatten, type Flattened, openDbFile } from "@ovnha/dbfile";
 import { formatRecord } from "@ovnha/dbfile/core";
-import { type Flattened, flatten, schemaOf } from "@ovnha/dbfile/stream";
+import { schemaOf } from "@ovnha/dbfile/internal";
 import { type Json, type JsonObject, parseSchema } from "@ovnha/client/core";
 import { isSamePort, type ServerSettings, settingsToKeep } from "../../plan/server-settings.ts";
 import { readSettingsTable } from "../../survey/edge/server-settings.ts";

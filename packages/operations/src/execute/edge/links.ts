@@ -3,8 +3,9 @@
  * the codes of failed commands which of them are lost, and waits for their return.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { formatDuration, HERE, type Observation } from "@ovnha/cluster/core";
-import { Host } from "@ovnha/backup";
+import type { Observation } from "@ovnha/cluster/core";
+import { formatDuration, HERE } from "@ovnha/cluster/internal/core";
+import { Host } from "@ovnha/backup/internal";
 import { type Runner, RunnerError } from "@ovnha/runner";
 import { memberOf } from "../../plan/site.ts";
 import { PodError } from "@ovnha/cluster/internal";

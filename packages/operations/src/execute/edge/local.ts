@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { access, readdir, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { ioError } from "@ovnha/backup";
+import { ioError } from "@ovnha/backup/internal";
 
 export async function isThere(path: string): Promise<boolean> {
   try {

@@ -1,6 +1,6 @@
 /** Keeps the members informed of how far a plan has come, and learns from them whether another plan has overtaken it. */
 import { createHash } from "node:crypto";
-import type { SiteMember } from "@ovnha/cluster/core";
+import type { SiteMember } from "@ovnha/cluster/internal/core";
 import { PlanError } from "../../plan/error.ts";
 import type { Plan } from "../../plan/plan.ts";
 import { hasActed, type PlanState } from "../../plan/progress.ts";

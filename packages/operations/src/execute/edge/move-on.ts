@@ -1,6 +1,6 @@
 /** Runs the steps of an open plan, forward or back, and decides what follows a failure. */
 import { relayNotes } from "./relay-notes.ts";
-import { BackupError } from "@ovnha/backup/core";
+import { BackupError } from "@ovnha/backup";
 import { PlanError } from "../../plan/error.ts";
 import { ClusterError } from "@ovnha/cluster/core";
 import { hasOnlyPaused, hasOnlyStopped, resumeCommand } from "../../plan/unfinished.ts";

@@ -1,5 +1,5 @@
 /** Warns after a rebuild on Kube-OVN if Neutron shares the databases. The planner cannot tell, because it reads no member's rows. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { openDbFile } from "@ovnha/dbfile";
 import type { Plan } from "../../plan/plan.ts";
 import { KUBE_OVN_NOTE } from "../../planners/neutron.ts";

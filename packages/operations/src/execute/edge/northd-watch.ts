@@ -1,5 +1,6 @@
 /** Fences the steps of one execution, and finds out at its end what has really happened to ovn-northd and to Southbound. */
-import { DATABASE_NAMES, northdFolder, type Observation, type Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, northdFolder, type Site } from "@ovnha/cluster/internal/core";
 import { callNorthd } from "@ovnha/cluster/internal";
 import { z } from "zod";
 import { fencedDuring } from "../../northd/fence.ts";

@@ -1,6 +1,6 @@
 /** Checks a plan against the live Kubernetes cluster. This also covers plans that are resumed, or were never simulated. */
 import { observe } from "@ovnha/cluster";
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { kubeOvnClusterOf, readIsSelfManaged, readLeaderChecker, readMasterObstacles } from "@ovnha/cluster/internal";
 import { podMayNotReturn, SELF_MANAGED } from "../../plan/obstacles.ts";
 import type { Plan, PlanFinding } from "../../plan/plan.ts";

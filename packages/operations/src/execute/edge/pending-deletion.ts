@@ -1,6 +1,6 @@
 /** Finds the one uncommitted transaction that a new Southbound cluster must not inherit. */
 import { type DbFile, DbFileError } from "@ovnha/dbfile";
-import { readPendingTransaction } from "@ovnha/dbfile/stream";
+import { readPendingTransaction } from "@ovnha/dbfile/internal";
 
 /** A chassis removes a guest's flows as soon as one of these rows is gone. */
 const BINDING_TABLES = ["Datapath_Binding", "Port_Binding"];

@@ -1,7 +1,7 @@
 /** The mark of the process that works in a work folder. The mark of a process that has ended does not count. */
 import { link, open, readFile, readlink, rename, unlink } from "node:fs/promises";
 import { PlanError } from "../../plan/error.ts";
-import { ioError } from "@ovnha/backup";
+import { ioError } from "@ovnha/backup/internal";
 import { readOwn } from "../../plan/edge/own-files.ts";
 
 const MARK_BYTES_MAX = 4_096;

@@ -1,7 +1,7 @@
 /** The journals of a site's recoveries on this machine, so that a resume or an undo needs no folder. */
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { BackupError } from "@ovnha/backup/core";
+import { BackupError } from "@ovnha/backup";
 import { type Operation, readOperation } from "../../plan/edge/work-folder.ts";
 import { PlanError } from "../../plan/error.ts";
 import type { RecoveryPlan } from "../../planners/recover/plan.ts";

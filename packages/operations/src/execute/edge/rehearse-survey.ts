@@ -1,5 +1,5 @@
 /** The rehearsal of a plan that was made from a survey. */
-import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../plan/plan.ts";
 import { resumeBlockers } from "../../planners/resume.ts";
 import { type RehearsePlanOptions, rehearsePlan } from "../../rehearse/edge/rehearse-plan.ts";

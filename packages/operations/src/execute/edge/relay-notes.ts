@@ -1,6 +1,6 @@
 /** Reports whether the relays serve a database again after a repair. Their clients get no updates until then. */
 import { setTimeout as pause } from "node:timers/promises";
-import type { DatabaseKey, SiteMember } from "@ovnha/cluster/core";
+import type { DatabaseKey, SiteMember } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";
 import { serverRef } from "../../plan/server.ts";

@@ -1,5 +1,5 @@
 /** Compares every value of two database files. */
-import { compareRows } from "@ovnha/dbfile/stream";
+import { compareRows } from "@ovnha/dbfile/internal";
 import { plural } from "../../plan/plural.ts";
 import type { RowCounts } from "../proof/restored-rows.ts";
 

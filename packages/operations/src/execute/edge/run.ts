@@ -1,5 +1,6 @@
 /** What one execution is given, what it reports, and what all of its steps share. */
-import type { Expected, History, Observation, Site } from "@ovnha/cluster/core";
+import type { Expected, History, Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../plan/plan.ts";
 import type { Action, Check, Step } from "../../plan/step.ts";
 import type { JournalEvent } from "../../plan/journal.ts";

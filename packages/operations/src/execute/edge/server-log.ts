@@ -1,5 +1,5 @@
 /** Reads the end of a database server's log, to explain why the server has exited or has no rows. */
-import { DATABASE_NAMES, type LastError } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type LastError } from "@ovnha/cluster/internal/core";
 import type { Target } from "../../steps/context.ts";
 import type { Context } from "./context.ts";
 

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { folderOf } from "@ovnha/cluster/core";
+import { folderOf } from "@ovnha/cluster/internal/core";
 import { readOperation } from "../../plan/edge/work-folder.ts";
 import { asideName } from "../../plan/places.ts";
 import type { Plan } from "../../plan/plan.ts";

@@ -1,14 +1,7 @@
 /** Observes a cluster again and again, and remembers what it saw: some conditions need more than one observation. */
 import { setTimeout as pause } from "node:timers/promises";
-import {
-  assess,
-  elapsedBetween,
-  emptyHistory,
-  type Expected,
-  type History,
-  type Observation,
-  remember,
-} from "@ovnha/cluster/core";
+import { assess, type Expected, type History, type Observation } from "@ovnha/cluster/core";
+import { elapsedBetween, emptyHistory, remember } from "@ovnha/cluster/internal/core";
 import { checkCondition } from "../../survey/conditions.ts";
 import { gate, isAccepted, OF_RESTARTS, type GateReason, PROGRESS, withOption } from "../gate/gate.ts";
 import { settleTimeOf } from "../../survey/settle-time.ts";

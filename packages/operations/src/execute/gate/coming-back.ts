@@ -1,5 +1,6 @@
 /** Whether a member will come back after a restart, and whether the others will stay up meanwhile. */
-import { crashLoopOf, type MemberObservation } from "@ovnha/cluster/core";
+import type { MemberObservation } from "@ovnha/cluster/core";
+import { crashLoopOf } from "@ovnha/cluster/internal/core";
 
 /** Returns why a server would not start again with its data. Undefined also if its disk was not examined. */
 export function whyNotBack({ member, disk }: MemberObservation, keepsMemory: boolean): string | undefined {

@@ -3,10 +3,8 @@
  * keeps a majority without the member. It compares two observations: the first shows where the log ended, the second that all
  * members have acknowledged the log up to there.
  */
-import { formatDuration, SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/core";
-import type { Observation } from "@ovnha/cluster/core";
-import type { ClusterStatus } from "@ovnha/cluster/core";
-import { lineOf, nameOf } from "@ovnha/cluster/core";
+import { formatDuration, lineOf, nameOf, SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/internal/core";
+import type { ClusterStatus, Observation } from "@ovnha/cluster/core";
 import { releaseOf, splitByPreVote } from "@ovnha/cluster/internal";
 import { plural } from "../../plan/plural.ts";
 import { checkAccepted, CRASHING, keepsQuorum, mayAccept, objectionsOf } from "../../survey/accepted-warnings.ts";

@@ -1,5 +1,5 @@
 /** Whether the pods of openstack-helm keep their files and their votes when one of them is deleted. Its values can change both. */
-import type { SiteMember } from "@ovnha/cluster/core";
+import type { SiteMember } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 
 const container = z.object({

@@ -5,7 +5,7 @@
  *
  * The user of the database server can write such a file too. Its content never becomes part of a command.
  */
-import { DATABASE_KEYS, folderOf, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, folderOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 import { parseListed } from "../../survey/small-files.ts";
 

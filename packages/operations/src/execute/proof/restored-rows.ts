@@ -1,5 +1,5 @@
 /** Decides whether a restored database has the rows of its source. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { NETWORK_TABLES } from "../../survey/client-rows.ts";
 
 /** The number of rows in each table. */

@@ -1,5 +1,5 @@
 /** Reads what keepers have done, and whether another operation is under way. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { operationsUnderWay } from "../../execute/lock/edge/under-way.ts";
 import { KEYS } from "../attempts.ts";
 import { mayDo } from "../limits.ts";

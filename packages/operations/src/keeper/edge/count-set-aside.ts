@@ -1,7 +1,6 @@
 /** Counts the rows in the files that an action has taken out of service. */
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
-import { inspect } from "@ovnha/dbfile";
-import { countRows } from "@ovnha/dbfile/stream";
+import { countRows, inspect } from "@ovnha/dbfile";
 import type { Plan } from "../../plan/plan.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { withMemberFile } from "../../survey/edge/member-file.ts";

@@ -1,9 +1,9 @@
 /** The first stage of a round: examines the site as `ovnha doctor` does, and saves what later decisions need. */
 import { writeClusterNotes } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
-import { databasesOf, diskOf, type History, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
+import type { History, Observation } from "@ovnha/cluster/core";
+import { databasesOf, diskOf, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { kubeOvnClusterOf, pollClientPorts, readMasterObstacles, readWorkloadUid } from "@ovnha/cluster/internal";
-import { forwarded } from "../../arguments.ts";
 import type { Examination } from "../../examine/edge/examination.ts";
 import { Examiner, FULL_EXTRAS } from "../../examine/edge/examine.ts";
 import { presumedClusters } from "../../memory/edge/identity.ts";
@@ -185,7 +185,7 @@ export class KeeperExaminer {
       history: this.#history,
       signal,
     } as const;
-    using examiner = new Examiner(site, forwarded(options));
+    using examiner = new Examiner(site, options);
     return await examiner.judge(sample);
   }
 

@@ -1,6 +1,6 @@
 /** The fourth stage of a round: runs the plan of an authorized action, records it, and removes its temporary files. */
 import { rm } from "node:fs/promises";
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { describeSetAside, type SetAsideWrites } from "@ovnha/cluster/internal";
 import { execute } from "../../execute/edge/execute.ts";
 import type { Result } from "../../execute/edge/result.ts";

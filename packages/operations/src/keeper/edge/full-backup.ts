@@ -1,6 +1,6 @@
 /** Takes the first full backup of a cluster that a restore or a rebuild has created, or that an operator has accepted. */
 import { listBackups, takeBackup, verifyBackup } from "@ovnha/backup";
-import { type Site, serverRowOf } from "@ovnha/cluster/core";
+import { serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { REBUILT_INDEX_MIN } from "@ovnha/cluster/internal";
 import type { ReportOptions } from "../report.ts";
 import type { KeeperFacts } from "../types.ts";

@@ -1,5 +1,6 @@
 /** Compares the running clusters with the backups, so that a keeper without saved state does not adopt an empty one. */
-import type { History, Observation, Site } from "@ovnha/cluster/core";
+import type { History, Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { ClusterDoubt } from "@ovnha/cluster/internal";
 import { Source } from "../../examine/edge/source.ts";
 import { findClusterDoubts, presumedClusters } from "../../memory/edge/identity.ts";

@@ -1,12 +1,14 @@
 /** A keeper of a real cluster. A round has five stages: examine, propose, authorize, execute and report. */
-import { elapsedBetween, type FoundNotice, type Site } from "@ovnha/cluster/core";
+import type { FoundNotice } from "@ovnha/cluster/core";
+import { elapsedBetween, type Site } from "@ovnha/cluster/internal/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
-import { withWorkloads } from "@ovnha/cluster/kubernetes";
+import { withWorkloads } from "@ovnha/cluster";
 import { withRemedy } from "@ovnha/client/internal";
 import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";
 import { storageWarnings } from "../../memory/edge/ram.ts";
+import { checkOptions } from "../../safety.ts";
 import { situationsOf } from "../../survey/situation.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { ACTIONS } from "../actions.ts";
@@ -31,8 +33,6 @@ import { Rescuer } from "./rescue.ts";
 import { SavedState } from "./saved-state.ts";
 import { ownWorkFolder, removeStaleCopies } from "./stale-copies.ts";
 import { PendingUploads } from "./uploads.ts";
-import { checkArguments, checkMethods } from "../../arguments.ts";
-import * as signatures from "../../signatures.ts";
 
 export interface KeeperOptions extends MemoryOptions, ReportOptions {
   /** An absolute path, for the files that the keeper sends to members. A rebuild makes a copy of each database for each of them there. */
@@ -82,8 +82,7 @@ export class Keeper {
   #isRebuildUnsafe = false;
 
   constructor(options: KeeperOptions) {
-    checkArguments(signatures.newKeeper, [options]);
-    checkMethods(this, signatures.methodsOfKeeper);
+    checkOptions("Keeper", options);
     this.#options = options;
     this.#state = new SavedState(options.stateFolder);
     this.#examiner = new KeeperExaminer(options, this.#state);

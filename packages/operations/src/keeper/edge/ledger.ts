@@ -2,8 +2,9 @@
  * The actions of all keepers of a cluster: one small file for each, beside the databases of every member. So a budget survives
  * the loss of a keeper's machine, and a standby shares it. Ages are measured by the clocks of the members.
  */
-import type { FileOperation } from "@ovnha/backup/core";
-import { ClusterError, majorityOf, type Site } from "@ovnha/cluster/core";
+import type { FileOperation } from "@ovnha/backup/internal";
+import { ClusterError } from "@ovnha/cluster/core";
+import { majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 import { placesOf } from "../../survey/edge/places.ts";
 import { claimFolders } from "../../execute/lock/claim.ts";

@@ -1,5 +1,6 @@
 /** The saved state of a site, as the keeper's examination uses it. */
-import { EMPTY_DATABASE, emptyHistory, type History, type Observation, type Site } from "@ovnha/cluster/core";
+import type { History, Observation } from "@ovnha/cluster/core";
+import { EMPTY_DATABASE, emptyHistory, type Site } from "@ovnha/cluster/internal/core";
 import { SiteMemory, type Tracked } from "../../memory/edge/site-memory.ts";
 import { followClusters } from "../../survey/edge/records.ts";
 import { trackSite } from "../../survey/relays.ts";

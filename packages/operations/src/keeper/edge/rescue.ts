@@ -1,8 +1,7 @@
 /** Saves the newest surviving database files as an ordinary backup. */
 import { access, constants, mkdir, statfs } from "node:fs/promises";
 import { takeBackup, type TakenSet } from "@ovnha/backup";
-import { HERE, type Site } from "@ovnha/cluster/core";
-import { forwarded } from "../../arguments.ts";
+import { HERE, type Site } from "@ovnha/cluster/internal/core";
 import { rescuedFolder } from "../../memory/edge/rescued.ts";
 import { withMemberFile } from "../../survey/edge/member-file.ts";
 import { type Places, placesOf } from "../../survey/edge/places.ts";
@@ -130,7 +129,7 @@ async function copyFiles(
     const databases = sources.map(({ database }, at) => ({ database, file: fetched[at] }));
     // Backups are ranked by index alone, so uncommitted entries of a deposed leader could outrank a newer file. They are left out.
     const reading = { filesOnly: true, signal: places.host(HERE).signal };
-    return takeBackup(forwarded({ site: places.site, databases, into, gzip: 1, ...reading }));
+    return takeBackup({ site: places.site, databases, into, gzip: 1, ...reading });
   }
   const { member, file } = next;
   const taken = await withMemberFile(places.host(member), file.path, file.sizeBytes ?? 0, (copy) =>

@@ -1,7 +1,7 @@
 /** Uploads the backups that no `ovnha backup take` has made: the keeper's own, and those that a plan takes. */
 import { openBucket, uploadBackups } from "@ovnha/backup";
 import { readUploadLags, type UploadLag } from "@ovnha/backup/internal";
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 
 /** A younger backup may still be verified and uploaded by the command that is taking it. */
 const AGE_MIN_MS = 30_000;

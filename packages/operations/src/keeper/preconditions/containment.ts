@@ -1,5 +1,5 @@
 /** Preconditions for stopping a newly bootstrapped cluster, and for resuming ovn-northd afterwards. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { pausingRecords, unfinishedRecords } from "../../plan/record.ts";
 import { instancesOf } from "../../northd/state.ts";
 import { runningDiscarded } from "../containment.ts";

@@ -1,5 +1,5 @@
 /** Preconditions for repairs that keep the cluster. Most of them look at the whole recovery, and not only at one part of it. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { restoredBackup } from "../../planners/recover/continuous.ts";
 import { summarize } from "../../planners/recover/summary.ts";
 import {

@@ -1,5 +1,5 @@
 /** Preconditions for restoring the continuous backup. Together they show that it has the most recent data that is left. */
-import { hostOf } from "@ovnha/cluster/core";
+import { hostOf } from "@ovnha/cluster/internal/core";
 import { asBackup, continuousBackupOf, restoredBackup } from "../../planners/recover/continuous.ts";
 import { timeText } from "../../planners/recover/time-text.ts";
 import type { Rebuilt } from "../../steps/decision.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { downloadBackups } from "@ovnha/backup/internal";
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { CHART_BACKUPS_PREFIX, reachChartVolumes } from "@ovnha/cluster/internal";
 import { stateFolder } from "./state-files.ts";
 

@@ -9,15 +9,8 @@ import {
   SiteCatalogue,
   siteBucket,
 } from "@ovnha/backup/internal";
-import {
-  DATABASE_KEYS,
-  DATABASE_NAMES,
-  type DatabaseKey,
-  type History,
-  type Observation,
-  type Site,
-  serverRowOf,
-} from "@ovnha/cluster/core";
+import type { History, Observation } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { type ClusterDoubt, findOffsiteAddress, reachOf, readGlobalRowId } from "@ovnha/cluster/internal";
 import { z } from "zod";
 import { placesOf } from "../../survey/edge/places.ts";

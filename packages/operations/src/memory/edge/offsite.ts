@@ -1,5 +1,5 @@
 /** Makes a site's off-site copy available to a survey. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { findOffsiteAddress } from "@ovnha/cluster/internal";
 import { OffsiteBackups, type OffsiteOptions } from "../../survey/edge/offsite-backups.ts";
 import type { SearchedSite } from "../../survey/edge/site-backups.ts";

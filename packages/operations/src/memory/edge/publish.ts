@@ -1,15 +1,8 @@
 /** Writes identity records beside the members' database files. */
 import { hostname } from "node:os";
-import type { FileOperation } from "@ovnha/backup/core";
-import {
-  DATABASE_KEYS,
-  DATABASE_NAMES,
-  type DatabaseObservation,
-  folderOf,
-  type History,
-  type Observation,
-  type Site,
-} from "@ovnha/cluster/core";
+import type { FileOperation } from "@ovnha/backup/internal";
+import type { DatabaseObservation, History, Observation } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, folderOf, type Site } from "@ovnha/cluster/internal/core";
 import { identityRecordPath } from "@ovnha/cluster/internal";
 import { memberOf } from "../../plan/site.ts";
 import { placesOf } from "../../survey/edge/places.ts";

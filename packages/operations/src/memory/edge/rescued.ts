@@ -1,7 +1,7 @@
 /** Where a keeper puts its emergency copies if it cannot use the site's backup directory. */
 import { join } from "node:path";
 import { hasManifest, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
-import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import type { SearchedSite } from "../../survey/edge/site-backups.ts";
 
 /** Returns the path of that directory, which may not exist. */

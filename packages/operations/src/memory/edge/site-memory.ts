@@ -1,17 +1,8 @@
 /** What this machine remembers about a site without being asked. */
 import { noteAcceptance } from "@ovnha/backup/internal";
 import { observe } from "@ovnha/cluster";
-import {
-  DATABASE_NAMES,
-  databaseName,
-  EMPTY_DATABASE,
-  type History,
-  type KnownCluster,
-  type Observation,
-  type Site,
-  track,
-  type Verdict,
-} from "@ovnha/cluster/core";
+import { type History, type KnownCluster, type Observation, track, type Verdict } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, databaseName, EMPTY_DATABASE, type Site } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 import type { Plan } from "../../plan/plan.ts";
 import { followClusters } from "../../survey/edge/records.ts";
@@ -22,8 +13,6 @@ import { newAcceptance, uncontestedClusters } from "../member-updates.ts";
 import { publishAcceptance } from "./publish.ts";
 import { readState, stateFolder, writeState } from "./state-files.ts";
 import { findRelays, markRelays, trackSite } from "../../survey/relays.ts";
-import { checkArguments, checkMethods } from "../../arguments.ts";
-import * as signatures from "../../signatures.ts";
 
 /** The files besides the one of each database. Names of schemas cannot contain a hyphen, and OVN has no schema "keeper". */
 const FILES = { accepted: "accepted-clusters", drills: "last-drills", decision: "keeper" };
@@ -47,8 +36,6 @@ export class SiteMemory {
   /** Default of `folder`: the one that `ovnha` uses. */
   constructor(site: Site, folder?: string) {
     // With a directory, several methods work without a site.
-    if (typeof folder !== "string") checkArguments(signatures.newSiteMemory, [site, folder]);
-    checkMethods(this, signatures.methodsOfSiteMemory);
     this.#site = site;
     this.folder = folder ?? stateFolder(site);
   }

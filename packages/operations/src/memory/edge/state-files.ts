@@ -4,7 +4,7 @@ import { lstat, mkdir, realpath } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { replaceFile } from "@ovnha/client/util/edge/files";
-import type { History, Site } from "@ovnha/cluster/core";
+import type { History, Site } from "@ovnha/cluster";
 import type { z } from "zod";
 import { readOwn } from "../../plan/edge/own-files.ts";
 

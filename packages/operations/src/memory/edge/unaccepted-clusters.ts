@@ -1,6 +1,7 @@
 /** Asks the members what keepers, operators and plans have recorded about their clusters. */
 import { observe } from "@ovnha/cluster";
-import { DATABASE_KEYS, emptyHistory, type Observation, type Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, emptyHistory, type Site } from "@ovnha/cluster/internal/core";
 import { placesOf } from "../../survey/edge/places.ts";
 import { followClusters, readRecords } from "../../survey/edge/records.ts";
 import { Lineage } from "../../survey/lineage.ts";

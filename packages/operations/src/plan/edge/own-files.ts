@@ -5,8 +5,7 @@ import { resolve } from "node:path";
 import { formatBytes } from "@ovnha/client/internal";
 import { PlanError } from "../error.ts";
 import { commandText } from "../text.ts";
-import { followLink, checkPath, pathParts, type PathPart, type Trusted } from "@ovnha/backup/core";
-import { ioError } from "@ovnha/backup";
+import { checkPath, followLink, ioError, type PathPart, pathParts, type Trusted } from "@ovnha/backup/internal";
 
 /** This user, root, and the user who called sudo. */
 function trustedHere(): Trusted {

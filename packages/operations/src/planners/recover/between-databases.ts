@@ -1,5 +1,5 @@
 /** The fourth stage of a recovery: the rules by which the state of one database delays the repair of the other. */
-import type { DatabaseKey, Site } from "@ovnha/cluster/core";
+import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import { podsRejected, selfManaged } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
 import {

@@ -1,5 +1,5 @@
 /** What a recovery says about the continuous backup. */
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { type Decision, isSavedFile, type Source } from "../../steps/decision.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import type { Evidence } from "../../survey/survey.ts";

@@ -1,5 +1,5 @@
 /** Nothing is done to a member about which the observations are incomplete or contradict each other. */
-import { folderOf } from "@ovnha/cluster/core";
+import { folderOf } from "@ovnha/cluster/internal/core";
 import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import { isSameAddress, namesOf, ownerOf, type Server } from "../../survey/server.ts";
 import { idsAt, isHeard, type Situation } from "../../survey/situation.ts";

@@ -1,5 +1,6 @@
 /** Chooses the smallest change that brings all members of both databases back, and that endangers neither. */
-import { type DatabaseKey, majorityOf, type Observation, type Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { type DatabaseKey, majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import { withObservedMembers } from "@ovnha/cluster/internal";
 import { type Decision, isSavedFile, type Outcome } from "../../steps/decision.ts";
 import type { Copy } from "../../survey/copies.ts";

@@ -1,5 +1,5 @@
 /** The second stage of a recovery: what each member of a database needs, before it is known what the cluster can afford. */
-import { layoutOf, type Site } from "@ovnha/cluster/core";
+import { layoutOf, type Site } from "@ovnha/cluster/internal/core";
 import type { UnsafeLeaderChecker } from "@ovnha/cluster/internal";
 import type { Discard, Outcome, Question } from "../../steps/decision.ts";
 import { clustersOf } from "../../survey/clusters.ts";

@@ -1,5 +1,5 @@
 /** The end of a recovery: lifts what earlier plans have left in force, and closes their records. */
-import { databasesOf, type Site } from "@ovnha/cluster/core";
+import { databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import type { PlanRecord } from "../../plan/record.ts";
 import type { Step } from "../../plan/step.ts";
 import type { PlanContext } from "../../steps/context.ts";

@@ -1,5 +1,5 @@
 /** Repairs a cluster in which a majority of the listed servers is running or can be started. The cluster keeps its ID. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import type { Sentences } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import type { Outcome } from "../../steps/decision.ts";

@@ -1,5 +1,6 @@
 /** A cluster that works, but has lost its rows. Only the operator knows whether that was intended. */
-import { type Advice, DATABASE_KEYS } from "@ovnha/cluster/core";
+import type { Advice } from "@ovnha/cluster/core";
+import { DATABASE_KEYS } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { plural } from "../../plan/plural.ts";

@@ -1,6 +1,7 @@
 /** What each member needs. `decide.ts` decides what the cluster can afford. */
 import { whyCannotStart } from "../cannot-start.ts";
-import { arrivalsOf, type Finding, folderOf, majorityOf } from "@ovnha/cluster/core";
+import type { Finding } from "@ovnha/cluster/core";
+import { arrivalsOf, folderOf, majorityOf } from "@ovnha/cluster/internal/core";
 import { findContradiction } from "./contradictions.ts";
 import { joinProtocolRemedy } from "./join-protocol.ts";
 import { repairOfOutsider } from "./other-clusters.ts";

@@ -1,16 +1,6 @@
 /** Manual repairs for the databases that a recovery does not change, such as those of OVN's interconnection. */
-import {
-  type DatabaseVerdict,
-  diskOf,
-  type Finding,
-  groupByCause,
-  type MemberView,
-  type Observation,
-  type Site,
-  type Verdict,
-  viewDatabase,
-  weightOf,
-} from "@ovnha/cluster/core";
+import type { DatabaseVerdict, Finding, MemberView, Observation, Verdict } from "@ovnha/cluster/core";
+import { diskOf, groupByCause, type Site, viewDatabase, weightOf } from "@ovnha/cluster/internal/core";
 import {
   adviceOf,
   adviceWithout,

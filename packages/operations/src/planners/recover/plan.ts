@@ -1,5 +1,6 @@
 /** One plan for both databases, ovn-northd, and all their faults. */
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { advised } from "@ovnha/cluster/internal";
 import { recoveryNeeds } from "../../northd/needs.ts";
 import { type NorthdPlan, planNorthd } from "../../northd/plan.ts";

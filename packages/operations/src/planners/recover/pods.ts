@@ -1,5 +1,5 @@
 /** What differs where one pod runs both servers of a member, and its start script makes any file that it does not find. */
-import { type Command, HERE, majorityOf, type Site, type SiteMember } from "@ovnha/cluster/core";
+import { type Command, HERE, majorityOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { isInPod } from "../../steps/members.ts";

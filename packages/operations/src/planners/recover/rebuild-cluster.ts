@@ -1,6 +1,7 @@
 /** Creates a new cluster from the newest data, if too few usable files are left for a quorum. See ovsdb(7). */
 import { requireStart } from "./member-repair.ts";
-import { type Advice, HERE } from "@ovnha/cluster/core";
+import type { Advice } from "@ovnha/cluster/core";
+import { HERE } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
 import { tooFewServers } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";

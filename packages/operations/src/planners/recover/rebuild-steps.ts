@@ -1,5 +1,5 @@
 /** The steps of a rebuild: a new cluster from the best file, with checks that nothing newer is left behind. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { type Check, observed, type Step } from "../../plan/step.ts";
 import type { PlanContext } from "../../steps/context.ts";
 import { isSavedFile, type Rebuilt } from "../../steps/decision.ts";

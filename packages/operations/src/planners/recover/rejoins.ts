@@ -1,5 +1,5 @@
 /** Decides which members can get a new database file without endangering the quorum, and in which order. */
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { tooFewServers } from "../../plan/obstacles.ts";
 import { commandText } from "../../plan/text.ts";
 import type { Question, Rejoin } from "../../steps/decision.ts";

@@ -1,5 +1,6 @@
 /** What one member of one database needs. */
-import { type Finding, FINDINGS } from "@ovnha/cluster/core";
+import type { Finding } from "@ovnha/cluster/core";
+import { FINDINGS } from "@ovnha/cluster/internal/core";
 import { adviceWithout, advised, recommends, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode } from "../../plan/plan.ts";
 import type { Question } from "../../steps/decision.ts";

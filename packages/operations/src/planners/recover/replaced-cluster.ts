@@ -1,6 +1,7 @@
 /** Advice for a site whose members all have another cluster than its own: after a wipe, a refill or a manual restore. */
 import { joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
-import { type Advice, majorityOf } from "@ovnha/cluster/core";
+import type { Advice } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import type { Server } from "../../survey/server.ts";

@@ -1,5 +1,6 @@
 /** Describes the state of one database for the operator, once its outcome is chosen. */
-import { type Severity, weightOf } from "@ovnha/cluster/core";
+import type { Severity } from "@ovnha/cluster/core";
+import { weightOf } from "@ovnha/cluster/internal/core";
 import { adviceWithout, advised, renderAdvice } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { NO_REPORT, type Outcome, type Question, type Report } from "../../steps/decision.ts";

@@ -1,5 +1,5 @@
 /** Keeps a recovery from bringing back a Kube-OVN master that is being replaced. */
-import { hostOf, type Site } from "@ovnha/cluster/core";
+import { hostOf, type Site } from "@ovnha/cluster/internal/core";
 import { compareMasters } from "@ovnha/cluster/internal";
 import type { Situation } from "../../survey/situation.ts";
 import { ask, isBlockedBy, type MemberRepair } from "./repair.ts";

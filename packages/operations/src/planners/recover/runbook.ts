@@ -1,15 +1,6 @@
 /** What to do in an emergency, on paper: numbered steps with the real ids and paths, those that only read first. */
-import {
-  type AdvisedCommand,
-  assess,
-  type Command,
-  filePodByHand,
-  HERE,
-  type Observation,
-  type Site,
-  type Verdict,
-  weightOf,
-} from "@ovnha/cluster/core";
+import { type AdvisedCommand, assess, type Observation, type Verdict } from "@ovnha/cluster/core";
+import { type Command, filePodByHand, HERE, type Site, weightOf } from "@ovnha/cluster/internal/core";
 import { adviceOf, renderAdvice, withObservedMembers, worstHealth } from "@ovnha/cluster/internal";
 import { checkTasks } from "../check-advice.ts";
 import type { PlanFinding } from "../../plan/plan.ts";

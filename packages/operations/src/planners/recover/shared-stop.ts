@@ -1,5 +1,5 @@
 /** Where one command stops both databases, the rebuild of one restarts the other. That one must survive it. */
-import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { type Check, observed, type Step } from "../../plan/step.ts";
 import { stoppedWith } from "../../survey/facts.ts";

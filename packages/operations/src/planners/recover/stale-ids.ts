@@ -1,5 +1,5 @@
 /** Finds the entries of the Raft configuration that belong to no member's server. */
-import { hostOf } from "@ovnha/cluster/core";
+import { hostOf } from "@ovnha/cluster/internal/core";
 import { advised } from "@ovnha/cluster/internal";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { isOneWorkload } from "../../survey/clusters.ts";

@@ -1,5 +1,5 @@
 /** The fifth stage of a recovery: turns the decisions into steps. `northd/plan.ts` then adds those for ovn-northd. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { alsoDown } from "../../plan/site.ts";
 import type { Step } from "../../plan/step.ts";
 import { contextOf, type PlanContext, type Target, targetText } from "../../steps/context.ts";

@@ -1,5 +1,5 @@
 /** A recovery in a few lines: what is wrong, what is done, what is lost, and how long it takes. */
-import { baseName } from "@ovnha/cluster/core";
+import { baseName } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { namesOf, type Server } from "../../survey/server.ts";
 import { changesOf, type Decision, isRebuilt, isSavedFile, type Question } from "../../steps/decision.ts";

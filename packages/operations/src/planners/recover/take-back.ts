@@ -1,6 +1,6 @@
 /** Takes back a rebuild or a restore from what the members remember of it, on a machine that does not have its journal. */
 import { whyCannotStart } from "../cannot-start.ts";
-import { baseName, DATABASE_NAMES, type DatabaseKey, folderOf, type Site } from "@ovnha/cluster/core";
+import { baseName, DATABASE_NAMES, type DatabaseKey, folderOf, type Site } from "@ovnha/cluster/internal/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
 import { pausedBy } from "../../northd/needs.ts";
 import { planNorthd, undoBlockers } from "../../northd/plan.ts";

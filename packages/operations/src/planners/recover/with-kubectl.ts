@@ -1,5 +1,5 @@
 /** The steps of a plan as lines for the shell of a person who has only kubectl. The pods that reach the files have the tools. */
-import { baseName, type Command, DATABASE_NAMES, folderOf, HERE } from "@ovnha/cluster/core";
+import { baseName, type Command, DATABASE_NAMES, folderOf, HERE } from "@ovnha/cluster/internal/core";
 import type { Action, Check, Proof, ServerRef, Step } from "../../plan/step.ts";
 import { actionText, commandText, folderCommand } from "../../plan/text.ts";
 

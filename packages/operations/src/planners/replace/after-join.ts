@@ -1,5 +1,5 @@
 /** What the operator still has to do after a join, which starts only the new member's database servers. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { PlanFinding } from "../../plan/plan.ts";
 import { connectedAfter, type Decision } from "../../steps/decision.ts";
 import type { RestoreFacts } from "../../survey/facts.ts";

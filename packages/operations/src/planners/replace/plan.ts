@@ -1,14 +1,8 @@
 /** The cluster has its quorum, and one member gets new files and joins it: again, or for the first time. */
 import { planNorthd } from "../../northd/plan.ts";
 import { CONVERT_TO_CLUSTER, relayRefusal, whyNoCluster } from "../../survey/unclustered.ts";
-import {
-  DATABASE_NAMES,
-  type DatabaseKey,
-  type Observation,
-  type Site,
-  type SiteMember,
-  layoutOf,
-} from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey, layoutOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { PlanError } from "../../plan/error.ts";
 import { PLAN_VERSION, type PlannedMember, type RestorePlan } from "../../plan/plan.ts";
 import { withSiteFileHints } from "../../plan/site-file-advice.ts";

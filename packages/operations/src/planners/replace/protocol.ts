@@ -1,5 +1,5 @@
 /** Chooses the protocol with which a member joins, and refuses a move to TLS that cannot work. */
-import type { SiteMember } from "@ovnha/cluster/core";
+import type { SiteMember } from "@ovnha/cluster/internal/core";
 import { keyErrorOf, ovnha } from "@ovnha/cluster/internal";
 import { hostFacts, type MemberDatabaseFacts } from "../../survey/facts.ts";
 import { protocolOf } from "../../survey/protocol.ts";

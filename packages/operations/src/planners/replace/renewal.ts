@@ -1,5 +1,5 @@
 /** Whether one member may get a new file, by the rules of a recovery, and what the others must do for that. */
-import { majorityOf, type SiteMember } from "@ovnha/cluster/core";
+import { majorityOf, type SiteMember } from "@ovnha/cluster/internal/core";
 import { adviceOf, ovnha } from "@ovnha/cluster/internal";
 import { plural } from "../../plan/plural.ts";
 import { commandText } from "../../plan/text.ts";

@@ -1,7 +1,7 @@
 /** Judges whether the cluster may be restored now. */
 import { plural } from "../../plan/plural.ts";
 import { CONVERT_TO_CLUSTER } from "../../survey/unclustered.ts";
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { isWorking } from "../../plan/server.ts";
 import { hostFacts } from "../../survey/facts.ts";
 import { namesOf } from "../../survey/server.ts";

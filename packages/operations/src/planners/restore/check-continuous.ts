@@ -1,5 +1,6 @@
 /** Explains the choice between a periodic backup and the continuous backup. Only the operator knows which one is right. */
-import { type AdvisedCommand, folderOf } from "@ovnha/cluster/core";
+import type { AdvisedCommand } from "@ovnha/cluster/core";
+import { folderOf } from "@ovnha/cluster/internal/core";
 import { hasLaterChanges } from "@ovnha/backup/internal";
 import type { SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";

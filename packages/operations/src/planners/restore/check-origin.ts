@@ -1,5 +1,5 @@
 /** Whether a source belongs to this site, and whether the two databases fit together afterwards. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { plural } from "../../plan/plural.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";

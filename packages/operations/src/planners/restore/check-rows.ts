@@ -1,5 +1,5 @@
 /** Whether a source has far fewer rows than what it would replace. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { plural } from "../../plan/plural.ts";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
 import type { RestoreFacts, RowReference, SourceFacts } from "../../survey/facts.ts";

@@ -1,5 +1,5 @@
 /** All checks of a restore, in the order in which the plan reports them. */
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { openRecords } from "../../plan/record.ts";
 import { timerWarnings } from "../../survey/election-timer.ts";
 import type { SourceFacts } from "../../survey/facts.ts";

@@ -1,5 +1,5 @@
 /** The state of a database on the members before a restore. */
-import type { DatabaseKey, Site } from "@ovnha/cluster/core";
+import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import { serving } from "../../steps/context.ts";
 import { hostFacts, type RestoreFacts } from "../../survey/facts.ts";

@@ -1,5 +1,5 @@
 /** Decides what a restore replaces. The checks and the steps both follow from this decision, and neither changes it. */
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import { openRecords, type PlanRecord } from "../../plan/record.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";

@@ -1,8 +1,9 @@
 /** The restore of a whole cluster: every member gets a file of a new cluster with the rows of the source. */
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { PLAN_VERSION, type Plan, type PlanFinding, type RestorePlan } from "../../plan/plan.ts";
 import { withSiteFileHints } from "../../plan/site-file-advice.ts";
 import { plural } from "../../plan/plural.ts";
+import { checkOptions } from "../../safety.ts";
 import { hadFiles, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { relayWarnings, withoutRelays } from "../../survey/relays.ts";
 import { type Findings, refusalOfPlatform } from "../findings.ts";
@@ -18,6 +19,7 @@ import { restoreSteps } from "./steps.ts";
  * A plan with blockers is complete and can be printed, but not executed.
  */
 export function planRestore(written: Site, hosts: RestoreFacts, options: RestoreOptions = {}): RestorePlan {
+  checkOptions("planRestore", options);
   const { site: voting, hosts: surveyed } = withoutRelays(written, hosts);
   const restore = decideRestore(voting, surveyed, options);
   const findings = checkRestore(restore, surveyed.sources);

@@ -1,5 +1,5 @@
 /** The steps of a restore: those of a rebuild, with the operator's sources. */
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { restoreNeeds } from "../../northd/needs.ts";
 import { type NorthdPlan, planNorthd } from "../../northd/plan.ts";
 import { type Instance, names, northdSituation } from "../../northd/state.ts";

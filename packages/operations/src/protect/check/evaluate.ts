@@ -1,5 +1,6 @@
 /** Turns what the check has read into its answer. */
-import { type Observation, serverRowOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { serverRowOf } from "@ovnha/cluster/internal/core";
 import { evaluateBackups, storedBackupsOf } from "./backups.ts";
 import { type CheckFacts, type Installation, type RunningCluster, type Statuses, worstOf } from "./facts.ts";
 import { keeperStatus, repairOutlook } from "./keeper.ts";

@@ -1,6 +1,7 @@
 /** What the check reads. An `Error` in place of a value says why it could not be read. */
 import type { RemoteCatalogue } from "@ovnha/backup/internal";
-import type { KnownCluster, Site } from "@ovnha/cluster/core";
+import type { KnownCluster } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { ClusterDoubt } from "@ovnha/cluster/internal";
 import type { PastAction } from "../../keeper/types.ts";
 import type { Volumes } from "../../keeper/volumes.ts";

@@ -1,5 +1,6 @@
 /** What systemd says of the services and the disk guards. */
-import { baseName, HERE, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { baseName, HERE, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { hasRuntime } from "../host-scripts.ts";
 import type { ProtectedHost } from "../plan.ts";
 import { BACKUP, CONTINUOUS_BACKUP, EXPORTER, GUARD_OF_BOTH, guardOf, KEEPER, REHEARSAL } from "../units.ts";

@@ -1,8 +1,8 @@
 /** Reads the program that `protect` installs, and the versions of those that it replaces. */
 import { readSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { digestFile } from "@ovnha/backup";
-import { HERE } from "@ovnha/cluster/core";
+import { digestFile } from "@ovnha/backup/internal";
+import { HERE } from "@ovnha/cluster/internal/core";
 import { parseElf } from "../elf.ts";
 import { script } from "../host-scripts.ts";
 import type { InstallFacts } from "../plan.ts";

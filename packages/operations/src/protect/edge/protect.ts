@@ -5,7 +5,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import { checkDirectories } from "@ovnha/backup";
 import { observe } from "@ovnha/cluster";
-import { databasesOf, type Site } from "@ovnha/cluster/core";
+import { databasesOf, type Site } from "@ovnha/cluster/internal/core";
 import { withRemedy } from "@ovnha/client/internal";
 import { KEY_FILE, KEY_FILE_VARIABLE } from "@ovnha/backup/internal";
 import { type ClusterDoubt, doubtText } from "@ovnha/cluster/internal";
@@ -16,6 +16,7 @@ import type { SiteMemory } from "../../memory/edge/site-memory.ts";
 import { stateFolder } from "../../memory/edge/state-files.ts";
 import { PlanError } from "../../plan/error.ts";
 import { commandText } from "../../plan/text.ts";
+import { checkOptions } from "../../safety.ts";
 import { IDENTITY_PATH } from "../../survey/facts.ts";
 import { joinPlans, planInstall, type ProtectedHost, serverIdsOf } from "../plan.ts";
 import type { ProtectionPlan, ProtectionStep } from "../types.ts";
@@ -46,6 +47,7 @@ export type PlanProtectionOptions = {
 
 /** Returns the plan that installs the keeper, the backups and the exporter here, and the disk guard on every member. It changes nothing. */
 export async function planProtection(given: Site, options: PlanProtectionOptions): Promise<ProtectionPlan> {
+  checkOptions("planProtection", options);
   const { install, continuous, keepGuards, acceptInRam = false, memory, signal } = options;
   const refusal = refusalOf(given);
   if (refusal !== undefined || given.path === undefined)
@@ -179,11 +181,9 @@ export type ProtectOptions = {
  * Carries out a plan of {@link planProtection}. It never stops or starts a database server. After a failure, make a new plan.
  * @throws BackupError `REFUSED` if the plan has blockers, is out of date, or an operation is under way, `TOOL_FAILED`, `ABORTED`
  */
-export async function protect(
-  site: Site,
-  plan: ProtectionPlan,
-  { signal, onStep }: ProtectOptions = {},
-): Promise<void> {
+export async function protect(site: Site, plan: ProtectionPlan, options: ProtectOptions = {}): Promise<void> {
+  checkOptions("protect", options);
+  const { signal, onStep } = options;
   // A keeper that is stopped in the middle of a repair would leave servers stopped.
   const busy = (await operationsUnderWay(site)).map(withRemedy);
   const running = plan.serverIds && serverIdsOf(await observe(site, { databases: databasesOf(site), signal }));

@@ -10,7 +10,7 @@ import {
   type KeyFile,
   readKeyFile,
 } from "@ovnha/backup/internal";
-import { baseName } from "@ovnha/cluster/core";
+import { baseName } from "@ovnha/cluster/internal/core";
 import { type Offsite, offsiteComment } from "../offsite.ts";
 import type { ProtectedHost, ProtectionFacts } from "../plan.ts";
 import type { ProtectionPlan } from "../types.ts";

@@ -1,9 +1,8 @@
 /** What is not protected yet, as far as this machine can know. It is information, and no part of the health. */
 import { resolve } from "node:path";
 import { findRamFileSystem } from "@ovnha/backup/internal";
-import { hostRunners } from "@ovnha/cluster";
-import { databasesOf, runnerAt, type Site } from "@ovnha/cluster/core";
-import { KEEPER_RIGHTS, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
+import { hostRunners, KEEPER_RIGHTS, kubectlGet, parseChartDeployment } from "@ovnha/cluster/internal";
+import { databasesOf, runnerAt, type Site } from "@ovnha/cluster/internal/core";
 import { expectsContinuousBackup } from "../../examine/edge/backups.ts";
 import { storageWarnings } from "../../memory/edge/ram.ts";
 import { SiteMemory } from "../../memory/edge/site-memory.ts";

@@ -1,6 +1,7 @@
 /** Rehearses a plan for a limited time. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { Plan } from "../../plan/plan.ts";
 import { VARIATIONS_MIN } from "../../plan/render.ts";
 import { remainingEffects } from "../begun.ts";

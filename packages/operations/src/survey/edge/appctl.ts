@@ -1,7 +1,6 @@
 /** Commands for a control socket of this machine work without `ovs-appctl`, as observations do. */
 import { ClusterError, unixctl } from "@ovnha/cluster";
 import { type Runner, RunnerError, type RunOptions, type RunResult } from "@ovnha/runner";
-import { forwarded } from "../../arguments.ts";
 
 /** Returns a runner that sends `ovs-appctl -t SOCKET COMMAND…` to the socket itself, if this machine lacks the program. */
 export function withAppctl(runner: Runner): Runner {
@@ -10,7 +9,7 @@ export function withAppctl(runner: Runner): Runner {
     name: runner.name,
     async run(program, args, options) {
       try {
-        return await runner.run(program, args, forwarded(options));
+        return await runner.run(program, args, options);
       } catch (error) {
         const isMissing = program === "ovs-appctl" && error instanceof RunnerError && error.code === "NOT_FOUND";
         const [flag, socket, command, ...rest] = args[0]?.startsWith("--timeout=") ? args.slice(1) : args;

@@ -1,6 +1,6 @@
 /** Finds out whether a running ovsdb-server was started with certificates. It reads the command line, and no key. */
-import type { Host } from "@ovnha/backup";
-import type { DatabaseLayout } from "@ovnha/cluster/core";
+import type { Host } from "@ovnha/backup/internal";
+import type { DatabaseLayout } from "@ovnha/cluster/internal/core";
 import type { MemberDatabaseFacts } from "../facts.ts";
 import { certificatesIn } from "../protocol.ts";
 

@@ -1,8 +1,7 @@
 /** Reads from a member's file what tells two clusters apart: their rows, and how and when each began. */
-import type { Host } from "@ovnha/backup";
-import type { DatabaseKey } from "@ovnha/cluster/core";
-import { type Inspection, inspect, replay } from "@ovnha/dbfile";
-import { countRows } from "@ovnha/dbfile/stream";
+import type { Host } from "@ovnha/backup/internal";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
+import { countRows, inspect, type Inspection, replay } from "@ovnha/dbfile";
 import { clientRows, isClientTable, NETWORK_TABLES } from "../client-rows.ts";
 import type { ClusterFacts } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";

@@ -1,6 +1,6 @@
 /** Finds the files of the continuous backup that a recovery may need. */
 import { type ContinuousEntry, findUnreadableStream } from "@ovnha/backup/internal";
-import { HERE } from "@ovnha/cluster/core";
+import { HERE } from "@ovnha/cluster/internal/core";
 import type { SourceFacts } from "../facts.ts";
 import type { Situation } from "../situation.ts";
 import type { UnreadFile } from "../survey.ts";

@@ -2,18 +2,11 @@
 import { podStartObstacle, readStartObstacle } from "./start-obstacle.ts";
 import { randomBytes, randomUUID } from "node:crypto";
 import { dirname, resolve } from "node:path";
-import type { Host } from "@ovnha/backup";
-import { BackupError } from "@ovnha/backup/core";
+import type { Host } from "@ovnha/backup/internal";
+import { BackupError } from "@ovnha/backup";
 import { PlanError } from "../../plan/error.ts";
-import {
-  baseName,
-  type DatabaseKey,
-  folderOf,
-  HERE,
-  type Observation,
-  type Site,
-  type SiteMember,
-} from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { baseName, type DatabaseKey, folderOf, HERE, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { type Places, placesOf, type Runners } from "./places.ts";
 import { isNear } from "./servers.ts";
 import { serverRef } from "../../plan/server.ts";

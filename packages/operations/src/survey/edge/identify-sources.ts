@@ -1,6 +1,6 @@
 /** Asks the catalogue whether the sources of a restore have the site's data. */
 import { bucketStore, describeDoubt, siteBucket } from "@ovnha/backup/internal";
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { SourceFacts } from "../facts.ts";
 import { type Situation, situationsOf } from "../situation.ts";
 import type { Survey } from "../survey.ts";

@@ -3,8 +3,8 @@ import { writeSync } from "node:fs";
 import { mkdtemp, open, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Host } from "@ovnha/backup";
-import { folderOf } from "@ovnha/cluster/core";
+import type { Host } from "@ovnha/backup/internal";
+import { folderOf } from "@ovnha/cluster/internal/core";
 
 /** Starts the name of a temporary directory. The process ID follows, so that the copies of a killed process can be found. */
 export const COPY_PREFIX = "ovn-restore-";

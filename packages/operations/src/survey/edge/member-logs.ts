@@ -10,7 +10,7 @@ import {
   replay,
   type Replayed,
 } from "@ovnha/dbfile";
-import { BackupError } from "@ovnha/backup/core";
+import { BackupError } from "@ovnha/backup";
 import {
   type ContinuousEntry,
   readContinuousEntry,
@@ -18,8 +18,7 @@ import {
   syncedDamage,
   unknownCoverage,
 } from "@ovnha/backup/internal";
-import { refuseLostSnapshot } from "@ovnha/dbfile/stream";
-import { forwarded } from "../../arguments.ts";
+import { refuseLostSnapshot } from "@ovnha/dbfile/internal";
 import { newestFirst, type Server, STANDALONE } from "../server.ts";
 import type { Situation } from "../situation.ts";
 import { withMemberFile } from "./member-file.ts";
@@ -68,7 +67,7 @@ export function stateAt(
   },
 ): Promise<Replayed | undefined> {
   // A file marks an entry as committed only some time after its client was told so.
-  return replay(file, forwarded({ ...options, includeUncommitted: true, rowsInFile: true })).catch((error: unknown) => {
+  return replay(file, { ...options, includeUncommitted: true, rowsInFile: true }).catch((error: unknown) => {
     if (error instanceof DbFileError && error.code === "NOT_FOUND") return undefined;
     throw error;
   });

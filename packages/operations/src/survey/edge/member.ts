@@ -1,15 +1,14 @@
 /** The facts about a member's server and database file. They come from the observation wherever it has a reliable answer. */
-import type { Host } from "@ovnha/backup";
+import type { Host } from "@ovnha/backup/internal";
+import type { DiskFacts, Observation } from "@ovnha/cluster/core";
 import {
   type DatabaseKey,
   type DatabaseLayout,
-  type DiskFacts,
   diskOf,
-  type Observation,
   serverRowOf,
   type SiteMember,
   statusOf,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { inspect } from "@ovnha/dbfile";
 import { serverRef } from "../../plan/server.ts";
 import type { MemberDatabaseFacts } from "../facts.ts";

@@ -1,8 +1,8 @@
 /** Recognizes a Northbound database that OpenStack Neutron manages. */
 import { hasUnrequestedTag, PORT_TABLE } from "../vlan-tags.ts";
-import { type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
-import { countRows } from "@ovnha/dbfile/stream";
-import { type DatabaseSchema, RowCodec, type Uuid } from "@ovnha/client/core";
+import { countRows, type DbFile, DbFileError, openDbFile } from "@ovnha/dbfile";
+import { type DatabaseSchema, RowCodec } from "@ovnha/client/core";
+import type { Uuid } from "@ovnha/client";
 import type { SourceFacts } from "../facts.ts";
 import { ForeignRows, ownershipColumns } from "../foreign-rows.ts";
 

@@ -1,5 +1,5 @@
 /** Asks the members' hosts which Northbounds their ovn-northd can reach, and which one it has read. */
-import { hostOf, northdFolder, type SiteMember } from "@ovnha/cluster/core";
+import { hostOf, northdFolder, type SiteMember } from "@ovnha/cluster/internal/core";
 import { callNorthd } from "@ovnha/cluster/internal";
 import { serverRef } from "../../plan/server.ts";
 import type { RestoreFacts } from "../facts.ts";

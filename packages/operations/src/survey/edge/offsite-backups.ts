@@ -8,7 +8,7 @@ import {
   removeBackup,
   type SiteCatalogue,
 } from "@ovnha/backup/internal";
-import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import { YOUNG_MS } from "@ovnha/cluster/internal";
 import { clustersOf } from "../clusters.ts";
 import type { OffsiteNeed } from "../offsite-need.ts";

@@ -1,8 +1,8 @@
 /** Where actions and checks are carried out: the hosts of the members, their tools, and this machine. */
 import type { TlsSource } from "@ovnha/client";
-import { hostRunners, tlsOf } from "@ovnha/cluster";
-import { HERE, runnerAt, type Site } from "@ovnha/cluster/core";
-import { Host } from "@ovnha/backup";
+import { hostRunners, tlsOf } from "@ovnha/cluster/internal";
+import { HERE, runnerAt, type Site } from "@ovnha/cluster/internal/core";
+import { Host } from "@ovnha/backup/internal";
 import { localRunner, type Runner } from "@ovnha/runner";
 import { memberOf } from "../../plan/site.ts";
 import { withAppctl } from "./appctl.ts";

@@ -1,7 +1,7 @@
 /** Asks Kubernetes whether pods are running and ready. */
-import type { Host } from "@ovnha/backup";
-import { kubectlOptions } from "@ovnha/cluster";
-import type { Site } from "@ovnha/cluster/core";
+import type { Host } from "@ovnha/backup/internal";
+import { kubectlOptions } from "@ovnha/cluster/internal";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { parsePods, type Pod } from "../pods.ts";
 
 const KUBECTL_MS = 15_000;

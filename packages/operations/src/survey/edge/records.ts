@@ -1,14 +1,7 @@
 /** Reads and writes what the members remember of plans; see `plan/record.ts`. */
-import type { Host } from "@ovnha/backup";
-import {
-  DATABASE_KEYS,
-  DATABASE_NAMES,
-  folderOf,
-  type History,
-  type Observation,
-  type Site,
-  type SiteMember,
-} from "@ovnha/cluster/core";
+import type { Host } from "@ovnha/backup/internal";
+import type { History, Observation } from "@ovnha/cluster/core";
+import { DATABASE_KEYS, DATABASE_NAMES, folderOf, type Site, type SiteMember } from "@ovnha/cluster/internal/core";
 import { mergeRecords, type PlanRecord, RECORD_PREFIX, recordSchema } from "../../plan/record.ts";
 import { presentClusters } from "../identity-records.ts";
 import { withSharedIdentity } from "../shared-identity.ts";

@@ -1,10 +1,8 @@
 /** Counts the rows that a restore would replace, and those of the newest verified backup beside the source. */
 import { basename } from "node:path";
-import type { Host } from "@ovnha/backup";
-import { backupDirectoryOf, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
-import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/core";
-import { DbFileError } from "@ovnha/dbfile";
-import { countRows as countInFile } from "@ovnha/dbfile/stream";
+import { backupDirectoryOf, type Host, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
+import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/internal/core";
+import { countRows as countInFile, DbFileError } from "@ovnha/dbfile";
 import type { MemberFacts, RowReference, SourceFacts } from "../facts.ts";
 import { withMemberFile } from "./member-file.ts";
 

@@ -1,8 +1,14 @@
 /** Compares the listeners and key files that the running servers read from their database with those in a backup. */
-import type { Host } from "@ovnha/backup";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
-import { clientRemote, DATABASE_NAMES, type DatabaseKey, HERE, type Site, type SiteMember } from "@ovnha/cluster/core";
-import { mayAccept, networkEndpoint } from "@ovnha/cluster/internal";
+import type { Host } from "@ovnha/backup/internal";
+import { dialerOf, mayAccept, networkEndpoint } from "@ovnha/cluster/internal";
+import {
+  clientRemote,
+  DATABASE_NAMES,
+  type DatabaseKey,
+  HERE,
+  type Site,
+  type SiteMember,
+} from "@ovnha/cluster/internal/core";
 import { type DbFile, type ListedRow, listRows, openDbFile } from "@ovnha/dbfile";
 import { openSession } from "@ovnha/client";
 import type { JsonObject } from "@ovnha/client/core";

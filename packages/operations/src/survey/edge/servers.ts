@@ -1,15 +1,10 @@
 /** Questions to servers: over a socket from this machine, or through `ovsdb-client` and `ovs-appctl` at the member. */
 import { type Json, openSession, type TlsSource } from "@ovnha/client";
-import { ownClock } from "@ovnha/runner";
+import { ownClock } from "@ovnha/runner/internal";
 import { PlanError } from "../../plan/error.ts";
-import type { Host } from "@ovnha/backup";
-import {
-  type ClusterStatus,
-  readServerAnswer,
-  readStatusAnswer,
-  type ServerRow,
-  serverQuestion,
-} from "@ovnha/cluster/core";
+import type { Host } from "@ovnha/backup/internal";
+import type { ClusterStatus, ServerRow } from "@ovnha/cluster/core";
+import { readServerAnswer, readStatusAnswer, serverQuestion } from "@ovnha/cluster/internal/core";
 import { clientCommand } from "@ovnha/cluster/internal";
 import type { ConfiguredServer, ServerFacts } from "../../plan/server.ts";
 import type { ServerRef } from "../../plan/step.ts";

@@ -7,7 +7,7 @@ import {
   readStores,
   SiteCatalogue,
 } from "@ovnha/backup/internal";
-import { type DatabaseKey, HERE, type Site } from "@ovnha/cluster/core";
+import { type DatabaseKey, HERE, type Site } from "@ovnha/cluster/internal/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import type { Situation } from "../situation.ts";

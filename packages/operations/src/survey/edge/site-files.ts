@@ -1,6 +1,6 @@
 /** The part of a survey that reads whole files: the rows of rival clusters, files that were set aside, and backups. */
 import type { ContinuousEntry, SiteCatalogue } from "@ovnha/backup/internal";
-import { type DatabaseKey, HERE } from "@ovnha/cluster/core";
+import { type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import { clientRows } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import { hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";

@@ -2,24 +2,30 @@
 import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import { DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
-import { archiveOf, type CountedRows, countRows } from "@ovnha/dbfile/stream";
+import { type CountedRows, countRows, DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
+import { archiveOf } from "@ovnha/dbfile/internal";
 import { PlanError } from "../../plan/error.ts";
-import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/core";
-import { type Manifest, manifestName, parseManifest, parseMark, verifiedName } from "@ovnha/backup/core";
-import { plural } from "../../plan/plural.ts";
-import type { SourceFacts } from "../facts.ts";
+import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
+import { type BackupError, type Manifest, verifyBackup } from "@ovnha/backup";
 import {
   aboutFile,
   addressesIn,
   type ContinuousEntry,
+  digestFile,
+  fromDbFile,
+  manifestName,
+  parseManifest,
+  parseMark,
   readContinuousEntry,
+  readSiteCopy,
   readSmallFile,
   type StreamState,
   syncedDamage,
-  readSiteCopy,
+  verifiedName,
 } from "@ovnha/backup/internal";
-import { type BackupError, digestFile, fromDbFile, verifyBackup } from "@ovnha/backup";
+import { plural } from "../../plan/plural.ts";
+import { checkOptions } from "../../safety.ts";
+import type { SourceFacts } from "../facts.ts";
 import { readNeutronFacts } from "./neutron-keys.ts";
 
 export interface SourceOptions {
@@ -42,6 +48,7 @@ type TimedOptions = SourceOptions & { readonly nowMs: number };
  * @throws PlanError `NOT_FOUND`, `IO`, or `DAMAGED` if not even the database's name can be read.
  */
 export async function readSource(path: string, given: SourceOptions = {}): Promise<SourceFacts> {
+  checkOptions("readSource", given);
   const options = { ...given, nowMs: given.nowMs ?? Date.now() };
   const full = resolve(path);
   // What is missing in an archive is left to the reader, which also opens the forms that have no list of entries.

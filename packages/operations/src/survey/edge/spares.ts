@@ -1,8 +1,8 @@
 /** The files that no server uses, and that may have a database's rows: those that plans have set aside, and backups. */
 import { basename, dirname } from "node:path";
 import { type CatalogueEntry, listBackups, listHandMade } from "@ovnha/backup";
-import { brokenSince } from "@ovnha/backup/core";
-import type { Site } from "@ovnha/cluster/core";
+import { brokenSince } from "@ovnha/backup/internal";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { type Inspection, inspect } from "@ovnha/dbfile";
 import { type AsideFile, hostFacts, type RestoreFacts, type SourceFacts } from "../facts.ts";
 import { isListed, type Situation, validUntil } from "../situation.ts";

@@ -1,6 +1,6 @@
 /** Finds out whether the start command of a server can work, without running it. */
-import type { Host } from "@ovnha/backup";
-import type { DatabaseLayout, Site, SiteMember } from "@ovnha/cluster/core";
+import type { Host } from "@ovnha/backup/internal";
+import type { DatabaseLayout, Site, SiteMember } from "@ovnha/cluster/internal/core";
 import type { MemberDatabaseFacts } from "../facts.ts";
 
 type StartObstacle = NonNullable<MemberDatabaseFacts["startObstacle"]>;

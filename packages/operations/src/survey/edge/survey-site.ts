@@ -1,17 +1,8 @@
 /** Takes one picture of the whole site: every member, every file, every backup, and ovn-northd. It changes nothing. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
-import {
-  type DatabaseKey,
-  databasesOf,
-  emptyHistory,
-  type History,
-  majorityOf,
-  type Observation,
-  type Site,
-  track,
-} from "@ovnha/cluster/core";
-import { forwarded } from "../../arguments.ts";
+import { type History, type Observation, track } from "@ovnha/cluster/core";
+import { type DatabaseKey, databasesOf, emptyHistory, majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import { mergeRecords, type PlanRecord } from "../../plan/record.ts";
 import { serverRef } from "../../plan/server.ts";
 import { findRelays, withoutRelays } from "../relays.ts";
@@ -60,7 +51,7 @@ export async function surveySite(site: Site, options: SiteSurveyOptions = {}): P
   let history = options.history ?? emptyHistory();
   let previous: Observation | undefined;
   const sample = (isWhole: boolean): Promise<Observation> =>
-    observe(forwarded(site), {
+    observe(site, {
       databases: databasesOf(site),
       extras: isWhole ? ["storage", "memory", "version", "log", "disk"] : ["storage", "memory", "log"],
       previous,

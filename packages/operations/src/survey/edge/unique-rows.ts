@@ -1,6 +1,6 @@
 /** Compares a Northbound cluster with the other side of a question: a backup, or a second cluster. */
-import type { Site } from "@ovnha/cluster/core";
-import { countRows } from "@ovnha/dbfile/stream";
+import type { Site } from "@ovnha/cluster/internal/core";
+import { countRows } from "@ovnha/dbfile";
 import { isClientTable } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import { newestFirst, type Server } from "../server.ts";

@@ -1,6 +1,5 @@
 /** Reads the rows that a log deleted shortly before another deletion. Scripts delete related rows one transaction at a time. */
-import type { DatabaseContent, DbFile, TableRows } from "@ovnha/dbfile";
-import type { FoundRow } from "@ovnha/dbfile/stream";
+import type { DatabaseContent, DbFile, FoundRow, TableRows } from "@ovnha/dbfile";
 import { NAME_COLUMNS, REFERRING_TABLES } from "@ovnha/ovn/internal";
 import type { Json, JsonObject } from "@ovnha/client/core";
 import { stateAt, transactionsOf } from "../../survey/edge/member-logs.ts";

@@ -1,6 +1,5 @@
 /** Clients often delete an object in several steps. This finds what the steps around the deletion of a row have taken. */
-import type { DatabaseContent, DbFile, Replayed } from "@ovnha/dbfile";
-import type { FoundRow } from "@ovnha/dbfile/stream";
+import type { DatabaseContent, DbFile, FoundRow, Replayed } from "@ovnha/dbfile";
 import { type JsonObject, stringifyJson } from "@ovnha/client/core";
 import { transactionsOf } from "../../survey/edge/member-logs.ts";
 import { isChild, labelOf, type LostRows, referencesOf, type TableRow, undeleteCommand } from "../lost-rows.ts";

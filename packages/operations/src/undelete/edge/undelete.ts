@@ -1,14 +1,14 @@
 /** Finds a deleted row of Northbound in the members' logs or in the backups, and brings it back on the running cluster. */
+import { nearestWord } from "@ovnha/client/util/nearest-word";
+import { checkOptions } from "../../safety.ts";
 import { hasUnrequestedTag, vlanTagWarnings } from "../../survey/vlan-tags.ts";
 import { BackupError } from "@ovnha/backup";
 import { backupDirectoryOf, covers, readLiveRows, type StreamState } from "@ovnha/backup/internal";
-import { DATABASE_NAMES, nearestWord, type Site } from "@ovnha/cluster/core";
-import { clientRemotesOf } from "@ovnha/cluster/internal";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
-import { tlsOf } from "@ovnha/cluster";
-import { findRows, type FoundRow } from "@ovnha/dbfile/stream";
-import { type Database, openDatabase, OutcomeUnknownError } from "@ovnha/client";
-import { type AnyRow, type DatabaseSchema, isUuid, type JsonObject, RowCodec, type Uuid } from "@ovnha/client/core";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
+import { clientRemotesOf, dialerOf, tlsOf } from "@ovnha/cluster/internal";
+import { findRows, type FoundRow } from "@ovnha/dbfile";
+import { type Database, openDatabase, OutcomeUnknownError, type Uuid } from "@ovnha/client";
+import { type AnyRow, type DatabaseSchema, isUuid, type JsonObject, RowCodec } from "@ovnha/client/core";
 import { errorTagIn, refusalIn } from "../../execute/probe/edge/write.ts";
 import { PlanError } from "../../plan/error.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
@@ -88,6 +88,7 @@ const TRANSACTION_MS = 120_000;
  * no server of that cluster can be used.
  */
 export async function planUndelete(site: Site, request: UndeleteRequest): Promise<UndeletePlan> {
+  checkOptions("planUndelete", request);
   const { table, row, from, atMs, signal, history, accepted, records } = request;
   const survey = await surveySite(site, { databases: ["nb"], history, accepted, records, signal });
   const situation = situationsOf(site, survey.observation, survey).find(({ key }) => key === "nb");
@@ -227,8 +228,10 @@ function gapWarnings({ gaps }: StreamState, deletedMs = Number.POSITIVE_INFINITY
 export async function undelete(
   site: Site,
   plan: UndeletePlan,
-  { signal }: { readonly signal?: AbortSignal | undefined } = {},
+  options: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<void> {
+  checkOptions("undelete", options);
+  const { signal } = options;
   const [blocker] = plan.blockers;
   if (blocker !== undefined) throw new PlanError("REFUSED", blocker.text, { remedy: blocker.remedy });
   await using db = await connect(site, plan.clusterId, signal);

@@ -2,14 +2,8 @@ import { ClusterError } from "@ovnha/cluster/core";
 import { RunnerError } from "@ovnha/runner";
 import { SampleCluster, nameOf } from "@ovnha/testkit/sample-cluster";
 import { describe, expect, it } from "vitest";
-import {
-  execute,
-  type ExecuteOptions,
-  planRestart,
-  type Progress,
-  type Result,
-  settleTimeOf,
-} from "../../../src/index.ts";
+import { execute, type ExecuteOptions, planRestart, type Progress, type Result } from "../../../src/index.ts";
+import { settleTimeOf } from "../../../src/survey/settle-time.ts";
 import type { RestartPlan } from "../../../src/planners/restart.ts";
 import { siteWith } from "../../support/planned.ts";
 import { World } from "../../support/world.ts";

@@ -13,20 +13,18 @@ import {
   waitFor,
 } from "@ovnha/testkit";
 import {
-  type DatabaseKey,
   type DatabaseVerdict,
-  emptyHistory,
   type Expected,
   type Finding,
   type FindingCode,
   type History,
-  type MemberAccess,
   type Observation,
-  type Site,
   track,
   type Verdict,
 } from "@ovnha/cluster/core";
-import { observe, parseSite } from "@ovnha/cluster";
+import { type DatabaseKey, emptyHistory, type MemberAccess, type Site } from "@ovnha/cluster/internal/core";
+import { observe } from "@ovnha/cluster";
+import { parseSite } from "@ovnha/cluster/internal";
 import {
   execute,
   type ExecuteOptions,

@@ -2,7 +2,9 @@ import { rawCall, waitFor } from "@ovnha/testkit";
 import { pace } from "@ovnha/testkit/pace";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { acquireOperationLock } from "../../../src/execute/lock/edge/lock.ts";
-import { compareContent, gate, probeWrite } from "../../../src/index.ts";
+import { gate } from "../../../src/execute/gate/gate.ts";
+import { compareContent } from "../../../src/execute/probe/edge/content.ts";
+import { probeWrite } from "../../../src/execute/probe/edge/write.ts";
 import { planRollingRestart } from "../../support/planned.ts";
 import { type Lab, NB, SB, startLab } from "./lab.ts";
 

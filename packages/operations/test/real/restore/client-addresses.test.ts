@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { takeBackup } from "@ovnha/backup";
-import type { DatabaseKey, Site } from "@ovnha/cluster/core";
+import type { DatabaseKey, Site } from "@ovnha/cluster/internal/core";
 import { localRunner } from "@ovnha/runner";
 import { createFirstFile, freePort, realOvs, runCommand, SCHEMAS } from "@ovnha/testkit";
 import { makePki } from "@ovnha/testkit/pki";

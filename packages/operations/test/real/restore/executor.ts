@@ -3,7 +3,7 @@
  * of progress, and how many of them pass before: `action 2`.
  */
 import { readFileSync } from "node:fs";
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { execute, type Plan, type Progress } from "../../../src/index.ts";
 
 const [file = "", point = "", target = "", direction] = process.argv.slice(2);

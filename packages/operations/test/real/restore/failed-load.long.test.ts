@@ -1,6 +1,6 @@
 /** Restores whose servers start without the restored rows. */
 import { join } from "node:path";
-import type { DatabaseKey } from "@ovnha/cluster/core";
+import type { DatabaseKey } from "@ovnha/cluster/internal/core";
 import { realOvs, runCommand, startProcess, waitFor } from "@ovnha/testkit";
 import { type Loopback, type LoopbackServer, startLoopback, writesOn } from "@ovnha/testkit/loopback";
 import { describe, test } from "vitest";

@@ -1,5 +1,6 @@
 /** A survey takes a member's facts from the observation, but never takes the observer's failure for a fact. */
-import type { Observation, Site } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { freePort } from "@ovnha/testkit";
 import { type ServiceCluster, startServiceCluster } from "@ovnha/testkit/service-cluster";
 import { afterAll, beforeAll, expect, test } from "vitest";

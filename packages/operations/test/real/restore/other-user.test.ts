@@ -19,7 +19,7 @@ import { localRunner, type Runner } from "@ovnha/runner";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { createHash } from "node:crypto";
-import { Host } from "@ovnha/backup";
+import { Host } from "@ovnha/backup/internal";
 import { makeOwnFolder, readOwn } from "../../../src/plan/edge/own-files.ts";
 import { readOperation } from "../../../src/index.ts";
 

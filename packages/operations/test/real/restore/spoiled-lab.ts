@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { takeBackup } from "@ovnha/backup";
-import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { runCommand } from "@ovnha/testkit";
 import type { Loopback, LoopbackServer } from "@ovnha/testkit/loopback";
 import { type FreshBackup, planRestore, type RestorePlan, readSource, surveyRestore } from "../../../src/index.ts";

@@ -2,9 +2,8 @@
 import { createHash, randomUUID } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import { createCluster } from "@ovnha/dbfile";
+import { countRows, createCluster } from "@ovnha/dbfile";
 import { formatRecord } from "@ovnha/dbfile/core";
-import { countRows } from "@ovnha/dbfile/stream";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterAll, expect, test } from "vitest";
 import { convertSource } from "../../../src/execute/edge/content.ts";

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { convertSource } from "../../../src/execute/edge/content.ts";
 import { performAll } from "../../../src/execute/edge/actions.ts";
 import type { Context } from "../../../src/execute/edge/context.ts";
-import { Host } from "@ovnha/backup";
+import { Host } from "@ovnha/backup/internal";
 import { readSource } from "../../../src/index.ts";
 import type { SourceFacts } from "../../../src/survey/facts.ts";
 import { localRunner } from "@ovnha/runner";

@@ -6,7 +6,7 @@ import { createCluster } from "@ovnha/dbfile";
 import { localRunner } from "@ovnha/runner";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { Host } from "@ovnha/backup";
+import { Host } from "@ovnha/backup/internal";
 import { rowReferences } from "../../../src/survey/edge/rows.ts";
 import { askServer } from "../../../src/survey/edge/servers.ts";
 import { serverRef } from "../../../src/plan/server.ts";

@@ -3,7 +3,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatRecord } from "@ovnha/dbfile/core";
-import { countRows } from "@ovnha/dbfile/stream";
+import { countRows } from "@ovnha/dbfile";
 import { removeFolder, temporaryFolder } from "@ovnha/testkit";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { convertSource, makeMemberFiles } from "../../../src/execute/edge/content.ts";

@@ -1,7 +1,9 @@
 /** Applies a desired state again and again, while this instance holds a lock. */
 import { ClosedError, type Lock, TimeoutError, ValueError } from "@ovnha/client";
 import { isId } from "@ovnha/client/core";
+import { argumentError } from "@ovnha/client/internal";
 import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
+import { checkSafetyOptions } from "@ovnha/client/util/safety-options";
 import type { DesiredState } from "../desired.ts";
 import type { OtherParties, Reconciliation } from "../plan.ts";
 import type { Reconciler } from "./reconciler.ts";
@@ -47,6 +49,7 @@ export class KeepLoop implements KeptState {
   #lock: Lock | undefined;
 
   constructor(reconciler: Reconciler, source: Source, options: KeepStateOptions) {
+    checkSafetyOptions("keep", options, { writes: true }, argumentError);
     if (typeof source !== "function")
       throw new ValueError(undefined, undefined, "keep needs a function that returns the desired state");
     if (!isId(options?.lock))

@@ -11,9 +11,9 @@ import {
   ValueError,
   type WaitOptions,
 } from "@ovnha/client";
+import { argumentError, checkTransactionOptions } from "@ovnha/client/internal";
 import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
-import { checkMethods, forwarded } from "../../arguments.ts";
-import * as signatures from "../../signatures.ts";
+import { checkSafetyOptions } from "@ovnha/client/util/safety-options";
 import type { Lists } from "../describe.ts";
 import { type ExportFilter, exportState } from "../export.ts";
 import { Inventory, type RowUpdate } from "../inventory.ts";
@@ -80,6 +80,7 @@ export class Reconciler {
     owner: string,
     options: WaitOptions & { readonly filter?: ExportFilter | undefined } = {},
   ): Promise<unknown> {
+    checkSafetyOptions("export", options, { options: { filter: "function" } }, argumentError);
     if (typeof options === "function" || (options.filter === undefined && Object(options).where instanceof Object)) {
       const usage = "export(owner, { filter: (table, name) => … })";
       throw new ValueError(undefined, undefined, `without filter, every row would be exported; write ${usage}`);
@@ -91,14 +92,13 @@ export class Reconciler {
   /** Plans and commits, and plans again if another writer was faster or the reply was lost. */
   async apply(task: Task, options: ReconcileOptions = {}): Promise<Report> {
     const { wait, lock, dryRun = false } = options;
-    if (typeof dryRun !== "boolean")
-      throw new ValueError(undefined, undefined, `dryRun is ${JSON.stringify(dryRun)}; give true or false`);
     if (lock !== undefined && typeof lock?.held !== "boolean")
       throw new ValueError(
         undefined,
         undefined,
         "lock must be what `await nb.lock(name)` returns; only keep takes a name",
       );
+    checkTransactionOptions("apply", options);
     if (wait !== undefined && wait !== "sb" && wait !== "hv")
       throw new ValueError(undefined, undefined, `wait is ${JSON.stringify(wait)}; give "sb" or "hv"`);
     const left = this.#limit(options);
@@ -113,10 +113,7 @@ export class Reconciler {
     const left = this.#limit({ ...options, timeoutMs: options.timeoutMs ?? WAIT_MS });
     const where = { anyOf: [...names].map((name) => ["name", "==", name] as const) };
     const table = "Logical_Switch_Port";
-    await using replica = await this.database.replicate(
-      { [table]: { columns: ["name", "up"], where } },
-      forwarded(left()),
-    );
+    await using replica = await this.database.replicate({ [table]: { columns: ["name", "up"], where } }, left());
     const pending = (): string[] => {
       const states = new Map([...replica.table(table)].map((row) => [row["name"], row["up"]]));
       const missing = [...names].find((name) => !states.has(name));
@@ -124,7 +121,7 @@ export class Reconciler {
       throw new ValueError(table, "name", `no port is named ${JSON.stringify(missing)}; create it first`);
     };
     await replica
-      .until(() => pending().length === 0, forwarded(left()))
+      .until(() => pending().length === 0, left())
       .catch((cause: unknown) => {
         if (!(cause instanceof TimeoutError)) throw cause;
         const remedy = "check that ovn-northd is running, and that a chassis has an interface for each port";
@@ -145,7 +142,7 @@ export class Reconciler {
     // If the call that opens the replica gives up, this one opens it.
     const replica = this.#replica ?? (await this.#opening?.catch(() => undefined));
     if (replica === undefined) return this.synced(left);
-    await replica.synced(forwarded(left()));
+    await replica.synced(left());
     return replica;
   }
 
@@ -165,7 +162,7 @@ export class Reconciler {
 
   async #open(options: WaitOptions): Promise<Replica> {
     // Tables and columns that the server lacks are selected too, so that the replica has them after an upgrade.
-    const replica: Replica = await this.database.replicate(replicatedColumns(), forwarded({ ...options, require: [] }));
+    const replica: Replica = await this.database.replicate(replicatedColumns(), { ...options, require: [] });
     replica.onBatch(({ changes }) =>
       this.#inventory?.update(
         Array.from(changes, ({ table, uuid, kind, row }) => ({
@@ -199,8 +196,7 @@ export class Reconciler {
     const approved = copyOf({ changes: planned.changes, effects: planned.effects });
     const task: Task = { desired: copyOf(given), isPartial: false, approved };
     const apply = (options?: ReconcileOptions): Promise<Report> => this.apply(task, options);
-    const plan = Object.defineProperty(reportOf(planned), "apply", { value: apply, configurable: true });
-    return checkMethods(plan as NorthboundPlan & OtherParties, signatures.methodsOfNorthboundPlan);
+    return Object.defineProperty(reportOf(planned), "apply", { value: apply }) as NorthboundPlan & OtherParties;
   }
 
   async #commit(task: Task, options: ReconcileOptions, left: () => WaitOptions): Promise<Report> {
@@ -247,7 +243,7 @@ export class Reconciler {
         if (wait !== undefined) tx.where(GLOBAL, true).mutate((row) => row["nb_cfg"]?.add(1));
       },
       // After a lost reply, the reconciler reads the rows and plans again.
-      forwarded({ ...left(), lock, retryWrites: false }),
+      { ...left(), lock, retryWrites: false },
     );
   }
 
@@ -256,10 +252,10 @@ export class Reconciler {
     const column = `${wait}_cfg`;
     const limit = (): WaitOptions => ({ ...left(), timeoutMs: left().timeoutMs ?? WAIT_MS });
     try {
-      await using replica = await this.database.replicate({ [GLOBAL]: ["nb_cfg", column] }, forwarded(limit()));
+      await using replica = await this.database.replicate({ [GLOBAL]: ["nb_cfg", column] }, limit());
       const read = (name: string): number => Number(replica.table(GLOBAL).rows()[0]?.[name]);
       const goal = read("nb_cfg");
-      await replica.until(() => read(column) >= goal, forwarded(limit()));
+      await replica.until(() => read(column) >= goal, limit());
     } catch (cause) {
       if (!(cause instanceof OvsdbError) || cause.code === "CLOSED") throw cause;
       const late = wait === "sb" ? "ovn-northd" : "ovn-northd or the ovn-controller of a chassis";

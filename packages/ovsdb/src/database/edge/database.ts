@@ -1,3 +1,4 @@
+import { checkRequestOptions, checkTransactionOptions } from "../../safety.ts";
 import { type AnySchema, anySchema } from "../../schema/define.ts";
 import { ClosedError, UnavailableError } from "../../error/index.ts";
 import type { EventQueue } from "../../runtime/event-queue.ts";
@@ -175,6 +176,8 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * `OutcomeUnknownError` if it was sent and the reply is lost.
    */
   async transact<T>(build: (tx: Transaction<S>) => T, options: TransactOptions = {}): Promise<Answered<T>> {
+    // biome-ignore lint/complexity/noArguments: a call without type checks can have an argument too many.
+    checkTransactionOptions("transact", options, arguments[2]);
     const run = (onSent: OnSent): Promise<unknown> => transact(this.#host, build as never, options, onSent);
     // With `await`, the result needs fewer turns of the microtask queue.
     return (await traced(this.#host, "transact", run)) as Answered<T>;
@@ -196,6 +199,8 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     change: (tx: Edit<S>) => T,
     options: EditOptions = {},
   ): Promise<Answered<T>> {
+    // biome-ignore lint/complexity/noArguments: a call without type checks can have an argument too many.
+    checkTransactionOptions("edit", options, arguments[3]);
     const { freshness } = replica;
     if (freshness !== "live" && freshness.ended !== undefined) throw freshness.ended;
     return traced(this.#host, "edit", (onSent) => edit<T>(this.#host, replica, change as never, options, onSent));
@@ -206,14 +211,16 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * checked or added.
    */
   async transactRaw(operations: readonly JsonObject[], options: CallOptions = {}): Promise<readonly Json[]> {
-    const send = (onSent: OnSent): Promise<Json> =>
-      this.#call("transact", [this.name, ...operations], { ...options, onSent });
+    const params = [this.name, ...operations];
+    checkRequestOptions("transact", params, options);
+    const send = (onSent: OnSent): Promise<Json> => this.#call("transact", params, { ...options, onSent });
     return (await traced(this.#host, "transactRaw", send)) as readonly Json[];
   }
 
   /** Calls a method of the server. Like every other call, it waits until a server can be used. */
-  call(method: string, params: readonly Json[] = [], options: CallOptions = {}): Promise<Json> {
-    return this.#call(method, params, options);
+  async call(method: string, params: readonly Json[] = [], options: CallOptions = {}): Promise<Json> {
+    checkRequestOptions(method, params, options);
+    return await this.#call(method, params, options);
   }
 
   #call(method: string, params: readonly Json[], options: InnerOptions): Promise<Json> {

@@ -16,6 +16,7 @@ import {
 import { type Clock, systemClock } from "../../runtime/edge/clock.ts";
 import { publishWarning } from "../../runtime/edge/diagnostics.ts";
 import { EventQueue } from "../../runtime/event-queue.ts";
+import { checkRequestOptions } from "../../safety.ts";
 import { type Json, stringifyJson } from "../../wire/json.ts";
 import {
   echoReply,
@@ -173,11 +174,12 @@ export class RawSession implements AsyncDisposable {
    * lost; TransportError or TimeoutError for other methods; UnavailableError if nothing was sent in time; LimitError if too
    * many calls wait; ClosedError after `close()`.
    */
-  call(method: string, params: readonly Json[], options: RawCallOptions = {}): Promise<Json> {
+  async call(method: string, params: readonly Json[], options: RawCallOptions = {}): Promise<Json> {
+    checkRequestOptions(method, params, options);
     const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs ?? 15_000;
     // There is no other server to try.
     const inner = { signal: options.signal, changes: CHANGING.has(method), triesMax: 0 };
-    return this.#calls.start(method, params, timeoutMs, inner);
+    return await this.#calls.start(method, params, timeoutMs, inner);
   }
 
   /** Sends a notification, which has no reply. It is dropped after the session has ended. */

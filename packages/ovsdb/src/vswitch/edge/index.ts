@@ -5,6 +5,5 @@
  */
 export { InterfaceError } from "../interface-error.ts";
 export { VSwitch } from "../schema.ts";
-export { openVSwitch } from "../../checked/vswitch.ts";
-export type { VSwitchDatabase } from "./open.ts";
+export { openVSwitch, type VSwitchDatabase } from "./open.ts";
 export type { VswitchdOptions } from "./wait.ts";

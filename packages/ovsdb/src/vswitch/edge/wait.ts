@@ -1,5 +1,4 @@
 /** Waits for ovs-vswitchd through `next_cfg` and `cur_cfg` (ovs-vswitchd.conf.db(5), "Open_vSwitch TABLE"). */
-import { forwarded } from "../../arguments.ts";
 import type { Database } from "../../database/edge/database.ts";
 import { OvsdbError, TimeoutError, ValueError } from "../../error/index.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
@@ -44,22 +43,22 @@ export async function waitForVswitchd(
 
 async function untilApplied(database: Database<VSwitch>, inner: Inner): Promise<void> {
   // The replica comes first, because it waits for a server. It also follows one that restarts.
-  await using replica = await database.replicate({ Open_vSwitch: ["cur_cfg"] }, forwarded(inner));
+  await using replica = await database.replicate({ Open_vSwitch: ["cur_cfg"] }, inner);
   const [root] = await database.transact((tx) => {
     tx.where("Open_vSwitch", true).mutate((row) => row.next_cfg.add(1));
     return tx.select("Open_vSwitch", { columns: ["next_cfg"] });
-  }, forwarded(inner));
+  }, inner);
   if (root === undefined) {
     const message = "the table Open_vSwitch has no row; create it with: ovs-vsctl --no-wait init";
     throw new OvsdbError("EXPECTATION", message, { table: "Open_vSwitch" });
   }
-  await replica.Open_vSwitch.until(({ cur_cfg }) => cur_cfg >= root.next_cfg, forwarded(inner));
+  await replica.Open_vSwitch.until(({ cur_cfg }) => cur_cfg >= root.next_cfg, inner);
 }
 
 /** ovs-vswitchd writes `ofport` and `error` in the same transaction as `cur_cfg`. */
 async function checkInterfaces(database: Database<VSwitch>, names: readonly string[], inner: Inner): Promise<void> {
   if (names.length === 0) return;
-  const rows = await database.select("Interface", forwarded({ columns: ["name", "ofport", "error"], ...inner }));
+  const rows = await database.select("Interface", { columns: ["name", "ofport", "error"], ...inner });
   const byName = new Map(rows.map((row) => [row.name, row]));
   const failures = new Map<string, string>();
   for (const name of names) {

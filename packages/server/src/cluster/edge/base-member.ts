@@ -1,6 +1,5 @@
 /** What the members of both engines share: the order of their changes, and the faults of their file. */
 import { type DiskImage, joinClusterImage } from "@ovnha/raft";
-import { forwarded } from "../../arguments.ts";
 import type { Disk } from "./disk.ts";
 
 export type Identity = Parameters<typeof joinClusterImage>[0];
@@ -39,7 +38,7 @@ export abstract class BaseMember {
       const identity = this.newIdentity();
       if (identity.remotes.length < 2)
         throw new Error(`${this.name} has no other member to join after a wipe; use members: 3`);
-      return joinClusterImage(forwarded(identity));
+      return joinClusterImage(identity);
     });
   }
 

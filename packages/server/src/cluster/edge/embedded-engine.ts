@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { formatEndpoint } from "@ovnha/client/core";
 import type { Dialer } from "@ovnha/client/transport";
-import { ZERO_UUID } from "@ovnha/raft";
+import { ZERO_UUID } from "@ovnha/raft/internal";
 import { memoryTransport } from "../../session/edge/memory.ts";
 import type { ClusterEngine, Loss } from "../types.ts";
 import { BaseEngine } from "./base-engine.ts";

@@ -12,7 +12,7 @@ import {
   rmSync,
 } from "node:fs";
 import { dirname } from "node:path";
-import { parseRecordHeader } from "@ovnha/dbfile/core";
+import { parseRecordHeader } from "@ovnha/dbfile/internal/core";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
 import { shellWord } from "@ovnha/client/internal";

@@ -1,8 +1,8 @@
 /** Runs one Raft node: passes it what arrives, and carries out its effects on sessions, file and timers. */
 import type { Dialer } from "@ovnha/client/transport";
 import {
-  type Arrival,
   appliedEid,
+  type Arrival,
   type CommandStatus,
   deadlineMs,
   type Effect,
@@ -13,11 +13,11 @@ import {
   type Note,
   openNode,
   precheck,
-  probeIntervalMs,
   type Profile,
   type RaftNode,
   stepInto,
 } from "@ovnha/raft";
+import { probeIntervalMs } from "@ovnha/raft/internal";
 import { flawOf } from "../screen.ts";
 import type { OpenFile } from "./disk.ts";
 import type { Life } from "./life.ts";

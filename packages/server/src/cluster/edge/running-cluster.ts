@@ -1,5 +1,5 @@
 /** A cluster as a test uses it: members, waits and faults. */
-import { withoutEphemeral } from "@ovnha/dbfile/core";
+import { withoutEphemeral } from "@ovnha/dbfile/internal/core";
 import { parseEndpoint } from "@ovnha/client/core";
 import type { Dialer } from "@ovnha/client/transport";
 import { type InitialContent, readSchema } from "../../file/edge/load.ts";

@@ -1,8 +1,9 @@
 /** Starts a cluster for a test, or one member of another cluster. */
 import { dirname } from "node:path";
-import { withoutEphemeral } from "@ovnha/dbfile/core";
+import { withoutEphemeral } from "@ovnha/dbfile/internal/core";
 import { type Clock, systemClock, type TlsSource } from "@ovnha/client/transport";
-import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, profileOf } from "@ovnha/raft";
+import { profileOf } from "@ovnha/raft";
+import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft/internal";
 import { type InitialContent, loadDatabase } from "../../file/edge/load.ts";
 import { RealEngine } from "../../process/edge/real-engine.ts";
 import type { ClusterMember, MemberPaths } from "../types.ts";

@@ -1,7 +1,7 @@
 /** The content with which a database starts: a schema with rows, a backup, or a database file. */
 import { randomUUID } from "node:crypto";
 import { type DbFile, DbFileError, openDbFile, replay } from "@ovnha/dbfile";
-import { refuseLostSnapshot } from "@ovnha/dbfile/stream";
+import { refuseLostSnapshot } from "@ovnha/dbfile/internal";
 import {
   type AnySchema,
   type DatabaseSchema,

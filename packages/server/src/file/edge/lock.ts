@@ -8,7 +8,8 @@
  */
 import { spawn } from "node:child_process";
 import { closeSync, existsSync, openSync, realpathSync, rmSync } from "node:fs";
-import { DbFileError, lockFileOf, lockState } from "@ovnha/dbfile";
+import { DbFileError } from "@ovnha/dbfile";
+import { lockFileOf, lockState } from "@ovnha/dbfile/internal";
 
 const TAKEN = 75;
 /** 37 is F_OFD_SETLK. A `struct flock` that starts with F_WRLCK and is zero otherwise covers the whole file. */

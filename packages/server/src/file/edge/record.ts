@@ -1,7 +1,8 @@
 /** What standalone files and the files of members have in common (ovsdb(5)). */
 import { hash } from "node:crypto";
 import { closeSync, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
-import { formatRecordHeader, type Magic } from "@ovnha/dbfile/core";
+import type { Magic } from "@ovnha/dbfile/core";
+import { formatRecordHeader } from "@ovnha/dbfile/internal/core";
 
 /** The mode of a new file, as with ovsdb-tool. */
 const MODE = 0o640;

@@ -1,5 +1,5 @@
 /** The opening question: the choices, the verdict, the wait that is enough, and the band of other seeds. */
-import { DEFAULT_VERSION } from "@ovnha/raft";
+import { DEFAULT_VERSION } from "@ovnha/raft/internal";
 import type { VNode } from "preact";
 import { shortSeconds } from "../../picture/heat-map.ts";
 import type { Choices } from "../story.ts";

@@ -1,6 +1,6 @@
 /** Reads the content of a member's file: once as a whole, and after that only what its server has appended. */
-import { type DbFile, DbFileError, inspect, inspectAppended, openDbFile } from "@ovnha/dbfile";
-import { forwarded } from "../../../arguments.ts";
+import { type DbFile, DbFileError, inspect, openDbFile } from "@ovnha/dbfile";
+import { inspectAppended } from "@ovnha/dbfile/internal";
 import { ClusterError } from "../../../error.ts";
 import { type ContentFacts, contentFacts, remainsOf } from "../file-facts.ts";
 import { fetchEnd, fetchFile, MEMORY_BYTES_MAX, type Source } from "./fetch.ts";
@@ -48,7 +48,7 @@ async function readAppended(source: Source, { inspection: before, seam }: Readin
   if (length < seam.length || length > MEMORY_BYTES_MAX) return undefined;
   const bytes = await fetchEnd(source, offset);
   if (!bytes.subarray(0, seam.length).equals(seam)) return undefined;
-  const inspection = await inspectAppended(before, bytes.subarray(seam.length), forwarded(source));
+  const inspection = await inspectAppended(before, bytes.subarray(seam.length), source);
   if (inspection === undefined) return undefined;
   const complete = bytes.subarray(0, endOf(inspection) - offset);
   return { facts: contentFacts(inspection), inspection, seam: Uint8Array.from(complete.subarray(-SEAM_BYTES)) };

@@ -4,7 +4,7 @@ import { channel } from "node:diagnostics_channel";
 import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DbFile } from "@ovnha/dbfile";
+import { DbFile } from "@ovnha/dbfile/internal";
 import type { Runner } from "@ovnha/runner";
 import { USE_SUDO } from "../../../control/tool-failure.ts";
 import { ClusterError } from "../../../error.ts";

@@ -1,6 +1,5 @@
 /** Resolves host names where a server or ovn-northd runs, because this machine may use other DNS servers. */
 import { localRunner, type Runner } from "@ovnha/runner";
-import { forwarded } from "../../../arguments.ts";
 import { failedNamesIn, type ResolvedNames } from "../host-names.ts";
 
 /** A name that takes longer, in ms, stays unchecked. */
@@ -18,9 +17,7 @@ export async function lookUpHostNames(
   const options = { readsOnly: true, timeoutMs: RESOLVE_MS, signal };
   const answers = await Promise.all(
     failedNamesIn(logText).map(async (name): Promise<[string, string[]][]> => {
-      const result = await (runner ?? localRunner())
-        .run("getent", ["ahosts", name], forwarded(options))
-        .catch(() => undefined);
+      const result = await (runner ?? localRunner()).run("getent", ["ahosts", name], options).catch(() => undefined);
       if (result?.exitCode !== 0) return result?.exitCode === NOT_FOUND ? [[name, []]] : [];
       const addresses = new Set(result.stdout.match(/^[\da-f.:]{2,45}(?=\s)/gm));
       return addresses.size === 0 ? [] : [[name, [...addresses].slice(0, ADDRESSES_MAX)]];

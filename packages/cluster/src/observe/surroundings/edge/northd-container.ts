@@ -1,7 +1,6 @@
 /** Detects a stopped ovn-northd on a platform that keeps its control socket inside a container, as Kolla does. */
 import type { Runner } from "@ovnha/runner";
 import { z } from "zod";
-import { forwarded } from "../../../arguments.ts";
 import type { Site, SiteMember } from "../../../site/site.ts";
 import { linesIn } from "./questions.ts";
 
@@ -37,7 +36,7 @@ export async function readStoppedNorthd(
   if (northdContainer === undefined || runner === undefined || !isUsual) return undefined;
   const args = ["-c", SCRIPT, "ovnha", northdContainer.unit, values["engine"] ?? "docker", northdContainer.name];
   const options = { timeoutMs: 10_000, signal: signal && AbortSignal.any([signal]), readsOnly: true, printsText: true };
-  const result = await runner.run("sh", args, forwarded(options)).catch(() => undefined);
+  const result = await runner.run("sh", args, options).catch(() => undefined);
   signal?.throwIfAborted();
   const lines = linesIn(result?.stdout ?? "");
   const sinceMs = exitTimeIn(lines("state")[0]);

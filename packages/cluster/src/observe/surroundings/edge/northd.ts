@@ -3,7 +3,6 @@
  * dead, so its control socket is asked. Its lock is never requested: OVSDB cannot show the holder without queueing for it.
  */
 import type { Runner, RunResult } from "@ovnha/runner";
-import { forwarded } from "../../../arguments.ts";
 import { unixctl } from "../../../control/edge/socket.ts";
 import { noAnswerReason, PodError } from "../../../control/tool-failure.ts";
 import { ClusterError, type NoAnswerReason } from "../../../error.ts";
@@ -106,14 +105,10 @@ async function run(call: NorthdCall, logs: string, commands: readonly string[]):
   const args = ["-c", SCRIPT, "ovnha", folder, logs, `${limitS}`, ...commands];
   const limits = { timeoutMs: 10_000 + 1_000 * limitS, signal: signal && AbortSignal.any([signal]) };
   const result = await runner
-    .run(
-      "sh",
-      args,
-      forwarded({
-        ...limits,
-        ...(commands === QUESTIONS ? { readsOnly: true, printsText: true } : { isRepeatable: true }),
-      }),
-    )
+    .run("sh", args, {
+      ...limits,
+      ...(commands === QUESTIONS ? { readsOnly: true, printsText: true } : { isRepeatable: true }),
+    })
     .catch((error: unknown): RunResult | "stopped" | "unknown" => (error instanceof PodError ? "stopped" : "unknown"));
   signal?.throwIfAborted();
   if (typeof result === "string") return { answer: result, lines: linesIn("") };

@@ -2,7 +2,6 @@
 import { type DatabaseSchema, type Json, parseSchema } from "@ovnha/client/core";
 import { localRunner } from "@ovnha/runner";
 import { z } from "zod";
-import { forwarded } from "../../../arguments.ts";
 import { accessesOf, tlsOf } from "../../../reach/edge/access.ts";
 import type { Site } from "../../../site/site.ts";
 import { type Target, targetsOf } from "../../../site/targets.ts";
@@ -102,7 +101,7 @@ export async function askScript(
   args: readonly string[],
 ): Promise<Lines> {
   const options = { timeoutMs: 2 * timeoutMs, signal, readsOnly: true };
-  const result = await runner.run("sh", ["-c", script, "ovnha", ...args], forwarded(options)).catch(() => undefined);
+  const result = await runner.run("sh", ["-c", script, "ovnha", ...args], options).catch(() => undefined);
   return linesIn(result?.stdout ?? "");
 }
 

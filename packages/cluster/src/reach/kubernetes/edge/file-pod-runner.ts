@@ -5,7 +5,6 @@ import { isIP } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { localRunner, type Runner, RunnerError, type RunOptions, type RunResult } from "@ovnha/runner";
 import { z } from "zod";
-import { forwarded } from "../../../arguments.ts";
 import { unlessAborted } from "../../edge/pod-runner.ts";
 import type { Command } from "../../../site/profile.ts";
 import type { PodSpec } from "../../../site/runner-spec.ts";
@@ -109,7 +108,7 @@ export class FilePodRunner implements Runner {
     this.#running++;
     try {
       const runner = await unlessAborted(ready, options?.signal);
-      return await runner.run(command, args, forwarded(options)).catch((error: unknown) => {
+      return await runner.run(command, args, options).catch((error: unknown) => {
         // The pod may be gone, as after a reboot. The next command finds out.
         if (error instanceof RunnerError && error.code === "UNREACHABLE" && this.#ready === ready)
           this.#ready = undefined;

@@ -1,6 +1,8 @@
 /** Finds Kube-OVN with a kubeconfig and nothing else. */
 import { resolve } from "node:path";
+import { checkSafetyOptions } from "@ovnha/client/util/safety-options";
 import { RunnerError } from "@ovnha/runner";
+import { KUBERNETES_PLACE } from "@ovnha/runner/internal";
 import { z } from "zod";
 import { ClusterError } from "../../../error.ts";
 import { aimFile, type KubernetesPlace } from "../../../site/aim.ts";
@@ -36,6 +38,7 @@ export async function findKubeOvn(
   at: KubernetesPlace = {},
   { environment = process.env, signal }: FindOptions = {},
 ): Promise<{ readonly site: Site; readonly text: string; readonly missing: readonly string[] } | undefined> {
+  checkSafetyOptions("findKubeOvn", at, KUBERNETES_PLACE, (message) => new ClusterError("INVALID_VALUE", message));
   const given = { context: at.context, kubeconfig: at.kubeconfig && resolve(at.kubeconfig) };
   const current = await contextOf(at, environment);
   if ((current ?? at.namespace ?? at.kubeconfig) === undefined) return undefined;

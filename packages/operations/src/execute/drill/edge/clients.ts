@@ -1,10 +1,9 @@
 /** The clients of one database during one step of a drill: a writer that follows the leader, and a reader on any member. */
-import { formatDuration } from "@ovnha/cluster/core";
+import { formatDuration } from "@ovnha/cluster/internal/core";
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/client";
 import type { Dialer } from "@ovnha/client/transport";
-import { forwarded } from "../../../arguments.ts";
 import { type Call, findTarget, GONE, readIndex, refusalIn } from "../../probe/edge/write.ts";
 import { type ProbeTarget, probeOperations } from "../../probe/test-write.ts";
 
@@ -38,13 +37,9 @@ export class Clients implements AsyncDisposable {
   static async open(options: ClientsOptions): Promise<Clients> {
     const { database, remotes: remote, tls, transport, signal } = options;
     const common = { remote, tls, signal, ...(transport && { transport }) };
-    const writer = await openDatabase(database, forwarded(common));
+    const writer = await openDatabase(database, common);
     try {
-      return new Clients(
-        options,
-        writer,
-        await openDatabase(database, forwarded({ ...common, server: "any", shuffle: false })),
-      );
+      return new Clients(options, writer, await openDatabase(database, { ...common, server: "any", shuffle: false }));
     } catch (error) {
       await writer.close();
       throw error;

@@ -1,8 +1,8 @@
 /** Executes the plan of a drill, and measures each step with real clients. */
-import { tlsOf } from "@ovnha/cluster";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
+import { dialerOf, tlsOf } from "@ovnha/cluster/internal";
 import { ClusterError } from "@ovnha/cluster/core";
 import { withRemedy } from "@ovnha/client/internal";
+import { checkOptions } from "../../../safety.ts";
 import { execute } from "../../edge/execute.ts";
 import type { ExecuteOptions } from "../../edge/run.ts";
 import type { StepEffect } from "../../../plan/effect.ts";
@@ -24,6 +24,7 @@ export type DrillOptions = Omit<ExecuteOptions, "confirm" | "undo" | "workFolder
  * @throws what `execute` throws, such as `ABORTED`. Blockers and a lock that cannot be taken are the outcome `refused`.
  */
 export async function drill(plan: DrillPlan, options: DrillOptions): Promise<DrillRecord> {
+  checkOptions("drill", options);
   const { site, signal, earlier = [] } = options;
   const atMs = plan.createdMs;
   const refused = (reason: string): DrillRecord => ({ atMs, outcome: "refused", reason, pauses: [] });

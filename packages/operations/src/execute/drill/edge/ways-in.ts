@@ -1,7 +1,6 @@
 /** Finds out, before a drill, whether clients on this machine can write through every member. */
-import { accessesOf, tlsOf } from "@ovnha/cluster";
-import { dialerOf } from "@ovnha/cluster/kubernetes";
-import { remotesForClients, type Site, targetsOf } from "@ovnha/cluster/core";
+import { accessesOf, dialerOf, tlsOf } from "@ovnha/cluster/internal";
+import { remotesForClients, type Site, targetsOf } from "@ovnha/cluster/internal/core";
 import { formatEndpoint, parseRemotes } from "@ovnha/client/core";
 import { probeWrite } from "../../probe/edge/write.ts";
 import type { ProbeTarget } from "../../probe/test-write.ts";

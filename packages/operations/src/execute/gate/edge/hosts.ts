@@ -1,5 +1,6 @@
 /** What the gate needs to know beyond the databases of the site: other servers on the hosts, and pods. */
 import type { ObserveOptions } from "@ovnha/cluster";
+import type { Observation } from "@ovnha/cluster/core";
 import {
   baseName,
   DATABASE_KEYS,
@@ -7,10 +8,9 @@ import {
   type DatabaseKey,
   folderOf,
   HERE,
-  type Observation,
   type Site,
   type SiteMember,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import {
   askServer,
   centralPodRejection,

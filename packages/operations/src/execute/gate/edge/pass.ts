@@ -1,22 +1,18 @@
 /** Asks the gate of a real cluster, waits for it, and reserves the right to go down. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
+import { ClusterError, type Health, type History, type Observation, track, type Verdict } from "@ovnha/cluster/core";
 import {
-  ClusterError,
-  formatDuration,
   DATABASE_NAMES,
   databaseName,
   databasesOf,
   emptyHistory,
-  type Health,
-  type History,
-  type Observation,
+  formatDuration,
   type Site,
-  track,
-  type Verdict,
-} from "@ovnha/cluster/core";
+} from "@ovnha/cluster/internal/core";
 import { ServerNames } from "@ovnha/cluster/internal";
 import { withRemedy } from "@ovnha/client/internal";
+import { checkOptions } from "../../../safety.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { HOLD_MS_MAX } from "../../lock/claim.ts";
 import { COMMAND_MS } from "../../lock/edge/folder.ts";
@@ -69,6 +65,7 @@ const POLL_MS = 1_000;
  * for a name in `accept` that cannot be accepted.
  */
 export async function passGate(site: Site, options: PassOptions = {}): Promise<Passage> {
+  checkOptions("passGate", options);
   const { holdMs, waitMs = 0, signal } = options;
   if (holdMs !== undefined && !(holdMs >= 1_000 && holdMs <= HOLD_MS_MAX))
     throw new ClusterError(

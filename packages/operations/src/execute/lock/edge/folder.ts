@@ -1,9 +1,8 @@
 /** The claims in one database folder of one member. */
-import { Host } from "@ovnha/backup";
-import type { FileOperation } from "@ovnha/backup/core";
-import { ClusterError, type Site } from "@ovnha/cluster/core";
+import { type FileOperation, Host } from "@ovnha/backup/internal";
+import { ClusterError } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { type Runner, RunnerError } from "@ovnha/runner";
-import { forwarded } from "../../../arguments.ts";
 import { placesOf, type Runners } from "../../../survey/edge/places.ts";
 import { ownName } from "../../../plan/places.ts";
 import { CLAIM_PREFIX, type Claim, claimFolders, type Copy, parseCopies } from "../claim.ts";
@@ -56,16 +55,12 @@ export class ClaimFolder {
     this.#path = path;
     this.timeoutMs = timeoutMs;
     const run: Runner["run"] = (program, args, options) =>
-      runner.run(
-        program,
-        args,
-        forwarded({
-          ...options,
-          timeoutMs: this.timeoutMs,
-          outputBytesMax: OUTPUT_BYTES_MAX,
-          isRepeatable: true,
-        }),
-      );
+      runner.run(program, args, {
+        ...options,
+        timeoutMs: this.timeoutMs,
+        outputBytesMax: OUTPUT_BYTES_MAX,
+        isRepeatable: true,
+      });
     this.#host = new Host(member, { name: runner.name, run }, this.#closed.signal);
   }
 

@@ -1,6 +1,7 @@
 /** The right of one member to go down: a claim that outlives its process, until the member is back or the time is over. */
 import { observe } from "@ovnha/cluster";
-import { ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
+import { ClusterError, type Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { placesOf } from "../../../survey/edge/places.ts";
 import type { Hold } from "../claim.ts";
 import type { Protection } from "./protect.ts";

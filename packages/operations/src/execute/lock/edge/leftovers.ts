@@ -1,7 +1,7 @@
 /** Finds what plans hold, and whether a process still works on them. It changes nothing. */
-import { folderOf, type Leftovers, type Site } from "@ovnha/cluster/core";
+import type { Leftovers } from "@ovnha/cluster/core";
+import { folderOf, type Site } from "@ovnha/cluster/internal/core";
 import { type OwnPod, ownPodsOf, throughFilePods } from "@ovnha/cluster/internal";
-import { forwarded } from "../../../arguments.ts";
 import { mergeRecords, type PlanRecord, RECORD_PREFIX, recordSchema, unfinishedRecords } from "../../../plan/record.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { parseText } from "../../../survey/small-files.ts";
@@ -40,7 +40,7 @@ async function glanceAtRecords(site: Site, timeoutMs: number, signal: AbortSigna
     const starts = new Set(serves.map((key) => `${folderOf(databases[key].file)}/${RECORD_PREFIX}`));
     const options = { timeoutMs, outputBytesMax: OUTPUT_BYTES_MAX, readsOnly: true, printsText: true, signal };
     const result = await host(name)
-      .runner.run("sh", ["-c", RECORDS, "ovnha", ...starts], forwarded(options))
+      .runner.run("sh", ["-c", RECORDS, "ovnha", ...starts], options)
       .catch(() => undefined);
     return (result?.stdout ?? "").split("\n").flatMap((line) => parseText(line, recordSchema) ?? []);
   });

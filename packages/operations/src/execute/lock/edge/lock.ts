@@ -20,7 +20,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { openSession, type RawSession, type TlsSource } from "@ovnha/client";
 import { ClusterError } from "@ovnha/cluster/core";
-import { majorityOf } from "@ovnha/cluster/core";
+import { majorityOf } from "@ovnha/cluster/internal/core";
 import { countingFor, countServers, grantLifeMs, isSameServer, probesIn, serverIdsIn } from "../lock-grant.ts";
 
 export const OPERATION_LOCK = "ovnha_operation";

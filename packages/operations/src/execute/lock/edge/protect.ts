@@ -5,8 +5,9 @@
  * - If commands reach no majority of the hosts by design, also an advisory OVSDB lock (`lock.ts`). It is taken on Northbound
  *   only: any client can steal an OVSDB lock, and every chassis is a client of Southbound.
  */
-import { tlsOf } from "@ovnha/cluster";
-import { ClusterError, DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/core";
+import { tlsOf } from "@ovnha/cluster/internal";
+import { ClusterError } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/internal/core";
 import { plural } from "../../../plan/plural.ts";
 import type { Claim } from "../claim.ts";
 import { Claims } from "./claims.ts";

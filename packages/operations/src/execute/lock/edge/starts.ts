@@ -1,5 +1,6 @@
 /** When servers were started. A server makes its control socket at each start, so the socket shows it on any host and in any pod. */
-import { type Observation, statusOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { statusOf } from "@ovnha/cluster/internal/core";
 import type { Places } from "../../../survey/edge/places.ts";
 import { checkCondition } from "../../../survey/conditions.ts";
 import { pathsOf } from "../../../plan/site.ts";

@@ -1,6 +1,7 @@
 /** Which claims count, and what an operator can do about them. */
 import { observe } from "@ovnha/cluster";
-import { formatDuration, ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
+import { ClusterError, type Observation } from "@ovnha/cluster/core";
+import { formatDuration, type Site } from "@ovnha/cluster/internal/core";
 import { withRemedy } from "@ovnha/client/internal";
 import { placesOf, type Runners } from "../../../survey/edge/places.ts";
 import { type Operation, readOperation } from "../../../plan/edge/work-folder.ts";

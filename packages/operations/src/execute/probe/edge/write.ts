@@ -1,7 +1,7 @@
 /** Measures how long a write takes until it is committed. */
 import { randomUUID } from "node:crypto";
 import { type Json, openSession, type TlsSource } from "@ovnha/client";
-import { ownClock } from "@ovnha/runner";
+import { ownClock } from "@ovnha/runner/internal";
 import type { Dialer } from "@ovnha/client/transport";
 import { ClusterError } from "@ovnha/cluster/core";
 import { type ProbeTarget, probeColumns, probeOperations } from "../test-write.ts";

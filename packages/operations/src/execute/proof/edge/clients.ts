@@ -1,5 +1,5 @@
 /** What the clients of the databases need after a recovery. A failure is only a note: the proofs that follow decide. */
-import { folderOf } from "@ovnha/cluster/core";
+import { folderOf } from "@ovnha/cluster/internal/core";
 import type { RunResult } from "@ovnha/runner";
 import type { Context } from "../../edge/context.ts";
 import type { Action } from "../../../plan/step.ts";

@@ -1,5 +1,5 @@
 /** The proof that the pods of a platform are ready. */
-import { HERE } from "@ovnha/cluster/core";
+import { HERE } from "@ovnha/cluster/internal/core";
 import type { Context } from "../../edge/context.ts";
 import { listPods } from "../../../survey/edge/pods.ts";
 import type { Proof } from "../../../plan/step.ts";

@@ -1,7 +1,7 @@
 /** Tries a proof until it succeeds or its time is over. */
 import { setTimeout as pause } from "node:timers/promises";
 import { PlanError } from "../../../plan/error.ts";
-import { formatDuration, HERE } from "@ovnha/cluster/core";
+import { formatDuration, HERE } from "@ovnha/cluster/internal/core";
 import type { Context } from "../../edge/context.ts";
 import { pauseAfter } from "../../edge/wait.ts";
 import { MissingRowsError } from "../../step-errors.ts";

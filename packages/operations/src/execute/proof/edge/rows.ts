@@ -1,6 +1,6 @@
 /** Proofs that the servers of a new cluster have the rows of their source. */
 import { setTimeout as pause } from "node:timers/promises";
-import { DATABASE_NAMES } from "@ovnha/cluster/core";
+import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
 import { plural } from "../../../plan/plural.ts";
 import { hasQuorum } from "../../../plan/server.ts";

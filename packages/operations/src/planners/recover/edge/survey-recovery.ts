@@ -1,8 +1,9 @@
 /** A survey that samples for as long as a recovery needs to be sure. */
 import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
-import { databasesOf, emptyHistory, majorityOf, type Site, track } from "@ovnha/cluster/core";
-import { forwarded } from "../../../arguments.ts";
+import { track } from "@ovnha/cluster/core";
+import { databasesOf, emptyHistory, majorityOf, type Site } from "@ovnha/cluster/internal/core";
+import { checkOptions } from "../../../safety.ts";
 import { changesOf, type Decision, hasQuestion, isRebuilt } from "../../../steps/decision.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { withKeptSettings } from "../../../survey/edge/server-settings.ts";
@@ -23,6 +24,7 @@ type Options = Pick<SiteSurveyOptions, "databases" | "workFolder" | "signal" | "
  * cannot be reached is a fact, not an error.
  */
 export async function surveyRecovery(site: Site, options: Options = {}): Promise<RecoveryFacts> {
+  checkOptions("surveyRecovery", options);
   const [survey, otherDatabases] = await Promise.all([surveyForRepair(site, options), sampleOthers(site, options)]);
   const north = decide(site, survey.observation, survey).find(({ key }) => key === "nb");
   const backup = north?.report.backupInQuestion;
@@ -65,7 +67,7 @@ async function sampleOthers(site: Site, options: Options): Promise<Survey["other
   let history = options.history ?? emptyHistory();
   const endMs = performance.now() + SAMPLES_LEAST * 1_000;
   for (let number = 1; ; number++) {
-    const observation = await observe(forwarded(site), { databases, extras: ["storage", "disk"], signal });
+    const observation = await observe(site, { databases, extras: ["storage", "disk"], signal });
     const tracked = track(history, observation, { expected: site.expected });
     // Servers that time out are not asked again, because an urgent repair may be waiting.
     if (number >= SAMPLES_LEAST || performance.now() >= endMs) return { observation, verdict: tracked.verdict };

@@ -1,7 +1,7 @@
 /** Writes the rows that one file had at an earlier moment. */
 import { join } from "node:path";
 import { covers } from "@ovnha/backup/internal";
-import { flatten } from "@ovnha/dbfile/stream";
+import { flatten } from "@ovnha/dbfile";
 import { PlanError } from "../../../plan/error.ts";
 import { plural } from "../../../plan/plural.ts";
 import { type Absence, mayHaveBeenAbsent } from "../../../survey/absences.ts";

@@ -11,7 +11,7 @@ import {
   readContinuousEntry,
   withSiblings,
 } from "@ovnha/backup/internal";
-import { DATABASE_NAMES, type Site } from "@ovnha/cluster/core";
+import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
 import { PlanError } from "../../../plan/error.ts";
 import { absencesOf } from "../../../survey/absences.ts";
 import { FileSearch, ownServers, type Searched } from "../../../survey/edge/member-logs.ts";

@@ -1,7 +1,8 @@
 /** The survey that a restore is planned from. */
-import type { Site } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { SiteMemory } from "../../../memory/edge/site-memory.ts";
 import { PlanError } from "../../../plan/error.ts";
+import { checkOptions } from "../../../safety.ts";
 import { type SurveyOptions, surveyHosts } from "../../../survey/edge/hosts.ts";
 import { surveySite } from "../../../survey/edge/survey-site.ts";
 import type { RestoreFacts } from "../../../survey/facts.ts";
@@ -17,6 +18,7 @@ export async function surveyRestore(
   site: Site,
   options: SurveyOptions & { readonly stateFolder?: string | undefined } = {},
 ): Promise<RestoreFacts> {
+  checkOptions("surveyRestore", options);
   const { sources = [], runners, hostsOnly, stateFolder, signal } = options;
   // The survey of the whole site asks every server, and in the ways of the site file.
   if (sources.length === 0 || runners !== undefined || hostsOnly === true) return surveyHosts(site, options);

@@ -1,13 +1,7 @@
 /** `ovnha protect --check` for programs. */
 import { observe } from "@ovnha/cluster";
-import {
-  ClusterError,
-  databaseName,
-  databasesOf,
-  emptyHistory,
-  type Observation,
-  type Site,
-} from "@ovnha/cluster/core";
+import { ClusterError, type Observation } from "@ovnha/cluster/core";
+import { databaseName, databasesOf, emptyHistory, type Site } from "@ovnha/cluster/internal/core";
 import { readLedger } from "../../../keeper/edge/ledger.ts";
 import { findClusterDoubts } from "../../../memory/edge/identity.ts";
 import { SiteMemory } from "../../../memory/edge/site-memory.ts";

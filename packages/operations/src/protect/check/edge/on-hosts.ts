@@ -1,6 +1,7 @@
 /** Finds the services that systemd runs, and those that an operator runs on this machine in another way. */
 import { resolve } from "node:path";
-import { HERE, type Observation, type Site, serverRowOf } from "@ovnha/cluster/core";
+import type { Observation } from "@ovnha/cluster/core";
+import { HERE, serverRowOf, type Site } from "@ovnha/cluster/internal/core";
 import { runnerOf, runnerOfSsh } from "@ovnha/cluster/internal";
 import { localRunner, type Runner } from "@ovnha/runner";
 import { expectsContinuousBackup } from "../../../examine/edge/backups.ts";

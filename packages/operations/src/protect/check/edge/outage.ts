@@ -1,5 +1,6 @@
 /** The summary at the end of `ovnha doctor`, for programs. */
-import { ClusterError, type Observation, type Site } from "@ovnha/cluster/core";
+import { ClusterError, type Observation } from "@ovnha/cluster/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import type { AdvisedExamination } from "../../../examine/edge/advise.ts";
 import { isOutage, type OutageCause, outageCauses, type OutageRisk, outageRisks } from "../../../examine/outage.ts";
 import { SiteMemory } from "../../../memory/edge/site-memory.ts";

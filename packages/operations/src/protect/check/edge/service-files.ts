@@ -1,7 +1,8 @@
 /** Reads what the services have written. It uses only a shell and stored formats, so their ovnha may be an older version. */
 import { basename, posix } from "node:path";
 import { findRamFileSystem, readRemoteCatalogue } from "@ovnha/backup/internal";
-import { ClusterError, DATABASE_OF, type Site } from "@ovnha/cluster/core";
+import { ClusterError } from "@ovnha/cluster/core";
+import { DATABASE_OF, type Site } from "@ovnha/cluster/internal/core";
 import { parseSite } from "@ovnha/cluster/internal";
 import type { Runner } from "@ovnha/runner";
 import { KEEPER_STATE_FILE, keeperStateSchema } from "../../../keeper/edge/saved-state.ts";

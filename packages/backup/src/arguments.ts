@@ -1,9 +1,0 @@
-/** The argument checks, and the error that they throw in this package. */
-import { BackupError } from "./error.ts";
-
-export { type CallSignature, checked, forwarded } from "@ovnha/client/internal";
-
-/** Creates the error for a wrong argument. */
-export function argumentError(message: string, cause?: unknown): Error {
-  return new BackupError("ARGUMENT", message, { cause });
-}

@@ -1,0 +1,39 @@
+/** The safety options of the client's calls. */
+import { ValueError } from "./error/index.ts";
+import { checkSafetyOptions, type SafetyRules } from "./util/safety-options.ts";
+import type { Json } from "./wire/json.ts";
+
+const TRANSACTION: SafetyRules = { writes: true, options: { dryRun: "boolean", lock: { has: "held" } } };
+
+/** The first words of the methods and control commands that only read, as in `get_schema` and `cluster/status`. */
+const READ_VERBS = ["echo", "monitor", "version", "list", "get", "show", "status", "cid", "sid"];
+const READ_OPERATIONS = ["select", "wait", "assert", "comment"];
+
+/** Creates the error for a wrong argument. */
+export function argumentError(message: string): ValueError {
+  return new ValueError(undefined, undefined, message);
+}
+
+/** Checks the options of a call that sends a transaction. `extra` is an argument after the options, which would be ignored. */
+export function checkTransactionOptions(call: string, options: unknown, extra?: unknown): void {
+  checkSafetyOptions(call, options, TRANSACTION, argumentError);
+  if (extra !== undefined && Object(extra).dryRun)
+    throw argumentError(`${call}: dryRun is in an extra argument, so nothing was done; move it into the options`);
+  // Text such as "5s" would end the wait right after the transaction is sent, and leave its outcome unknown.
+  if (typeof Object(options).timeoutMs === "string")
+    throw argumentError(`${call}: invalid option "timeoutMs", so nothing was done; its type must be number`);
+}
+
+/** Refuses a dry run of a raw request that can write. Any unknown method counts as a write. */
+export function checkRequestOptions(method: string, params: readonly Json[], options: unknown): void {
+  checkSafetyOptions(method, options, { writes: canWrite(method, params) }, argumentError);
+}
+
+function canWrite(method: string, params: readonly Json[]): boolean {
+  if (method === "transact") {
+    const operations: string[] = params.slice(1).map((operation) => Object(operation).op);
+    return !operations.includes("abort") && operations.some((name) => !READ_OPERATIONS.includes(name));
+  }
+  const [verb = ""] = method.slice(method.lastIndexOf("/") + 1).split(/[-_]/);
+  return !READ_VERBS.includes(verb);
+}

@@ -1,0 +1,25 @@
+/** The part of `internal.ts` that performs no I/O, and also runs in a browser. */
+export { exploreSteps } from "./explore/explore.ts";
+export { drawsOf } from "./kernel/random.ts";
+export { LoadedMachine } from "./loaded/machine.ts";
+export type { LoadedFile, LoadedLog, LoadedMember } from "./loaded/state.ts";
+export { LoadedWorld } from "./loaded/world.ts";
+export { odds, type Odds } from "./odds/odds.ts";
+export { escaped } from "./picture/escaped.ts";
+export { heatMapSvg, MAP_WORDS, mapTitle, shortSeconds } from "./picture/heat-map.ts";
+export { htmlPage } from "./picture/page.ts";
+export { advise, type TimerAdvice, timerLadder } from "./plan/advise.ts";
+export { timeText, waitText } from "./plan/heat-map.ts";
+export { smallestWaits } from "./plan/rule.ts";
+export { stopCommand } from "./plan/steps.ts";
+export { whatIf } from "./plan/what-if.ts";
+export { failuresOf, findingOf, replayFinding } from "./replay/finding.ts";
+export { OUTCOMES } from "./replay/shrink.ts";
+export { outageCauses } from "./run/cause.ts";
+export { disappointments } from "./run/expectation.ts";
+export { finish, prepareWorld } from "./run/run.ts";
+export { readScenario, scenarioSchema } from "./scenario/file.ts";
+export { formatScenario } from "./scenario/format.ts";
+export { compareRuns, type Diff, withSettings } from "./search/diff.ts";
+export { measure, MEASURE_ROWS, measureRows, SURE_SEEDS } from "./twin/measures.ts";
+export { VERB_NAMES } from "./verbs/table.ts";
