@@ -28,7 +28,7 @@ export const TESTS_MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 /** Packages whose directories are layers: each imports only from those before it. */
 export const DIRECTORY_ORDER: Readonly<Record<string, readonly string[]>> = {
   backup: [
-    ...["store", "catalogue", "http", "offsite", "identify", "remote", "host", "directories"],
+    ...["store", "catalogue", "offsite", "identify", "remote", "host", "directories"],
     ...["take", "verify", "archive", "follow", "tool", "rebuild", "rehearse"],
   ],
   cluster: [

@@ -1,5 +1,5 @@
 /** The errors of this package: a stable code for programs, and a sentence for people. */
-import { withRemedy } from "@ovnha/client/internal";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 
 /** Codes of {@link BackupError}; stable. */
 export type BackupErrorCode =

@@ -31,8 +31,6 @@ export { Host } from "./host/edge/host.ts";
 export type { HostFile } from "./host/host-file.ts";
 export { type FileOperation, HOST_SCRIPT, IN_THE_WAY } from "./host/host-script.ts";
 export { checkPath, followLink, type PathPart, pathParts, type Trusted } from "./host/path-owner.ts";
-export { isUnknownIssuer, prepareRequest, requestErrorCode, type Route, Routes } from "./http/edge/routes.ts";
-export { type ProxyClient, proxySettings } from "./http/proxy.ts";
 export { hasBucketKeys, identifyCluster, siteBucket } from "./identify/edge/identify-cluster.ts";
 export { copyPathOf, problemsHidingData } from "./offsite/copies.ts";
 export { adoptBackups } from "./offsite/edge/adopt.ts";

@@ -3,7 +3,6 @@ export { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS, majority as majorityOf } 
 export { comparable, hostOf } from "./address.ts";
 export { FINDINGS } from "./findings/index.ts";
 export { EMPTY_DATABASE, emptyHistory } from "./history/history.ts";
-export { formatDuration, parseDuration, parseSize } from "./input/quantities.ts";
 export { noticesOf } from "./notices/notices.ts";
 export { needsAnotherReading } from "./notices/readings.ts";
 export { SLOW_WRITE_MS } from "./notices/upkeep.ts";

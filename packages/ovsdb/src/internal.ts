@@ -1,8 +1,5 @@
 /** What only the other packages of ovnha need. Users cannot import it. */
 export { hasHostName, mayBeSeveralServers } from "./connection/host-name.ts";
-export { formatBytes } from "./error/format-bytes.ts";
-export { shellWord } from "./error/shell-word.ts";
-export { withRemedy } from "./error/with-remedy.ts";
 export type { SelectionOf } from "./replica/typed-replica.ts";
 export { sameSchema } from "./schema/same-schema.ts";
 export { atomText } from "./value/atom-text.ts";

@@ -5,7 +5,8 @@
  * Everything else is a warning. A truncated last record is normal after a power failure. With little space or no free inode, only
  * compaction may fail. On a read-only file system, the server fails by itself. A join file cannot bootstrap a cluster.
  */
-import { formatBytes, shellWord } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
+import { shellWord } from "@ovnha/client/util/shell-word";
 import { compareIdentity, type Remembered, type RememberedFile } from "./identity.ts";
 import { classifyMount, type Mount } from "./mounts.ts";
 import { type DirectoryRule, folderOf } from "@ovnha/cluster/internal/core";

@@ -2,7 +2,7 @@
  * Decides with whose rights files below a path may be changed. The user who owns a folder can replace everything in it by links at
  * any moment, so a process with more rights than that user must not follow such a path.
  */
-import { shellWord } from "@ovnha/client/internal";
+import { shellWord } from "@ovnha/client/util/shell-word";
 
 /** One folder or link on the way from `/` to a folder, as lstat(2) reports it. */
 export interface PathPart {

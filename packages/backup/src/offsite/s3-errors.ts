@@ -1,6 +1,6 @@
 /** Explains why an S3 request failed. A server's own text is never repeated, because it can contain the keys. */
+import type { ProxySettings } from "@ovnha/client/util/http/proxy";
 import { BackupError, type BackupErrorCode } from "../error.ts";
-import type { ProxySettings } from "../http/proxy.ts";
 import { ADDRESSING_STYLE, type S3Settings } from "./s3-settings.ts";
 import { textOf } from "./s3-xml.ts";
 

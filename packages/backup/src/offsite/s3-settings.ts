@@ -1,6 +1,6 @@
 /** Reads the endpoint and the keys from the usual AWS_* variables. No error repeats the value of a variable. */
+import { type ProxyClient, type ProxySettings, proxySettings } from "@ovnha/client/util/http/proxy";
 import { BackupError } from "../error.ts";
-import { type ProxyClient, type ProxySettings, proxySettings } from "../http/proxy.ts";
 import { type BucketAddress, parseBucketAddress } from "./address.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;

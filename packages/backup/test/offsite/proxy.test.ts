@@ -8,8 +8,8 @@ import { temporaryFolder } from "@ovnha/testkit";
 import { startProxy } from "@ovnha/testkit/http-proxy";
 import { makePki, type Pki } from "@ovnha/testkit/pki";
 import { beforeAll, describe, expect, test } from "vitest";
+import { isExcluded } from "@ovnha/client/util/http/edge/no-proxy";
 import { listBucket, openBucket } from "../../src/index.ts";
-import { isExcluded } from "../../src/http/edge/no-proxy.ts";
 import { s3Settings } from "../../src/offsite/s3-settings.ts";
 import { ADDRESS, EMPTY, KEYS, serve } from "./mock-server.ts";
 

@@ -4,10 +4,10 @@ import type { Site } from "@ovnha/cluster";
 import type { KeeperDecision, KeeperEvent, PlanFinding } from "@ovnha/operations";
 import { adviceOf, advised, ovnha, renderAdvice, withFullStop } from "@ovnha/cluster/internal";
 import type { Advice } from "@ovnha/cluster/core";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { completeCommands, renderCommand, renderRemedy } from "../report/advice.ts";
 import type { SiteFlags } from "../site/options.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { withRemedy } from "@ovnha/client/internal";
 import { ownCluster } from "./kubernetes-events.ts";
 
 export interface AdviceContext {

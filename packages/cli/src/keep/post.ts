@@ -4,12 +4,11 @@ import { BackupError } from "@ovnha/backup";
 import {
   isUnknownIssuer,
   prepareRequest,
-  type ProxyClient,
-  proxySettings,
   requestErrorCode,
   type Route,
   Routes,
-} from "@ovnha/backup/internal";
+} from "@ovnha/client/util/http/edge/routes";
+import { type ProxyClient, proxySettings } from "@ovnha/client/util/http/proxy";
 import type { Terminal } from "../terminal/terminal.ts";
 import { VERSION } from "../version.ts";
 

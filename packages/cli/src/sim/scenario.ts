@@ -1,6 +1,6 @@
 /** The scenarios that a command line names, with settings: `s5`, `my-plan.yaml`, `s1@3.1.0`, `s1@timer=5s,members=5`. */
 import { existsSync } from "node:fs";
-import { parseDuration } from "@ovnha/cluster/internal/core";
+import { parseDuration } from "@ovnha/client/util/quantities";
 import { profileOf } from "@ovnha/raft";
 import type { Scenario } from "@ovnha/simulator/core";
 import { InvalidArgumentError } from "commander";

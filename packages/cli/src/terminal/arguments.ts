@@ -1,5 +1,5 @@
 /** Arguments as people write them. Each parser says how to write the value if it cannot read it. */
-import { parseDuration, parseSize } from "@ovnha/cluster/internal/core";
+import { parseDuration, parseSize } from "@ovnha/client/util/quantities";
 import { InvalidArgumentError, Option } from "commander";
 import { parseTimestamp } from "./moment-text.ts";
 

@@ -3,7 +3,7 @@ import Table from "cli-table3";
 import { colours, type Terminal } from "./terminal.ts";
 import { widthOf, wrap } from "./wrap.ts";
 
-export { formatDuration as duration } from "@ovnha/cluster/internal/core";
+export { formatDuration as duration } from "@ovnha/client/util/quantities";
 export { size } from "./units.ts";
 
 /** Prints text for people. On a terminal, long lines are broken between words. */

@@ -1,5 +1,5 @@
 /** Advice as data. Code selects and checks sentences by their fields, and renders the text last. */
-import { shellWord } from "@ovnha/client/internal";
+import { shellWord } from "@ovnha/client/util/shell-word";
 
 /** A command of `ovnha`, without the options that select the site. */
 export interface AdvisedCommand {

@@ -1,5 +1,5 @@
 /** Measures how long members take: for a sync, for a turn of their main loop, and for an acknowledgement. */
-import { formatDuration } from "../input/quantities.ts";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import type { Line } from "../observe/log-lines.ts";
 import { lineOf } from "../quorum/view.ts";
 import type { Context } from "./definition.ts";

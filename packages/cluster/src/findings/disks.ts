@@ -1,5 +1,5 @@
 /** What a member's host shows: a file that is gone, or a disk that is full. The server reports none of this. */
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { ovnha } from "../advice/advice.ts";
 import { comparable } from "../address.ts";
 import { diskOf } from "../observe/types.ts";

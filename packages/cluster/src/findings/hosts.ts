@@ -1,7 +1,7 @@
 /** Hosts that are not as the site file and this machine expect: another address, another time. */
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { ovnha } from "../advice/advice.ts";
 import { comparable, hostOf } from "../address.ts";
-import { formatDuration } from "../input/quantities.ts";
 import { diskOf } from "../observe/types.ts";
 import { type DatabaseView, lineOf, type MemberView } from "../quorum/view.ts";
 import { advice, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";

@@ -1,6 +1,6 @@
 /** What is normal for a while, and a finding of its own if it lasts. */
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { findingKey } from "../history/history.ts";
-import { formatDuration } from "../input/quantities.ts";
 import type { FindingDefinition } from "./definition.ts";
 
 /** Returns a check for occurrences of another finding that have lasted for a number of election timers. */

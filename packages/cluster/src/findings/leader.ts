@@ -1,6 +1,6 @@
 /** Whether there is one leader, and whether the members follow it. */
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { ovnha } from "../advice/advice.ts";
-import { formatDuration } from "../input/quantities.ts";
 import { followsLeader, isReplicationStalled } from "../quorum/quorum.ts";
 import { type DatabaseView, type MemberView, nameOf } from "../quorum/view.ts";
 import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";

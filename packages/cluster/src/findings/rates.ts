@@ -1,5 +1,5 @@
 /** How often logged events repeat. */
-import { formatDuration } from "../input/quantities.ts";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { HOUR_MS, type Line } from "../observe/log-lines.ts";
 
 /** An event that interrupts clients is frequent from this number per hour on. A rolling restart of three members stays below it. */

@@ -1,6 +1,6 @@
 /** Ids of servers: replaced, misused or changed. */
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { ovnha } from "../advice/advice.ts";
-import { formatDuration } from "../input/quantities.ts";
 import { groupBy } from "./group.ts";
 import type { Line } from "../observe/log-lines.ts";
 import { isSameId, lineOf } from "../quorum/view.ts";

@@ -1,5 +1,5 @@
 /** Why a server is silent, and which links between members are broken. */
-import { formatDuration } from "../input/quantities.ts";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import {
   arrivalsOf,
   type ConfiguredServer,

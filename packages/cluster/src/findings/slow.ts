@@ -1,6 +1,6 @@
 /** Members that work, but slowly: their disk, their link, or their main loop. */
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { networkEndpoint } from "../address.ts";
-import { formatDuration } from "../input/quantities.ts";
 import { busyPeriod, describeBusiestPeer, OVERLOAD } from "./busy-time.ts";
 import { defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";
 import { hasSlowDisk, lateAcknowledgements, pauses, slowDisks, slowSyncs } from "./delays.ts";

@@ -1,5 +1,5 @@
 /** What keeps a server from starting although its database file is intact. */
-import { shellWord } from "@ovnha/client/internal";
+import { shellWord } from "@ovnha/client/util/shell-word";
 import { ovnha } from "../advice/advice.ts";
 import { diskOf } from "../observe/types.ts";
 import { advice, type Context, defineRemedy, type FindingDefinition, type Subject } from "./definition.ts";

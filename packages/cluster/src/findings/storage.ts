@@ -1,5 +1,5 @@
 /** Disks, replication, memory and releases. */
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { ovnha } from "../advice/advice.ts";
 import { WRITE_ERROR } from "../quorum/quorum.ts";
 import { isKnownByLogOnly, lineOf, nameOf } from "../quorum/view.ts";

@@ -1,8 +1,8 @@
 /** Problems of ovn-northd that do not stop it yet: sustained load, high memory usage, and a standby that cannot take over. */
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { advised } from "../advice/advice.ts";
 import { busyPeriod, OVERLOAD } from "../findings/busy-time.ts";
-import { formatDuration } from "../input/quantities.ts";
 import type { ClientLog, MemberClients } from "../observe/surroundings/types.ts";
 import { DATABASE_OF } from "../site/targets.ts";
 import { linesOf, quoteOf, repeatedTlsError } from "./client-logs.ts";

@@ -1,5 +1,5 @@
 /** How the processes in a log have ended. It fits every daemon of Open vSwitch and OVN. */
-import { formatDuration } from "../input/quantities.ts";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { type Line, linesOf, OF_PARENT, ofPresentServer, runsOf } from "./log-lines.ts";
 import { ownWords } from "./quoted-text.ts";
 

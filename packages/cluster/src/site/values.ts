@@ -2,8 +2,8 @@
 import { parseEndpoint, parseRemotes } from "@ovnha/client/core";
 import { addressFault, ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft/internal";
 import { z } from "zod";
+import { parseDuration } from "@ovnha/client/util/quantities";
 import { hostInAddress, hostOf } from "../address.ts";
-import { parseDuration } from "../input/quantities.ts";
 import { runnerOfPod, runnerOfSsh } from "./runner-spec.ts";
 
 type Fault = (value: string) => string | undefined;

@@ -1,5 +1,5 @@
 /** Adds the commands that start the relays to their remedy. Only the site knows them. */
-import { shellWord } from "@ovnha/client/internal";
+import { shellWord } from "@ovnha/client/util/shell-word";
 import { adviceOf } from "../advice/advice.ts";
 import { withRemedyOf } from "../findings/definition.ts";
 import { groupBy } from "../findings/group.ts";

@@ -112,6 +112,7 @@ test.each([
   ["members:\n  - name: “a”", /^s:2:11: .*typographic quotes/],
   ["members: [{ name: ‘a, b’ }]", /^s:1:19: .*typographic quotes/],
   ['members:\n  - name: "m\uFFFDnchen"', /^s:2:13: .*not valid UTF-8/],
+  ["```yaml\nmembers: []\n```", /^s:1:1: .*code fence/],
   ["m\0e\0m\0", /^s:1:2: .*UTF-16 without a byte order mark/],
 ])("%j is refused for its stray character", (text, mistake) => {
   expect(mistakesOf(text)).toEqual([expect.stringMatching(mistake)]);

@@ -1,5 +1,5 @@
 /** The layers around a database, and the shell command that removes them. */
-import { shellWord } from "@ovnha/client/internal";
+import { shellWord } from "@ovnha/client/util/shell-word";
 import type { Compression, Form } from "./form.ts";
 
 /** `entry` is the name as the archive has it. */

@@ -1,5 +1,5 @@
 /** What a drill has measured, and how that compares with earlier drills. */
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 
 /** What the clients of one database went through in one step. */
 export type DrillPause = {

@@ -1,8 +1,8 @@
 /** Parts of plans in words: commands as a shell reads them, actions and conditions. */
 import { type Command, DATABASE_NAMES, HERE } from "@ovnha/cluster/internal/core";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
+import { plural } from "@ovnha/client/util/plural";
 import type { Condition } from "./condition.ts";
-import { plural } from "./plural.ts";
 import type { Action, Check, Proof, ServerRef } from "./step.ts";
 
 /** A command for people, with arguments quoted as POSIX shells read them (XCU §2.2; `$'…'` since Issue 8). */

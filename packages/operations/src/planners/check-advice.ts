@@ -11,7 +11,7 @@ import {
   withFullStop,
   type WithRemedy,
 } from "@ovnha/cluster/internal";
-import { withRemedy } from "@ovnha/client/internal";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import type { PlanFinding } from "../plan/plan.ts";
 import { planDrill } from "./drill.ts";
 import { planKick } from "./kick.ts";

@@ -1,11 +1,11 @@
 /** Judges the sources and the hosts of a restore. */
+import { formatBytes } from "@ovnha/client/util/format-bytes";
+import { plural } from "@ovnha/client/util/plural";
 import { whyCannotStart } from "./cannot-start.ts";
 import { DATABASE_NAMES, type DatabaseKey, HERE, type Site } from "@ovnha/cluster/internal/core";
-import { formatBytes } from "@ovnha/client/internal";
 import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
 import type { PlanCode, PlanFinding, RestorePlan } from "../plan/plan.ts";
 import { podsRejected, selfManaged } from "../plan/obstacles.ts";
-import { plural } from "../plan/plural.ts";
 import { isInDatabasePod, noFilesRemedy } from "../plan/site.ts";
 import type { Target } from "../steps/context.ts";
 import { diskNeeds } from "../steps/disk-needs.ts";

@@ -1,6 +1,6 @@
 /** What `kick` and `leave` have in common: when a cluster can do without one of its servers. */
 import { advised, ovnha } from "@ovnha/cluster/internal";
-import { plural } from "../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import type { JudgeOptions, Judged } from "../survey/conditions.ts";
 import type { PlanFinding } from "../plan/plan.ts";
 import { changeBlockers } from "./no-leader.ts";

@@ -2,7 +2,7 @@
 import type { DatabaseObservation, Observation } from "@ovnha/cluster/core";
 import { type DatabaseView, type Site, viewDatabase } from "@ovnha/cluster/internal/core";
 import { advised, ovnha } from "@ovnha/cluster/internal";
-import { plural } from "../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { checkOptions } from "../safety.ts";
 import { checkAccepted, CRASHING, mayAccept, objectionsOf } from "../survey/accepted-warnings.ts";
 import { relayRefusal, whyNoCluster } from "../survey/unclustered.ts";

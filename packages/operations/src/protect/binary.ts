@@ -1,6 +1,6 @@
 /** What the single executable, which contains Node.js, needs from a host. */
 import { folderOf } from "@ovnha/cluster/internal/core";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { compareVersions } from "../planners/findings.ts";
 import type { Elf } from "./elf.ts";
 import { PROGRAM } from "./units.ts";

@@ -6,7 +6,7 @@ import {
   folderOf,
   type SiteMember,
 } from "@ovnha/cluster/internal/core";
-import { plural } from "../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { type DiskNeed, ROOM_BYTES } from "./disk-needs.ts";
 import { hadFiles } from "../survey/facts.ts";
 import type { StepId } from "../plan/step-id.ts";

@@ -13,7 +13,6 @@ import {
 import {
   arrivalsOf,
   type DatabaseView,
-  formatDuration,
   judgeTime,
   keyOf,
   lineOf,
@@ -24,9 +23,10 @@ import {
   type Site,
   viewDatabase,
 } from "@ovnha/cluster/internal/core";
+import { plural } from "@ovnha/client/util/plural";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { isObjection } from "@ovnha/cluster/internal";
 import type { Condition } from "../plan/condition.ts";
-import { plural } from "../plan/plural.ts";
 import { fileFailure } from "./file-conditions.ts";
 
 export type Held = {

@@ -3,8 +3,8 @@
  * earlier data brings such ports back even after an upgrade has corrected them.
  */
 import type { AnyRow } from "@ovnha/client/core";
+import { plural } from "@ovnha/client/util/plural";
 import type { PlanFinding } from "../plan/plan.ts";
-import { plural } from "../plan/plural.ts";
 
 export const PORT_TABLE = "Logical_Switch_Port";
 

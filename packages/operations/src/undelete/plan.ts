@@ -1,7 +1,7 @@
 /** Plans the one transaction that brings a deleted row back, with its children and the references to them. */
 import { columnCodec, type DatabaseSchema, encodeAtom, type Json, type JsonObject } from "@ovnha/client/core";
-import { withRemedy } from "@ovnha/client/internal";
-import { plural } from "../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { findBrokenNames, nameColumns } from "./broken-names.ts";
 import { type Conflict, conflictColumns, findConflicts, isInRuleList } from "./conflicts.ts";
 import {

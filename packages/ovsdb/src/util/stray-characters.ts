@@ -20,6 +20,7 @@ const OUTSIDE_QUOTES: readonly Rule[] = [
   ],
   [/[\u200B\u2060\uFEFF]/, "found an invisible character (U+200B, U+2060 or U+FEFF); remove it, or retype the line"],
   [/^[“„”‘‚’](?:[^“”‘’]*|.*[“”‘’])$/s, "found typographic quotes; replace them with straight quotes"],
+  [/^```/, "found a Markdown code fence; remove the line"],
 ];
 
 /** Returns the first NUL character of a text. It affects the whole file, so check it before any syntax. */

@@ -1,6 +1,6 @@
 /** Limits of the frame reader. They bound the memory and time that a hostile or broken server can cost. */
 import { LimitError } from "../error/index.ts";
-import { formatBytes } from "../error/format-bytes.ts";
+import { formatBytes } from "../util/format-bytes.ts";
 
 /** Limits of one incoming message. Exceeding one ends the connection with a `LimitError` that names the option. */
 export type ReaderLimits = {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { formatBytes } from "../../src/error/format-bytes.ts";
+import { formatBytes } from "../../src/util/format-bytes.ts";
+import { withRemedy } from "../../src/util/with-remedy.ts";
 import { ExpectationError } from "../../src/error/index.ts";
-import { withRemedy } from "../../src/error/with-remedy.ts";
 
 test.each([
   [0, "0 B"],

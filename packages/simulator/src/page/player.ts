@@ -1,9 +1,9 @@
 /** One run of a story: its answer, its lanes, and any moment of it. The page shows these values and computes none. */
+import { plural } from "@ovnha/client/util/plural";
 import { ABOUT_JOINS, capitalized } from "../plan/rule.ts";
 import { type Cause, causesOf, outageCauses } from "../run/cause.ts";
 import { prepareWorld } from "../run/run.ts";
 import { simulate } from "../run/simulate.ts";
-import { counted } from "../plural.ts";
 import { NO_RECOVERY, type Outage, type Run } from "../run/trace.ts";
 import { formatScenario } from "../scenario/format.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -113,7 +113,7 @@ function aboutSilent({ choices: { silentIds = [], ghosts = 0, members, kick }, s
 /** The recovery advice can name a stale ID, which must not be mistaken for one of the reader's cluster. */
 function aboutStale({ choices: { silentIds = [], ghosts = 0 }, scenario }: Story): string | false {
   const stale = ghosts - silentIds.length;
-  const text = `This run starts with ${counted(stale, "stale server ID")}. Simulated IDs differ from those of your cluster.`;
+  const text = `This run starts with ${plural(stale, "stale server ID")}. Simulated IDs differ from those of your cluster.`;
   return scenario === undefined && stale > 0 && text;
 }
 

@@ -1,10 +1,10 @@
 /** The heat map in words, and as an SVG picture for documents. */
+import { plural } from "@ovnha/client/util/plural";
 import { type HeatMap, type MapCell, timeText, waitText } from "../plan/heat-map.ts";
 import type { PlanWord } from "../plan/word.ts";
 import { escaped } from "./escaped.ts";
 import { MAP_STYLE } from "./heat-map-style.ts";
 import { ABOUT_JOINS, needsCondition } from "../plan/rule.ts";
-import { counted } from "../plural.ts";
 
 const CELL = { width: 112, height: 54 } as const;
 const LEFT = 132;
@@ -26,7 +26,7 @@ export const shortSeconds = (ms: number): string =>
 /** Returns the question of a map in a sentence. */
 export function mapTitle({ members, order, how, wipe, kick, ghosts, electionTimerMs, profile }: HeatMap): string {
   const disk = wipe ? (kick ? ", disks wiped, old server IDs removed" : ", disks wiped") : "";
-  const extra = ghosts === 0 ? "" : `, ${counted(ghosts, "stale server ID")}`;
+  const extra = ghosts === 0 ? "" : `, ${plural(ghosts, "stale server ID")}`;
   return `Restart ${order.join(", ")} in a ${members}-member cluster (stop method: ${how})${disk}${extra}; election timer ${timeText(electionTimerMs)}, OVS ${profile}`;
 }
 
@@ -66,7 +66,7 @@ function drawCell(map: HeatMap, cell: MapCell, row: number, column: number): str
   const shade = shadeOf(cell);
   const [first = "", ...rest] = linesOf(cell);
   const middle = x + CELL.width / 2;
-  const about = `wait ${waitText(cell.wait)}, down ${timeText(cell.downMs)}: ${[first, ...rest].join(", ")}; ${counted(cell.seeds, "run")}, worst seed ${cell.worstSeed}`;
+  const about = `wait ${waitText(cell.wait)}, down ${timeText(cell.downMs)}: ${[first, ...rest].join(", ")}; ${plural(cell.seeds, "run")}, worst seed ${cell.worstSeed}`;
   const hatch = cell.word === "fatal" || cell.word === "blocked" ? ` class="hatch-${cell.word}"` : undefined;
   const box = `x="${x + 1}" y="${y + 1}" width="${CELL.width - 2}" height="${CELL.height - 2}" rx="3"`;
   return [
@@ -166,7 +166,7 @@ export function sentences(map: HeatMap): string[] {
   const fatal = cells.filter(({ word }) => word === "fatal").length;
   if (fatal > 0)
     said.push(
-      `${fatal} of ${counted(cells.length, "cell")} ${fatal === 1 ? "is" : "are"} fatal: the cluster does not recover.`,
+      `${fatal} of ${plural(cells.length, "cell")} ${fatal === 1 ? "is" : "are"} fatal: the cluster does not recover.`,
     );
   return said;
 }

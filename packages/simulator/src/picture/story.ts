@@ -1,6 +1,6 @@
 /** A run as text, one event per line. */
+import { plural } from "@ovnha/client/util/plural";
 import type { Run, TraceEvent } from "../run/trace.ts";
-import { counted } from "../plural.ts";
 
 /** `12.345 s`, from the start of the schedule. */
 export function clock(us: number): string {
@@ -46,7 +46,7 @@ export function sentence(event: TraceEvent): string | undefined {
     case "failed":
       return `${event.member} has failed`;
     case "servers":
-      return `${event.member} has ${counted(event.servers.length, "configured server")}: ${event.servers.join(", ")}`;
+      return `${event.member} has ${plural(event.servers.length, "configured server")}: ${event.servers.join(", ")}`;
     case "timer":
       return `${event.member} has an election timer of ${event.ms} ms`;
     case "truncated":

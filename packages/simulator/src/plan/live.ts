@@ -1,8 +1,9 @@
 /** Turns what the members of a running cluster report into a question for the planner. */
 import type { ClusterStatus, Observation } from "@ovnha/cluster/core";
-import { formatDuration, serverRowOf, statusOf } from "@ovnha/cluster/internal/core";
+import { serverRowOf, statusOf } from "@ovnha/cluster/internal/core";
+import { plural } from "@ovnha/client/util/plural";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { ScenarioError } from "../scenario/error.ts";
-import { counted } from "../plural.ts";
 
 /** A configured member of which there is no `cluster/status`. */
 export type WithoutStatus = {
@@ -232,8 +233,8 @@ export function spareOf({ members, ghosts, inactive }: Pick<LiveCluster, "member
   const configured = members + ghosts;
   const needed = Math.floor(configured / 2) + 1;
   const active = members - inactive.length;
-  const count = `${active} of ${counted(configured, "configured member")} ${active === 1 ? "is" : "are"} active and the quorum is ${needed}`;
+  const count = `${active} of ${plural(configured, "configured member")} ${active === 1 ? "is" : "are"} active and the quorum is ${needed}`;
   if (active < needed) return `${count}, so writes have stopped`;
   if (active === needed) return `${count}, so one more failure stops writes`;
-  return `${count}, so the cluster tolerates ${counted(active - needed, "more failure")}`;
+  return `${count}, so the cluster tolerates ${plural(active - needed, "more failure")}`;
 }

@@ -1,4 +1,5 @@
 /** How to restart the members of a cluster: what the plan in question leads to, and what to do instead. */
+import { plural } from "@ovnha/client/util/plural";
 import type { Duration } from "../scenario/builder.ts";
 import { durationMs } from "../scenario/duration.ts";
 import { ScenarioError } from "../scenario/error.ts";
@@ -24,7 +25,6 @@ import {
 import { runUntilSettled, type Settled } from "./settle.ts";
 import { type PlanStep, stepsOf } from "./steps.ts";
 import { type PlanWord, planWordOf } from "./word.ts";
-import { counted } from "../plural.ts";
 
 /** The result of `liveCluster` is a question by itself. */
 export type PlanQuestion = RuleQuestion & {
@@ -289,7 +289,7 @@ function whyOf(
       : "writes stop only during failovers, and never for longer than the target";
   const { end } = asked;
   if (end !== undefined && !endsAsTolerant(question, end)) {
-    const spare = `The cluster tolerates ${counted(spareAtFirst(question), "failure")} before the restarts and ${Math.max(0, end.spare)} afterwards`;
+    const spare = `The cluster tolerates ${plural(spareAtFirst(question), "failure")} before the restarts and ${Math.max(0, end.spare)} afterwards`;
     return end.ghosts > ghosts
       ? `a wiped member's old server ID still counts toward the quorum, but never votes. ${spare}`
       : `not every server is running again at the end. ${spare}`;

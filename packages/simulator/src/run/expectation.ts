@@ -1,7 +1,7 @@
 /** Compares the result of a run with what its scenario expects. */
+import { plural } from "@ovnha/client/util/plural";
 import type { Expectation } from "../scenario/types.ts";
 import type { Run } from "./trace.ts";
-import { counted } from "../plural.ts";
 
 /** Returns what differs from the expected result, one sentence each. */
 export function disappointments(expected: Expectation, run: Run): string[] {
@@ -13,7 +13,7 @@ export function disappointments(expected: Expectation, run: Run): string[] {
     if (run.ackedLost === 0) found.push("expected acknowledged writes to be lost, but none were");
   } else if (ackedLost !== undefined && run.ackedLost !== ackedLost)
     found.push(
-      `${counted(run.ackedLost, "acknowledged write is", "acknowledged writes are")} lost, expected ${ackedLost}`,
+      `${plural(run.ackedLost, "acknowledged write is", "acknowledged writes are")} lost, expected ${ackedLost}`,
     );
   if (leader !== undefined && (run.leader !== undefined) !== leader)
     found.push(
@@ -22,11 +22,11 @@ export function disappointments(expected: Expectation, run: Run): string[] {
         : `${run.leader} is the leader at the end, expected no leader`,
     );
   if (configured !== undefined && run.quorum.configured !== configured)
-    found.push(`${counted(run.quorum.configured, "server is", "servers are")} configured, expected ${configured}`);
+    found.push(`${plural(run.quorum.configured, "server is", "servers are")} configured, expected ${configured}`);
   if (ghosts !== undefined && run.quorum.ghosts !== ghosts)
-    found.push(`${counted(run.quorum.ghosts, "stale server ID")}, expected ${ghosts}`);
+    found.push(`${plural(run.quorum.ghosts, "stale server ID")}, expected ${ghosts}`);
   if (clusters !== undefined && run.clusters !== clusters)
-    found.push(`${counted(run.clusters, "cluster")}, expected ${clusters}`);
+    found.push(`${plural(run.clusters, "cluster")}, expected ${clusters}`);
   for (const { failed, atUs, line } of run.checkpoints)
     for (const what of failed) found.push(`at ${atUs / 1e6} s${line === undefined ? "" : ` (line ${line})`}: ${what}`);
   if (run.gaveUp) found.push("a step's condition was not met in time, so the rest of the schedule was skipped");
@@ -59,7 +59,7 @@ export function quantile(values: readonly number[], q: number): number {
 export function broken(run: Run): string[] {
   const found = run.violations.map(({ checker, text }) => `${checker}: ${text}`);
   if (run.ackedLost > 0)
-    found.push(`${counted(run.ackedLost, "acknowledged write is", "acknowledged writes are")} lost`);
+    found.push(`${plural(run.ackedLost, "acknowledged write is", "acknowledged writes are")} lost`);
   if (violatesLiveness(run)) found.push("liveness: no leader was elected after all faults ended");
   return found;
 }

@@ -1,12 +1,12 @@
 /** The verdict of a run, and what an operator can do. */
 import { type Header, logEnd, nodeStatus, type RaftNode, type Servers, termAt } from "@ovnha/raft";
 import { majority } from "@ovnha/raft/internal";
+import { plural } from "@ovnha/client/util/plural";
 import { NO_RECOVERY, type MemberEnd, type Run } from "./trace.ts";
 import { usableLeader } from "../world/conditions.ts";
 import type { Host } from "../world/host.ts";
 import type { Server } from "../world/server.ts";
 import type { World } from "../world/world.ts";
-import { counted } from "../plural.ts";
 
 export type Judgement = Pick<
   Run,
@@ -58,7 +58,7 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
   if (ackedLost > 0)
     return {
       word: "violation",
-      text: `${counted(ackedLost, "acknowledged write is", "acknowledged writes are")} lost`,
+      text: `${plural(ackedLost, "acknowledged write is", "acknowledged writes are")} lost`,
       recovery: rebuildAdvice(world),
     };
   if (violations.length > 0)
@@ -72,7 +72,7 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
   if (lead === undefined && returning < needed)
     return {
       word: "permanent",
-      text: `the quorum is permanently lost: it needs ${needed} of ${counted(configured, "configured server")}, but ${returning === 0 ? "none still exists" : `only ${counted(returning, "still exists", "still exist")}`}`,
+      text: `the quorum is permanently lost: it needs ${needed} of ${plural(configured, "configured server")}, but ${returning === 0 ? "none still exists" : `only ${plural(returning, "still exists", "still exist")}`}`,
       recovery: rebuildAdvice(world),
     };
   if (lead === undefined)
@@ -80,7 +80,7 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
       word: "outage",
       text: isDeadlocked(world)
         ? "no leader at the end: the election is deadlocked between different OVS versions"
-        : `no leader at the end: ${quorum.alive} of ${counted(configured, "configured server")} ${quorum.alive === 1 ? "is" : "are"} running, and the quorum is ${needed}`,
+        : `no leader at the end: ${quorum.alive} of ${plural(configured, "configured server")} ${quorum.alive === 1 ? "is" : "are"} running, and the quorum is ${needed}`,
       recovery: recoveryOf(world, lead),
     };
   if (world.clients.outages.length === 0 && world.scenario.clients.every(({ kind }) => kind !== "writer")) {

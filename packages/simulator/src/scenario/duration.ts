@@ -1,5 +1,5 @@
 /** Durations as scenario files have them. */
-import { parseDuration } from "@ovnha/cluster/internal/core";
+import { parseDuration } from "@ovnha/client/util/quantities";
 
 /** `90000` to `90s`, in the largest unit that leaves no fraction. */
 export function formatDuration(ms: number): string {

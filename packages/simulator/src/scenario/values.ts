@@ -1,5 +1,5 @@
 /** The kinds of values in scenario files: durations, rates, distributions, members and conditions. */
-import { parseDuration, parseSize } from "@ovnha/cluster/internal/core";
+import { parseDuration, parseSize } from "@ovnha/client/util/quantities";
 import { profileOf } from "@ovnha/raft";
 import { formatDuration } from "./duration.ts";
 import { choice, type Field, isObject, keyed, number, object, shown, text } from "./fields.ts";

@@ -1,5 +1,5 @@
 /** Compares two releases, timers or cluster sizes under the same schedule. Each seed has the same random numbers in both. */
-import { parseDuration } from "@ovnha/cluster/internal/core";
+import { parseDuration } from "@ovnha/client/util/quantities";
 import { profileOf } from "@ovnha/raft";
 import { BEHAVIOUR_NAMES } from "@ovnha/raft/internal";
 import { ScenarioError } from "../scenario/error.ts";

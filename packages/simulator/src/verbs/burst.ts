@@ -1,12 +1,12 @@
+import { plural } from "@ovnha/client/util/plural";
 import { keyed, number } from "../scenario/fields.ts";
 import type { Verb } from "./verb.ts";
-import { counted } from "../plural.ts";
 
 export const burst: Verb<"burst", { readonly count: number }> = {
   name: "burst",
   about: "sends the given number of writes at once",
   keys: { count: keyed("burst", number(1, 100_000, "integer")) },
-  says: ({ count }) => `${counted(count, "write")} at once`,
+  says: ({ count }) => `${plural(count, "write")} at once`,
   simulate: {
     world: (world, params, { tell }) => {
       tell(burst.says(params));

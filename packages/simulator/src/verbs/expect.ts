@@ -1,3 +1,4 @@
+import { plural } from "@ovnha/client/util/plural";
 import { count, flag, keyed, object, optional } from "../scenario/fields.ts";
 import type { Target } from "../scenario/types.ts";
 import { member } from "../scenario/values.ts";
@@ -5,7 +6,6 @@ import type { Checkpoint } from "../run/trace.ts";
 import { holds, leaderOf, usableLeader } from "../world/conditions.ts";
 import type { World } from "../world/world.ts";
 import type { Verb } from "./verb.ts";
-import { counted } from "../plural.ts";
 
 /** What must be true at this time. Absent properties are not checked. */
 type Expected = {
@@ -47,9 +47,9 @@ function checkpoint(world: World, expected: Expected, line: number | undefined):
   if (expected.leader !== undefined && expected.leader !== (leader !== undefined))
     failed.push(leader === undefined ? "there is no leader" : "there is a leader, expected none");
   if (expected.configured !== undefined && expected.configured !== configured)
-    failed.push(`${counted(configured, "server is", "servers are")} configured, expected ${expected.configured}`);
+    failed.push(`${plural(configured, "server is", "servers are")} configured, expected ${expected.configured}`);
   if (expected.clusters !== undefined && expected.clusters !== clusters)
-    failed.push(`found ${counted(clusters, "cluster")}, expected ${expected.clusters}`);
+    failed.push(`found ${plural(clusters, "cluster")}, expected ${expected.clusters}`);
   if (expected.connected !== undefined && !holds(world, { is: "connected", target: expected.connected }))
     failed.push(`${expected.connected} is not connected`);
   return {

@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { BackupError } from "../../error.ts";
 import { checkOptions } from "../../safety.ts";
 import { ioError } from "../../store/edge/io-error.ts";

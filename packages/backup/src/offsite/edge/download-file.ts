@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { readStreamState } from "../../catalogue/edge/streams.ts";
 import { type CatalogueEntry, continuousEntry, type ManifestEntry, manifestEntry } from "../../catalogue/entry.ts";
 import { BackupError } from "../../error.ts";

@@ -1,5 +1,5 @@
 /** A bucket in Amazon S3 or a compatible store. */
-import { Routes } from "../../http/edge/routes.ts";
+import { Routes } from "@ovnha/client/util/http/edge/routes";
 import { type Bucket, type ListedObject, type ObjectBody, tooManyObjects } from "../bucket.ts";
 import { refusalError, systemCodeOf } from "../s3-errors.ts";
 import { s3Settings } from "../s3-settings.ts";

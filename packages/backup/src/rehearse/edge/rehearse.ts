@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type DatabaseContent, type DbFile, flatten } from "@ovnha/dbfile";
 import { parseSchema } from "@ovnha/client/core";
 import type { Json } from "@ovnha/client";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { BackupError } from "../../error.ts";
 import { persistentColumns } from "../../take/rows.ts";
 import { Comparison, type Difference, isSame } from "../../verify/comparison.ts";

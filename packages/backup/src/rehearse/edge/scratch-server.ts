@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { localRunner, type Runner, RunnerError } from "@ovnha/runner";
 import { BackupError } from "../../error.ts";
 import { RowSession } from "../../take/edge/row-session.ts";

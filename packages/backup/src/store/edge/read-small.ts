@@ -1,6 +1,6 @@
 /** Reads manifests and marks. Every user who can write to the folder of the backups can replace them. */
 import { stat } from "node:fs/promises";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { BackupError } from "../../error.ts";
 import { storedPieces } from "./stored.ts";
 

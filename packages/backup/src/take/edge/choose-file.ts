@@ -1,6 +1,6 @@
 /** Chooses the database file that a backup is read from, and finds out which of its entries are committed. */
 import { type Inspection, inspect, rank, type RankedFile } from "@ovnha/dbfile";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { entryCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import type { StreamState } from "../../store/stream-state.ts";

@@ -1,7 +1,7 @@
 /** Reads one database from the best member of a cluster into a file that has a temporary name. */
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import type { ServerRow } from "@ovnha/cluster";
 import { type Json, OvsdbError } from "@ovnha/client";
 import { parseSchema, stringifyJson } from "@ovnha/client/core";

@@ -1,6 +1,7 @@
 /** One connection to one server. Whole tables are read from it row by row, in memory that does not grow with them. */
 import { ClusterError, type ServerRow } from "@ovnha/cluster";
-import { formatDuration, selectServer } from "@ovnha/cluster/internal/core";
+import { selectServer } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { isUuid, type JsonObject, type RowSink } from "@ovnha/client/core";
 import { type Json, openSession, OvsdbError, type RawSession, type TlsSource } from "@ovnha/client";
 import { type Dialer, socketDialer } from "@ovnha/client/transport";

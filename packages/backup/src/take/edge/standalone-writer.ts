@@ -4,7 +4,7 @@ import { createHash, type Hash } from "node:crypto";
 import { closeSync, fchmodSync, fsync, openSync, writeSync } from "node:fs";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { BackupError } from "../../error.ts";
 import { headRoom, standaloneHead } from "../head.ts";
 import { ioError } from "../../store/edge/io-error.ts";

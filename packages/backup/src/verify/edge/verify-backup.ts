@@ -4,7 +4,7 @@ import { checkContent, type ContentFault } from "@ovnha/dbfile/core";
 import type { DatabaseSchema } from "@ovnha/client/core";
 import { stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { rowCount } from "../../counts.ts";
 import { BackupError } from "../../error.ts";
 import { readContinuousEntry, readStreamState } from "../../catalogue/edge/streams.ts";

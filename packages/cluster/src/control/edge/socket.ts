@@ -6,6 +6,7 @@ import { OvsdbError, openSession, type RawSession, TimeoutError, TransportError 
 import { socketDialer } from "@ovnha/client/transport";
 import { ownClock } from "@ovnha/runner/internal";
 import { followAbort, unfollowAbort } from "@ovnha/client/util/abort";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { Control } from "../control.ts";
 import {
@@ -17,7 +18,6 @@ import {
   withoutLineFeed,
 } from "../types.ts";
 import { ClusterError } from "../../error.ts";
-import { formatDuration } from "../../input/quantities.ts";
 
 /** `sun_path` of sockaddr_un has 108 bytes, the last of which is NUL (unix(7)). */
 const PATH_BYTES_MAX = 107;

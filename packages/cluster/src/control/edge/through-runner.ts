@@ -1,5 +1,6 @@
 /** The control protocol through `ovs-appctl` in a pod, over ssh, or on this machine as another user. */
 import { type Runner, RunnerError, type RunResult } from "@ovnha/runner";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { Control } from "../control.ts";
 import { NOT_RESPONDING, queueIsFull, refusalOf, unanswered } from "../errors.ts";
 import { endingOf, lastWords, noAnswerReason, QUEUE_IS_FULL } from "../tool-failure.ts";
@@ -13,7 +14,6 @@ import {
   withoutLineFeed,
 } from "../types.ts";
 import { ClusterError } from "../../error.ts";
-import { formatDuration } from "../../input/quantities.ts";
 
 export type ThroughRunnerOptions = {
   /** The program and its first arguments, such as `["sudo", "ovs-appctl"]`. Default: `["ovs-appctl"]`. */

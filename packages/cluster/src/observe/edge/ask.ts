@@ -13,6 +13,7 @@ import {
 import type { Dialer } from "@ovnha/client/transport";
 import { RunnerError } from "@ovnha/runner";
 import { ownClock } from "@ovnha/runner/internal";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import type { Control } from "../../control/control.ts";
 import { ClusterError, type ClusterErrorCode, type NoAnswerReason } from "../../error.ts";
 import { DATABASE_OF, databaseName, remotesHere, type Target } from "../../site/targets.ts";
@@ -22,7 +23,6 @@ import type { Answer, AnswerError, MemberObservation, ServerRow } from "../types
 import { noAnswerReason } from "../../control/tool-failure.ts";
 import { socketReason, unixctl } from "../../control/edge/socket.ts";
 import { unixctlThrough } from "../../control/edge/through-runner.ts";
-import { formatDuration } from "../../input/quantities.ts";
 import { unlessRaftPort } from "./raft-port.ts";
 
 export type AskOptions = {

@@ -1,5 +1,5 @@
 /** Finds out which peers cause some lines of a log, and at which intervals. */
-import { formatDuration } from "../../input/quantities.ts";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import type { Line } from "../log-lines.ts";
 
 export type Peer = {

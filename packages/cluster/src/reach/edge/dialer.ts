@@ -9,7 +9,7 @@ import {
   socketDialer,
   streamDialer,
 } from "@ovnha/client/transport";
-import { formatDuration } from "../../input/quantities.ts";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { clientRemote, portOf, socketOf } from "../../site/client-remote.ts";
 import type { DatabaseKey } from "../../site/profile.ts";
 import type { Site, SiteMember } from "../../site/site.ts";

@@ -1,9 +1,9 @@
 /** Asks a server with `ovsdb-client`, where a runner runs. */
 import type { Json } from "@ovnha/client";
 import type { Runner } from "@ovnha/runner";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { endingOf, lastWords, noAnswerReason } from "../../control/tool-failure.ts";
 import { ClusterError } from "../../error.ts";
-import { formatDuration } from "../../input/quantities.ts";
 
 export type QueryOptions = {
   /** For the server's answer, in ms. The way to its host may take 10 s more. */

@@ -5,7 +5,7 @@ import { homedir } from "node:os";
 import { join, normalize, resolve } from "node:path";
 import { textOfBytes, withUnixLines } from "@ovnha/client/util/text";
 import { archiveOf } from "@ovnha/dbfile/internal";
-import { shellWord } from "@ovnha/client/internal";
+import { shellWord } from "@ovnha/client/util/shell-word";
 import { ClusterError } from "../../error.ts";
 import { parseSite } from "../parse.ts";
 import type { Site } from "../site.ts";

@@ -1,6 +1,7 @@
 /** From what was read to an examination. */
 import type { FoundNotice } from "@ovnha/cluster/core";
-import { formatDuration, noticesOf, type Site } from "@ovnha/cluster/internal/core";
+import { noticesOf, type Site } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import {
   advised,
   diagnose,

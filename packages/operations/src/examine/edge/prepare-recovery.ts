@@ -1,9 +1,10 @@
 /** Finds out what `recover` is to do now: a new plan from what is there, the rest of the last one, or an undo. */
 import { setTimeout as pause } from "node:timers/promises";
 import { assess, ClusterError } from "@ovnha/cluster/core";
-import { formatDuration, type Site } from "@ovnha/cluster/internal/core";
+import { type Site } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { canCommit } from "@ovnha/cluster/internal";
-import { withRemedy } from "@ovnha/client/internal";
 import { withChartBackups } from "../../memory/edge/chart-backups.ts";
 import { withOffsiteBackups } from "../../memory/edge/offsite.ts";
 import { withRescuedBackups } from "../../memory/edge/rescued.ts";

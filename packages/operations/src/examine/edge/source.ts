@@ -1,5 +1,5 @@
 /** Something that an examination reads besides the members. It may be slow, hang or fail, and must never hold up the rest. */
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 
 export type Reading<T> = { readonly isUp: boolean; readonly value?: T };
 

@@ -1,5 +1,5 @@
 /** Shows that the old cluster works again after the undo of a restore. */
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Plan } from "../../plan/plan.ts";
 import type { PlanState } from "../../plan/progress.ts";

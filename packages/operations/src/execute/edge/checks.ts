@@ -1,7 +1,7 @@
 /** Whether the conditions of a plan hold that are asked at hosts and servers. The watcher judges the others. */
 import { digestFile } from "@ovnha/backup/internal";
-import { formatBytes } from "@ovnha/client/internal";
-import { plural } from "../../plan/plural.ts";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
+import { plural } from "@ovnha/client/util/plural";
 import { hasQuorum, isWorking, type ServerFacts } from "../../plan/server.ts";
 import type { Check, ServerRef } from "../../plan/step.ts";
 import { clientRows } from "../../survey/client-rows.ts";

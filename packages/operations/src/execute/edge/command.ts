@@ -1,5 +1,5 @@
 /** One command of a step, at its place. If it fails, the error says how much of it may have taken effect. */
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { RunnerError, type RunResult } from "@ovnha/runner";
 import { BackupError } from "@ovnha/backup";
 import { signHolds } from "@ovnha/cluster/internal";

@@ -14,13 +14,13 @@ import {
   joinCluster,
   openDbFile,
 } from "@ovnha/dbfile";
+import { plural } from "@ovnha/client/util/plural";
 import type { PlanError } from "../../plan/error.ts";
 import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { hashOf, rowsIn } from "../../plan/places.ts";
 import type { Action, ExpectedContent } from "../../plan/step.ts";
 import type { Facts } from "../../plan/journal.ts";
 import { createRebuiltFiles, digestFile, ioError, rebuiltComment, storedPieces } from "@ovnha/backup/internal";
-import { plural } from "../../plan/plural.ts";
 import { unreadable } from "../../survey/edge/source.ts";
 import { describeSettings } from "../../plan/server-settings.ts";
 import { keepSettings } from "./keep-settings.ts";

@@ -1,7 +1,7 @@
 /** Takes the backup at the end of a restore or a replacement, and decides whether it is marked as verified. */
 import { verifyBackup } from "@ovnha/backup";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import type { Action } from "../../plan/step.ts";
 import { countIn, findRowLoss } from "../proof/restored-rows.ts";
 import { MissingRowsError } from "../step-errors.ts";

@@ -4,7 +4,8 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Observation } from "@ovnha/cluster/core";
-import { formatDuration, HERE } from "@ovnha/cluster/internal/core";
+import { HERE } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { Host } from "@ovnha/backup/internal";
 import { type Runner, RunnerError } from "@ovnha/runner";
 import { memberOf } from "../../plan/site.ts";

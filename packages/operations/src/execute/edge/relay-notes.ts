@@ -1,8 +1,8 @@
 /** Reports whether the relays serve a database again after a repair. Their clients get no updates until then. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { DatabaseKey, SiteMember } from "@ovnha/cluster/internal/core";
+import { plural } from "@ovnha/client/util/plural";
 import type { Plan } from "../../plan/plan.ts";
-import { plural } from "../../plan/plural.ts";
 import { serverRef } from "../../plan/server.ts";
 import { type Places, placesOf } from "../../survey/edge/places.ts";
 import { askServer, callServer } from "../../survey/edge/servers.ts";

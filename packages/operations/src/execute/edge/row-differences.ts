@@ -1,6 +1,6 @@
 /** Compares every value of two database files. */
 import { compareRows } from "@ovnha/dbfile/internal";
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import type { RowCounts } from "../proof/restored-rows.ts";
 
 type FileComparison = {

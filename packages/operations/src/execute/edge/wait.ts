@@ -1,5 +1,5 @@
 /** Checks of a step: asked at hosts and servers, and judged by observations. */
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Check, isObserved, type Step } from "../../plan/step.ts";
 import { firstFailure, type HostCheck } from "./checks.ts";

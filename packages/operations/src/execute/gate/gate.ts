@@ -3,10 +3,11 @@
  * keeps a majority without the member. It compares two observations: the first shows where the log ended, the second that all
  * members have acknowledged the log up to there.
  */
-import { formatDuration, lineOf, nameOf, SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/internal/core";
+import { lineOf, nameOf, SETTLE_TIMERS, soundElapsedBetween } from "@ovnha/cluster/internal/core";
+import { plural } from "@ovnha/client/util/plural";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import type { ClusterStatus, Observation } from "@ovnha/cluster/core";
 import { releaseOf, splitByPreVote } from "@ovnha/cluster/internal";
-import { plural } from "../../plan/plural.ts";
 import { checkAccepted, CRASHING, keepsQuorum, mayAccept, objectionsOf } from "../../survey/accepted-warnings.ts";
 import { whyNeeded, whyNoCluster } from "../../survey/unclustered.ts";
 import { whyCrashing, whyNotBack } from "./coming-back.ts";

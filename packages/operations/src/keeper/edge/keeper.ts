@@ -3,7 +3,7 @@ import type { FoundNotice } from "@ovnha/cluster/core";
 import { elapsedBetween, type Site } from "@ovnha/cluster/internal/core";
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
 import { withWorkloads } from "@ovnha/cluster";
-import { withRemedy } from "@ovnha/client/internal";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { hasUnconfirmedFinding } from "../../examine/edge/examine.ts";
 import { rehearseInSurvey } from "../../execute/edge/rehearse-survey.ts";
 import type { Progress } from "../../execute/edge/run.ts";

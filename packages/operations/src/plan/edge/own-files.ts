@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { lstat, mkdir, open, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
-import { formatBytes } from "@ovnha/client/internal";
+import { formatBytes } from "@ovnha/client/util/format-bytes";
 import { PlanError } from "../error.ts";
 import { commandText } from "../text.ts";
 import { checkPath, followLink, ioError, type PathPart, pathParts, type Trusted } from "@ovnha/backup/internal";

@@ -1,5 +1,5 @@
 /** Shows both sides of a question: the clusters with their sizes and last writes, and the rows that only one side has. */
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { clustersOf } from "../../survey/clusters.ts";
 import { namesOf, STANDALONE } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";

@@ -2,8 +2,8 @@
 import type { Advice } from "@ovnha/cluster/core";
 import { DATABASE_KEYS } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, ovnha, type Sentences } from "@ovnha/cluster/internal";
+import { plural } from "@ovnha/client/util/plural";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { plural } from "../../plan/plural.ts";
 import type { Decision } from "../../steps/decision.ts";
 import type { Survey } from "../../survey/survey.ts";
 import { clientRows } from "../../survey/client-rows.ts";

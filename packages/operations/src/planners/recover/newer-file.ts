@@ -1,6 +1,6 @@
 /** Finds a file with committed entries that the rest of the cluster lacks. A start would overwrite them, and a new file hide them. */
 import { ovnha, type Sentences } from "@ovnha/cluster/internal";
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { sharedUntil } from "../../survey/file-conditions.ts";
 import { backupWithLostEntries } from "../../survey/lost-entries.ts";
 import type { Server } from "../../survey/server.ts";

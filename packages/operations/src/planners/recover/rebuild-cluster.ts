@@ -1,11 +1,11 @@
 /** Creates a new cluster from the newest data, if too few usable files are left for a quorum. See ovsdb(7). */
+import { plural } from "@ovnha/client/util/plural";
 import { requireStart } from "./member-repair.ts";
 import type { Advice } from "@ovnha/cluster/core";
 import { HERE } from "@ovnha/cluster/internal/core";
 import { adviceOf, advised, joinSentences, ovnha } from "@ovnha/cluster/internal";
 import { tooFewServers } from "../../plan/obstacles.ts";
 import type { PlanFinding } from "../../plan/plan.ts";
-import { plural } from "../../plan/plural.ts";
 import { unfinishedRecords } from "../../plan/record.ts";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { withoutBackup } from "../neutron.ts";

@@ -1,7 +1,7 @@
 /** Turns a copy that a plan may not leave behind into a question for the operator. */
 import type { Advice } from "@ovnha/cluster/core";
 import { advised, joinSentences, ovnha, type Sentences } from "@ovnha/cluster/internal";
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import type { Question } from "../../steps/decision.ts";
 import { namesOf } from "../../survey/server.ts";
 import type { Situation } from "../../survey/situation.ts";

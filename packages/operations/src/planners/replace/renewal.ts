@@ -1,7 +1,7 @@
 /** Whether one member may get a new file, by the rules of a recovery, and what the others must do for that. */
 import { majorityOf, type SiteMember } from "@ovnha/cluster/internal/core";
 import { adviceOf, ovnha } from "@ovnha/cluster/internal";
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { commandText } from "../../plan/text.ts";
 import { type Decision, NO_CHANGES, NO_DISCARD, NO_REPORT } from "../../steps/decision.ts";
 import { judgeOther } from "../../survey/clusters.ts";

@@ -1,5 +1,5 @@
 /** Whether the members have newer rows than the source. As in a rebuild, a later cluster ranks first, and then the log index. */
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { hostFacts, type RestoreFacts, type RowReference, type SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import type { Findings } from "../findings.ts";

@@ -1,5 +1,5 @@
 /** Judges whether the cluster may be restored now. */
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { CONVERT_TO_CLUSTER } from "../../survey/unclustered.ts";
 import { DATABASE_NAMES, type DatabaseKey } from "@ovnha/cluster/internal/core";
 import { isWorking } from "../../plan/server.ts";

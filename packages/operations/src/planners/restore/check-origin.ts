@@ -1,6 +1,6 @@
 /** Whether a source belongs to this site, and whether the two databases fit together afterwards. */
 import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import type { SourceFacts } from "../../survey/facts.ts";
 import { Lineage } from "../../survey/lineage.ts";
 import { sharesAddress } from "../../survey/server.ts";

@@ -1,6 +1,6 @@
 /** Whether a source has far fewer rows than what it would replace. */
 import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
-import { plural } from "../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { withoutLearnedTables } from "../../survey/client-rows.ts";
 import type { RestoreFacts, RowReference, SourceFacts } from "../../survey/facts.ts";
 import type { Findings } from "../findings.ts";

@@ -1,8 +1,8 @@
 /** The restore of a whole cluster: every member gets a file of a new cluster with the rows of the source. */
 import { DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
+import { plural } from "@ovnha/client/util/plural";
 import { PLAN_VERSION, type Plan, type PlanFinding, type RestorePlan } from "../../plan/plan.ts";
 import { withSiteFileHints } from "../../plan/site-file-advice.ts";
-import { plural } from "../../plan/plural.ts";
 import { checkOptions } from "../../safety.ts";
 import { hadFiles, type RestoreFacts, type SourceFacts } from "../../survey/facts.ts";
 import { relayWarnings, withoutRelays } from "../../survey/relays.ts";

@@ -1,6 +1,6 @@
 /** Evaluates the backups of one installation. Only those that hold the data of the running clusters count. */
 import { backupReachOf, bytesToStartFile, type RemoteCatalogue, SiteCatalogue } from "@ovnha/backup/internal";
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { BACKUP_LAG_S, doubtText } from "@ovnha/cluster/internal";
 import { backupAgeMaxMs } from "../../examine/backup-age.ts";
 import type { CheckFacts, Installation, RunningCluster, ServiceFiles, Status, Statuses } from "./facts.ts";

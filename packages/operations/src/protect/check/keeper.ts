@@ -1,5 +1,6 @@
 /** Evaluates the keeper of one installation: whether it works, and whether it would restore a wiped site. */
-import { DATABASE_NAMES, formatDuration, type SiteMember } from "@ovnha/cluster/internal/core";
+import { DATABASE_NAMES, type SiteMember } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { isKeeperSilent } from "@ovnha/cluster/internal";
 import { ACTIONS } from "../../keeper/actions.ts";
 import { attemptsToday, DAY_MS, KEYS } from "../../keeper/attempts.ts";

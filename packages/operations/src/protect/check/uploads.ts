@@ -1,6 +1,6 @@
 /** Evaluates the off-site copy from the uploaders' records, so the check itself needs no keys. */
 import type { UploadLag } from "@ovnha/backup/internal";
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { isUploadLate } from "@ovnha/cluster/internal";
 import { failing, type Status, unknown, working } from "./facts.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the weaknesses of a protection that works as it was set up. They do not change the state. */
 import { VERSION } from "@ovnha/backup/internal";
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import type { Installation } from "./facts.ts";
 import type { ProtectionCheck } from "./types.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { checkDirectories } from "@ovnha/backup";
 import { observe } from "@ovnha/cluster";
 import { databasesOf, type Site } from "@ovnha/cluster/internal/core";
-import { withRemedy } from "@ovnha/client/internal";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { KEY_FILE, KEY_FILE_VARIABLE } from "@ovnha/backup/internal";
 import { type ClusterDoubt, doubtText } from "@ovnha/cluster/internal";
 import { findClusterDoubts } from "../../memory/edge/identity.ts";

@@ -4,6 +4,7 @@ import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type CountedRows, countRows, DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
 import { archiveOf } from "@ovnha/dbfile/internal";
+import { plural } from "@ovnha/client/util/plural";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
 import { type BackupError, type Manifest, verifyBackup } from "@ovnha/backup";
@@ -23,7 +24,6 @@ import {
   syncedDamage,
   verifiedName,
 } from "@ovnha/backup/internal";
-import { plural } from "../../plan/plural.ts";
 import { checkOptions } from "../../safety.ts";
 import type { SourceFacts } from "../facts.ts";
 import { readNeutronFacts } from "./neutron-keys.ts";

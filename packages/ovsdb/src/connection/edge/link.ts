@@ -2,7 +2,7 @@
 import type { Socket } from "node:net";
 import { getHeapStatistics } from "node:v8";
 import { LimitError, OvsdbError, ProtocolError, TransportError } from "../../error/index.ts";
-import { formatBytes } from "../../error/format-bytes.ts";
+import { formatBytes } from "../../util/format-bytes.ts";
 import { FrameReader } from "../../wire/frame-reader.ts";
 import type { ReaderLimits } from "../../wire/frame-limits.ts";
 import type { RowSink } from "../../wire/message-spine.ts";

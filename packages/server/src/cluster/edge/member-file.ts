@@ -15,7 +15,7 @@ import { dirname } from "node:path";
 import { parseRecordHeader } from "@ovnha/dbfile/internal/core";
 import { type Json, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { decodeHeader, decodeRecord, type DiskImage, encodeHeader, encodeRecord, type LogRecord } from "@ovnha/raft";
-import { shellWord } from "@ovnha/client/internal";
+import { shellWord } from "@ovnha/client/util/shell-word";
 import { lockFile } from "../../file/edge/lock.ts";
 import { createAnew, sha1Hex, syncFolder, warnTorn, writeRecord } from "../../file/edge/record.ts";
 import type { Disk, OpenFile } from "./disk.ts";

@@ -1,5 +1,5 @@
 /** The cluster at one moment: what happens and why, its votes, its logs, and what can be done to it. */
-import { counted } from "../../plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import type { VNode } from "preact";
 import { clock } from "../../picture/story.ts";
 import type { Moment } from "../moment.ts";
@@ -84,7 +84,7 @@ function votesView({ cause: { voters, reachable, needed } }: Moment): VNode {
   });
   const columns = { gridTemplateColumns: `repeat(${boxes.length},minmax(0,64px))` };
   const bracket = { gridColumn: `1 / span ${Math.min(needed, boxes.length)}` };
-  const label = `${reachable} of ${counted(voters.length, "voter")} reachable; a write needs ${needed}`;
+  const label = `${reachable} of ${plural(voters.length, "voter")} reachable; a write needs ${needed}`;
   return h(
     "div",
     { id: "votes", style: columns, role: "img", "aria-label": label },

@@ -1,12 +1,12 @@
 /** A heat map as a table whose cells can be played. */
 import type { VNode } from "preact";
+import { plural } from "@ovnha/client/util/plural";
 import { linesOf, MAP_WORDS, mapTitle, sentences } from "../../picture/heat-map.ts";
 import { type HeatMap, type MapCell, timeText } from "../../plan/heat-map.ts";
 import { whatIf } from "../../plan/what-if.ts";
 import { writeScenario } from "../../scenario/file.ts";
 import { h } from "./parts.ts";
 import type { Session } from "./session.ts";
-import { counted } from "../../plural.ts";
 
 export function mapView(session: Session, map: HeatMap): VNode {
   const { waits, downsMs, cells, seeds } = map;
@@ -32,7 +32,7 @@ export function mapView(session: Session, map: HeatMap): VNode {
   });
   const fewest = Math.min(...cells.map((cell) => cell.seeds));
   const partly =
-    fewest < seeds ? ` The simulation was interrupted, so some cells have only ${counted(fewest, "run")}.` : "";
+    fewest < seeds ? ` The simulation was interrupted, so some cells have only ${plural(fewest, "run")}.` : "";
   const used = Object.entries(MAP_WORDS).filter(([word]) => cells.some((cell) => cell.word === word));
   // JSON has turned the undefined members of this list into null.
   const enoughMs = map.enoughMs.map((ms) => ms ?? undefined);
@@ -43,7 +43,7 @@ export function mapView(session: Session, map: HeatMap): VNode {
     h(
       "p",
       null,
-      `${mapTitle(map)}. Each cell shows the worst of ${counted(seeds, "run")}.${partly} Select a cell to play it.`,
+      `${mapTitle(map)}. Each cell shows the worst of ${plural(seeds, "run")}.${partly} Select a cell to play it.`,
     ),
     h(
       "div",

@@ -1,12 +1,12 @@
 /** The opening question: the choices, the verdict, the wait that is enough, and the band of other seeds. */
 import { DEFAULT_VERSION } from "@ovnha/raft/internal";
 import type { VNode } from "preact";
+import { plural } from "@ovnha/client/util/plural";
 import { shortSeconds } from "../../picture/heat-map.ts";
 import type { Choices } from "../story.ts";
 import { BAND_SEEDS } from "./background.ts";
 import { button, h, type Option, select } from "./parts.ts";
 import type { Session, Shown } from "./session.ts";
-import { counted } from "../../plural.ts";
 
 const timeText = (ms: unknown): string => `${Number(ms) / 1000} s`;
 const times = (...seconds: number[]): Option<number>[] => seconds.map((each) => [each * 1000, `${each} s`]);
@@ -156,7 +156,7 @@ function bandView(session: Session, { story }: Shown): VNode {
     mostMs > 0 && rank(worst?.word ?? "") <= rank("outage") ? ` The longest outage per run is ${span}.` : "";
   const none = isBandDone ? "Other runs take too long to compute." : "Running …";
   const text = worst
-    ? `Of ${counted(band.length, "run")} with different random timing, writes ${counts.join(", ")}.${duration} `
+    ? `Of ${plural(band.length, "run")} with different random timing, writes ${counts.join(", ")}.${duration} `
     : none;
   const showWorst = (): void => session.show({ ...story, seed: worst?.seed ?? story.seed });
   return h(

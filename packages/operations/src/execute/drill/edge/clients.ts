@@ -1,5 +1,5 @@
 /** The clients of one database during one step of a drill: a writer that follows the leader, and a reader on any member. */
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/client";

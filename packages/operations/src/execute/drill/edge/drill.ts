@@ -1,7 +1,7 @@
 /** Executes the plan of a drill, and measures each step with real clients. */
 import { dialerOf, tlsOf } from "@ovnha/cluster/internal";
 import { ClusterError } from "@ovnha/cluster/core";
-import { withRemedy } from "@ovnha/client/internal";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { checkOptions } from "../../../safety.ts";
 import { execute } from "../../edge/execute.ts";
 import type { ExecuteOptions } from "../../edge/run.ts";

@@ -19,7 +19,7 @@ import {
   endedByConversion,
   kubectlGet,
 } from "@ovnha/cluster/internal";
-import { withRemedy } from "@ovnha/client/internal";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { EARLY_CONVERSION } from "../../../survey/accepted-warnings.ts";
 import type { Places } from "../../../survey/edge/places.ts";
 import { readStarts } from "../../lock/edge/starts.ts";

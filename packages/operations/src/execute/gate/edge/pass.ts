@@ -2,16 +2,10 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { observe } from "@ovnha/cluster";
 import { ClusterError, type Health, type History, type Observation, track, type Verdict } from "@ovnha/cluster/core";
-import {
-  DATABASE_NAMES,
-  databaseName,
-  databasesOf,
-  emptyHistory,
-  formatDuration,
-  type Site,
-} from "@ovnha/cluster/internal/core";
+import { DATABASE_NAMES, databaseName, databasesOf, emptyHistory, type Site } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
+import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { ServerNames } from "@ovnha/cluster/internal";
-import { withRemedy } from "@ovnha/client/internal";
 import { checkOptions } from "../../../safety.ts";
 import { placesOf } from "../../../survey/edge/places.ts";
 import { HOLD_MS_MAX } from "../../lock/claim.ts";

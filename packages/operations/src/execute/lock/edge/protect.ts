@@ -8,7 +8,7 @@
 import { tlsOf } from "@ovnha/cluster/internal";
 import { ClusterError } from "@ovnha/cluster/core";
 import { DATABASE_NAMES, majorityOf, type Site } from "@ovnha/cluster/internal/core";
-import { plural } from "../../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import type { Claim } from "../claim.ts";
 import { Claims } from "./claims.ts";
 import { countMembers, listFolders, type ListOptions } from "./folder.ts";

@@ -1,5 +1,5 @@
 /** Compares the content of members by hashes that were taken at the same transaction. */
-import { formatDuration } from "@ovnha/cluster/internal/core";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { createHash } from "node:crypto";
 import { BatchedSnapshot, type OnRow, RowSession, UuidList } from "@ovnha/backup/internal";
 import type { TlsSource } from "@ovnha/client";

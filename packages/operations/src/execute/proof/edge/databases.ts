@@ -1,7 +1,7 @@
 /** Proofs that ask the databases. Each returns its note, or throws the reason why it does not hold yet. */
 import { randomUUID } from "node:crypto";
 import type { Json } from "@ovnha/client";
-import { plural } from "../../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { globalRowIn } from "../../../survey/edge/northd.ts";
 import { lookTogether } from "../../edge/checks.ts";
 import type { Context } from "../../edge/context.ts";

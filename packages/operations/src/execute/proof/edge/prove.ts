@@ -1,7 +1,8 @@
 /** Tries a proof until it succeeds or its time is over. */
 import { setTimeout as pause } from "node:timers/promises";
+import { formatDuration } from "@ovnha/client/util/quantities";
 import { PlanError } from "../../../plan/error.ts";
-import { formatDuration, HERE } from "@ovnha/cluster/internal/core";
+import { HERE } from "@ovnha/cluster/internal/core";
 import type { Context } from "../../edge/context.ts";
 import { pauseAfter } from "../../edge/wait.ts";
 import { MissingRowsError } from "../../step-errors.ts";

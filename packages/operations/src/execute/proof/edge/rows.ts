@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { DATABASE_NAMES } from "@ovnha/cluster/internal/core";
 import { z } from "zod";
-import { plural } from "../../../plan/plural.ts";
+import { plural } from "@ovnha/client/util/plural";
 import { hasQuorum } from "../../../plan/server.ts";
 import { memberOf } from "../../../plan/site.ts";
 import type { FactRef, ServerRef } from "../../../plan/step.ts";

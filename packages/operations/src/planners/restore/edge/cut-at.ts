@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { covers } from "@ovnha/backup/internal";
 import { flatten } from "@ovnha/dbfile";
+import { plural } from "@ovnha/client/util/plural";
 import { PlanError } from "../../../plan/error.ts";
-import { plural } from "../../../plan/plural.ts";
 import { type Absence, mayHaveBeenAbsent } from "../../../survey/absences.ts";
 import { type OpenedFile, stateAt, transactionsOf } from "../../../survey/edge/member-logs.ts";
 import { addressesBeside, readSource } from "../../../survey/edge/source.ts";

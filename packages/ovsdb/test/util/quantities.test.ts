@@ -1,6 +1,6 @@
-import { nearestWord } from "@ovnha/client/util/nearest-word";
+import { nearestWord } from "../../src/util/nearest-word.ts";
 import { expect, test } from "vitest";
-import { parseDuration, parseSize } from "../../src/input/quantities.ts";
+import { parseDuration, parseSize } from "../../src/util/quantities.ts";
 
 test.each([
   ["250us", 0.25],
