@@ -12,8 +12,8 @@ export function writer(stream: Output): (text: string) => void {
   return (text) => void stream.write(visible(text));
 }
 
-// Bold, dim, and the foreground colours, with their ends: what the commands use. Other codes can hide text (8: concealed).
-const COLOUR = /^.\[(?:[0-2]|22|3[0-79]|9[0-7])m/s;
+// Bold, dim, inverse and the foreground colours, with their ends: what the commands use. Other codes can hide text (8: concealed).
+const COLOUR = /^.\[(?:[0-27]|2[27]|3[0-79]|9[0-7])m/s;
 // Characters that control a terminal, reorder text or are not shown. Two joiners stay, which words and emoji need.
 const CONTROL = /(?![\t\n\u200C\u200D])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 

@@ -2,6 +2,8 @@ import { anyText } from "@ovnha/testkit/any-text";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { visible, visibleLine, writer } from "../../src/terminal/output.ts";
+import { colours } from "../../src/terminal/terminal.ts";
+import { fakeTerminal } from "../support/terminal.ts";
 
 const ESC = "\u001B";
 
@@ -25,6 +27,14 @@ test("the colours of the commands and newlines stay in a text, and become visibl
   expect(visible(text)).toBe(text);
   expect(visibleLine(text)).toBe("\\u001B[1m\\u001B[32mok\\u001B[39m\\u001B[22m\\nÜ → 中 🙂\\n");
 });
+
+test.each(Object.entries(colours(fakeTerminal({ isTerminal: true }))))(
+  "the style %s is not escaped",
+  (_name, style) => {
+    expect(style("a")).toContain(ESC);
+    expect(visible(style("a"))).toBe(style("a"));
+  },
+);
 
 test("JSON stays JSON", () => {
   const value = { name: `\u009B2K${ESC}[8m\u007F\u202E` };
