@@ -46,10 +46,5 @@ export function keepingAlso(plan: RotationPlan, kept: RotationPlan["keep"]): Rot
 }
 
 function bySetId<Backup extends WithManifest>(backups: readonly Backup[]): Map<string, Backup[]> {
-  const sets = new Map<string, Backup[]>();
-  for (const backup of backups) {
-    const { id } = backup.manifest.set;
-    sets.set(id, [...(sets.get(id) ?? []), backup]);
-  }
-  return sets;
+  return Map.groupBy(backups, ({ manifest }) => manifest.set.id);
 }

@@ -45,11 +45,7 @@ export async function sideBySide(
   actions: readonly Action[],
   act: (lane: readonly Action[]) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const lanes = new Map<string, Action[]>();
-  for (const action of actions) {
-    const name = action.lane ?? ("at" in action ? action.at : HERE);
-    lanes.set(name, [...(lanes.get(name) ?? []), action]);
-  }
+  const lanes = Map.groupBy(actions, (action) => action.lane ?? ("at" in action ? action.at : HERE));
   const ends = await Promise.allSettled([...lanes.values()].map(act));
   const failed = ends.find((end) => end.status === "rejected");
   if (failed !== undefined) throw failed.reason;

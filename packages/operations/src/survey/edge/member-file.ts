@@ -1,6 +1,6 @@
 /** Reads a database file of a member on this machine. */
 import { writeSync } from "node:fs";
-import { mkdtemp, open, rm, statfs } from "node:fs/promises";
+import { mkdtempDisposable, open, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Host } from "@ovnha/backup/internal";
@@ -22,23 +22,19 @@ export async function withMemberFile<T>(
   if (host.runner.name === "local") return read(path);
   const { bavail, bsize } = await statfs(tmpdir());
   if (bavail * bsize < sizeBytes * 2) return undefined;
-  const folder = await mkdtemp(join(tmpdir(), `${COPY_PREFIX}${process.pid}-`));
+  await using folder = await mkdtempDisposable(join(tmpdir(), `${COPY_PREFIX}${process.pid}-`));
+  const copy = join(folder.path, "member.db");
+  const file = await open(copy, "wx", 0o600);
   try {
-    const copy = join(folder, "member.db");
-    const file = await open(copy, "wx", 0o600);
-    try {
-      await host.files(folderOf(path), [["send", path]], {
-        timeoutMs: fetchMs(sizeBytes),
-        // Written at once, so that a slow disk slows the sender.
-        onStdout: (chunk) => {
-          for (let done = 0; done < chunk.length;) done += writeSync(file.fd, chunk, done);
-        },
-      });
-    } finally {
-      await file.close();
-    }
-    return await read(copy);
+    await host.files(folderOf(path), [["send", path]], {
+      timeoutMs: fetchMs(sizeBytes),
+      // Written at once, so that a slow disk slows the sender.
+      onStdout: (chunk) => {
+        for (let done = 0; done < chunk.length;) done += writeSync(file.fd, chunk, done);
+      },
+    });
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await file.close();
   }
+  return await read(copy);
 }

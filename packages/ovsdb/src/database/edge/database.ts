@@ -53,7 +53,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   #server: DatabaseSchema | undefined;
   #compared: ServerSchema | undefined;
   #encoder: OperationEncoder | undefined;
-  #opened: { resolve: () => void; reject: (error: unknown) => void } | undefined;
+  #opened: PromiseWithResolvers<void> | undefined;
   #closed = false;
   readonly #closing = new AbortController();
 
@@ -110,13 +110,12 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
 
   /** @internal Connects. Resolves when a server can be used. */
   async open(signal: AbortSignal | undefined): Promise<void> {
-    const opened = new Promise<void>((resolve, reject) => {
-      this.#opened = { resolve, reject };
-    });
+    const opened = Promise.withResolvers<void>();
+    this.#opened = opened;
     this.#driver.feed({ type: "start" });
     try {
       const late = (openMs: number): UnavailableError => this.#unavailable(`within ${openMs} ms`);
-      await within(this.#clock, opened, { signal, timeoutMs: this.#limits.openMs }, late);
+      await within(this.#clock, opened.promise, { signal, timeoutMs: this.#limits.openMs }, late);
       signal?.throwIfAborted();
     } catch (error) {
       await this.close();

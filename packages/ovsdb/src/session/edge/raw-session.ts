@@ -89,10 +89,8 @@ export class RawSession implements AsyncDisposable {
   readonly #dial: Dialer;
   readonly #calls: Calls;
   readonly #streams = new Set<EventQueue<Notification>>();
-  readonly #ready: Promise<OpenedInfo>;
-  #settleReady: { resolve: (info: OpenedInfo) => void; reject: (error: unknown) => void } | undefined;
-  readonly #closed: Promise<void>;
-  #settleClosed: () => void = () => {};
+  readonly #ready = Promise.withResolvers<OpenedInfo>();
+  readonly #closed = Promise.withResolvers<void>();
   #connection: Connection | undefined;
   #isOpen = false;
   #earlyNotifications: Notification[] = [];
@@ -118,19 +116,13 @@ export class RawSession implements AsyncDisposable {
       this.#clock,
       options.pendingCallsMax ?? 10_000,
     );
-    this.#ready = new Promise((resolve, reject) => {
-      this.#settleReady = { resolve, reject };
-    });
     // If the caller never awaits `ready()`, its first call reports the failure.
-    this.#ready.catch(() => {});
-    this.#closed = new Promise((resolve) => {
-      this.#settleClosed = resolve;
-    });
+    this.#ready.promise.catch(() => {});
     const { signal } = options;
     if (signal !== undefined) {
       const onAbort = (): void => void this.close();
       followAbort(signal, onAbort);
-      void this.#closed.then(() => unfollowAbort(signal, onAbort));
+      void this.#closed.promise.then(() => unfollowAbort(signal, onAbort));
     }
     this.#tryNext(endpoints, []);
     if (signal?.aborted) void this.close();
@@ -152,12 +144,12 @@ export class RawSession implements AsyncDisposable {
    * @throws UnavailableError with one reason per remote if none can be reached.
    */
   ready(): Promise<OpenedInfo> {
-    return this.#ready;
+    return this.#ready.promise;
   }
 
   /** Resolves when the connection is closed, by either side. {@link failure} has the reason. */
   get closed(): Promise<void> {
-    return this.#closed;
+    return this.#closed.promise;
   }
 
   /** Why the session ended; undefined while it is open and after `close()`. */
@@ -207,7 +199,7 @@ export class RawSession implements AsyncDisposable {
   async close(): Promise<void> {
     this.#end("the session was closed", new ClosedError("the session was closed"));
     this.#connection?.close();
-    await this.#closed;
+    await this.#closed.promise;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -220,7 +212,7 @@ export class RawSession implements AsyncDisposable {
       const [first] = reasons;
       const error = reasons.length === 1 ? first?.error : undefined;
       this.#end("no remote can be reached", error ?? new UnavailableError("no remote can be reached", reasons));
-      this.#settleClosed();
+      this.#closed.resolve();
       return;
     }
     const connectMs = this.#options.connectMs ?? 5_000;
@@ -243,7 +235,7 @@ export class RawSession implements AsyncDisposable {
           return this.#tryNext(others, [...reasons, reason]);
         }
         this.#end("the connection ended", error ?? new ClosedError("the session was closed"));
-        this.#settleClosed();
+        this.#closed.resolve();
       },
     });
     this.#connection = connection;
@@ -253,7 +245,7 @@ export class RawSession implements AsyncDisposable {
     this.#isOpen = true;
     for (const { method, params } of this.#earlyNotifications.splice(0)) this.notify(method, params);
     this.#calls.ready();
-    this.#settleReady?.resolve(info);
+    this.#ready.resolve(info);
   }
 
   #take(message: JsonRpcMessage): void {
@@ -288,6 +280,6 @@ export class RawSession implements AsyncDisposable {
     this.#error = error;
     this.#calls.close(why, error);
     for (const stream of [...this.#streams]) stream.end(this.failure);
-    this.#settleReady?.reject(error);
+    this.#ready.reject(error);
   }
 }
