@@ -1,7 +1,7 @@
 /** Finds out what `recover` is to do now: a new plan from what is there, the rest of the last one, or an undo. */
 import { setTimeout as pause } from "node:timers/promises";
 import { assess, ClusterError } from "@ovnha/cluster/core";
-import { type Site } from "@ovnha/cluster/internal/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { formatDuration } from "@ovnha/client/util/quantities";
 import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { canCommit } from "@ovnha/cluster/internal";

@@ -1,7 +1,7 @@
 /** Which claims count, and what an operator can do about them. */
 import { observe } from "@ovnha/cluster";
 import { ClusterError, type Observation } from "@ovnha/cluster/core";
-import { type Site } from "@ovnha/cluster/internal/core";
+import type { Site } from "@ovnha/cluster/internal/core";
 import { formatDuration } from "@ovnha/client/util/quantities";
 import { withRemedy } from "@ovnha/client/util/with-remedy";
 import { placesOf, type Runners } from "../../../survey/edge/places.ts";
