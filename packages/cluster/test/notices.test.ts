@@ -7,7 +7,16 @@ import { needsAnotherReading } from "../src/notices/readings.ts";
 import { cpuLine, EXPIRED, logOf, NORTH, repeatedLog } from "./two-databases.ts";
 
 const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;
-const REWRITTEN = { database: "d", table: "t", uuid: "u", column: "c", changes: 200, spanMs: 9_000, writers: [] };
+const REWRITTEN = {
+  database: "d",
+  table: "t",
+  uuid: "u",
+  column: "c",
+  changes: 200,
+  spanMs: 9_000,
+  writers: [],
+  values: [],
+};
 const DAY_MS = 86_400_000;
 const erased = () => ({ isFromOtherNorthbound: true, datapaths: { north: 3, south: 0 } });
 
@@ -35,6 +44,7 @@ function watched(
       atMs: AT_MS + 1_000 * index,
       members: of(index).map((one, at) => ({ member: `m${at}`, state: "standby", cutOff: [], folder: "/run", ...one })),
       north: NORTH,
+      isFromOtherNorthbound: false,
       ...more(index),
     }),
   );
@@ -55,9 +65,14 @@ const refused = (...lines: string[]): Partial<MemberClients> => ({
   northdLog: logOf(0, ...lines),
 });
 const silent = (ticks: number): Partial<MemberClients> => ({ state: "silent", process: { pid: 9, state: "S", ticks } });
-const chassis = (late: string[]) => ({ rows: 4, stale: { behind: late.length, duplicate: 0, orphan: 0 }, late });
+const chassis = (late: string[]) => ({
+  rows: 4,
+  stale: { behind: late.length, duplicate: 0, orphan: 0 },
+  late,
+  awaited: [],
+});
 const server = (more: object) => ({ servers: [{ member: "m0", database: "OVN_Southbound", ...more }], pools: [] });
-const backup = (rows: number, agoMs: number) => ({ atMs: AT_MS - agoMs, rows, bytes: 1 });
+const backup = (rows: number, agoMs: number) => ({ atMs: AT_MS - agoMs, rows, durableRows: rows, bytes: 1 });
 const backups = (last: ReturnType<typeof backup>, ...earlier: ReturnType<typeof backup>[]) => ({
   backups: [{ database: "OVN_Northbound", ageMaxMs: DAY_MS, last, earlier }],
 });

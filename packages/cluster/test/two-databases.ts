@@ -58,7 +58,13 @@ export function siteFacts(
   return {
     observation: { ...one, databases },
     verdict: { ...judged, databases: both(judged.databases) },
-    readings: [0, 1, 2].map((index) => ({ atMs: AT_MS + 1_000 * index, members, north: NORTH, ...reading })),
+    readings: [0, 1, 2].map((index) => ({
+      atMs: AT_MS + 1_000 * index,
+      members,
+      north: NORTH,
+      isFromOtherNorthbound: false,
+      ...reading,
+    })),
     duration: String,
   };
 }

@@ -82,7 +82,7 @@ function withoutRepetition({ verdict, logs }: PasteReport): PasteReport["logs"] 
   });
 }
 
-function isExplained({ findings, notes = [], notices = [], unexplained }: PasteReport["logs"][number]): boolean {
+function isExplained({ findings, notes = [], notices, unexplained }: PasteReport["logs"][number]): boolean {
   return findings.length + notes.length + notices.length > 0 || unexplained !== undefined;
 }
 
@@ -199,7 +199,7 @@ function renderLog(terminal: Terminal, log: PasteReport["logs"][number]): string
         : { ...finding, members: [], evidence: finding.evidence.map(({ source, text }) => ({ source, text })) },
     ),
   );
-  const { notes = [], notices = [], unexplained, failure } = log;
+  const { notes = [], notices, unexplained, failure } = log;
   const listed = unexplained?.kinds.reduce((sum, kind) => sum + kind.count, 0);
   const isDisplaced = failure !== undefined && listed !== unexplained?.count;
   const quote = (one: { readonly text: string; readonly count: number }): string =>
@@ -242,7 +242,7 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
     return finding === undefined ? [] : [`${finding.title} (${place})`];
   });
   const word = bold(health === "critical" ? "CRITICAL" : "Warning");
-  const notice = logs.flatMap(({ notices = [] }) => notices).find(({ severity }) => severity === health);
+  const notice = logs.flatMap(({ notices }) => notices).find(({ severity }) => severity === health);
   const title = NOTICES.find(({ code }) => code === notice?.code)?.title;
   return `${word} at the time of capture: ${worst[0] ?? `${title} (in a log)`}.`;
 }
@@ -251,7 +251,7 @@ function conclusionOf(terminal: Terminal, report: PasteReport): string {
 function reservationOf({ verdict, logs }: PasteReport): string {
   const codes = new Set([
     ...[...verdict.databases, ...logs].flatMap(({ findings }) => findings.map(({ code }) => code)),
-    ...logs.flatMap(({ notices = [] }) => notices.map(({ code }) => code)),
+    ...logs.flatMap(({ notices }) => notices.map(({ code }) => code)),
   ]);
   const unexplained = logs.reduce((sum, log) => sum + (log.unexplained?.count ?? 0), 0);
   const parts: string[] = [...codes];

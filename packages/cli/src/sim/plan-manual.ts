@@ -17,7 +17,7 @@ export function printManual(terminal: Terminal, steps: readonly Step[], wait: Wa
   const last = restarts.at(-1);
   if (last === undefined) return;
   // A restart begins with an action on its own member.
-  const places = restarts.map(({ manual }) => manual?.[0]?.place);
+  const places = restarts.map(({ manual }) => manual[0]?.place);
   say(`Follow these steps ${places.join(", then ")}:`);
   const common = {
     ...last,
@@ -39,7 +39,7 @@ export function printManual(terminal: Terminal, steps: readonly Step[], wait: Wa
 
 /** Prints a numbered list. `knownPlace` is not repeated, because the heading names it. */
 function printStep(terminal: Terminal, step: Step, beforeConditions: string, knownPlace?: string): void {
-  const { gate, gateWithinMs, backOut, manual = [] } = step;
+  const { gate, gateWithinMs, backOut, manual } = step;
   let number = 0;
   const item = (text: string): void =>
     print(terminal, `  ${++number}. ${text.charAt(0).toUpperCase()}${text.slice(1)}\n`);

@@ -32,11 +32,11 @@ const MEANINGS = {
 
 /** The simulation calls the leader m1. People know a member of a real cluster by its name in the site, or by its id. */
 export function nameIn(live: LiveCluster | undefined, member: string): string {
-  return live?.siteNames?.[member] ?? live?.ids[member] ?? member;
+  return live?.siteNames[member] ?? live?.ids[member] ?? member;
 }
 
 /** Returns the labels with those names: `ovn2 (2b3c at tcp:10.0.0.2:6643)`, or `2b3c at tcp:10.0.0.2:6643`. */
-export function labelsForPeople({ labels, siteNames = {} }: LiveCluster): LiveCluster["labels"] {
+export function labelsForPeople({ labels, siteNames }: LiveCluster): LiveCluster["labels"] {
   const renamed = Object.entries(labels).map(([member, label]) => {
     const where = label.slice(`${member} (`.length, -1);
     return [member, member in siteNames ? `${siteNames[member]} (${where})` : where];
@@ -68,7 +68,7 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   const { members, live } = about;
   const isSimulated = asked.word !== "fatal" && asked.word !== "blocked";
   const paint = found.meetsTarget ? green : isSimulated ? yellow : red;
-  say(`${bold(found.answer ?? "")}\n`);
+  say(`${bold(found.answer)}\n`);
   if (live !== undefined) printLive(terminal, live, about.timerMs);
   say(`Plan    ${describe(asked, live)}`);
   const word = asked.word === "fatal" ? "FATAL" : asked.word;
@@ -77,7 +77,7 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   say(
     `Result  ${bold(paint(isMisleading ? "not recommended" : word))}: ${isMisleading ? found.why : MEANINGS[asked.word]}`,
   );
-  const hasCommands = found.steps.every(({ ovnha = [] }) => ovnha.length > 0);
+  const hasCommands = found.steps.every(({ ovnha }) => ovnha.length > 0);
   if ((!found.meetsTarget || !hasCommands) && !isMisleading) say(`Why     ${found.why}`);
   if (fatalStep !== undefined)
     say(`Fatal   restart number ${fatalStep} (${nameIn(live, asked.order[fatalStep - 1] ?? "")})`);
@@ -92,7 +92,7 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   if (!found.meetsTarget)
     say(`\n${bold("Do this instead")}: ${describe(instead, live)}. ${dim(`Writes ${outage(instead)}.`)}`);
   const kicks =
-    instead.kickGhosts || (live?.ghosts ?? 0) > 0 || found.steps[0]?.ovnha?.[0]?.startsWith("ovnha kick ") === true;
+    instead.kickGhosts || (live?.ghosts ?? 0) > 0 || found.steps[0]?.ovnha[0]?.startsWith("ovnha kick ") === true;
   if (!hasCommands)
     say(
       "\n`ovnha restart` and `ovnha replace` refuse this plan, because the cluster would lose its quorum. Add members first.",
@@ -126,7 +126,7 @@ export const KICK_ONLY_IF_GONE =
 function printCommands(terminal: Terminal, steps: RestartAdvice["steps"]): void {
   const heading = colours(terminal).bold("Procedure with ovnha");
   print(terminal, `\n${heading}\nEach command first checks that the quorum is kept. Add --dry-run to preview it.\n`);
-  for (const { number, ovnha = [] } of steps)
+  for (const { number, ovnha } of steps)
     for (const [i, line] of ovnha.entries()) terminal.out(`${i === 0 ? numbered(number) : "    "} ${line}\n`);
 }
 

@@ -122,7 +122,7 @@ async function judge(
   const advice = await planWait({ ...question, labels, signal, breathe }).finally(terminal.progress.clear);
   // Without these options, the commands would reach another cluster than the one that was asked.
   const place = siteArguments(placeIn(options) ?? {});
-  const steps = advice.steps.map((step) => ({ ...step, ovnha: step.ovnha?.map((line) => `${line}${place}`) }));
+  const steps = advice.steps.map((step) => ({ ...step, ovnha: step.ovnha.map((line) => `${line}${place}`) }));
   const found = { ...advice, steps };
   if (options.json === true) printJson(terminal, { ...(live === undefined ? {} : { live }), ...found });
   else {

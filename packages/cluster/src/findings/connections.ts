@@ -58,7 +58,7 @@ export const nameUnresolved: FindingDefinition<"name-unresolved"> = {
           remedy: explainHostName(last, evidence),
         };
       // A rate limit hides most names from each log.
-      const lines = [...matching, ...context.logs.flatMap(({ wholeLines = [] }) => wholeLines.findLast(nameIn) ?? [])];
+      const lines = [...matching, ...context.logs.flatMap(({ wholeLines }) => wholeLines.findLast(nameIn) ?? [])];
       const names = [...new Set(lines.map(nameIn))].sort().slice(0, NAMES_MAX);
       return { remedy: `The DNS lookup of ${names.join(", ")} fails. ${RESTORE_DNS}` };
     },

@@ -144,7 +144,7 @@ export interface MemberLog {
   /** The server's own words. Nothing in them comes from a connection or a row. */
   readonly lines: readonly Line[];
   /** The whole lines, with what others have caused. Only a line that is compared as a whole may decide a finding. */
-  readonly wholeLines?: readonly Line[];
+  readonly wholeLines: readonly Line[];
   /** The lines that the current process wrote. */
   readonly ofLastProcess: readonly Line[];
 }

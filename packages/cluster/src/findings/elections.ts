@@ -36,7 +36,7 @@ export const frequentElections: FindingDefinition<"frequent-elections"> = {
     least: FREQUENT_PER_HOUR,
     eventKeys: electionKeys,
     lookUp(context) {
-      const found = explainElections(context.logs.map(({ wholeLines = [] }) => wholeLines));
+      const found = explainElections(context.logs.map(({ wholeLines }) => wholeLines));
       if (found === undefined) return {};
       const remedy = found.advice.replace(/^./, (letter) => letter.toUpperCase());
       return { seen: found.seen, remedy };

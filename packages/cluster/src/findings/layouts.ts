@@ -211,7 +211,7 @@ function silentPortOf(relay: MemberView): Subject {
   };
 }
 
-function misaddressedRelays({ relays = [] }: DatabaseView): MemberView[] {
+function misaddressedRelays({ relays }: DatabaseView): MemberView[] {
   return relays.filter(({ row }) => row?.model === "clustered");
 }
 

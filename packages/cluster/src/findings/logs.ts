@@ -46,7 +46,7 @@ export function findInLogs({ log, remedy }: FindingDefinition, context: Context)
   const { pattern, least = 1, keep, eventKeys, isConfirmed = leaderMissesSince } = log;
   const isHint = log.causedBy !== "itself";
   const logs = [...context.logs, ...(log.isOfOthers ? logsOfOthers(context) : [])];
-  const matches = logs.map(({ member, lines, wholeLines = lines, ofLastProcess }): Matches => {
+  const matches = logs.map(({ member, lines, wholeLines, ofLastProcess }): Matches => {
     // An earlier process may have had another file, so its lines justify nothing destructive.
     const own = remedy.untilConfirmed === undefined ? lines : ofLastProcess;
     const all = (isHint ? wholeLines : own).filter(({ text }) => pattern.test(text));

@@ -67,7 +67,7 @@ function repeatedInterruptions({ view, history, logs, nowMs, wallMs }: Context):
     const counts = samples.flatMap(({ members }) => members[nameOf(server)]?.disconnections ?? []);
     const isMade = ({ atMs = 0, text }: Line): boolean =>
       atMs >= sinceMs && text.split("|").slice(2).join("|") === `reconnect|INFO|${server.address}: connected`;
-    const reconnections = logs.map(({ wholeLines = [] }) => wholeLines.filter(isMade).length);
+    const reconnections = logs.map(({ wholeLines }) => wholeLines.filter(isMade).length);
     return [
       ...[falls(links), falls(counts)].filter((count) => count >= 2),
       ...reconnections.filter((count) => count >= 3),

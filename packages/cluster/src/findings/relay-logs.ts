@@ -11,7 +11,7 @@ const RELAY_ONLY: Pick<Subject, "severity" | "remedy"> = {
 /** Returns a context whose members are the relays, or undefined if no relay has a log that is still to be evaluated. */
 export function relayContextOf(context: Context): Context | undefined {
   const { view, wallMs } = context;
-  const relays = (view.relays ?? []).filter((relay) => !view.members.includes(relay));
+  const relays = view.relays.filter((relay) => !view.members.includes(relay));
   const logs = recentLogs(relays, wallMs);
   return logs.length === 0 ? undefined : { ...context, view: { ...view, members: relays }, logs };
 }

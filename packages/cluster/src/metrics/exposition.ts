@@ -279,8 +279,7 @@ function putLayout(put: Put, view: DatabaseView): void {
   const { kind, roles } = layoutOf(view);
   put("ovn_db_layout", { database, layout: kind }, 1);
   for (const [member, role] of Object.entries(roles)) put("ovn_db_role", { database, member, role }, 1);
-  for (const { member, row } of view.relays ?? [])
-    put("ovn_db_relay_connected", { database, member }, flag(row?.connected));
+  for (const { member, row } of view.relays) put("ovn_db_relay_connected", { database, member }, flag(row?.connected));
 }
 
 function flag(value: boolean | undefined): number | undefined {

@@ -78,7 +78,7 @@ export function putSurroundings(put: Put, surroundings: SiteSamples): void {
     put("ovn_backup_age_limit_seconds", { database }, seconds(ageMaxMs));
     put("ovn_backup_size_bytes", { database }, last?.bytes);
     put("ovn_backup_rows", { database }, last?.rows);
-    put("ovn_backup_durable_rows", { database }, last?.durableRows ?? last?.rows);
+    put("ovn_backup_durable_rows", { database }, last?.durableRows);
     if (continuous !== undefined)
       put("ovn_backup_continuous_lag_seconds", { database }, seconds(continuous.lagMs ?? Number.POSITIVE_INFINITY));
     for (const { kind, lagMs } of offsite) put("ovn_backup_offsite_lag_seconds", { database, kind }, seconds(lagMs));

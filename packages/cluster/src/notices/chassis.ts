@@ -138,7 +138,7 @@ const chassisStale: NoticeDefinition = {
   alerts: { OvnChassisStale: [] },
   check(facts) {
     if (facts.chassis === undefined || !canCommit(facts)) return undefined;
-    const { rows, stale, late = [], awaited = [] } = facts.chassis;
+    const { rows, stale, late, awaited } = facts.chassis;
     const parts = [
       ...(late.length > 0
         ? [`Southbound changes are not reaching ${late.length} of ${rows} chassis (${listOf(late)}).`]

@@ -31,7 +31,7 @@ export const southboundErased: NoticeDefinition = {
   explains: ["content-lost"],
   check(facts) {
     const { isFromOtherNorthbound, datapaths, members = [] } = facts.readings?.at(-1) ?? {};
-    if (isFromOtherNorthbound !== true || datapaths === undefined) return undefined;
+    if (!isFromOtherNorthbound || datapaths === undefined) return undefined;
     if (!lacksMostDatapaths(datapaths) || !canCommit(facts)) return undefined;
     const cause = blameHolder(facts, members);
     const loss = `ovn-northd has erased Southbound, which stops workload traffic. Southbound has ${datapaths.south} of Northbound's ${datapaths.north} switches and routers, and was last written from another Northbound.`;

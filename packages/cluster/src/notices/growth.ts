@@ -89,7 +89,7 @@ const rowRewritten: NoticeDefinition = {
       .slice(0, REPORTED_ROWS_MAX);
     const [first] = rows;
     if (first === undefined) return undefined;
-    const sentences = rows.map(({ database, table, uuid, name, column, values = [], changes, spanMs, writers }) => {
+    const sentences = rows.map(({ database, table, uuid, name, column, values, changes, spanMs, writers }) => {
       const row = name === undefined ? `row ${uuid}` : `${formatValue("name", name)} (${uuid})`;
       const how = values.length === 1 ? "toggling" : "alternating between";
       const loop = values.length === 0 ? "" : `, ${how} ${values.join(" and ")}`;

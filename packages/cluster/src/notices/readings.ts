@@ -120,5 +120,5 @@ export function needsDatapaths(facts: Judged, reading: ServiceReading): boolean 
   const mayAdviseReset =
     logs.some((log) => refusalIn(log)?.reason === "stale") ||
     ofOvn(facts).some(({ findings }) => findings.some(({ code }) => code === "clients-see-stale-data"));
-  return canCommit(facts) && (mayAdviseReset || reading.isFromOtherNorthbound === true);
+  return canCommit(facts) && (mayAdviseReset || reading.isFromOtherNorthbound);
 }

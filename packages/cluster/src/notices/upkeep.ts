@@ -101,10 +101,10 @@ export const UPKEEP_NOTICES: readonly NoticeDefinition[] = [
     alerts: { OvnBackupShrank: [`[${SHRANK_DAYS}d]) / 2`, `>= ${SHRANK_ROWS_LEAST}`] },
     check: ({ backups = [], observation: { endedMs } }) =>
       occurrence(
-        backups.flatMap(({ database, last, earlier = [] }) => {
+        backups.flatMap(({ database, last, earlier }) => {
           const recent = earlier.filter(({ atMs }) => endedMs - atMs <= SHRANK_DAYS * 86_400_000);
-          const most = recent.reduce((greatest, each) => Math.max(greatest, each.durableRows ?? each.rows), 0);
-          const rows = last?.durableRows ?? last?.rows;
+          const most = recent.reduce((greatest, each) => Math.max(greatest, each.durableRows), 0);
+          const rows = last?.durableRows;
           if (rows === undefined || most < SHRANK_ROWS_LEAST || rows >= most / 2) return [];
           return `The last backup of ${database} has ${rows} ${rows === 1 ? "row" : "rows"}, but an earlier one has ${most}.`;
         }),

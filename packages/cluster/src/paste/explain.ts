@@ -47,7 +47,7 @@ export function explainPaste(
     verdict.health,
     // A log without a finding shows neither a fault nor its absence.
     ...logs.map(({ findings }) => healthOf(findings)).filter((one) => one !== "unknown"),
-    ...logs.flatMap(({ notices = [] }) => notices.flatMap(({ severity }) => (severity === "info" ? [] : severity))),
+    ...logs.flatMap(({ notices }) => notices.flatMap(({ severity }) => (severity === "info" ? [] : severity))),
     ...logs.flatMap(({ failure }) => (failure === undefined ? [] : ("unknown" as const))),
     ...errors.map(() => "unknown" as const),
   ]);

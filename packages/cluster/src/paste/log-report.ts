@@ -32,6 +32,6 @@ function asRotated(log: PastedLog, continuesIn: string): PastedLog {
   return {
     ...log,
     findings: log.findings.map((finding) => asInformation(finding, text)),
-    notices: (log.notices ?? []).map((notice) => ({ ...notice, severity: "info", remedy: text, command: [] })),
+    notices: log.notices.map((notice) => ({ ...notice, severity: "info", remedy: text, command: [] })),
   };
 }

@@ -64,7 +64,7 @@ function notesOf(
   meanings: readonly Rated[],
   statuses: readonly PastedStatus[],
 ): Note[] {
-  const { findings, notices = [] } = log;
+  const { findings, notices } = log;
   const noteOf = (meaning: string, own: readonly LogLine[], isFrequent = wasEverFrequent(own)): Note[] => {
     const last = own.at(-1)?.text;
     if (last === undefined) return [];

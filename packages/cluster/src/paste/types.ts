@@ -53,7 +53,7 @@ export type PastedLog = Place & {
     readonly isFrequent?: boolean;
   }[];
   /** What the log of ovn-northd or ovn-controller shows at its own end, by the rules of the live notices. */
-  readonly notices?: readonly Pick<FoundNotice, "code" | "severity" | "text" | "remedy" | "command">[];
+  readonly notices: readonly Pick<FoundNotice, "code" | "severity" | "text" | "remedy" | "command">[];
   /** The last line about a crash or a failed start. With one, the health is never "ok". */
   readonly failure?: string;
   /** The warnings and errors that no rule explains: their number, and the last line of each of the last ten kinds. */

@@ -137,7 +137,7 @@ export function summarize<More extends object>(
 }
 
 /** Returns whether a notice covers a line. Most notices contain the line's message, or the address in it. */
-function hasNotice(notices: PastedLog["notices"], line: string): boolean {
+function hasNotice(notices: Explained["notices"], line: string): boolean {
   return (notices ?? []).some(({ code, text }) => {
     if (code === "schema-mismatch") return reportsMissingSchema(line);
     const address = TAKEN_ADDRESS.exec(line)?.[1];

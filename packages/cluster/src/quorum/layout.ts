@@ -32,7 +32,7 @@ function isOfCluster({ status, row, seen: { disk }, hasAnswered }: MemberView): 
 }
 
 /** Returns the members and the relays. */
-function serversOf({ members, relays = [] }: DatabaseView): MemberView[] {
+function serversOf({ members, relays }: DatabaseView): MemberView[] {
   return [...new Set([...members, ...relays])];
 }
 

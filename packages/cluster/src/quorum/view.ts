@@ -48,7 +48,7 @@ export type DatabaseView = {
   readonly database: string;
   readonly members: readonly MemberView[];
   /** They are among `members` only if nothing else is observed. */
-  readonly relays?: readonly MemberView[];
+  readonly relays: readonly MemberView[];
   /** The members of this cluster that reported a status. */
   readonly voices: readonly MemberView[];
   /** Observed members that belong to another cluster. */

@@ -52,8 +52,8 @@ export type HostState = {
   /** The SHA-256 of the installed program. */
   readonly program: string | undefined;
   /** The installed program is the single executable. */
-  readonly hasBinary?: boolean | undefined;
-  readonly system?: HostSystem | undefined;
+  readonly hasBinary: boolean;
+  readonly system: HostSystem;
   /** When the off-site key file last changed, to the second. Undefined without the file. */
   readonly keysModifiedMs?: number | undefined;
   /** The text of the identity file; empty without one. */
@@ -112,7 +112,7 @@ export function hasNode({ node }: HostState, oldest = "26.15"): boolean {
 
 /** Returns whether the host has the single executable, or the Node.js that the npm package's program needs. */
 export function hasRuntime(host: HostState, oldestNode?: string): boolean {
-  return host.hasBinary === true || hasNode(host, oldestNode);
+  return host.hasBinary || hasNode(host, oldestNode);
 }
 
 /** Returns the command that runs a script with arguments, and ends at its first failure. */

@@ -132,7 +132,7 @@ function planHost(facts: InstallFacts, host: ProtectedHost): PlanPart {
   const { binary, sha256 } = facts.shipped;
   if (binary === undefined && !hasNode(host))
     return { warnings: [...work.warnings, missingNodeText(host)], isPartial: true };
-  const obstacle = host.program === sha256 ? undefined : binary && host.system && binaryObstacle(binary, host.system);
+  const obstacle = host.program === sha256 ? undefined : binary && binaryObstacle(binary, host.system);
   if (obstacle !== undefined) return { blockers: [`${host.name}: ${obstacle}`] };
   return { ...work, steps: withRollback([...putProgram(facts, host), ...work.steps]) };
 }

@@ -11,7 +11,7 @@ type Database = {
   readonly key: DatabaseKey;
   readonly options: Evidence;
   readonly lineage: Lineage;
-  readonly abandoned?: readonly PlanRecord[] | undefined;
+  readonly abandoned: readonly PlanRecord[];
 };
 
 /** How long a plan's record stands for the operator's consent, in ms. */
@@ -129,7 +129,7 @@ export function hasRecordedConsent(
   servers: readonly Server[],
   nowMs: number,
 ): boolean {
-  const { key, options, abandoned = [] } = database;
+  const { key, options, abandoned } = database;
   const records = options.hosts?.records ?? [];
   const unfinished = unfinishedRecords(records).filter((record) => !isAbandonedRestore(record, abandoned));
   return records.some((record) => {

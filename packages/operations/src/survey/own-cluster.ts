@@ -25,13 +25,13 @@ export interface Identity {
   /** The wipe bootstraps on the members that a plan may discard without a flag. */
   readonly accidental: readonly string[];
   /** The rule that has chosen the cluster. */
-  readonly rule?: ClusterChoice["rule"] | undefined;
+  readonly rule: ClusterChoice["rule"];
   /** The clusters on the members whose loss an operator has accepted in an earlier plan. */
-  readonly consented?: readonly string[] | undefined;
+  readonly consented: readonly string[];
   /** If the choice is a question for the operator: the other clusters that may have the site's data. */
-  readonly alternatives?: readonly string[] | undefined;
+  readonly alternatives: readonly string[];
   /** All clusters that start scripts have created on wiped disks, however large they have grown. */
-  readonly bootstraps?: readonly string[] | undefined;
+  readonly bootstraps: readonly string[];
 }
 
 /** One database, before its cluster is chosen. */

@@ -31,7 +31,7 @@ export function findRelays(site: Site, observation: Observation, evidence: Evide
   return observation.databases.flatMap((seen) => {
     const key = keyOfDatabase(seen.database);
     if (key === undefined) return [];
-    const { members, relays = [] } = viewDatabase(seen);
+    const { members, relays } = viewDatabase(seen);
     // If only relays were observed, the planners report that there is no cluster.
     if (relays.length === seen.members.length) return [];
     const known = relays.map(({ member }) => ({ member, key, isInferred: false }));

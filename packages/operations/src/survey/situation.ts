@@ -40,9 +40,9 @@ export interface Situation extends Identity {
   readonly servers: readonly Server[];
   readonly lineage: Lineage;
   /** The plans whose new clusters have no claim to be the site's. */
-  readonly abandoned?: readonly PlanRecord[] | undefined;
+  readonly abandoned: readonly PlanRecord[];
   /** The files that those plans have made, of both databases. They are not in `options.setAside`. */
-  readonly prepared?: readonly SourceFacts[] | undefined;
+  readonly prepared: readonly SourceFacts[];
   /** What a keeper has recorded on members that lack the cluster that it knows. */
   readonly siteRecord: SiteRecord | undefined;
   /** The leader, if it has a quorum. */
@@ -193,7 +193,7 @@ export function mayNeedSource(situation: Situation): boolean {
 }
 
 /** Whether an interrupted plan has begun to move the files of this database, and has not put its new ones in place. */
-export function isBeingReplaced({ key, options, abandoned = [] }: Situation): boolean {
+export function isBeingReplaced({ key, options, abandoned }: Situation): boolean {
   return unfinishedRecords(options.hosts?.records ?? []).some(
     (record) =>
       record.stage === "moved" &&

@@ -29,7 +29,7 @@ export type LiveCluster = {
   /** What people call the members, by member name: `m2 (2b3c at tcp:10.0.0.2:6643)`. */
   readonly labels: Readonly<Record<string, string>>;
   /** The names in the site file, by member name. Empty for statuses from texts. */
-  readonly siteNames?: Readonly<Record<string, string>> | undefined;
+  readonly siteNames: Readonly<Record<string, string>>;
   readonly leader: string | undefined;
   /** While a member is inactive, no other member may be restarted. */
   readonly inactive: readonly Inactive[];

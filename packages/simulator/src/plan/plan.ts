@@ -56,7 +56,7 @@ export type PlanVariant = Pick<CompletePlan, "how" | "wait" | "order" | "wipe" |
 
 export type RestartAdvice = {
   /** What to do, and the rule behind it. */
-  readonly answer?: string | undefined;
+  readonly answer: string;
   /** The plan in question. */
   readonly asked: PlanVariant;
   readonly targetMs: number;

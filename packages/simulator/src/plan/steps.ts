@@ -17,11 +17,11 @@ export type PlanStep = {
    * The commands of `ovnha` that carry out the step on a real cluster. None if the step takes the quorum, because they
    * refuse that. `ovnha kick` cannot tell whether a silent server will return.
    */
-  readonly ovnha?: readonly string[] | undefined;
+  readonly ovnha: readonly string[];
   /** The same by hand, with the paths of the Debian packages. */
   readonly commands: readonly string[];
   /** The parts of each line of `commands`. */
-  readonly manual?: readonly {
+  readonly manual: readonly {
     /** Such as "on the leader". */
     readonly place: string;
     /** Whether `text` is for a shell or for the operator. */

@@ -8,7 +8,7 @@ export type RewrittenRow = {
   readonly name?: string | undefined;
   readonly column: string;
   /** The recurring values, formatted for people. For a set or a map, they are the elements that change. */
-  readonly values?: readonly string[] | undefined;
+  readonly values: readonly string[];
   readonly changes: number;
   /** The time between the first and the last change, in ms. */
   readonly spanMs: number;

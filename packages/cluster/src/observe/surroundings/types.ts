@@ -46,7 +46,7 @@ export type ServiceReading = {
   /** `nb_cfg` of SB_Global. Northbound's `sb_cfg` can be ahead of it after a transaction has failed. */
   readonly southCfg?: number | undefined;
   /** ovn-northd last wrote Southbound from another Northbound than this one. */
-  readonly isFromOtherNorthbound?: boolean | undefined;
+  readonly isFromOtherNorthbound: boolean;
   /** Counted only if there is a sign that a database has lost its rows. */
   readonly datapaths?: DatapathCounts | undefined;
   /** Looked up only while a transaction of ovn-northd or ovn-controller keeps failing. */
@@ -82,7 +82,7 @@ export type BackupSample = {
   /** The time of the last good backup, with the size of the last undamaged one. Undefined if none is good. */
   readonly last: (BackupRows & { readonly bytes: number }) | undefined;
   /** The good backups before it. */
-  readonly earlier?: readonly BackupRows[] | undefined;
+  readonly earlier: readonly BackupRows[];
   /** Present if a continuous backup is expected. `lagMs` is undefined if it has no file of this database. */
   readonly continuous?: { readonly lagMs: number | undefined } | undefined;
   /** Present if the site has an off-site copy. It has one element for each kind of backup in the backup directory. */
@@ -100,8 +100,8 @@ type UploadSample = {
 type BackupRows = {
   readonly atMs: number;
   readonly rows: number;
-  /** The rows without learned caches such as MAC_Binding. Default: `rows`. */
-  readonly durableRows?: number | undefined;
+  /** The rows without learned caches such as MAC_Binding. */
+  readonly durableRows: number;
 };
 
 export type NorthdSample = {
@@ -119,9 +119,9 @@ export type ChassisSample = {
   readonly rows: number;
   readonly stale: Readonly<Record<"behind" | "duplicate" | "orphan", number>>;
   /** The names of the chassis that are behind, and have had time to follow. */
-  readonly late?: readonly string[] | undefined;
+  readonly late: readonly string[];
   /** The names of the chassis that miss the last change, but are not late yet. */
-  readonly awaited?: readonly string[] | undefined;
+  readonly awaited: readonly string[];
   /** Every chassis has confirmed a change at this time or later. */
   readonly allFollowedMs?: number | undefined;
 };

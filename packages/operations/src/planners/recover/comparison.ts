@@ -7,7 +7,7 @@ import type { RowSample } from "../../survey/survey.ts";
 import { timeText } from "./time-text.ts";
 
 /** Returns a table of the clusters, if there are several with known rows. The site's own is first. */
-export function comparisonOf({ key, servers, clusterId, alternatives = [], options }: Situation): string[] {
+export function comparisonOf({ key, servers, clusterId, alternatives, options }: Situation): string[] {
   const present = clustersOf(servers);
   const known = options.clusters?.[key] ?? {};
   const ids = [...new Set([clusterId ?? [], ...present.keys(), alternatives.filter((id) => id in known)].flat())];

@@ -48,7 +48,7 @@ function filesLeftBehind(situation: Situation, outcome: Outcome, source: Source,
  * backups of wipe bootstraps. A rebuild passes over all later backups.
  */
 function backupsLeftBehind(situation: Diagnosis, { kind }: Outcome, source: Source, nowMs: number): Copy[] {
-  const { key, options, servers, alternatives = [], bootstraps = [], lineage, clusterId: own = "" } = situation;
+  const { key, options, servers, alternatives, bootstraps, lineage, clusterId: own = "" } = situation;
   if (kind !== "healthy" && kind !== "repair" && kind !== "rebuild") return [];
   const all = options.clusterBackups?.[key] ?? [];
   const { lastWriteMs = Number.POSITIVE_INFINITY } = source;

@@ -49,7 +49,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const present = clustersOf(servers);
   const hasOwn = present.has(situation.clusterId ?? "");
   // Discarding an empty cluster loses nothing, but if it may be a new installation, a backup must not take its place unasked.
-  const mayBeIntended = !hasOwn && situation.alternatives?.includes(clusterId) === true;
+  const mayBeIntended = !hasOwn && situation.alternatives.includes(clusterId);
   if (kind === "empty" && !mayBeIntended)
     return discard(
       isNew ? "newly bootstrapped empty database" : "in a different cluster, whose data ovn-northd can regenerate",
@@ -67,7 +67,7 @@ export function repairOfOutsider(situation: Situation, server: Server, clusterId
   const content = rowsText(situation, clusterId) ?? "the rows";
   if (options.accept?.includes("SECOND_CLUSTER") === true)
     return discard("in a second cluster (split brain)", `${content} of ${what}`);
-  if (situation.consented?.includes(clusterId) === true)
+  if (situation.consented.includes(clusterId))
     return discard("in a cluster that an interrupted operation was replacing", `${content} of ${what}`);
   const keep = adviceToKeep(situation, clusterId);
   if (!isStandalone && !hasOwn && !hasSetAsideFile(situation)) return askAboutReplacement(situation, server, clusterId);

@@ -46,7 +46,7 @@ export function askAboutReplacement(situation: Situation, server: Server, id: st
       ["To get your data back,", restore],
     );
   const { lastWriteMs = Number.POSITIVE_INFINITY } = options.clusters?.[key]?.[id] ?? {};
-  if (backup !== undefined && backup.takenMs > lastWriteMs && !situation.bootstraps?.includes(id))
+  if (backup !== undefined && backup.takenMs > lastWriteMs && !situation.bootstraps.includes(id))
     return question(
       "has older data than the backup",
       [`the last write to this cluster was at ${timeText(lastWriteMs)}. To get the newer data,`, restore],
@@ -100,7 +100,7 @@ function adviceToAccept({ database, options, servers }: Situation, { name }: Ser
       };
 }
 
-function isRecordedBootstrap({ options, bootstraps = [] }: Situation, id: string): boolean {
+function isRecordedBootstrap({ options, bootstraps }: Situation, id: string): boolean {
   return bootstraps.includes(id) && options.hosts?.records?.some(({ accidental }) => accidental?.includes(id)) === true;
 }
 

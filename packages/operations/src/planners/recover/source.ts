@@ -41,9 +41,7 @@ export function chooseSource(situation: Situation): Chosen {
       (server): Ranked => ({ source: server, generation: family.indexOf(server.file?.clusterId ?? ""), ...server.log }),
     );
   // A prepared file ranks only as the data that it was made from, of which it may be the last copy.
-  const prepared = (situation.prepared ?? []).filter(
-    ({ database, problems }) => database === key && problems.length === 0,
-  );
+  const prepared = situation.prepared.filter(({ database, problems }) => database === key && problems.length === 0);
   const ranked = [...spares, ...prepared].flatMap((spare) => rank(situation, family, spare));
   // Of equal files, one in use is first. Terms tell which of two logs is newer; a backup has only its index.
   const [log] = [...inUse, ...ranked.filter(({ term }) => term !== undefined)].sort(

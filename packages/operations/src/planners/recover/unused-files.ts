@@ -21,7 +21,7 @@ export function unusedFiles(situation: Situation): PlanFinding[] {
  * replace a working cluster and says what that would lose.
  */
 function unusedRebuild(situation: Situation): PlanFinding[] {
-  const { key, clusterId = "", options, lineage, abandoned = [], prepared = [] } = situation;
+  const { key, clusterId = "", options, lineage, abandoned, prepared } = situation;
   if (options.accepted?.includes(clusterId) === true || lineage.wasChosen(clusterId)) return [];
   const rebuilds = abandoned.filter(({ kind }) => kind !== "restore");
   const file = prepared
@@ -47,7 +47,7 @@ function isContinued(situation: Situation, { cid = "" }: SourceFacts): boolean {
 }
 
 /** Returns a finding if the last plan for this database was a restore that was interrupted before its commit point. */
-function unfinishedRestore({ key, options, abandoned = [] }: Situation): PlanFinding[] {
+function unfinishedRestore({ key, options, abandoned }: Situation): PlanFinding[] {
   const last = (options.hosts?.records ?? [])
     .filter((record) => record.kind === "restore" || !abandoned.includes(record))
     .find(({ successions }) => successions.some((one) => one.database === key));

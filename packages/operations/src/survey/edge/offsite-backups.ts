@@ -34,7 +34,7 @@ export type OffsiteRequest = {
   /** The site's verified local backups of this database. */
   readonly local: readonly CatalogueEntry[];
   /** Returns the site's catalogue, including a directory of downloads. */
-  readonly catalogueWith?: (directory: string) => Promise<SiteCatalogue>;
+  readonly catalogueWith: (directory: string) => Promise<SiteCatalogue>;
 };
 
 /** During an outage, a bucket that takes longer to answer its first request is skipped, unless an operator's recovery depends on it. */
@@ -160,8 +160,8 @@ export class OffsiteBackups {
     for (const request of requests) {
       const intact = [...entries, ...verifiedLocally(request)];
       const own = problemsHidingData(problems, intact).filter((one) => one.database === request.situation.database);
-      const catalogue = await request.catalogueWith?.(into);
-      const hidden = catalogue === undefined ? [] : dataBeforeBootstrap(this.#address, request.situation, catalogue);
+      const catalogue = await request.catalogueWith(into);
+      const hidden = dataBeforeBootstrap(this.#address, request.situation, catalogue);
       this.#setUnread(request, [
         ...own.map(({ path, message }) => ({ path, reason: message })),
         ...(hasBackups || problems.length > 0 ? [] : [emptyPrefix(this.#address)]),

@@ -118,7 +118,7 @@ export class SiteFiles {
     const isOther =
       situation.clusterId === undefined || !lineage.generations(clusterId).includes(last?.clusterId ?? "");
     const { full: backup, continuous: followed = [] } = (isOther ? last : undefined) ?? {};
-    const isAlone = present.every((id) => id === clusterId) && !situation.alternatives?.length;
+    const isAlone = present.every((id) => id === clusterId) && situation.alternatives.length === 0;
     // The members may have been started without a file, after a plan had moved the real ones away.
     const mayHideFiles =
       asideFiles(situation, hosts).length > 0 && !lineage.wasChosen(clusterId) && mayBeNew(situation);
