@@ -92,7 +92,7 @@ describe("a command that asks a cluster", () => {
     const binary = put("binary.yaml", Uint8Array.of(0x1f, 0x8b, 0x08, 0x00));
     await refused([...words, "--site", join(folder, "absent.yaml")], "absent.yaml does not exist", "ovnha init");
     await refused([...words, "--site", folder], `${folder} is a directory`);
-    await refused([...words, "--site", binary], "binary.yaml is not valid UTF-8");
+    await refused([...words, "--site", binary], "binary.yaml:1:4: found a NUL character");
     await refused([...words, "--site", put("empty.yaml", "members: []")], "empty.yaml:1:10: ", "at least one member");
   });
 

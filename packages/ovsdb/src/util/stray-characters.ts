@@ -8,7 +8,10 @@ type YamlScalar = { readonly type?: string | undefined; readonly range?: readonl
 
 type Rule = readonly [pattern: RegExp, text: string];
 
-const NUL: Rule = [/\0/, "found a NUL character, as in UTF-16 without a byte order mark; save the file as UTF-8"];
+const NUL: Rule = [
+  /\0/,
+  "found a NUL character, so the file is binary, or UTF-16 without a byte order mark; check the path, or save the file as UTF-8",
+];
 const UNDECODED: Rule = [/\uFFFD/, "found bytes that are not valid UTF-8; save the file as UTF-8"];
 const WIDE_SPACE = "[\\u00A0\\u2000-\\u200A\\u202F\\u205F\\u3000]";
 
