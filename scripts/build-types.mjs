@@ -56,20 +56,21 @@ function placeAll(source, importsOf) {
 }
 
 /**
- * Returns the other entry points that export the types of these modules. A user's compiler can name an inferred type only
+ * Returns the names of the other entry points that export the types of these modules. A user's compiler can name an inferred type only
  * through an entry point that it has loaded, so `/ovn` must load the main entry. A pure entry loads only pure ones.
  */
 function entriesNaming(modules, entry) {
   const files = basename(entry.source) === "core.ts" ? ["core.ts"] : ["index.ts", "core.ts"];
   const isUsed = (directory) => modules.some((module) => module.startsWith(directory + sep));
-  return entries().filter(
+  const others = entries().filter(
     ({ source }) => source !== entry.source && files.includes(basename(source)) && isUsed(dirname(source)),
   );
+  return [...new Set(others.map(({ name }) => name))];
 }
 
 function writeEntry(entry, modules) {
   for (const format of ["", "c"]) {
-    const imports = entriesNaming(modules, entry).map(({ name }) => `import "./${name}.${format}js";\n`);
+    const imports = entriesNaming(modules, entry).map((name) => `import "./${name}.${format}js";\n`);
     const text = `${imports.join("")}export * from "${specifierOf(entry.source, dist)}";\n`;
     write(join(dist, `${entry.name}.d.${format}ts`), text);
   }

@@ -1,11 +1,10 @@
-// The programs that users get from the documentation, with what each must print: those of this checkout, and of the last release.
+// The programs that users get from the documentation, with what each must print.
+// `npm run compat:record` runs this file, which records the programs of this checkout as those of the last release.
 import { cpSync, globSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { examples, productPackages, root, write } from "./setup.mjs";
 
-const FIXTURES = join(root, "test", "compat", "fixtures");
-
-const recordings = () => globSync("*/programs", { cwd: FIXTURES }).map((path) => join(FIXTURES, path));
+export const RELEASED_PROGRAMS = join(root, "test", "compat", "last-release-programs");
 
 /** Writes the TypeScript and JavaScript blocks of a page to NAME-1.mts, NAME-2.cjs, …. */
 function extractBlocks(page, name, directory) {
@@ -27,16 +26,8 @@ export function writePrograms(directory) {
   cpSync(join(examples, "test", "stories.ts"), join(directory, "examples", "stories.mts"));
 }
 
-/** Returns the directory with the programs of the last release. */
-export function releasedPrograms() {
-  const found = recordings();
-  if (found.length !== 1)
-    throw new Error(`Exactly one release in ${FIXTURES} must have programs, but ${found.length} have them.`);
-  return found[0];
-}
-
-/** Records the programs of this checkout as those of the last release. */
-export function recordPrograms(release) {
-  for (const directory of recordings()) rmSync(directory, { recursive: true });
-  writePrograms(join(FIXTURES, release, "programs"));
+if (import.meta.main) {
+  rmSync(RELEASED_PROGRAMS, { recursive: true, force: true });
+  writePrograms(RELEASED_PROGRAMS);
+  console.log(`Recorded in ${RELEASED_PROGRAMS}; commit that directory.`);
 }

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { checkArchive } from "./build.mjs";
 import { managerSteps } from "./published-installs.mjs";
-import { releasedPrograms, writePrograms } from "./published-programs.mjs";
+import { RELEASED_PROGRAMS, writePrograms } from "./published-programs.mjs";
 import { entries, root, withoutNpmOptions } from "./setup.mjs";
 import { concurrentSteps, download, downloadNode, output, outputAsync, step as tryStep } from "./steps.mjs";
 
@@ -73,7 +73,7 @@ function createReleased(project, archive) {
   install([archive], project);
   for (const name of globSync("*.{mjs,sh,txt,yaml}", { cwd: SCRIPTS }))
     cpSync(join(SCRIPTS, name), join(project, name));
-  cpSync(releasedPrograms(), project, { recursive: true });
+  cpSync(RELEASED_PROGRAMS, project, { recursive: true });
 }
 
 /** Checks the entries, the command and the simulator on each runtime. */

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Comment, CommentTag } from "typedoc";
-import { productPackages, root } from "./setup.mjs";
+import { entries, productPackages, root } from "./setup.mjs";
 import { pathOf } from "./typedoc-manual.mjs";
 
 /** The functions with which a program starts to use a library. The build fails if one of them has no example. */
@@ -14,8 +14,7 @@ const MAIN_FUNCTIONS = {
   "@ovnha/ovsdb/cluster": ["parseClusterStatus", "readSite", "observe", "assess", "watch"],
   "@ovnha/ovsdb/backup": ["takeBackup", "followBackup", "verifyBackup", "rotate", "uploadBackups", "ovsdbTool"],
   "@ovnha/ovsdb/dbfile": ["inspect", "replay", "history", "diff", "rank"],
-  "@ovnha/ovsdb/operations": ["examine", "planRestart", "planRestore", "planUndelete", "execute"],
-  "@ovnha/ovsdb/operations/site": ["prepareRecovery"],
+  "@ovnha/ovsdb/operations": ["examine", "planRestart", "planRestore", "planUndelete", "execute", "prepareRecovery"],
   "@ovnha/ovsdb/simulator": ["scenario", "simulate", "sweep", "planWait", "simulatorPage"],
   "@ovnha/ovsdb/server": ["startServer", "startCluster"],
   "@ovnha/ovsdb/raft": ["openNode", "step"],
@@ -40,9 +39,15 @@ function signatureOf(project, module, name) {
   return (child?.tryGetTargetReflectionDeep?.() ?? child)?.signatures?.[0];
 }
 
+/** Several import paths can lead to one module, which the reference lists under the first. */
+function documentedAs(path) {
+  const { source } = entries().find(({ specifier }) => specifier === path) ?? {};
+  return entries().find((entry) => entry.source === source)?.specifier ?? path;
+}
+
 function importedSignatures(project, block) {
   return [...block.matchAll(/^import \{([^}]+)\} from "(.+?)"/gm)].flatMap(([, names, module]) =>
-    names.split(",").flatMap((name) => signatureOf(project, module, name.trim()) ?? []),
+    names.split(",").flatMap((name) => signatureOf(project, documentedAs(module), name.trim()) ?? []),
   );
 }
 
