@@ -168,7 +168,7 @@ export class DbFile implements Disposable {
 
 /**
  * Opens a standalone or clustered file. You can read the file of a running server. A file that is compressed or an archive is
- * unpacked into a temporary copy. `ARCHIVE/NAME` names an entry of an archive; see {@link DbFile.find}.
+ * unpacked into a temporary copy. `ARCHIVE/NAME` names an entry of an archive.
  *
  * @throws DbFileError `NOT_FOUND`, `IO`, `FORMAT` if it is not an OVSDB file or must be unpacked by hand, `DAMAGED` or `LIMIT` if
  * unpacking fails, `ARGUMENT` if an archive has several databases.
