@@ -10,7 +10,15 @@ import { both, DAY_MS, plan, surveyOf } from "./surveys.ts";
 vi.mock("../../src/survey/own-cluster.ts", async (original) => ({
   ...(await original()),
   identify: (databases: object[]) =>
-    databases.map((database) => ({ ...database, clusterId: CLUSTER, isKnown: true, accidental: [OTHER] })),
+    databases.map((database) => ({
+      ...database,
+      clusterId: CLUSTER,
+      isKnown: true,
+      accidental: [OTHER],
+      consented: [],
+      alternatives: [],
+      bootstraps: [],
+    })),
 }));
 
 const HOUR_MS = 3_600_000;
