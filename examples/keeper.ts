@@ -1,6 +1,6 @@
 /** A member loses its disk at night. How does it come back without a person? */
 import { setTimeout as pause } from "node:timers/promises";
-import { Keeper } from "@ovnha/ovsdb/operations/watch";
+import { Keeper } from "@ovnha/ovsdb/operations";
 import { inLab } from "@ovnha/ovsdb/examples";
 
 const ROUNDS_MAX = 120;

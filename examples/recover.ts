@@ -1,7 +1,6 @@
 /** Two masters were restarted too fast, and their disks were wiped. How does the cluster come back? */
 import { join } from "node:path";
-import { execute } from "@ovnha/ovsdb/operations";
-import { prepareRecovery } from "@ovnha/ovsdb/operations/site";
+import { execute, prepareRecovery } from "@ovnha/ovsdb/operations";
 import { inLab } from "@ovnha/ovsdb/examples";
 
 const SWITCHES = 100;

@@ -16,7 +16,7 @@ const SMALL_TABLE_ROWS = 2_000;
 export type ContentOptions = {
   readonly database: string;
   readonly tls?: TlsSource | undefined;
-  /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/kubernetes`. */
+  /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/internal`. */
   readonly transport?: Dialer | undefined;
   /** Limit for reading one member, in ms. The whole content is transferred. Default: an hour, and 120,000 without a row. */
   readonly timeoutMs?: number | undefined;

@@ -11,7 +11,7 @@ export type ProbeOptions = {
   /** The row of an earlier probe. Saves the search for one. */
   readonly target?: ProbeTarget | undefined;
   readonly tls?: TlsSource | undefined;
-  /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/kubernetes`. */
+  /** Opens the connections, in place of sockets and `tls`; see `dialerOf` of `@ovnha/cluster/internal`. */
   readonly transport?: Dialer | undefined;
   /** Limit for the whole probe, in ms. Default: 10,000. Without a quorum, the probe takes this long. */
   readonly timeoutMs?: number | undefined;
