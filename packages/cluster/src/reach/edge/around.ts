@@ -8,7 +8,7 @@ import { hostOf } from "../../address.ts";
  * Finds the other members from a host, a pod or a control socket, and returns a site for observation. It leaves out members
  * that cannot be asked; the verdict still knows them from the status of the others.
  *
- * @throws as `discoverSite` does
+ * @throws ClusterError if there is no server, or none that answers; RunnerError if the host or the pod cannot be reached.
  */
 export async function siteAround(start: SiteStart, options: DiscoverOptions = {}): Promise<Site> {
   const { text } = await discoverSite(start, options);
