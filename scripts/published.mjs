@@ -20,10 +20,11 @@ const OLDEST_TYPESCRIPT = "typescript@5.2.2";
 /** The manual's tracing example needs these. They take 19 MB, so they are not dependencies of the workspace. */
 const OPENTELEMETRY = ["@opentelemetry/api@1.9.1", "@opentelemetry/sdk-trace-node@2.12.2"];
 
-/** The first is the oldest Node.js that the package promises to support. */
+/** The first is the oldest Node.js that the package promises to support, and the second is the newest. */
 function downloadRuntimes() {
   return [
-    { name: "Node.js 26.15", path: downloadNode("26.15.0") },
+    { name: "Node.js 26.15.0", path: downloadNode("26.15.0") },
+    { name: "Node.js 26.15.1", path: downloadNode("26.15.1") },
     { name: "Bun", path: download("bun@1.5.0", "bun") },
     { name: "Deno", path: download("deno@2.9.10", "deno"), args: ["run", "--allow-all"] },
   ];
