@@ -2,6 +2,9 @@
 //
 // dist/types has one copy of each declaration, in the format of CommonJS. ES modules can import that too, but before
 // TypeScript 5.8 the reverse is an error. Each entry point has two short files, for import and for require, that re-export it.
+//
+// A library that is built on ours infers types that no entry point exports, such as that of a nested field. Its compiler can
+// write such a type only if some module of ours exports it. So each entry point loads `inferred/ENTRY`, which exports all of them.
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { basename, dirname, join, relative, sep } from "node:path";
@@ -11,6 +14,9 @@ const dist = join(root, "dist");
 const scratch = join(root, "node_modules", ".cache", "declarations");
 /** A module's name in an import, an export or an import type. The first two alternatives skip comments, which have examples. */
 const SPECIFIER = /\/\*.*?\*\/|\/\/[^\n]*|(?<=\b(?:from |import |import\()["'])([^"'\s]+)(?=["'])/gs;
+const TYPE_DECLARATION = /^export (?:type|interface|declare (?:abstract )?class) (\w+)/gm;
+/** The compiler can replace a type alias by its definition, but it needs a name for these. */
+const UNEXPORTED_NOMINAL = /^(?=interface |declare (?:abstract )?class )/gm;
 
 const isDependency = (module) => relative(root, module).split(sep).includes("node_modules");
 const withoutEnding = (module) => module.replace(/\.c?[jt]s$/, "");
@@ -42,7 +48,7 @@ function place(module) {
     imported.push(isRelative ? join(dirname(module), specifier) : createRequire(module).resolve(specifier));
     return specifierOf(imported.at(-1), dirname(placeOf(module)));
   });
-  write(`${placeOf(module)}.d.cts`, text);
+  write(`${placeOf(module)}.d.cts`, isDependency(module) ? text : text.replace(UNEXPORTED_NOMINAL, "export "));
   return imported;
 }
 
@@ -68,9 +74,29 @@ function entriesNaming(modules, entry) {
   return [...new Set(others.map(({ name }) => name))];
 }
 
+/** Returns declarations that export every type of our own modules among these. A name that is taken gets a number. */
+function inferredTypes(modules) {
+  const counts = new Map();
+  const uniqueName = (name) => {
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+    return counts.get(name) === 1 ? name : `${name} as ${name}_${counts.get(name)}`;
+  };
+  const lines = modules
+    .filter((module) => !isDependency(module))
+    .flatMap((module) => {
+      const found = readFileSync(`${placeOf(module)}.d.cts`, "utf8").matchAll(TYPE_DECLARATION);
+      const names = Array.from(found, ([, name]) => uniqueName(name));
+      const from = specifierOf(module, join(dist, "inferred"));
+      return names.length === 0 ? [] : `export type { ${names.join(", ")} } from "${from}";\n`;
+    });
+  return lines.join("");
+}
+
 function writeEntry(entry, modules) {
+  write(join(dist, "inferred", `${entry.name}.d.cts`), inferredTypes(modules));
   for (const format of ["", "c"]) {
-    const imports = entriesNaming(modules, entry).map((name) => `import "./${name}.${format}js";\n`);
+    const others = entriesNaming(modules, entry).map((name) => `./${name}.${format}js`);
+    const imports = [...others, `./inferred/${entry.name}.cjs`].map((path) => `import "${path}";\n`);
     const text = `${imports.join("")}export * from "${specifierOf(entry.source, dist)}";\n`;
     write(join(dist, `${entry.name}.d.${format}ts`), text);
   }

@@ -173,6 +173,7 @@ function typeSteps(current, released, tsc) {
     ],
     // Each file is compiled alone, because another file's imports would help the compiler to name the types.
     ["An ES library can emit declarations", () => compile(tsc, ...emit, "library/ovn.mts")],
+    ["A library on /operations can emit declarations", () => compile(tsc, ...emit, "library/operations.mts")],
     ["A CommonJS library can emit declarations", () => compile(tsc, ...emit, ".library/ovn.cts")],
   ];
 }

@@ -39,7 +39,7 @@ export const examples = join(root, "examples");
 export function entries() {
   const { name, exports } = manifestOf(root);
   return Object.entries(exports)
-    .filter(([path]) => !path.endsWith(".json"))
+    .filter(([, conditions]) => conditions["ovnha-source"] !== undefined)
     .map(([path, conditions]) => ({
       name: basename(conditions.import.default, ".js"),
       specifier: name + path.slice(1),

@@ -12,3 +12,10 @@ export const read = async () => (await open()).transact((tx) => ({ rows: tx.sele
 type Transaction = Parameters<Parameters<Awaited<ReturnType<typeof open>>["transact"]>[0]>[0];
 export const selectIn = (tx: Transaction) => tx.select("ACL");
 export const insertIn = (tx: Transaction) => tx.insert("Logical_Switch", { name: "web" });
+
+// No entry point exports the types of these results.
+export const differences = async () => (await open()).server.differences;
+export const byName = async () => (await replicate()).ACL.index({ column: "name" });
+export const rowsIn = (tx: Transaction) => tx.where("ACL", true);
+export const countIn = (tx: Transaction) => tx.where("ACL", true).delete();
+export const firstChange = async () => (await (await open()).plan({ owner: "me" })).changes[0];
