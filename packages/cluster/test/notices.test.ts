@@ -7,16 +7,8 @@ import { needsAnotherReading } from "../src/notices/readings.ts";
 import { cpuLine, EXPIRED, logOf, NORTH, repeatedLog } from "./two-databases.ts";
 
 const FREEZE = { name: "ovnha-freeze-a", keepsAway: "controllers" } as const;
-const REWRITTEN = {
-  database: "d",
-  table: "t",
-  uuid: "u",
-  column: "c",
-  changes: 200,
-  spanMs: 9_000,
-  writers: [],
-  values: [],
-};
+const CELL = { database: "d", table: "t", uuid: "u", column: "c" };
+const REWRITTEN = { ...CELL, changes: 200, spanMs: 9_000, writers: [], values: [] };
 const DAY_MS = 86_400_000;
 const erased = () => ({ isFromOtherNorthbound: true, datapaths: { north: 3, south: 0 } });
 
@@ -65,12 +57,8 @@ const refused = (...lines: string[]): Partial<MemberClients> => ({
   northdLog: logOf(0, ...lines),
 });
 const silent = (ticks: number): Partial<MemberClients> => ({ state: "silent", process: { pid: 9, state: "S", ticks } });
-const chassis = (late: string[]) => ({
-  rows: 4,
-  stale: { behind: late.length, duplicate: 0, orphan: 0 },
-  late,
-  awaited: [],
-});
+const staleOf = (late: string[]) => ({ behind: late.length, duplicate: 0, orphan: 0 });
+const chassis = (late: string[]) => ({ rows: 4, stale: staleOf(late), late, awaited: [] });
 const server = (more: object) => ({ servers: [{ member: "m0", database: "OVN_Southbound", ...more }], pools: [] });
 const backup = (rows: number, agoMs: number) => ({ atMs: AT_MS - agoMs, rows, durableRows: rows, bytes: 1 });
 const backups = (last: ReturnType<typeof backup>, ...earlier: ReturnType<typeof backup>[]) => ({
