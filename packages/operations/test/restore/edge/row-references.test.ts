@@ -75,7 +75,9 @@ test("many servers are asked at the same time without a listener for each on the
   const host = new Host("here", localRunner(), signal);
   const [member] = makeSite().members;
   if (member === undefined) throw new Error("no member");
-  const asked = Array.from({ length: 20 }, () => askServer(host, { ...serverRef(member, "nb"), remotes: [`unix:${join(folder, "none.sock")}`] }));
+  const asked = Array.from({ length: 20 }, () =>
+    askServer(host, { ...serverRef(member, "nb"), remotes: [`unix:${join(folder, "none.sock")}`] }),
+  );
   expect(getEventListeners(signal, "abort")).toHaveLength(1);
   await Promise.all(asked.map((each) => expect(each).rejects.toThrow()));
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
