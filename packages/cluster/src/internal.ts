@@ -102,6 +102,7 @@ export { parseSite } from "./site/parse.ts";
 export { withInterconnect } from "./site/remotes.ts";
 export { kubectlOptions, type PodSpec, runnerOfSsh } from "./site/runner-spec.ts";
 export type { RepairObstacles, UnsafeLeaderChecker } from "./site/site.ts";
+export { repairStoredCopy } from "./site/stored-copy.ts";
 export { withoutSecrets } from "./site/without-secrets.ts";
 export { connectionCause, isCostly, isSameCause, urgentRemedy, worstCauses } from "./verdict/causes.ts";
 export { withRelayStarts } from "./verdict/relay-starts.ts";

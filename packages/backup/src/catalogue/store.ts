@@ -1,6 +1,6 @@
 /** The places that hold backups, as the catalogue reads them. A store knows no rules. */
 import { DATABASE_KEYS, DATABASE_NAMES, type Site } from "@ovnha/cluster/internal/core";
-import { parseSite, sharesAddress } from "@ovnha/cluster/internal";
+import { parseSite, repairStoredCopy, sharesAddress } from "@ovnha/cluster/internal";
 import { type CatalogueEntry, hasManifest, isContinuous } from "./entry.ts";
 import { byCluster } from "./order.ts";
 
@@ -67,8 +67,9 @@ async function mayHaveRunAt(
 
 /** Returns the Raft addresses of a database in the copy of a site file, or undefined if it is invalid or has none. */
 export function addressesIn(siteCopy: string | undefined, database: string): string[] | undefined {
+  if (siteCopy === undefined) return undefined;
   try {
-    return siteCopy === undefined ? undefined : addressesOf(parseSite(siteCopy, "site.yaml"), database);
+    return addressesOf(parseSite(repairStoredCopy(siteCopy), "site.yaml"), database);
   } catch {
     return undefined;
   }

@@ -9,6 +9,7 @@ import { shellWord } from "@ovnha/client/util/shell-word";
 import { ClusterError } from "../../error.ts";
 import { parseSite } from "../parse.ts";
 import type { Site } from "../site.ts";
+import { isStoredCopy, repairStoredCopy } from "../stored-copy.ts";
 
 const SITE_BYTES_MAX: number = 1024 * 1024;
 
@@ -80,7 +81,8 @@ async function readTrusted(path: string, isOptional = false): Promise<string | u
     throw invalid(
       `is larger than the ${SITE_BYTES_MAX / 2 ** 20} MiB limit for a site file; check that the path is correct`,
     );
-  return withUnixLines(textOfBytes(Buffer.concat(chunks)));
+  const text = withUnixLines(textOfBytes(Buffer.concat(chunks)));
+  return isStoredCopy(path) ? repairStoredCopy(text) : text;
 }
 
 async function* trustedPieces(path: string, invalid: (what: string) => Error): AsyncGenerator<Uint8Array, void> {

@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { replaceFile } from "@ovnha/client/util/edge/files";
 import type { Site } from "@ovnha/cluster";
-import { parseSite } from "@ovnha/cluster/internal";
+import { parseSite, repairStoredCopy } from "@ovnha/cluster/internal";
 import { PlanError } from "../error.ts";
 import { DESCRIPTION_FILE, isFirstFormat, translatePlan } from "../first-format.ts";
 import { type Plan, PLAN_VERSION } from "../plan.ts";
@@ -66,7 +66,8 @@ async function readPlanFile(workFolder: string): Promise<Pick<Operation, "plan" 
   if (isFirstFormat(stored)) return readFirstFormat(workFolder, stored);
   const plan = checkPlan(stored?.plan);
   const site = stored?.site as Site | undefined;
-  if (typeof plan !== "string" && Array.isArray(site?.members)) return { plan, site };
+  if (typeof plan !== "string" && Array.isArray(site?.members))
+    return { plan, site: typeof site.text === "string" ? { ...site, text: repairStoredCopy(site.text) } : site };
   const why = typeof plan === "string" ? plan : "the site description is missing";
   throw new PlanError("JOURNAL", `${path} is not a plan of format version ${PLAN_VERSION}: ${why}`, {
     path,
@@ -86,7 +87,7 @@ async function readFirstFormat(workFolder: string, stored: unknown): Promise<Pic
         remedy: "copy the site file, or the old cluster description, to that path",
       },
     );
-  const site = { ...parseSite(text, path), path };
+  const site = { ...parseSite(repairStoredCopy(text), path), path };
   const { events } = await readJournal(workFolder);
   const plan = translatePlan(stored, { site, events, sha256: hashOfJson(stored) });
   if (typeof plan !== "string") return { plan, site };
