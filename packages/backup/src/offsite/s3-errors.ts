@@ -163,8 +163,12 @@ function explainProxy(
       `the proxy ${proxy.origin} requires a valid user and password`,
       `set ${proxy.variable} to http://USER:PASSWORD@HOST:PORT`,
     ];
+  // Node.js verifies the proxy itself only with the CAs of the whole process.
+  const certificateRemedy = proxy.origin.startsWith("https:")
+    ? "check the certificates, and set NODE_EXTRA_CA_CERTS for a private CA of the proxy, or AWS_CA_BUNDLE for one of the server"
+    : "check the certificate, and set AWS_CA_BUNDLE for a private CA of the server, or of a proxy that inspects TLS";
   const remedy = CERTIFICATE_CODES.test(systemCode)
-    ? "check the certificate, and set AWS_CA_BUNDLE for a private CA of the server, or of a proxy that inspects TLS"
+    ? certificateRemedy
     : `check ${proxy.variable} and AWS_ENDPOINT_URL, and that the proxy allows this host and port`;
   return [`the connection to ${origin} failed, both directly and through the proxy ${proxy.origin}`, remedy];
 }

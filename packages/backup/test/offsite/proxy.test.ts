@@ -103,6 +103,12 @@ test("the certificate must match the endpoint, also through a proxy", async () =
   await expect(listBucket(openBucket(ADDRESS, { env }))).rejects.toThrow(/proxy.*ALTNAME/);
 });
 
+test("an https proxy with an unknown CA is reported with the variable that applies to it", async () => {
+  const { AWS_ENDPOINT_URL: proxyUrl } = await startStore("https");
+  const env = { ...(await startStore("https", emptyBucket, pki.wrongHost)), HTTPS_PROXY: proxyUrl };
+  await expect(listBucket(openBucket(ADDRESS, { env }))).rejects.toThrow(/UNABLE_TO_VERIFY.*NODE_EXTRA_CA_CERTS/);
+});
+
 test("a signal closes a tunnel that the proxy has not answered", async () => {
   const proxy = await startProxy("hangs");
   const env = { ...(await startStore("https")), ...proxy.env };

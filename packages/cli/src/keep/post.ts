@@ -109,6 +109,9 @@ function explain(error: unknown, key: ReceiverKey): string {
   const { reason, route, status } = error;
   const { proxy } = route;
   const cause = `${proxy === undefined ? "" : ` through the proxy ${proxy.origin}`} (${reason})`;
+  // Node.js verifies the proxy itself only with the CAs of the whole process.
+  if (isUnknownIssuer(reason) && proxy?.origin.startsWith("https:"))
+    return `${cause}. Add the proxy's CA to the file in NODE_EXTRA_CA_CERTS, or the receiver's CA to the file in ${CA_VARIABLE}`;
   if (isUnknownIssuer(reason))
     return `${cause}. Add its CA to the host's trust store, or to the file in ${CA_VARIABLE}`;
   if (proxy !== undefined) return `${cause}. Check the proxy, its password, and ${setting}`;

@@ -48,6 +48,12 @@ test.each(["SSL_CERT_FILE", "OVNHA_ALERT_CA_BUNDLE"])("a CA in %s is trusted, bu
   expect((await post(elsewhere.url, { [name]: pki.server.ca }))?.text).toContain("ALTNAME");
 });
 
+test("an https proxy with an unknown CA is reported with the variable that applies to it", async () => {
+  const [proxy, receiver] = [await startReceiver("https"), await startReceiver("https", pki.wrongHost)];
+  const environment = { HTTPS_PROXY: new URL(proxy.url).origin, OVNHA_ALERT_CA_BUNDLE: pki.server.ca };
+  expect((await post(receiver.url, environment))?.text).toMatch(/UNABLE_TO_VERIFY.*NODE_EXTRA_CA_CERTS/);
+});
+
 describe.each(["http", "https"])("an %s receiver", (scheme) => {
   const variable = `${scheme.toUpperCase()}_PROXY`;
 
