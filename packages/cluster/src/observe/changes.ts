@@ -86,12 +86,6 @@ function listOf(texts: readonly string[] | undefined): string | undefined {
 /** The last known facts of each member of each database. They stay while a member does not answer. */
 export type Known = ReadonlyMap<string, ReadonlyMap<ChangedFact, string>>;
 
-/** Returns the changes from one observation to the next. Without a first one, all facts are new. */
-export function changesBetween(before: Observation | undefined, after: Observation): ObservedChange[] {
-  const known = before === undefined ? new Map() : changesSince(new Map(), before).known;
-  return changesSince(known, after).changes;
-}
-
 /** Returns the changes since the known facts, and the facts that are known now. */
 export function changesSince(known: Known, { databases }: Observation): { changes: ObservedChange[]; known: Known } {
   const changes: ObservedChange[] = [];

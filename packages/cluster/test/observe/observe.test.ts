@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { changesBetween, changesSince, hasChanged } from "../../src/observe/changes.ts";
+import { changesSince, hasChanged } from "../../src/observe/changes.ts";
 import { targetsOf } from "../../src/site/targets.ts";
 import { changed, dueMs, newPace } from "../../src/observe/pace.ts";
 import { readServerAnswer } from "../../src/observe/server-row.ts";
@@ -33,8 +33,10 @@ function seen(text: string | undefined): Observation {
 }
 
 describe("changes", () => {
-  const told = (before: Observation | undefined, after: Observation): string[] =>
-    changesBetween(before, after).map(({ what, from, to }) => `${what}: ${from} → ${to}`);
+  const told = (before: Observation | undefined, after: Observation): string[] => {
+    const known = before === undefined ? new Map() : changesSince(new Map(), before).known;
+    return changesSince(known, after).changes.map(({ what, from, to }) => `${what}: ${from} → ${to}`);
+  };
 
   it("tells facts, and neither ages nor order", () => {
     const before = seen(STATUS("follower", 7));

@@ -127,11 +127,6 @@ export function overlap(down: Delay, waitMs: number): number {
   }
 }
 
-/** P(at least one of `restarts` runs into the next). No restart follows the last one. */
-export function overlapInARow(down: Delay, waitMs: number, restarts: number): number {
-  return 1 - (1 - overlap(down, waitMs)) ** Math.max(0, restarts - 1);
-}
-
 /** P(Z > z) of the normal distribution; Numerical Recipes' erfc, good to 1.2e-7 of its value. */
 export function normalTail(z: number): number {
   const x = Math.abs(z) / Math.SQRT2;

@@ -20,8 +20,6 @@ export type MeasureRow = {
   readonly isSure: boolean;
 };
 
-export const MEASURE_IDS: readonly string[] = MEASURES.map(({ id }) => id);
-
 /** Number of rows of `measure`. */
 export const MEASURE_ROWS: number = MEASURES.reduce((sum, { measured }) => sum + Object.keys(measured).length, 0);
 

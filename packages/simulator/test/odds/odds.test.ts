@@ -14,7 +14,6 @@ import {
   firstTimeoutMs,
   healMs,
   overlap,
-  overlapInARow,
   splitVote,
   staleLeaderMs,
   unavailability,
@@ -149,7 +148,9 @@ describe("chance agrees with the closed form, within three standard errors", () 
     { dist: "lognormal", p50Ms: 30_000, p99Ms: 120_000 },
     { dist: "uniform", fromMs: 20_000, toMs: 60_000 },
   ] as const)("restarts that run into the next one: $dist", (down) => {
-    expect(agrees(overlapInARow(down, 40_000, 3), sampledOverlap(down, 40_000, 3, 50_000, 17))).toBe(true);
+    // Of three restarts, two have a next one.
+    const atLeastOne = 1 - (1 - overlap(down, 40_000)) ** 2;
+    expect(agrees(atLeastOne, sampledOverlap(down, 40_000, 3, 50_000, 17))).toBe(true);
   });
 
   test("and it notices a form that is wrong", () => {

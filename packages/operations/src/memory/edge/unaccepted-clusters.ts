@@ -8,29 +8,18 @@ import { Lineage } from "../../survey/lineage.ts";
 import { acceptedClusters, siteRecordOf } from "../../survey/identity-records.ts";
 
 /**
- * Returns the IDs of the clusters that a keeper has found in place of the site's own, and that no operator or plan has accepted.
- * A backup of such a cluster may be empty. Members whose disks cannot be read add nothing.
- */
-export async function findUnacceptedClusters(site: Site, signal?: AbortSignal): Promise<string[]> {
-  return await unacceptedIn(site, await observeDisks(site, signal), signal);
-}
-
-/**
  * Returns true if an operator or a plan has chosen this cluster, and false if a keeper has found it in place of the site's own.
  * Returns undefined if the members have no such record. Pass this check to `followBackup`.
  */
 export async function isSiteCluster(site: Site, clusterId: string, signal?: AbortSignal): Promise<boolean | undefined> {
-  const observation = await observeDisks(site, signal);
+  const observation = await observe(site, { extras: ["disk"], fileBytesMax: 0, signal });
   if ((await unacceptedIn(site, observation, signal)).includes(clusterId)) return false;
   if (acceptedClusters(observation).includes(clusterId)) return true;
   const records = await readRecords(placesOf(site, undefined, signal));
   return DATABASE_KEYS.some((key) => new Lineage(records, key).wasChosen(clusterId)) ? true : undefined;
 }
 
-function observeDisks(site: Site, signal: AbortSignal | undefined): Promise<Observation> {
-  return observe(site, { extras: ["disk"], fileBytesMax: 0, signal });
-}
-
+/** Returns the IDs of the clusters that a keeper has found in place of the site's own, and that no operator or plan has accepted. */
 async function unacceptedIn(site: Site, observation: Observation, signal: AbortSignal | undefined): Promise<string[]> {
   const { databases } = await followClusters(site, emptyHistory(), observation, signal);
   return observation.databases.flatMap((seen) => {
