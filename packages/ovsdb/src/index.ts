@@ -4,7 +4,7 @@
  */
 export { filesTls, memoryTls, type TlsFiles, type TlsOptions, type TlsSource } from "./connection/edge/tls.ts";
 export { Database, openDatabase } from "./database/edge/database.ts";
-export type { Limits, OpenOptions, SelectOptions } from "./database/edge/options.ts";
+export type { Limits, OpenOptions, SelectOptions, UpsertOptions } from "./database/edge/options.ts";
 export { OvsdbError, type OvsdbErrorCode } from "./error/base.ts";
 export {
   ClosedError,

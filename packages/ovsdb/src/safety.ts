@@ -24,12 +24,19 @@ export function checkTransactionOptions(call: string, options: unknown, extra?: 
     throw argumentError(`${call}: invalid option "timeoutMs", so nothing was done; its type must be number`);
 }
 
+/** Without its `key`, an upsert would use a unique index, and could change another row. */
+export function checkUpsertOptions(options: unknown): void {
+  checkTransactionOptions("upsert", options);
+  checkSafetyOptions("upsert", options, { options: { key: "array" } }, argumentError);
+}
+
 /** Refuses a dry run of a raw request that can write. Any unknown method counts as a write. */
 export function checkRequestOptions(method: string, params: readonly Json[], options: unknown): void {
   checkSafetyOptions(method, options, { writes: canWrite(method, params) }, argumentError);
 }
 
-function canWrite(method: string, params: readonly Json[]): boolean {
+/** Returns whether a raw request can change data. */
+export function canWrite(method: string, params: readonly Json[]): boolean {
   if (method === "transact") {
     const operations: string[] = params.slice(1).map((operation) => Object(operation).op);
     return !operations.includes("abort") && operations.some((name) => !READ_OPERATIONS.includes(name));

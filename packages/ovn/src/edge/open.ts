@@ -118,7 +118,7 @@ function nameReleasesInErrors<S extends AnySchema>(database: Database<S>, releas
   const explain = (error: unknown): never => {
     throw error instanceof ValueError ? withReleases(error, releases, database.server.schema) : error;
   };
-  for (const name of ["select", "transact", "edit", "replicate", "view"] as const) {
+  for (const name of ["select", "transact", "edit", "upsert", "replicate", "view"] as const) {
     const method = database[name] as (...given: unknown[]) => Promise<unknown>;
     const value = (...given: unknown[]): Promise<unknown> => method.apply(database, given).catch(explain);
     // Programs wrap the database with `{ ...db }`, which copies only enumerable properties.

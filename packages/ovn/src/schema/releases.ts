@@ -1,6 +1,7 @@
 /** What differs between the releases of OVN, and the sentences that tell a program about it. */
 import { ValueError } from "@ovnha/client";
 import type { DatabaseSchema } from "@ovnha/client/core";
+import { OutOfLimitsError } from "@ovnha/client/internal";
 
 /**
  * A value of an enumeration that none of the known releases has. A newer server can send one, so a `switch` over such
@@ -67,7 +68,7 @@ export function withReleases(error: unknown, releases: readonly ReleaseFacts[], 
       ? [`between OVN ${releases[index - 1]?.name} and ${release.name}`]
       : [],
   );
-  if (isAbsent || differences.length === 0) return error;
+  if (!(error instanceof OutOfLimitsError) || differences.length === 0) return error;
   const reason = `${error.reason}. This column's allowed values changed ${differences.join(", and ")}; ${server}`;
   return new ValueError(table, column, reason, { cause: error });
 }

@@ -14,6 +14,9 @@ export class ValueError extends OvsdbError {
   }
 }
 
+/** A value has the right type, but is outside the limits that this schema gives its column. */
+export class OutOfLimitsError extends ValueError {}
+
 /** An integer beyond ±(2^53-1) came in a column whose policy is "checked". Declare the column "bigint" or "auto". */
 export class IntegerRangeError extends OvsdbError {
   override readonly name: string = "IntegerRangeError";

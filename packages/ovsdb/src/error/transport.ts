@@ -93,7 +93,7 @@ export type OutcomeResolution<Result = unknown> =
   | {
       readonly committed: "unknown";
       readonly why: string;
-      /** True if a server has not answered yet, so that a later `resolve` may know. False if the rows cannot tell. */
+      /** True if a server has not answered yet, so that a later `resolve` may know. False if the database cannot tell. */
       readonly canAskAgain?: boolean | undefined;
     };
 
@@ -107,16 +107,15 @@ export type ResolveOptions = {
  * Asks the cluster what became of a transaction. Rejects only when the signal aborts, or when the database is closed
  * meanwhile. After `close()` it can be called again: it then opens a connection of its own.
  *
- * Call it at once. The server keeps no trace of a change that was undone: if another transaction has deleted all the
- * inserted rows, or has set the columns back, the answer is `false` although there was a commit.
+ * For a write with `retryWrites` or `once`, `true` and `false` are final: after `false`, the write can no longer commit. For any
+ * other write, the answer is `true` if its inserted rows exist, and otherwise "unknown".
  */
 export type Resolve = (options?: ResolveOptions) => Promise<OutcomeResolution>;
 
 /**
  * The reply to a transaction was lost: the connection ended, or time ran out, after it was sent. The transaction may
  * have been committed, or may still be committed later. Before you send it again, call `resolve`, which asks the cluster.
- * `resolve` is undefined if the transaction had no guard (see the option `once`). With the option `retryWrites`, the client
- * has already tried that.
+ * `resolve` is undefined for a raw request.
  */
 export class OutcomeUnknownError extends OvsdbError {
   override readonly name: string = "OutcomeUnknownError";

@@ -1,7 +1,7 @@
 /** Adds rows to a replica: a whole snapshot, or an update. The rows become visible in one step. */
 import { ClosedError, OvsdbError } from "../error/index.ts";
 import { RowPacker, type RowSlab } from "../value/packed-row.ts";
-import type { ByteCursor } from "../wire/byte-cursor.ts";
+import { type ByteCursor, Token } from "../wire/byte-cursor.ts";
 import type { RowReader } from "../wire/message-spine.ts";
 import type { Json } from "../wire/json.ts";
 import type { Uuid } from "../value/uuid.ts";
@@ -59,7 +59,7 @@ export abstract class RowFeed {
     try {
       const store = this.target.stores.get(table);
       if (store === undefined) throw new InconsistencyError("unknown-table", table, uuid);
-      this.take(store, uuid, readRowUpdate(this.version, table, update));
+      if (uuid !== store.spec.hiddenRow) this.take(store, uuid, readRowUpdate(this.version, table, update));
     } catch (error) {
       this.discard();
       throw error;
@@ -127,7 +127,7 @@ export class SnapshotFeed extends RowFeed {
   readerOf(table: string): RowReader | undefined {
     const store = this.target.stores.get(table);
     const between = beforeColumns(this.version);
-    return store && ((cursor) => this.isOpen && store.packToShadow(cursor, between));
+    return store && exceptHidden(store, (cursor) => this.isOpen && store.packToShadow(cursor, between));
   }
 
   /**
@@ -160,7 +160,10 @@ export class UpdateFeed extends RowFeed {
     if (store === undefined || this.version === 1) return undefined;
     if (!this.#readers.has(store)) {
       const packer = new RowPacker(store.spec.codec);
-      this.#readers.set(store, (cursor) => this.isOpen && this.#read(store, packer, cursor));
+      this.#readers.set(
+        store,
+        exceptHidden(store, (cursor) => this.isOpen && this.#read(store, packer, cursor)),
+      );
     }
     return this.#readers.get(store);
   }
@@ -218,6 +221,13 @@ export class UpdateFeed extends RowFeed {
   protected override drop(): void {
     this.#steps.clear();
   }
+}
+
+/** Leaves the hidden row to {@link RowFeed.add}, which drops it. */
+function exceptHidden({ spec: { hiddenRow } }: TableStore, read: RowReader): RowReader {
+  if (hiddenRow === undefined) return read;
+  const hidden = new Token(`"${hiddenRow}"`);
+  return (cursor) => !cursor.skip(hidden) && read(cursor);
 }
 
 /** What an update does to one row; the same row on both sides if it changes nothing. */

@@ -22,6 +22,8 @@ export type TableSpec = {
    * them.
    */
   readonly indexes?: readonly IndexDefinition[] | undefined;
+  /** The uuid of a row that the replica leaves out. */
+  readonly hiddenRow?: string | undefined;
 };
 
 /** A row before (undefined: it was not there) and after (undefined: it is gone). */

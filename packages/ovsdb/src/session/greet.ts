@@ -27,15 +27,8 @@ export function greet(state: SessionState, link: LinkState, nowMs: number): void
   link.phase = "greeting";
   link.deadlineMs = nowMs + state.options.limits.greetMs;
   link.heardMs = nowMs;
-  // The lock comes first. The reply to the next request then proves that the server has granted it.
-  request(state, link, "lock", [lifeLock(state, link.id)], { kind: "ignored" });
   monitorServer(state, link);
   if (state.options.dbChangeAware) request(state, link, "set_db_change_aware", [true], { kind: "ignored" });
-}
-
-/** A lock that this connection holds as long as its session exists on the server (RFC 7047 §4.1.8). */
-export function lifeLock(state: SessionState, link: number): string {
-  return `${state.options.lifeLock}_${link}`;
 }
 
 function monitorServer(state: SessionState, link: LinkState): void {

@@ -1,4 +1,3 @@
-export { lifeLock } from "./greet.ts";
 export { createSession, deadlineMs, monitorOfRequest, monitorOfUpdate, step } from "./step.ts";
 export type {
   Conditions,

@@ -32,8 +32,6 @@ export type SessionOptions = {
   readonly resolvesNames?: boolean;
   /** Start of the generator that draws jitter and order, below 2^32. */
   readonly seed: number;
-  /** Begins the names of the locks that show whether a connection still exists; unique for each client. */
-  readonly lifeLock: string;
 };
 
 /** Columns and condition of one table, as in `monitor_cond` (ovsdb-server(7) §4.1.12). */

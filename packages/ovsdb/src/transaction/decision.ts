@@ -1,46 +1,38 @@
 /**
- * Decides what became of a transaction: committed, failed, beaten by another writer, or unknown. "failed", "beaten",
- * "unguarded" and "unwitnessed" mean that nothing was committed, so they need a reply that proves it. Pure: the edge sends the transaction, and
- * reads the guarded rows from the leader when this file asks for that.
+ * Decides what became of one request: committed, failed or unknown. "failed", "unguarded" and "unwitnessed" mean that the
+ * request has committed nothing, so they need a reply that proves it.
  */
 import {
   ConflictError,
   DuplicateUuidError,
   ExpectationError,
-  type OutcomeResolution,
   OutcomeUnknownError,
   type OvsdbError,
 } from "../error/index.ts";
 import { isJsonObject, type Json, type JsonObject } from "../wire/json.ts";
+import { type InsertGuard, isFirstRun, judgeRefusal, refusesUuid } from "./insert-guard.ts";
 import { judgeReply, refusedExpectation, type Verdict } from "./judge.ts";
 import type { LaidOperation } from "./layout.ts";
-import { type Guard, isFirstRun, judgeRefusal, refusesUuid } from "./once.ts";
 
 export type SentTransaction = {
-  /** In the order on the wire, with the operations of the guard. */
+  /** In the order on the wire. */
   readonly operations: readonly LaidOperation[];
-  readonly guard: Guard | undefined;
+  readonly guard: InsertGuard | undefined;
   /** Ends in an `abort`, so it commits nothing. */
   readonly dryRun: boolean;
 };
 
 export type Decision =
   | { readonly type: "committed"; readonly results: ReadonlyMap<number, JsonObject> }
-  /**
-   * ovsdb-server ran the request twice: the first run was committed, and the guard refused the second. Only the uuids of
-   * inserted rows are known.
-   */
+  /** An earlier request, or an earlier run of this one, was committed. Only the uuids of inserted rows are known. */
   | { readonly type: "committed before"; readonly results: ReadonlyMap<number, JsonObject> }
-  | { readonly type: "failed"; readonly error: unknown }
-  /** Another writer changed the guarded rows first. The transaction can run again. */
-  | { readonly type: "beaten"; readonly error: OvsdbError }
+  /** `failed` is the operation that the server has refused. */
+  | { readonly type: "failed"; readonly error: unknown; readonly failed?: LaidOperation | undefined }
   /** The server does not support the guard. The transaction can run again without it. */
   | { readonly type: "unguarded" }
   /** The row that was to show the commit would not exist. The transaction can run again without that check. */
   | { readonly type: "unwitnessed" }
-  | { readonly type: "unknown"; readonly why: string; readonly cause: unknown }
-  /** An earlier run may have been committed. Read the guarded rows from the leader, then call {@link decideByRows}. */
-  | { readonly type: "ask the leader"; readonly error: OvsdbError };
+  | { readonly type: "unknown"; readonly why: string; readonly cause: unknown };
 
 /** Returns whether the operations can change data. */
 export function changesData(operations: readonly LaidOperation[]): boolean {
@@ -67,31 +59,21 @@ export function decideByReply(sent: SentTransaction, reply: Json): Decision {
       "transact: the parent of an inserted row is missing, but the server may already have committed this transaction in an earlier attempt";
     return { type: "unknown", why, cause: error };
   }
-  if (guard === undefined) return { type: "failed", error };
+  if (guard === undefined) return verdict;
   if (refusesUuid(guard, error)) return { type: "unguarded" };
   switch (judgeRefusal(guard, error, verdict.failed)) {
     case "own":
-      return { type: "failed", error };
-    case "beaten":
-      return beaten(guard, error);
+      return verdict;
     case "committed before":
       return committedBefore(operations);
-    case "ask":
-      return { type: "ask the leader", error };
+    case "taken":
+      return { type: "failed", error: takenUuid(guard, error) };
+    case "unknown": {
+      const why =
+        "transact: the transaction was rejected as a possible duplicate; the server may already have committed it in an earlier attempt";
+      return { type: "unknown", why, cause: error };
+    }
   }
-}
-
-/** Decides by the guarded rows, after {@link decideByReply} has returned "ask the leader". */
-export function decideByRows(
-  { operations, guard }: SentTransaction,
-  error: OvsdbError,
-  committed: OutcomeResolution["committed"],
-): Decision {
-  if (committed === true) return committedBefore(operations);
-  if (committed === false && guard !== undefined) return beaten(guard, error);
-  const why =
-    "transact: the transaction was rejected as a possible duplicate; the server may already have committed it in an earlier attempt";
-  return { type: "unknown", why, cause: error };
 }
 
 /** Decides by the error of a request that has no reply. */
@@ -130,14 +112,11 @@ function explain(operations: readonly LaidOperation[], verdict: Verdict): Verdic
 export function committedBefore(operations: readonly LaidOperation[]): Extract<Decision, { type: "committed before" }> {
   const results = new Map<number, JsonObject>();
   for (const { id, op, json } of operations)
-    if (op === "insert") results.set(id, { uuid: ["uuid", json["uuid"] ?? null] });
+    if (op === "insert" && json["uuid"] !== undefined) results.set(id, { uuid: ["uuid", json["uuid"]] });
   return { type: "committed before", results };
 }
 
-function beaten(guard: Guard, cause: OvsdbError): Decision {
-  if (guard.kind === "wait") return { type: "beaten", error: cause };
-  // The caller chose the uuid, so the same transaction would fail again.
-  const [row] = guard.rows;
+function takenUuid({ rows: [row] }: InsertGuard, cause: OvsdbError): DuplicateUuidError {
   const message = `a ${row?.table} row with the chosen uuid ${row?.uuid} already exists; nothing was committed`;
-  return { type: "failed", error: new DuplicateUuidError(message, { cause, table: row?.table }) };
+  return new DuplicateUuidError(message, { cause, table: row?.table });
 }

@@ -9,8 +9,10 @@ export type OperationRole =
   | "verify"
   /** A `wait` with timeout 0 that makes sure that an operation will find rows. */
   | "expect"
-  /** The guard of a transaction that must not be applied twice. */
-  | "once"
+  /** Checks or advances the client's write key. */
+  | "sequence"
+  /** A `wait` with timeout 0 that makes a second run of a plain insert fail. */
+  | "guard"
   /** A `wait` with timeout 0 that makes sure that an inserted row, whose uuid the caller gets, will exist. */
   | "keep"
   /** The same for a row that only the guard needs. If it fails, the transaction is sent without it. */
@@ -35,8 +37,8 @@ export function nameOperation(operation: LaidOperation, position: number): strin
 }
 
 /**
- * Order on the wire. The guard of `once` comes first: in a second run, everything else may fail because of the first
- * one. Then what can fail, so that nothing is computed in vain: the lock's `assert` and verifications. Then the
+ * Order on the wire. A condition against a second run comes first, because everything else may fail because of the first
+ * run. Then what can fail, so that nothing is computed needlessly: the lock's `assert` and verifications. Then the
  * caller's operations in the caller's order.
  */
 export function inWireOrder(operations: readonly LaidOperation[]): readonly LaidOperation[] {
@@ -45,4 +47,13 @@ export function inWireOrder(operations: readonly LaidOperation[]): readonly Laid
   return operations.toSorted((a, b) => RANK[a.role] - RANK[b.role]);
 }
 
-const RANK: Record<OperationRole, number> = { once: 0, lock: 1, verify: 2, expect: 3, caller: 3, keep: 4, witness: 4 };
+const RANK: Record<OperationRole, number> = {
+  sequence: 0,
+  guard: 0,
+  lock: 1,
+  verify: 2,
+  expect: 3,
+  caller: 3,
+  keep: 4,
+  witness: 4,
+};

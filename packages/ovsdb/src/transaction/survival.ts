@@ -8,7 +8,7 @@
  */
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { LaidOperation } from "./layout.ts";
-import { ASKED_ROWS_MAX } from "./once.ts";
+import { ASKED_ROWS_MAX } from "./insert-guard.ts";
 import { type Holder, type Insertion, onlyRow, type References } from "./references.ts";
 
 /** Some row of `table` must meet `where` at the end. With `by`, that is so exactly if this operation has matched a row. */

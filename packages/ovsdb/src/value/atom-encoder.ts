@@ -3,6 +3,7 @@
  * refused here, before it is sent, and so is what the server would hang up on (a NUL or half a surrogate pair in a
  * string).
  */
+import { OutOfLimitsError } from "../error/local.ts";
 import { canonicalInteger } from "./atom.ts";
 import { ValueError } from "../error/index.ts";
 import { INT64_MAX, INT64_MIN, type Json } from "../wire/json.ts";
@@ -138,7 +139,7 @@ function enumCheck(place: Place, base: BaseType): Check | undefined {
   const allowed = new Set(base.enum);
   const list = base.enum.map((atom) => show(atom)).join(", ");
   return (atom) => {
-    if (!allowed.has(atom)) refuse(place, atom, "is not one of the allowed values", `use one of ${list}`);
+    if (!allowed.has(atom)) outOfLimits(place, atom, "is not one of the allowed values", `use one of ${list}`);
   };
 }
 
@@ -151,17 +152,17 @@ function rangeCheck(place: Place, base: BaseType): Check | undefined {
     return (atom) => {
       const length = codePoints(atom as string);
       if (length < minLength)
-        refuse(place, atom, `is too short (length ${length})`, `the minimum length is ${minLength}`);
+        outOfLimits(place, atom, `is too short (length ${length})`, `the minimum length is ${minLength}`);
       if (length > maxLength)
-        refuse(place, atom, `is too long (length ${length})`, `the maximum length is ${maxLength}`);
+        outOfLimits(place, atom, `is too long (length ${length})`, `the maximum length is ${maxLength}`);
     };
   }
   if (min === undefined && max === undefined) return undefined;
   return (atom) => {
     if (min !== undefined && (atom as number) < min)
-      refuse(place, atom, "is too small", `the column takes ${range(min, max)}`);
+      outOfLimits(place, atom, "is too small", `the column takes ${range(min, max)}`);
     if (max !== undefined && (atom as number) > max)
-      refuse(place, atom, "is too big", `the column takes ${range(min, max)}`);
+      outOfLimits(place, atom, "is too big", `the column takes ${range(min, max)}`);
   };
 }
 
@@ -186,4 +187,8 @@ export function show(value: unknown): string {
 /** @throws ValueError, always: `<table>.<column>: <value> <reason>; <remedy>`. */
 export function refuse(place: Place, value: unknown, reason: string, remedy: string): never {
   throw new ValueError(place.table, place.column, `${show(value)} ${reason}; ${remedy}`);
+}
+
+function outOfLimits(place: Place, value: unknown, reason: string, remedy: string): never {
+  throw new OutOfLimitsError(place.table, place.column, `${show(value)} ${reason}; ${remedy}`);
 }

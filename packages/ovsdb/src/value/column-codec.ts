@@ -3,6 +3,7 @@
  * again.
  */
 
+import { OutOfLimitsError } from "../error/local.ts";
 import { defaultAtom } from "./atom.ts";
 import { type AtomDecoder, atomDecoder, type ElementsDecoder, elementsDecoder } from "./atom-decoder.ts";
 import { type AtomEncoder, atomEncoder, type Place, refuse, show } from "./atom-encoder.ts";
@@ -257,7 +258,7 @@ function isPlain(value: object): boolean {
 
 function checkSize(place: Place, type: ColumnType, size: number): void {
   const fail = (reason: string): never => {
-    throw new ValueError(place.table, place.column, `${size} elements are ${reason}`);
+    throw new OutOfLimitsError(place.table, place.column, `${size} elements are ${reason}`);
   };
   if (size < type.min) fail(`too few; the column holds at least ${type.min}`);
   if (size > type.max) fail(`too many; the column holds at most ${type.max}`);

@@ -93,7 +93,6 @@ export class World {
         dbChangeAware: true,
         shuffle: false,
         seed: 1,
-        lifeLock: "life",
         ...options,
       },
       0,

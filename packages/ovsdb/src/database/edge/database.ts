@@ -1,32 +1,36 @@
-import { checkRequestOptions, checkTransactionOptions } from "../../safety.ts";
+import { checkTransactionOptions, checkUpsertOptions } from "../../safety.ts";
 import { type AnySchema, anySchema } from "../../schema/define.ts";
-import { ClosedError, UnavailableError } from "../../error/index.ts";
+import { UnavailableError } from "../../error/index.ts";
 import type { EventQueue } from "../../runtime/event-queue.ts";
 import type { Json, JsonObject } from "../../wire/json.ts";
-import { OperationEncoder } from "../../operation/encoder.ts";
 import { queryOf } from "../../operation/dropped-condition.ts";
-import type { Freshness } from "../../replica/replica.ts";
 import type { CheckedSelection } from "../../replica/selection-slips.ts";
 import type { SelectionOf } from "../../replica/typed-replica.ts";
-import type { ColumnName, RowOf, TableName } from "../../schema/row-types.ts";
+import type { ColumnName, InsertOf, RowOf, TableName } from "../../schema/row-types.ts";
 import type { DatabaseSchema } from "../../schema/schema.ts";
 import type { LifecycleEvent, SessionStatus } from "../../session/index.ts";
 import type { Answered } from "../../transaction/symbols.ts";
 import type { Edit, Transaction } from "../../transaction/typed.ts";
-import { type CallOptions, Calls, type InnerOptions } from "../../session/edge/calls.ts";
+import { type CallOptions, Calls } from "../../session/edge/calls.ts";
 import { type Clock, systemClock } from "../../runtime/edge/clock.ts";
 import { SessionDriver } from "../../session/edge/driver.ts";
-import { edit, type EditOptions } from "../../transaction/edge/edit.ts";
-import { EditQueue } from "../../transaction/edge/edit-queue.ts";
+import { edit, type EditedReplica, type EditOptions } from "../../transaction/edge/edit.ts";
 import { deliver, type Receivers } from "./effects.ts";
 import { ConnectionReports } from "../../session/edge/events.ts";
 import { type Lock, Locks } from "../../session/edge/locks.ts";
-import { Outcomes } from "../../transaction/edge/outcomes.ts";
+import { Call } from "../../transaction/edge/call.ts";
+import { upsert } from "../../transaction/edge/upsert.ts";
+import { closedError, finishWrites } from "../../transaction/edge/finish.ts";
+import { checkNamedPlace, ownRowIn, type WriteKeys } from "../../transaction/sequence/place.ts";
+import type { OrRows, Uuid } from "../../value/uuid.ts";
 import { dialerOf, endpointsOf, limitsOf, sessionOptions } from "./options.ts";
-import type { Limits, OpenOptions, SelectByRows, SelectOptions } from "./options.ts";
+import type { Limits, OpenOptions, SelectByRows, SelectOptions, UpsertOptions } from "./options.ts";
 import { type LiveReplica, Replicas, type ReplicateOptions } from "../../replica/edge/replicas.ts";
-import { parsedIfValid, schemaDifference, ServerSchema } from "../server-schema.ts";
+import { CurrentSchema } from "../current-schema.ts";
+import { newTransactHost } from "./transact-host.ts";
+import type { ServerSchema } from "../server-schema.ts";
 import { traced } from "../../transaction/edge/trace.ts";
+import { callRaw, transactRaw } from "../../transaction/edge/raw.ts";
 import { transact } from "../../transaction/edge/transact.ts";
 import type { OnSent, TransactHost, TransactOptions } from "../../transaction/edge/host.ts";
 import { type WaitOptions, within } from "../../runtime/edge/wait.ts";
@@ -44,17 +48,15 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   readonly #calls: Calls;
   readonly #locks: Locks;
   readonly #replicas: Replicas;
-  readonly #outcomes: Outcomes;
+  readonly #writeKeys: WriteKeys | undefined;
   readonly #host: TransactHost;
   readonly #clock: Clock;
   readonly #limits: Required<Limits>;
   readonly #typed: S | undefined;
   readonly #reports: ConnectionReports;
-  #server: DatabaseSchema | undefined;
-  #compared: ServerSchema | undefined;
-  #encoder: OperationEncoder | undefined;
+  #schema: CurrentSchema | undefined;
   #opened: PromiseWithResolvers<void> | undefined;
-  #closed = false;
+  #finishing: Promise<void> | undefined;
   readonly #closing = new AbortController();
 
   /** @internal */
@@ -79,21 +81,30 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     const driver = (): SessionDriver => this.#driver;
     const carrier = this.#driver.carrier(() => this.#unavailable());
     this.#calls = new Calls(carrier, this.#clock, this.#limits.pendingCallsMax);
-    const open = (leader: OpenOptions): Promise<Database> => openDatabase(this.name, leader);
-    const [database, clock, limits, calls] = [this.name, this.#clock, this.#limits, this.#calls];
-    this.#outcomes = new Outcomes({ database, clientName, options, clock, limits, dial, driver, calls, open });
-    this.#host = this.#newHost(clientName, options);
-    const unavailable = (): UnavailableError | undefined =>
-      this.status.state === "ready" ? undefined : this.#unavailable();
+    this.#writeKeys = options.writeKeys;
+    this.#host = newTransactHost({
+      database: this.name,
+      options,
+      limits: this.#limits,
+      clock: this.#clock,
+      driver: this.#driver,
+      calls: this.#calls,
+      closing: this.#closing.signal,
+      schema: () => this.#schemaNow(),
+      unavailable: () => this.#unavailable(),
+      open: async (others) => (await openDatabase(this.name, others)).#host,
+    });
+    const { unavailable } = this.#host;
     this.#locks = new Locks({ clock: this.#clock, transactMs: this.#limits.transactMs, driver, unavailable });
     this.#replicas = new Replicas({
       clientName,
       clock: this.#clock,
       limits: this.#limits,
       schema: this.#typed ?? anySchema({ name: this.name, tables: new Map() }, { integers: "auto" }),
-      encoder: () => this.#encoderNow(),
+      encoder: () => this.#host.encoder(),
       feed: (input) => this.#driver.feed(input),
       event: (event) => this.#onLifecycle(event),
+      hiddenRow: (table) => ownRowIn(this.#host.keyPlace(), table),
       barrier: (wait) => this.#barrier(wait),
       unavailable,
     });
@@ -117,6 +128,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
       const late = (openMs: number): UnavailableError => this.#unavailable(`within ${openMs} ms`);
       await within(this.#clock, opened.promise, { signal, timeoutMs: this.#limits.openMs }, late);
       signal?.throwIfAborted();
+      checkNamedPlace(this.#writeKeys, this.#host.keyPlace());
     } catch (error) {
       await this.close();
       throw error;
@@ -124,7 +136,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
       this.#opened = undefined;
     }
     // The signal may outlive the database, so `close` takes the listener away.
-    const onAbort = (): void => void this.close();
+    const onAbort = (): void => void (this.#host.writes.isIdle ? this.close() : this.#end());
     followAbort(signal, onAbort);
     this.#closing.signal.addEventListener("abort", () => unfollowAbort(signal, onAbort));
   }
@@ -136,10 +148,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
 
   /** The schema of the server, and its differences from the program's schema. */
   get server(): ServerSchema {
-    const schema = this.#serverSchema();
-    if (this.#compared?.schema !== schema)
-      this.#compared = new ServerSchema(schema, this.#typed ? schemaDifference(this.#typed.parsed, schema) : []);
-    return this.#compared;
+    return this.#schemaNow().compared;
   }
 
   /** Reports every change of {@link status} except the log index. Ends with a `LimitError` when `limits.eventsMax` wait unread. */
@@ -158,8 +167,10 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     options: SelectOptions<S, T, C> | SelectByRows<S, T, C> = {},
   ): Promise<readonly RowOf<S, T, C>[]> {
     const { signal, timeoutMs } = options;
-    const ask = (tx: Transaction<S>): unknown => tx.select(table, queryOf(this.#encoderNow(), table, options) as never);
-    const run = (onSent: OnSent): Promise<unknown> => transact(this.#host, ask as never, { signal, timeoutMs }, onSent);
+    const ask = (tx: Transaction<S>): unknown =>
+      tx.select(table, queryOf(this.#host.encoder(), table, options) as never);
+    const run = (onSent: OnSent): Promise<unknown> =>
+      transact(new Call(this.#host, { signal, timeoutMs }, onSent), ask as never);
     return (await traced(this.#host, "select", run)) as readonly RowOf<S, T, C>[];
   }
 
@@ -177,7 +188,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   async transact<T>(build: (tx: Transaction<S>) => T, options: TransactOptions = {}): Promise<Answered<T>> {
     // biome-ignore lint/complexity/noArguments: a call without type checks can have an argument too many.
     checkTransactionOptions("transact", options, arguments[2]);
-    const run = (onSent: OnSent): Promise<unknown> => transact(this.#host, build as never, options, onSent);
+    const run = (onSent: OnSent): Promise<unknown> => transact(new Call(this.#host, options, onSent), build as never);
     // With `await`, the result needs fewer turns of the microtask queue.
     return (await traced(this.#host, "transact", run)) as Answered<T>;
   }
@@ -185,24 +196,33 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   /**
    * Runs `change` on the rows of a replica and commits the result on the condition that everything it read through `tx`
    * still holds. If another writer was faster, `change` runs again on the new rows, up to `attempts` times (default:
-   * 8). This client's own edits of the same column take turns. If `change` writes nothing, nothing is sent or verified. Where that decision matters, for example right after a
-   * lock was taken, await `replica.synced()` first.
+   * 8). This client's own edits of the same column take turns.
+   * If `change` writes nothing, the server still verifies what it has read.
    *
    * @throws ConflictError if another writer was faster in every attempt; the reason if the replica has ended.
    */
-  async edit<T>(
-    replica: {
-      readonly freshness: Freshness;
-      until(predicate: () => boolean, options: { readonly signal: AbortSignal }): Promise<void>;
-    },
-    change: (tx: Edit<S>) => T,
-    options: EditOptions = {},
-  ): Promise<Answered<T>> {
+  async edit<T>(replica: EditedReplica, change: (tx: Edit<S>) => T, options: EditOptions = {}): Promise<Answered<T>> {
     // biome-ignore lint/complexity/noArguments: a call without type checks can have an argument too many.
     checkTransactionOptions("edit", options, arguments[3]);
-    const { freshness } = replica;
-    if (freshness !== "live" && freshness.ended !== undefined) throw freshness.ended;
-    return traced(this.#host, "edit", (onSent) => edit<T>(this.#host, replica, change as never, options, onSent));
+    return traced(this.#host, "edit", (onSent) =>
+      edit<T>(new Call(this.#host, options, onSent), replica, change as never),
+    );
+  }
+
+  /**
+   * Inserts the row, or gives its other columns to the row that has its key. Resolves with the row's uuid. Concurrent calls
+   * never insert two rows with one key, even if the table has no unique index.
+   *
+   * @throws ValueError if there is no key, or if several rows already have it; what {@link transact} throws.
+   */
+  async upsert<T extends TableName<S>>(
+    table: T,
+    row: OrRows<InsertOf<S, T>>,
+    options: UpsertOptions<S, T> = {},
+  ): Promise<Uuid<T>> {
+    checkUpsertOptions(options);
+    const run = (onSent: OnSent): Promise<unknown> => upsert(new Call(this.#host, options, onSent), table, row);
+    return (await traced(this.#host, "upsert", run)) as Uuid<T>;
   }
 
   /**
@@ -210,22 +230,13 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
    * checked or added.
    */
   async transactRaw(operations: readonly JsonObject[], options: CallOptions = {}): Promise<readonly Json[]> {
-    const params = [this.name, ...operations];
-    checkRequestOptions("transact", params, options);
-    const send = (onSent: OnSent): Promise<Json> => this.#call("transact", params, { ...options, onSent });
+    const send = (onSent: OnSent): Promise<Json> => transactRaw(this.#host, operations, options, onSent);
     return (await traced(this.#host, "transactRaw", send)) as readonly Json[];
   }
 
   /** Calls a method of the server. Like every other call, it waits until a server can be used. */
   async call(method: string, params: readonly Json[] = [], options: CallOptions = {}): Promise<Json> {
-    checkRequestOptions(method, params, options);
-    return await this.#call(method, params, options);
-  }
-
-  #call(method: string, params: readonly Json[], options: InnerOptions): Promise<Json> {
-    // By default, these are not sent a second time when the reply is lost.
-    const changes = options.changes ?? (method === "transact" || method === "convert");
-    return this.#calls.start(method, params, options.timeoutMs ?? this.#limits.transactMs, { ...options, changes });
+    return await callRaw(this.#host, method, params, options);
   }
 
   /** Sends a notification to the present server. It is dropped if there is none. */
@@ -308,11 +319,20 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     this.#driver.feed({ type: "reconnect", reason });
   }
 
-  /** Closes the database. Calls that wait reject, and streams end. */
+  /**
+   * Closes the database. Writes that were already called may finish within `limits.closeMs`. Other calls that wait reject, and
+   * streams end.
+   */
   async close(): Promise<void> {
-    if (this.#closed) return;
-    this.#closed = true;
-    const error = new ClosedError(`the database ${this.name} was closed`);
+    if (this.#closing.signal.aborted) return;
+    this.#finishing ??= finishWrites(this.#host, this.#limits.closeMs);
+    if (this.#finishing !== undefined) await this.#finishing;
+    this.#end();
+  }
+
+  #end(): void {
+    if (this.#closing.signal.aborted) return;
+    const error = closedError(this.#host);
     this.#closing.abort(error);
     this.#locks.close(error);
     this.#driver.feed({ type: "close" });
@@ -325,45 +345,18 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     return this.close();
   }
 
-  #newHost(clientName: string, { comment, retryWrites = false }: OpenOptions): TransactHost {
-    return {
-      clientName,
-      database: this.name,
-      clock: this.#clock,
-      transactMs: this.#limits.transactMs,
-      comment,
-      retryWrites,
-      edits: new EditQueue(),
-      encoder: () => this.#encoderNow(),
-      call: (method, params, timeoutMs, options) => this.#calls.start(method, params, timeoutMs, options),
-      sentOn: () => this.#driver.sentOn,
-      closing: this.#closing.signal,
-      askLeader: (operations, options) => this.#outcomes.askLeader(operations, options),
-      hasEnded: (sentOn, signal) => this.#outcomes.hasEnded(sentOn, signal),
-    };
-  }
-
   /** The reply to a transaction comes after every update of what was committed before it. */
   async #barrier({ signal, timeoutMs = this.#limits.transactMs }: WaitOptions): Promise<void> {
     await this.#calls.start("transact", [this.name], timeoutMs, { signal });
   }
 
-  #serverSchema(): DatabaseSchema {
-    if (this.#server === undefined) throw this.#unavailable();
-    return this.#server;
-  }
-
-  #encoderNow(): OperationEncoder {
-    this.#encoder ??= new OperationEncoder(
-      this.#serverSchema(),
-      (table, column) => this.#typed?.policy(table, column) ?? "auto",
-      () => parsedIfValid(this.#typed),
-    );
-    return this.#encoder;
+  #schemaNow(): CurrentSchema {
+    if (this.#schema === undefined) throw this.#unavailable();
+    return this.#schema;
   }
 
   #unavailable(when = "now"): UnavailableError {
-    if (this.#closed) return new UnavailableError(`${this.name} was closed`, []);
+    if (this.#closing.signal.aborted) return new UnavailableError(`${this.name} was closed`, []);
     return new UnavailableError(`no server can serve ${this.name} ${when}`, this.status.reasons);
   }
 
@@ -380,8 +373,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
   }
 
   #onSchema(schema: DatabaseSchema, changed: boolean): void {
-    this.#server = schema;
-    this.#encoder = undefined;
+    this.#schema = new CurrentSchema(schema, this.#typed, this.#writeKeys);
     this.#driver.feed({ type: "schemaTaken", monitors: this.#replicas.requests(changed) });
   }
 }

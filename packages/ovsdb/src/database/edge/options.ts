@@ -3,6 +3,9 @@ import type { AnySchema } from "../../schema/define.ts";
 import { ValueError } from "../../error/index.ts";
 import { type Endpoint, parseRemotes } from "../../connection/remote.ts";
 import type { ColumnName, TableName, WhereOf } from "../../schema/row-types.ts";
+import type { TransactOptions } from "../../transaction/edge/host.ts";
+import type { NewRow, Transaction } from "../../transaction/typed.ts";
+import type { WriteKeys } from "../../transaction/sequence/place.ts";
 import type { OrRows } from "../../value/uuid.ts";
 import type { SessionOptions } from "../../session/index.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
@@ -22,6 +25,8 @@ export type Limits = {
   readonly snapshotMs?: number;
   /** One transaction or call. Default 15,000. */
   readonly transactMs?: number;
+  /** How long `close` waits for unfinished writes. Default 5,000. */
+  readonly closeMs?: number;
   /** By how much `snapshotMs` grows each time it was too short. Default 2. */
   readonly growth?: number;
   /** How far `snapshotMs` may grow, and the default limit of `replicate` and `setConditions`. Default 600,000. */
@@ -32,7 +37,7 @@ export type Limits = {
   readonly depthMax?: number;
   /** Bytes that may wait to be written to one server. Default 256 MiB. */
   readonly sendQueueBytesMax?: number;
-  /** Calls that may wait for a reply. Default 10,000. */
+  /** Calls that may wait for a reply, and writes that may wait for earlier ones. Default 10,000. */
   readonly pendingCallsMax?: number;
   /** Events that may wait in `lifecycle()` or `statusChanges()`. Default 10,000. */
   readonly eventsMax?: number;
@@ -69,13 +74,19 @@ export type OpenOptions = {
    * (ovsdb-server(7) §4.1.17).
    */
   readonly dbChangeAware?: boolean;
-  /** Lets every `transact` and `edit` survive a failover; see `TransactOptions.retryWrites`. Default: false. */
+  /** Commits every `transact`, `edit` and `upsert` exactly once and in order; see `TransactOptions.retryWrites`. Default: false. */
   readonly retryWrites?: boolean | undefined;
+  /**
+   * The string map in which `retryWrites` and `once` keep this client's write key. In a table with several rows, the keys get a
+   * row of their own, which the client leaves out of queries and replicas. Default: `external_ids` of `Address_Set` in
+   * Northbound, of `Queue` in `Open_vSwitch`, and otherwise a string map of a root table that has at most one row.
+   */
+  readonly writeKeys?: WriteKeys | undefined;
   /** Text for the `comment` of each transaction, such as the program's name. */
   readonly comment?: string;
   /** The `client` field of this client's diagnostics events. Default: the name of the database. */
   readonly clientName?: string | undefined;
-  /** Ends `openDatabase`, or closes the open database. */
+  /** Ends `openDatabase`, or closes the open database without waiting for unfinished writes. */
   readonly signal?: AbortSignal | undefined;
   /** Replaces sockets, for example in tests. */
   readonly transport?: Dialer;
@@ -98,12 +109,23 @@ export type SelectByRows<S extends AnySchema, T extends TableName<S>, C extends 
   "where"
 > & { readonly where: OrRows<WhereOf<S, T>> };
 
+export type UpsertOptions<S extends AnySchema, T extends TableName<S>> = TransactOptions & {
+  /**
+   * The columns that identify the row. A map matches the rows that have its entries. Default: the first unique index for which
+   * the row has all columns.
+   */
+  readonly key?: readonly ColumnName<S, T>[] | undefined;
+  /** Adds operations to the transaction that inserts the row, such as the one that gives it a parent. It can run several times. */
+  readonly onInsert?: ((tx: Transaction<S>, row: NewRow<T>) => unknown) | undefined;
+};
+
 export const DEFAULT_LIMITS: Required<Limits> = {
   openMs: 30_000,
   connectMs: 5_000,
   greetMs: 5_000,
   snapshotMs: 60_000,
   transactMs: 15_000,
+  closeMs: 5_000,
   growth: 2,
   maxMs: 600_000,
   memoryMax: MEMORY_MAX,
@@ -168,7 +190,6 @@ export function sessionOptions(
     shuffle: options.shuffle ?? true,
     resolvesNames: options.transport === undefined,
     seed: clock.seed(),
-    lifeLock: `ovnha_${clock.randomUuid().replaceAll("-", "_")}`,
   };
 }
 

@@ -58,6 +58,8 @@ export interface ReplicasHost {
   encoder(): OperationEncoder;
   feed(input: Input): void;
   event(event: LifecycleEvent): void;
+  /** The uuid of a row that replicas of this table leave out. */
+  hiddenRow(table: string): string | undefined;
   barrier(options: WaitOptions): Promise<void>;
   unavailable(): UnavailableError | undefined;
 }
@@ -259,7 +261,8 @@ export class Replicas {
   }
 
   #plan(wishes: ReadonlyMap<string, TableWish>): SelectionPlan {
-    return planSelection(wishes, this.#host.schema, this.#host.encoder());
+    const plan = planSelection(wishes, this.#host.schema, this.#host.encoder());
+    return { ...plan, specs: plan.specs.map((spec) => ({ ...spec, hiddenRow: this.#host.hiddenRow(spec.name) })) };
   }
 
   #within<T>(promise: Promise<T>, { signal, timeoutMs }: WaitOptions, what: string): Promise<T> {

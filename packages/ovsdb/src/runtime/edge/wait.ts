@@ -58,3 +58,10 @@ export function within<T>(
     );
   });
 }
+
+/** Resolves after `waitMs` milliseconds. Rejects with the signal's reason if the signal aborts first. */
+export function pause(clock: Clock, waitMs: number, signal: AbortSignal | undefined): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const disarm = clock.after(waitMs, resolve);
+  return within(clock, promise, { signal }, () => undefined).finally(disarm);
+}

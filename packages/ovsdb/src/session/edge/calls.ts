@@ -4,7 +4,6 @@ import type { Clock } from "../../runtime/edge/clock.ts";
 import { publishLatency } from "../../runtime/edge/diagnostics.ts";
 import { patientTimer } from "../../runtime/edge/wait.ts";
 import { afterLoss, errorOfLostCall } from "../lost-call.ts";
-import type { SentOn } from "./life-lock.ts";
 import { followAbort, unfollowAbort } from "../../util/abort.ts";
 
 export type CallOptions = {
@@ -15,6 +14,15 @@ export type CallOptions = {
   readonly whileDown?: "wait" | "reject" | undefined;
   /** Whether the call changes data. If its reply is lost, the outcome is unknown, and the call is not sent again. */
   readonly changes?: boolean | undefined;
+};
+
+/** The connection that a request was sent on. */
+export type SentOn = {
+  readonly endpoint: string;
+  /** Undefined for a standalone server. */
+  readonly clusterId: string | undefined;
+  /** The server refuses inserts with a chosen uuid, as those before 2.13 do. */
+  refusesUuid?: boolean;
 };
 
 /** Options that only this package uses. */

@@ -1,4 +1,4 @@
-import type { OvsdbError, TransportError } from "../../error/index.ts";
+import type { OvsdbError } from "../../error/index.ts";
 import type { Json } from "../../wire/json.ts";
 import type { Endpoint } from "../../connection/remote.ts";
 import {
@@ -6,7 +6,6 @@ import {
   deadlineMs,
   type Effect,
   type Input,
-  lifeLock,
   monitorOfRequest,
   monitorOfUpdate,
   type SessionOptions,
@@ -17,9 +16,8 @@ import type { Clock } from "../../runtime/edge/clock.ts";
 import { frameChannel } from "../../runtime/edge/diagnostics.ts";
 import type { Connection, Dialer } from "../../connection/connection.ts";
 import type { RowContext, RowReader, RowSink } from "../../wire/message-spine.ts";
-import type { CallCarrier } from "./calls.ts";
+import type { CallCarrier, SentOn } from "./calls.ts";
 import { HostNames } from "./host-names.ts";
-import type { SentOn } from "./life-lock.ts";
 
 /** Receives the effects that do not concern connections and timers. */
 export interface DriverHost {
@@ -40,8 +38,6 @@ export interface RowTaker {
   /** Returns a reader for the next rows of that update. */
   updateReader(params: readonly Json[], table: string): RowReader | undefined;
 }
-
-const CLOSED_BY_SERVER = new Set(["EOF", "ECONNRESET", "EPIPE"]);
 
 /** Returns the monitor version of a message, if it is an update and the rows are in the place of its table updates. */
 function versionOfUpdate({ id, method, head }: RowContext): 1 | 2 | 3 | undefined {
@@ -106,8 +102,7 @@ export class SessionDriver {
     const link = this.state.active === undefined ? undefined : this.state.links.get(this.state.active);
     if (link === undefined) return undefined;
     if (this.#sentOnLink !== link.id) {
-      const lock = lifeLock(this.state, link.id);
-      this.#sentOn = { lock, endpoint: link.at.name, serverId: link.row?.sid, clusterId: link.row?.cid };
+      this.#sentOn = { endpoint: link.at.name, clusterId: link.row?.cid };
       this.#sentOnLink = link.id;
     }
     return this.#sentOn;
@@ -155,9 +150,6 @@ export class SessionDriver {
         this.#fromLink(link, { type: "message", link, message }),
       closed: (error: Extract<Input, { type: "lost" }>["error"]): void => {
         if (!this.#connections.delete(link)) return;
-        const isClosedByServer = error === undefined || CLOSED_BY_SERVER.has((error as TransportError).reason ?? "");
-        if (isClosedByServer && this.#sentOn !== undefined && this.#sentOnLink === link)
-          this.#sentOn.isClosedByServer = true;
         this.feed({ type: "lost", link, error });
       },
     };

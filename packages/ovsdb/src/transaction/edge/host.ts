@@ -1,11 +1,14 @@
 /** The options of a transaction, and what a transaction needs of its client. */
+import type { UnavailableError } from "../../error/index.ts";
 import type { OperationEncoder } from "../../operation/encoder.ts";
-import type { InnerOptions } from "../../session/edge/calls.ts";
-import type { SentOn } from "../../session/edge/life-lock.ts";
+import type { Clock } from "../../runtime/edge/clock.ts";
+import type { InnerOptions, SentOn } from "../../session/edge/calls.ts";
 import type { Lock } from "../../session/edge/locks.ts";
 import type { Json } from "../../wire/json.ts";
+import type { KeyPlace } from "../sequence/place.ts";
 import type { EditQueue } from "./edit-queue.ts";
-import type { ResolveHost } from "./resolve.ts";
+import type { WriteKey } from "./write-key.ts";
+import type { WriteQueue } from "./write-queue.ts";
 
 export type TransactOptions = {
   /** Ends the wait. A transaction that was already sent may still be committed. */
@@ -21,30 +24,21 @@ export type TransactOptions = {
   /** Commits only while this lock is held, and rejects with `NotOwnerError` otherwise. The server checks it too. */
   readonly lock?: Lock | undefined;
   /**
-   * Adds a guard, so that the transaction cannot be applied twice. ovsdb-server runs a request again when the cluster
-   * is slow. With the guard, `OutcomeUnknownError.resolve` finds out what happened.
+   * Like `retryWrites`, but the write is not sent again. After a lost reply, `OutcomeUnknownError.resolve` says for certain
+   * whether it was committed. The call is refused if the database has no place for a write key.
    *
-   * Default: true for transactions that insert rows, where it costs nothing: the client chooses the new rows' uuids.
-   * Servers before 2.13 refuse that; the transaction is then sent without a guard, and a warning is published. For
-   * other transactions it is false by default, because it costs three calls before the write. If another writer changes
-   * the rows between these calls and the write, the transaction runs again. The outcome of a change that depends on the
-   * old value (`m.n.add(1)`, `edit`) is certain only while a `lock` is still held, or if it also inserts a row.
+   * By default, only a transaction that inserts rows cannot be applied twice, because the client chooses the rows' uuids.
+   * `false` turns that off, and `retryWrites` too.
    */
   readonly once?: boolean | undefined;
   /**
-   * Lets the write survive a failover. After a lost reply, the client finds out whether the write was committed, and sends it again
-   * if it was not, all within `timeoutMs`. Default: the client's `retryWrites`. It implies `once`, and `once: false` turns it off.
+   * Commits the write exactly once, also through a failover, and after this client's earlier writes. Each such write also
+   * advances a key that only this client changes; see `OpenOptions.writeKeys`. Default: the client's `retryWrites`.
    *
-   * - The call still rejects with `OutcomeUnknownError` if the outcome cannot be known. Its `canAskAgain` is true if the server that
-   *   has the request is still frozen or cut off. It is false if the rows cannot tell: another writer has overwritten the same
-   *   column, or may have made the same relative change, as with a shared counter. A write that inserts a row has neither problem.
-   * - In those two cases, an `edit` that sets a desired state runs again. The client recognizes it by running the function on its own
-   *   result, where it must write nothing new and return the same value.
-   * - If another writer undoes the write before the client has asked, it is sent again. That includes deleting the inserted rows,
-   *   or subtracting what the write has added to a counter.
-   * - If the lost attempt was committed, row counts are `NaN`, an upper bound of `expect` is not checked, and a call that returns
-   *   selected rows rejects.
-   * - Calls that you do not await one after another can commit in another order.
+   * - The call rejects with `OutcomeUnknownError` if no majority answers within `timeoutMs`, or if the key is lost meanwhile.
+   * - If the lost request was committed, inserted rows have their uuids, row counts are `NaN`, and an upper bound of `expect` is
+   *   not checked. A call that returns selected rows rejects with an `OutcomeUnknownError` that resolves to `true`.
+   * - Later writes overtake a transaction while its `waitUntil` waits.
    */
   readonly retryWrites?: boolean | undefined;
   /**
@@ -59,7 +53,11 @@ export type TransactOptions = {
 };
 
 /** What a transaction needs of the client that sends it. */
-export interface TransactHost extends ResolveHost {
+export interface TransactHost {
+  readonly clock: Clock;
+  readonly transactMs: number;
+  /** Aborts when the database is closed. */
+  readonly closing: AbortSignal;
   readonly clientName: string;
   readonly database: string;
   /** Put into each transaction's `comment`, such as the program's name. */
@@ -67,7 +65,14 @@ export interface TransactHost extends ResolveHost {
   /** The default of the calls' option. */
   readonly retryWrites: boolean;
   readonly edits: EditQueue;
+  readonly writes: WriteQueue;
+  readonly key: WriteKey;
   encoder(): OperationEncoder;
+  keyPlace(): KeyPlace | undefined;
+  /** Why no server can be used now; undefined if one can. */
+  unavailable(): UnavailableError | undefined;
+  /** Runs `ask` with a client of the leader: this one if possible. */
+  withLeader<T>(signal: AbortSignal, ask: (leader: TransactHost) => Promise<T>): Promise<T>;
   /** Rejects with `OutcomeUnknownError` when the reply is lost. */
   call(method: string, params: readonly Json[], timeoutMs: number, options: InnerOptions): Promise<Json>;
   /** The connection that the next call would be sent on. */

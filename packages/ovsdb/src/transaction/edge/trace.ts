@@ -10,7 +10,7 @@ export type TransactionTrace = {
   /** The `clientName` of the client. */
   readonly client: string;
   readonly database: string;
-  readonly method: "transact" | "edit" | "select" | "transactRaw";
+  readonly method: "transact" | "edit" | "upsert" | "select" | "transactRaw";
   /** The address of the server that received the last attempt. It is absent at `start`, and if nothing was sent. */
   readonly endpoint?: string | undefined;
   /** What the call resolved with. For `transactRaw`, this includes the errors of operations. */

@@ -1,4 +1,5 @@
 /** Carries the sessions of a server: connections in, replies out, and the time. */
+import { isKeyRead } from "@ovnha/client/internal";
 import {
   type AcceptedConnection,
   type Clock,
@@ -119,7 +120,8 @@ export class Clients implements Disposable {
     const bytes = client.connection.messageMemory;
     const params = (message.params ?? []) as readonly Json[];
     const id = "id" in message ? (message.id as Json) : undefined;
-    const fault = method === "transact" ? this.fault : undefined;
+    // The fault is meant for the program's write, and not for the read with which the client prepares it.
+    const fault = method === "transact" && !isKeyRead(params) ? this.fault : undefined;
     if (fault !== undefined) {
       this.fault = undefined;
       // Earlier replies are not lost.

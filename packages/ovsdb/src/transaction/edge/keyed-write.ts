@@ -1,0 +1,195 @@
+/** Sends writes together with a client's write key. sequence/sequence.ts explains why each commits at most once. */
+import {
+  type OutcomeResolution,
+  OutcomeUnknownError,
+  type OvsdbError,
+  TimeoutError,
+  TransportError,
+  ValueError,
+} from "../../error/index.ts";
+import { pause, within } from "../../runtime/edge/wait.ts";
+import type { SentOn } from "../../session/edge/calls.ts";
+import { committedBefore, type Decision } from "../decision.ts";
+import { isFirstRun } from "../insert-guard.ts";
+import { keysIn, readKeys, removeKey, withKeyChange } from "../sequence/operations.ts";
+import { IDLE_MS_MAX, type Write } from "../sequence/sequence.ts";
+import { Call } from "./call.ts";
+import type { TransactHost } from "./host.ts";
+import { type Sent, sendPlain } from "./plain-write.ts";
+import { type Request, sendOnce } from "./request.ts";
+import { resolverOf } from "./resolve.ts";
+import type { WriteKey } from "./write-key.ts";
+
+/** The write itself may be what ends the servers, so it must not visit every member of a large cluster. */
+const BROKEN_CONNECTIONS_MAX = 3;
+/** The keys are read again after this time, to notice that the own one was removed, and to find those of dead clients. */
+const READ_EVERY_MS = IDLE_MS_MAX / 6;
+/** A server that refuses the condition again and again has not caught up yet. */
+const REFUSED_PAUSE_MS = 50;
+
+const NO_PLACE = "This database has no place for a write key; name a string map with the option writeKeys";
+const KEY_LOST = "this client's write key was changed by somebody else, or the cluster was replaced";
+const BUSY = "this client's other writes have not ended";
+const EMPTY: Request = { operations: [], guard: undefined, dryRun: false, onSent: () => {} };
+
+type Loss = Extract<Decision, { type: "unknown" }>;
+/** "settled": the write's `committed` has the answer. "no key": the server does not let this client keep one. */
+type Attempt = Decision | { readonly type: "settled" } | { readonly type: "no key"; readonly advice: string };
+
+/** Only one call at a time may use a key. */
+export async function sendKeyed(key: WriteKey, call: Call, request: Request): Promise<Sent> {
+  const write = key.sequence.newWrite(call.host.clock.wallMs());
+  let loss: Loss | undefined;
+  let brokenConnections = 0;
+  let attempt = await attemptWrite(key, call, write, request);
+  while (attempt.type === "unknown") {
+    loss = attempt;
+    if (call.mode === "once" || call.isOver) return unknown(key, call, write, loss);
+    if (loss.cause instanceof TransportError) brokenConnections++;
+    attempt =
+      brokenConnections < BROKEN_CONNECTIONS_MAX
+        ? await attemptWrite(key, call, write, request)
+        : { type: "failed", error: givenUp(loss.cause) };
+  }
+  if (attempt.type === "committed" || attempt.type === "committed before") return attempt;
+  // A failure must be final, so an earlier request must not commit after it.
+  if (write.isInDoubt) await settle(key, withoutLock(call), write).catch(() => {});
+  if (write.committed === true) return committedBefore(request.operations);
+  if (attempt.type === "settled" || write.committed === "unknown" || write.isInDoubt)
+    return unknown(key, call, write, loss);
+  if (attempt.type !== "no key") return attempt;
+  if (call.mode === "retry") return sendPlain(call, request, attempt.advice);
+  return { type: "failed", error: new ValueError(undefined, undefined, `once needs a write key. ${attempt.advice}`) };
+}
+
+/** Removes the key if no request needs it any more. Other clients remove it later if this fails. */
+export async function dropKey(key: WriteKey, host: TransactHost, timeoutMs: number): Promise<void> {
+  const [place, name] = [host.keyPlace(), key.sequence.removableKey];
+  if (place === undefined || name === undefined) return;
+  const options = { whileDown: "reject", changes: true } as const;
+  await host.call("transact", [host.database, removeKey(place, name)], timeoutMs, options).catch(() => {});
+}
+
+/** Sends a write until the server has accepted its condition, or until its reply is lost. */
+async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Request): Promise<Attempt> {
+  const { host } = call;
+  for (let refusals = 0; ; refusals++) {
+    const place = host.keyPlace();
+    if (place === undefined) return { type: "no key", advice: NO_PLACE };
+    if (key.forbidden !== undefined && key.forbidden.on === host.sentOn())
+      return { type: "no key", advice: key.forbidden.advice };
+    // Once a request is out, only waiting can avoid an unknown outcome.
+    const whileDown = write.isInDoubt ? "wait" : call.options.whileDown;
+    try {
+      if (refusals > 1) await pause(host.clock, REFUSED_PAUSE_MS, call.options.signal);
+      if (refusals > 0 && call.isOver) throw host.unavailable() ?? refusedUntilTimeout();
+      if (mustRead(key, host)) await readKey(key, call, whileDown);
+    } catch (error) {
+      key.sequence.failed(write);
+      return { type: "failed", error };
+    }
+    if (write.committed === true || write.committed === "unknown") return { type: "settled" };
+
+    const operations = withKeyChange(place, key.sequence.sending(write), request.operations);
+    const decision = await sendOnce(call, { ...request, operations }, whileDown);
+    note(key, write, decision);
+    if (decision.type !== "failed" || decision.failed?.role !== "sequence") return decision;
+    const error = decision.error as OvsdbError;
+    if (error.code === "TIMED_OUT") continue;
+    const advice = `The server refuses the write key in ${place.table}.${place.column} (${error.message}); name another string map with the option writeKeys`;
+    key.forbidden = { on: host.sentOn(), advice };
+  }
+}
+
+/** Tells the sequence what became of one request. */
+function note(key: WriteKey, write: Write, decision: Decision): void {
+  if (decision.type === "committed") return key.sequence.committed(write);
+  const role = decision.type === "failed" ? decision.failed?.role : undefined;
+  const error = decision.type === "failed" ? (decision.error as OvsdbError) : undefined;
+  const isRefused = role === "sequence" && error?.code === "TIMED_OUT";
+  // ovsdb-server runs a request again if the cluster is slow. The reply is that of the last run, and an earlier one may have
+  // committed. It may even commit later, if the rows are the same, and only the lock was lost meanwhile.
+  if (role === "lock" || (isRefused && !isFirstRun(error.details))) write.isInDoubt = true;
+  if (decision.type === "unknown") key.sequence.lost(write);
+  else if (!isRefused) key.sequence.failed(write);
+  if (isRefused || write.isInDoubt || decision.type === "committed before") key.read = undefined;
+}
+
+function mustRead(key: WriteKey, host: TransactHost): boolean {
+  const { read } = key;
+  return read === undefined || read.on !== host.sentOn() || host.clock.wallMs() - read.wallMs > READ_EVERY_MS;
+}
+
+async function readKey(
+  key: WriteKey,
+  { host, options, leftMs }: Call,
+  whileDown: "wait" | "reject" | undefined,
+): Promise<void> {
+  const place = host.keyPlace();
+  if (place === undefined) return;
+  let on: SentOn | undefined;
+  const reply = await host.call("transact", [host.database, ...readKeys(place)], leftMs, {
+    signal: options.signal,
+    whileDown,
+    holding: options.lock?.signal,
+    triesMax: Number.POSITIVE_INFINITY,
+    onSent: (connection) => (on = connection),
+  });
+  const wallMs = host.clock.wallMs();
+  key.sequence.found({ ...keysIn(place, reply), clusterId: on?.clusterId }, wallMs);
+  key.read = { on, wallMs };
+}
+
+/** Advances the key without other operations, until the write either has committed or never can. */
+async function settle(key: WriteKey, call: Call, write: Write): Promise<void> {
+  const fence = key.sequence.newWrite(call.host.clock.wallMs());
+  if (write.isInDoubt) await readKey(key, call, "wait");
+  while (write.isInDoubt) {
+    const attempt = await attemptWrite(key, call, fence, EMPTY);
+    if (attempt.type === "failed") throw attempt.error;
+    if (attempt.type === "no key") throw new Error(attempt.advice);
+    if (attempt.type === "unknown" && call.isOver) throw new Error(attempt.why);
+  }
+}
+
+function unknown(key: WriteKey, { host }: Call, write: Write, loss: Loss | undefined): Sent {
+  const why = loss?.why ?? "transact: the server may have run the request twice, and committed the first run";
+  const canAskAgain = write.committed !== "unknown";
+  const resolve = resolverOf(host, (limits) => resolveWrite(key, host, write, limits));
+  const message = canAskAgain ? why : `${why}, and ${KEY_LOST}`;
+  return { type: "unknown", error: new OutcomeUnknownError(message, { cause: loss?.cause, resolve, canAskAgain }) };
+}
+
+async function resolveWrite(
+  key: WriteKey,
+  host: TransactHost,
+  write: Write,
+  limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
+): Promise<OutcomeResolution> {
+  if (write.isInDoubt) {
+    const ticket = host.writes.addQuestion(Number.POSITIVE_INFINITY);
+    try {
+      if (ticket.ready !== undefined) await within(host.clock, ticket.ready, limits, () => new Error(BUSY));
+      const ask = (through: TransactHost): Promise<void> => settle(key, new Call(through, limits), write);
+      await (host.closing.aborted ? host.withLeader(limits.signal, ask) : ask(host));
+    } finally {
+      ticket.end();
+    }
+  }
+  if (write.committed === "unknown") return { committed: "unknown", canAskAgain: false, why: KEY_LOST };
+  return { committed: write.committed === true };
+}
+
+/** The outcome of a fenced write can be found although its lock is gone. */
+function withoutLock({ host, options, leftMs }: Call): Call {
+  return new Call(host, { signal: options.signal, timeoutMs: leftMs });
+}
+
+function givenUp(cause: unknown): TransportError {
+  const why = `${BROKEN_CONNECTIONS_MAX} connections have ended during this write, which may be the cause`;
+  return new TransportError(`transact: ${why}, so it was not sent again. Nothing was committed`, { cause });
+}
+
+function refusedUntilTimeout(): Error {
+  return new TimeoutError("transact: the server did not accept this client's write key in time; nothing was committed");
+}
