@@ -1,15 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { CanceledError, OutcomeUnknownError, TransportError } from "../../src/error/index.ts";
-import {
-  changesData,
-  decideByError,
-  decideByReply,
-  decideByRows,
-  type SentTransaction,
-} from "../../src/transaction/decision.ts";
+import { changesData, decideByError, decideByReply, type SentTransaction } from "../../src/transaction/decision.ts";
+import { guardInserts, type InsertGuard } from "../../src/transaction/insert-guard.ts";
 import type { LaidOperation } from "../../src/transaction/layout.ts";
-import { type Guard, guardInserts, guardWaits } from "../../src/transaction/once.ts";
 import type { Json, JsonObject } from "../../src/wire/json.ts";
 
 const UUID = "5e7d3c1a-0000-4000-8000-000000000001";
@@ -24,25 +18,23 @@ const operation = (op: string, json: JsonObject = {}, role: LaidOperation["role"
   json: { op, table: "Host", ...json },
   expectation: undefined,
 });
-const sent = (operations: LaidOperation[], guard?: Guard, dryRun = false): SentTransaction => ({
+const sent = (operations: LaidOperation[], guard?: InsertGuard, dryRun = false): SentTransaction => ({
   operations,
   guard,
   dryRun,
 });
 const plain = sent([operation("insert"), operation("select"), operation("mutate"), operation("commit")]);
 
-/** An update whose guard waits for the old value; `chosen` is an insert with the caller's uuid. */
-const rows = [{ table: "Host", uuid: UUID, before: { count: 1 }, after: { count: 2 } }];
-const waits = guardWaits(rows).map((json) => operation("wait", json, "once"));
-const guarded = sent([...waits, operation("update")], { kind: "wait", rows, relative: false });
+const keyed = sent([operation("wait", {}, "sequence"), operation("update"), operation("mutate", {}, "sequence")]);
 const inserts = [operation("insert")];
 const insert = sent(
   inserts,
   guardInserts(inserts, () => UUID),
 );
+/** An insert with the caller's uuid. */
 const chosenInserts = [operation("insert", { uuid: UUID })];
 const chosen = sent(
-  [operation("wait", {}, "once"), ...chosenInserts],
+  [operation("wait", {}, "guard"), ...chosenInserts],
   guardInserts(chosenInserts, () => UUID),
 );
 
@@ -92,9 +84,18 @@ describe("the reply decides", () => {
       [{ error: "timed out" }, null],
       { type: "failed", error: { code: "CONFLICT" } },
     ],
-    ["a guard refused at once", guarded, [{ error: "timed out", details: soon }, null], { type: "beaten" }],
-    ["a guard refused late", guarded, [{ error: "timed out", details: late }, null], { type: "ask the leader" }],
-    ["an error behind the guard", guarded, [{}, { error: "constraint violation" }], { type: "failed" }],
+    [
+      "the condition on the write key is refused",
+      keyed,
+      [{ error: "timed out", details: soon }, null, null],
+      { type: "failed", failed: { role: "sequence" } },
+    ],
+    [
+      "an error behind the condition on the write key",
+      keyed,
+      [{}, { error: "constraint violation" }, null],
+      { type: "failed", failed: { role: "caller" } },
+    ],
     ["a duplicate of a new uuid", insert, [{ error: "duplicate uuid" }], { type: "committed before" }],
     [
       "a server that does not know the guard",
@@ -108,6 +109,12 @@ describe("the reply decides", () => {
       [{ error: "timed out", details: soon }, null],
       { type: "failed", error: { code: "DUPLICATE_UUID" } },
     ],
+    [
+      "the caller's uuid exists in what may be a second run",
+      chosen,
+      [{ error: "timed out", details: late }, null],
+      { type: "unknown" },
+    ],
   ])("%s", (_name, transaction, reply, decision) => {
     expect(decideByReply(transaction, reply)).toMatchObject(decision);
   });
@@ -116,24 +123,16 @@ describe("the reply decides", () => {
     const result = fc.constantFrom<Json>(INSERTED, { rows: [] }, { count: 1 }, {}, null, 7, "x", { error: "aborted" });
     const reply = fc.oneof(fc.array(result, { maxLength: 6 }), result);
     await fc.assert(
-      fc.property(fc.constantFrom(plain, guarded, insert, chosen), reply, (transaction, json) => {
+      fc.property(fc.constantFrom(plain, keyed, insert, chosen), reply, (transaction, json) => {
         const hasError =
           Array.isArray(json) && json.some((part) => (part as JsonObject | null)?.["error"] !== undefined);
         const { type } = decideByReply(transaction, json);
         expect(changesData(transaction.operations)).toBe(true);
-        if (type === "failed" || type === "beaten" || type === "unguarded") expect(hasError).toBe(true);
+        if (type === "failed" || type === "unguarded") expect(hasError).toBe(true);
         if (type === "committed") expect(hasError).toBe(false);
       }),
     );
   });
-});
-
-test("a refused guard is decided by the rows of the leader", () => {
-  const refused = decideByReply(guarded, [{ error: "timed out", details: "timed out after 1500 ms" }, null]);
-  if (refused.type !== "ask the leader") return expect.unreachable();
-  expect(decideByRows(guarded, refused.error, true)).toMatchObject({ type: "committed before" });
-  expect(decideByRows(guarded, refused.error, false)).toMatchObject({ type: "beaten" });
-  expect(decideByRows(guarded, refused.error, "unknown")).toMatchObject({ type: "unknown" });
 });
 
 test("without a reply, only a request that was never sent is known to have failed", () => {
