@@ -17,6 +17,7 @@ const LIMITS: Readonly<Record<string, number>> = {
   simulator: 240,
   page: 270,
   transact: 480,
+  writes: 360,
   edits: 90,
   reconcile: 240,
   failover: 240,
