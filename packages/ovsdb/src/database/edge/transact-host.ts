@@ -51,8 +51,8 @@ export function newTransactHost(parts: ClientParts): TransactHost {
     call: (method, params, timeoutMs, callOptions) => calls.start(method, params, timeoutMs, callOptions),
     sentOn: () => driver.sentOn,
     unavailable: () => (driver.state.status.state === "ready" ? undefined : parts.unavailable()),
-    withLeader: (signal, ask) =>
-      !closing.aborted && driver.state.options.server === "leader" ? ask(host) : leader.use(signal, ask),
+    usesLeader: () => driver.state.options.server === "leader",
+    withLeader: (signal, ask) => (!closing.aborted && host.usesLeader() ? ask(host) : leader.use(signal, ask)),
   };
   return host;
 }

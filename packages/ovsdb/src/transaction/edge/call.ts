@@ -32,9 +32,9 @@ export class Call {
     return Math.max(1, Math.ceil(this.#deadlineMs - this.host.clock.nowMs()));
   }
 
-  /** Whether the time is up, or the signal has aborted. */
+  /** Whether the time is up, or the signal has aborted. A timer can fire a millisecond early. */
   get isOver(): boolean {
-    return this.host.clock.nowMs() >= this.#deadlineMs || this.options.signal?.aborted === true;
+    return this.host.clock.nowMs() >= this.#deadlineMs - 1 || this.options.signal?.aborted === true;
   }
 
   /** Whether too little time is left to start a write that has waited. */
@@ -44,10 +44,11 @@ export class Call {
 
   /**
    * Runs a write after this client's earlier writes with a key. A write with a key also holds up the later ones until it has
-   * ended. Without an earlier write, `write` starts synchronously.
+   * ended. Without an earlier write, `write` starts synchronously. With `canOverlap`, it may start during the previous write, and
+   * must then wait for {@link earlier} itself.
    */
-  async inTurn<T>(write: () => Promise<T>): Promise<T> {
-    const ticket = this.host.writes.add(this.#deadlineMs - this.#timeoutMs / 2);
+  async inTurn<T>(write: () => Promise<T>, canOverlap: boolean = false): Promise<T> {
+    const ticket = this.host.writes.add({ urgentMs: this.#deadlineMs - this.#timeoutMs / 2, canOverlap });
     this.#ticket = ticket;
     try {
       if (ticket.ready !== undefined) await this.waitFor(ticket.ready, "writes");
@@ -57,6 +58,16 @@ export class Call {
     } finally {
       ticket.end();
     }
+  }
+
+  /** Returns a promise for the end of the earlier writes, or undefined if they have ended. */
+  earlier(): Promise<void> | undefined {
+    return this.#ticket?.earlier();
+  }
+
+  /** Lets the next write send its request behind this one's. */
+  inviteNext(): void {
+    this.#ticket?.invite();
   }
 
   /** Lets later writes overtake this one. */

@@ -71,6 +71,8 @@ export interface TransactHost {
   keyPlace(): KeyPlace | undefined;
   /** Why no server can be used now; undefined if one can. */
   unavailable(): UnavailableError | undefined;
+  /** Whether this client uses only the leader. */
+  usesLeader(): boolean;
   /** Runs `ask` with a client of the leader: this one if possible. */
   withLeader<T>(signal: AbortSignal, ask: (leader: TransactHost) => Promise<T>): Promise<T>;
   /** Rejects with `OutcomeUnknownError` when the reply is lost. */

@@ -36,15 +36,18 @@ type Loss = Extract<Decision, { type: "unknown" }>;
 /** "settled": the write's `committed` has the answer. "no key": the server does not let this client keep one. */
 type Attempt = Decision | { readonly type: "settled" } | { readonly type: "no key"; readonly advice: string };
 
-/** Only one call at a time may use a key. */
+/** Sends a write until its outcome is known, or its time is up. */
 export async function sendKeyed(key: WriteKey, call: Call, request: Request): Promise<Sent> {
   const write = key.sequence.newWrite(call.host.clock.wallMs());
   let loss: Loss | undefined;
   let brokenConnections = 0;
-  let attempt = await attemptWrite(key, call, write, request);
+  const earlier = call.earlier();
+  let attempt = await (earlier === undefined
+    ? attemptWrite(key, call, write, request)
+    : attemptBehind(key, call, write, request, earlier));
   while (attempt.type === "unknown") {
     loss = attempt;
-    if (call.mode === "once" || call.isOver) return unknown(key, call, write, loss);
+    if (call.mode === "once" || call.isOver) break;
     if (loss.cause instanceof TransportError) brokenConnections++;
     attempt =
       brokenConnections < BROKEN_CONNECTIONS_MAX
@@ -53,9 +56,10 @@ export async function sendKeyed(key: WriteKey, call: Call, request: Request): Pr
   }
   if (attempt.type === "committed" || attempt.type === "committed before") return attempt;
   // A failure must be final, so an earlier request must not commit after it.
-  if (write.isInDoubt) await settle(key, withoutLock(call), write).catch(() => {});
+  if (attempt.type !== "unknown" && write.isInDoubt && !call.isOver)
+    await settle(key, withoutLock(call), write).catch(() => {});
   if (write.committed === true) return committedBefore(request.operations);
-  if (attempt.type === "settled" || write.committed === "unknown" || write.isInDoubt)
+  if (attempt.type === "unknown" || attempt.type === "settled" || write.committed === "unknown" || write.isInDoubt)
     return unknown(key, call, write, loss);
   if (attempt.type !== "no key") return attempt;
   if (call.mode === "retry") return sendPlain(call, request, attempt.advice);
@@ -68,6 +72,43 @@ export async function dropKey(key: WriteKey, host: TransactHost, timeoutMs: numb
   if (place === undefined || name === undefined) return;
   const options = { whileDown: "reject", changes: true } as const;
   await host.call("transact", [host.database, removeKey(place, name)], timeoutMs, options).catch(() => {});
+}
+
+/**
+ * Sends a write behind the one that awaits its reply, so that the server need not wait for this client between them. Only a
+ * leader holds the second request back until it has applied the first.
+ */
+async function attemptBehind(
+  key: WriteKey,
+  call: Call,
+  write: Write,
+  request: Request,
+  earlier: Promise<void>,
+): Promise<Attempt> {
+  const { host, options } = call;
+  const place = host.keyPlace();
+  const ahead = host.usesLeader() && !mustRead(key, host) ? key.inFlight : undefined;
+  const change = ahead && key.sequence.sendingAfter(write, ahead);
+  const operations = place && change && withKeyChange(place, change, request.operations);
+  const reply = operations && sendOnce(call, { ...request, operations }, options.whileDown);
+  const late = await call.waitFor(earlier, "writes").catch((error): Attempt => ({ type: "failed", error }));
+  if (reply === undefined) return late ?? attemptWrite(key, call, write, request);
+
+  if (late === undefined && write.committed === undefined && write.after === undefined) lead(key, call, write);
+  const decision = await reply;
+  // The write ahead has failed, so the condition of this request can never hold.
+  const isVoid = write.committed === false && decision.type !== "committed";
+  const attempt = isVoid ? undefined : judge(key, host, write, decision);
+  if (attempt !== undefined) return attempt;
+  if (late === undefined) return attemptWrite(key, call, write, request);
+  key.sequence.failed(write);
+  return late;
+}
+
+/** Lets the next write follow this one. */
+function lead(key: WriteKey, call: Call, write: Write): void {
+  key.inFlight = write;
+  call.inviteNext();
 }
 
 /** Sends a write until the server has accepted its condition, or until its reply is lost. */
@@ -84,6 +125,7 @@ async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Re
       if (refusals > 1) await pause(host.clock, REFUSED_PAUSE_MS, call.options.signal);
       if (refusals > 0 && call.isOver) throw host.unavailable() ?? refusedUntilTimeout();
       if (mustRead(key, host)) await readKey(key, call, whileDown);
+      if (write.after?.isInDoubt === true) await settle(key, withoutLock(call), write.after);
     } catch (error) {
       key.sequence.failed(write);
       return { type: "failed", error };
@@ -91,28 +133,37 @@ async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Re
     if (write.committed === true || write.committed === "unknown") return { type: "settled" };
 
     const operations = withKeyChange(place, key.sequence.sending(write), request.operations);
-    const decision = await sendOnce(call, { ...request, operations }, whileDown);
-    note(key, write, decision);
-    if (decision.type !== "failed" || decision.failed?.role !== "sequence") return decision;
-    const error = decision.error as OvsdbError;
-    if (error.code === "TIMED_OUT") continue;
-    const advice = `The server refuses the write key in ${place.table}.${place.column} (${error.message}); name another string map with the option writeKeys`;
-    key.forbidden = { on: host.sentOn(), advice };
+    const reply = sendOnce(call, { ...request, operations }, whileDown);
+    if (request !== EMPTY) lead(key, call, write);
+    const attempt = judge(key, host, write, await reply);
+    if (attempt !== undefined) return attempt;
   }
 }
 
-/** Tells the sequence what became of one request. */
-function note(key: WriteKey, write: Write, decision: Decision): void {
-  if (decision.type === "committed") return key.sequence.committed(write);
+/** Tells the sequence what became of one request. Returns undefined if the server has refused the key's condition. */
+function judge(key: WriteKey, host: TransactHost, write: Write, decision: Decision): Attempt | undefined {
+  const { sequence } = key;
+  if (key.inFlight === write) key.inFlight = undefined;
+  if (decision.type === "committed") {
+    sequence.committed(write);
+    return decision;
+  }
   const role = decision.type === "failed" ? decision.failed?.role : undefined;
   const error = decision.type === "failed" ? (decision.error as OvsdbError) : undefined;
   const isRefused = role === "sequence" && error?.code === "TIMED_OUT";
   // ovsdb-server runs a request again if the cluster is slow. The reply is that of the last run, and an earlier one may have
   // committed. It may even commit later, if the rows are the same, and only the lock was lost meanwhile.
-  if (role === "lock" || (isRefused && !isFirstRun(error.details))) write.isInDoubt = true;
-  if (decision.type === "unknown") key.sequence.lost(write);
-  else if (!isRefused) key.sequence.failed(write);
+  const mayHaveRun = role === "lock" || (isRefused && !isFirstRun(error.details));
+  if (decision.type === "unknown") sequence.lost(write);
+  else if (mayHaveRun) sequence.doubt(write);
+  else if (isRefused) sequence.refused(write);
+  else sequence.failed(write);
   if (isRefused || write.isInDoubt || decision.type === "committed before") key.read = undefined;
+  if (role !== "sequence") return decision;
+  if (isRefused) return undefined;
+  const advice = `The server refuses the write key (${error?.message}); name another string map with the option writeKeys`;
+  key.forbidden = { on: host.sentOn(), advice };
+  return { type: "no key", advice };
 }
 
 function mustRead(key: WriteKey, host: TransactHost): boolean {
@@ -167,7 +218,7 @@ async function resolveWrite(
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<OutcomeResolution> {
   if (write.isInDoubt) {
-    const ticket = host.writes.addQuestion(Number.POSITIVE_INFINITY);
+    const ticket = host.writes.addQuestion();
     try {
       if (ticket.ready !== undefined) await within(host.clock, ticket.ready, limits, () => new Error(BUSY));
       const ask = (through: TransactHost): Promise<void> => settle(key, new Call(through, limits), write);

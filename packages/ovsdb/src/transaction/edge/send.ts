@@ -23,7 +23,8 @@ function needsKey({ host, mode }: Call, operations: readonly LaidOperation[]): b
   return mode === "retry" && onlyVerifies && !isStandalone;
 }
 
-function canBlock({ op, json }: LaidOperation): boolean {
+/** Whether the server may keep the transaction waiting at this operation. */
+export function canBlock({ op, json }: LaidOperation): boolean {
   return op === "wait" && json["timeout"] !== 0;
 }
 

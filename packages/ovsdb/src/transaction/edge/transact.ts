@@ -21,7 +21,7 @@ import type { TransactHost } from "./host.ts";
 import type { Sent } from "./plain-write.ts";
 import { probe } from "./request.ts";
 import { lookUp, resultLost } from "./returned.ts";
-import { send } from "./send.ts";
+import { canBlock, send } from "./send.ts";
 
 /**
  * Runs the builder function, sends its operations, and returns its value with the results. Throws at once what the
@@ -30,7 +30,8 @@ import { send } from "./send.ts";
 export function transact<T>(call: Call, build: (tx: TransactionBuilder) => T): Promise<Answered<T>> {
   const { builder, value } = buildTransaction(call, build);
   const isWrite = call.options.dryRun !== true && changesData(builder.operations);
-  return isWrite ? call.inTurn(() => commit(call, builder, value)) : commit(call, builder, value);
+  const run = (): Promise<Answered<T>> => commit(call, builder, value);
+  return isWrite ? call.inTurn(run, call.mode !== "plain" && !builder.operations.some(canBlock)) : run();
 }
 
 /** Runs the builder function, and returns the closed builder with the function's value. */

@@ -3,15 +3,26 @@ import { type ClosedError, LimitError } from "../../error/index.ts";
 
 /** The place of one write in the queue. */
 export type Ticket = {
-  /** Resolves when no earlier write holds up this one. It is undefined if none did. */
+  /** Resolves when the write may start. It is undefined if it may start at once. */
   readonly ready: Promise<void> | undefined;
-  /** Lets the next write start. */
+  /** Returns a promise for the end of the earlier writes, or undefined if they have ended. */
+  earlier(): Promise<void> | undefined;
+  /** Lets the next write start while this one runs, if that one can overlap. */
+  invite(): void;
+  /** Stops holding up the later writes. */
   pass(): void;
   /** Call it when the write has ended, also if it has never started. */
   end(): void;
 };
 
-type Entry = { readonly urgentMs: number; start: () => void };
+export type Waiting = {
+  /** When the write should stop waiting for an edit that keeps losing. */
+  readonly urgentMs: number;
+  /** The write can start after an invitation, and then waits for {@link Ticket.earlier} itself. */
+  readonly canOverlap: boolean;
+};
+
+type Entry = Waiting & { isInviting: boolean; start: () => void; becomeFirst: () => void };
 
 export class WriteQueue {
   readonly #max: number;
@@ -37,31 +48,14 @@ export class WriteQueue {
   }
 
   /** Adds a write. @throws ClosedError after {@link close}. */
-  add(urgentMs: number): Ticket {
+  add(waiting: Waiting): Ticket {
     if (this.#closing !== undefined) throw this.#closing.error;
-    return this.addQuestion(urgentMs);
+    return this.#add(waiting);
   }
 
   /** Adds a question about an earlier write, which is allowed after {@link close} too. */
-  addQuestion(urgentMs: number): Ticket {
-    if (this.#line.size >= this.#max) {
-      const remedy = "wait for pending calls to finish, or raise pendingCallsMax";
-      throw new LimitError("pendingCallsMax", `too many writes are waiting (the limit is ${this.#max}); ${remedy}`);
-    }
-    const entry: Entry = { urgentMs, start: () => {} };
-    const ready = this.#line.size === 0 ? undefined : new Promise<void>((resolve) => (entry.start = resolve));
-    this.#line.add(entry);
-    this.#unfinished++;
-    const pass = (): void => {
-      if (!this.#line.delete(entry)) return;
-      const [first] = this.#line;
-      first?.start();
-    };
-    const end = (): void => {
-      pass();
-      if (--this.#unfinished === 0) this.#closing?.drained.resolve();
-    };
-    return { ready, pass, end };
+  addQuestion(): Ticket {
+    return this.#add({ urgentMs: Number.POSITIVE_INFINITY, canOverlap: false });
   }
 
   /** Refuses further writes. Resolves when the others have ended. */
@@ -70,4 +64,46 @@ export class WriteQueue {
     if (this.isIdle) this.#closing.drained.resolve();
     return this.#closing.drained.promise;
   }
+
+  #add({ urgentMs, canOverlap }: Waiting): Ticket {
+    if (this.#line.size >= this.#max) {
+      const remedy = "wait for pending calls to finish, or raise pendingCallsMax";
+      throw new LimitError("pendingCallsMax", `too many writes are waiting (the limit is ${this.#max}); ${remedy}`);
+    }
+    const entry: Entry = { urgentMs, canOverlap, isInviting: false, start: nothing, becomeFirst: nothing };
+    const ready = this.#line.size === 0 ? undefined : new Promise<void>((resolve) => (entry.start = resolve));
+    this.#line.add(entry);
+    this.#unfinished++;
+    if (this.#line.size === 2) this.#advance();
+    const pass = (): void => {
+      if (this.#line.delete(entry)) this.#advance();
+    };
+    return {
+      ready,
+      earlier: () => {
+        const [first] = this.#line;
+        return first === entry || !this.#line.has(entry)
+          ? undefined
+          : new Promise((resolve) => (entry.becomeFirst = resolve));
+      },
+      invite: () => {
+        entry.isInviting = true;
+        this.#advance();
+      },
+      pass,
+      end: () => {
+        pass();
+        if (--this.#unfinished === 0) this.#closing?.drained.resolve();
+      },
+    };
+  }
+
+  #advance(): void {
+    const [first, second] = this.#line;
+    first?.start();
+    first?.becomeFirst();
+    if (first?.isInviting === true && second?.canOverlap === true) second.start();
+  }
 }
+
+function nothing(): void {}

@@ -8,6 +8,8 @@
  * For example, write 8 requires 7 and loses its reply. If the key then holds 8, the write was committed. If it holds 7, the
  * client sends the same request again, and the first one can no longer commit after it. A request without other operations
  * that turns 7 into 9 proves that write 8 was not committed, and never will be. Any other value proves nothing.
+ *
+ * To keep the server busy, write 9 may be sent while write 8 is under way. It requires 8, so it commits only after write 8.
  */
 
 /** Part of the stored format. A key is this prefix and a UUID, and its value is a number and a time. */
@@ -18,9 +20,11 @@ export const IDLE_MS_MAX: number = 3_600_000;
 
 /** One write, however often it is sent. */
 export type Write = {
-  /** What it stores in the key. */
-  readonly value: string;
+  /** What it stores in the key. A value stands for one condition, so a write with a new condition gets a new value. */
+  value: string;
   readonly wallMs: number;
+  /** The write whose value it requires, until that one is committed. */
+  after: Write | undefined;
   /** An earlier request of this write may have been committed, or may still be. */
   isInDoubt: boolean;
   /** Undefined while the write can still commit. */
@@ -52,7 +56,7 @@ export class Sequence {
   #key: string;
   #value: string | undefined;
   #count = 0;
-  /** The writes that were sent with the present value as their condition, and can still commit. */
+  /** The writes that were sent, and can still commit. Each requires the present value, or that of its `after`. */
   readonly #open = new Set<Write>();
   #hasRow = false;
   #clusterId: string | undefined;
@@ -71,30 +75,55 @@ export class Sequence {
   }
 
   newWrite(wallMs: number): Write {
-    const value = `${++this.#count} ${new Date(wallMs).toISOString()}`;
-    return { value, wallMs, isInDoubt: false, committed: undefined };
+    return { value: this.#newValue(wallMs), wallMs, after: undefined, isInDoubt: false, committed: undefined };
   }
 
   /** Call it before each request. A write that is known not to be committed may be sent again. */
   sending(write: Write): KeyChange {
+    if (write.committed === false || write.after !== undefined) write.value = this.#newValue(write.wallMs);
+    write.after = undefined;
     write.committed = undefined;
     this.#open.add(write);
     return { key: this.#key, from: this.#value, to: write.value, hasRow: this.#hasRow, dead: this.#dead };
   }
 
+  /** Like {@link sending}, for a write that follows one without a reply yet. Returns undefined if any write is in doubt. */
+  sendingAfter(write: Write, earlier: Write): KeyChange | undefined {
+    if (earlier.isInDoubt || this.#open.size > 1 || !this.#open.has(earlier)) return undefined;
+    write.after = earlier;
+    this.#open.add(write);
+    return { key: this.#key, from: earlier.value, to: write.value, hasRow: true, dead: [] };
+  }
+
   /** The request has no reply. The server may have committed it, or may still run it. */
   lost(write: Write): void {
-    write.isInDoubt = true;
+    this.doubt(write);
     this.#mustStay ||= this.#value === undefined;
+  }
+
+  /** The request has failed, but the server may have committed an earlier run of it. */
+  doubt(write: Write): void {
+    write.isInDoubt = this.#open.has(write);
+  }
+
+  /** The server has refused the condition in its first run, so this request cannot have been committed. */
+  refused(write: Write): void {
+    if (write.committed === "unknown") write.committed = false;
   }
 
   /** The request has failed, or was not sent. That says nothing about earlier requests of the write. */
   failed(write: Write): void {
-    if (!write.isInDoubt) this.#open.delete(write);
+    if (write.isInDoubt) return;
+    for (const each of this.#open) if (each === write || each.after === write) this.#settle(each, false);
   }
 
   committed(write: Write): void {
-    this.#settle((each) => each === write);
+    if (!this.#open.has(write)) return;
+    if (write.after !== undefined) this.committed(write.after);
+    for (const each of this.#open) {
+      if (each.after === write) each.after = undefined;
+      else this.#settle(each, each === write);
+    }
     this.#value = write.value;
     this.#hasRow = true;
     this.#dead = [];
@@ -123,18 +152,22 @@ export class Sequence {
 
   /** Somebody else has changed the key, or the cluster was replaced. So the key proves nothing any more. */
   #startAgain(): void {
-    this.#settle((write) => write.isInDoubt && "unknown");
+    // The reply to a write with an `after` has not been examined yet.
+    for (const write of this.#open) this.#settle(write, (write.isInDoubt || write.after !== undefined) && "unknown");
     this.#key = KEY_PREFIX + this.#newId();
     this.#value = undefined;
     this.#mustStay = false;
   }
 
-  #settle(outcomeOf: (write: Write) => boolean | "unknown"): void {
-    for (const write of this.#open) {
-      write.committed = outcomeOf(write);
-      write.isInDoubt = false;
-    }
-    this.#open.clear();
+  #settle(write: Write, committed: boolean | "unknown"): void {
+    write.committed = committed;
+    write.isInDoubt = false;
+    write.after = undefined;
+    this.#open.delete(write);
+  }
+
+  #newValue(wallMs: number): string {
+    return `${++this.#count} ${new Date(wallMs).toISOString()}`;
   }
 }
 
