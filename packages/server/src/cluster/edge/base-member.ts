@@ -42,6 +42,11 @@ export abstract class BaseMember {
     });
   }
 
+  /** Returns the content of the member's file, also while the member runs. */
+  readFile(): DiskImage {
+    return this.#disk.read();
+  }
+
   saveFile(): Promise<void> {
     return this.inTurn(async () => {
       this.#saved = this.#disk.read();
