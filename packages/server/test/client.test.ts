@@ -47,7 +47,7 @@ describe.each(["a socket", "memory"])("through %s", (way) => {
     expect((await waiting).held).toBe(true);
   });
 
-  test.each(["lose request", "lose reply"] as const)("the outcome is known after a fault: %s", async (fault) => {
+  test.each(["lose request", "lose reply"] as const)("resolve reports only what the rows prove: %s", async (fault) => {
     const { server, open } = await start();
     await using _server = server;
     await using db = await open();
@@ -60,6 +60,6 @@ describe.each(["a socket", "memory"])("through %s", (way) => {
       );
     const { committed } = (await failure?.resolve?.()) ?? { committed: "answered" };
     const replica = await db.replicate({ Switch: true });
-    expect([committed, [...replica.Switch].length]).toEqual(fault === "lose reply" ? [true, 2] : [false, 1]);
+    expect([committed, [...replica.Switch].length]).toEqual(fault === "lose reply" ? [true, 2] : ["unknown", 1]);
   });
 });

@@ -64,6 +64,8 @@ describe("a client of a cluster of three", () => {
   test("a frozen server is noticed, though its connection stands, and a write ends within its limit", async () => {
     await using db = await open(cluster.member(await cluster.waitForLeader()).remote);
     const leader = cluster.members.find(({ remote }) => remote === db.status.endpoint);
+    // The first write with a key begins with a read, which would end the call before anything is sent.
+    await db.transact((tx) => tx.insert("Item", { name: "first" }), { once: true });
     leader?.pause();
     const write = db.transact((tx) => tx.insert("Item", { name: "frozen" }), { once: true, timeoutMs: 1_000 });
     const error = await write.catch((reason: unknown) => reason);
@@ -79,7 +81,7 @@ describe("a client of a cluster of three", () => {
     const told = await waitFor(() => (error as OutcomeUnknownError).resolve?.(), { what: "the outcome" });
     const items = (await dumpRows(cluster.member(await cluster.waitForLeader()).unix, "Work")).get("Item");
     const copies = [...(items?.values() ?? [])].filter(({ name }) => name === "frozen").length;
-    expect(copies).toBe(told.committed === true ? 1 : 0);
+    expect([told.committed, copies]).toEqual(copies === 0 ? [false, 0] : [true, 1]);
   });
 
   test("a client of any member stays where it is while the leader changes, and its replica goes on", async () => {
@@ -114,7 +116,7 @@ describe("a client of a cluster of three", () => {
   test("close() while no server can be reached leaves nothing either", async () => {
     await using proxy = await startProxy(cluster.member(await cluster.waitForLeader()).remote);
     const before = countHandles();
-    const db = await open(proxy.remote);
+    const db = await openDatabase(Work, { ...QUICK, remote: proxy.remote, limits: { closeMs: 10 } });
     await proxy.refuse();
     await waitFor(() => db.status.state === "waiting", { what: "the loss to be noticed" });
     const write = db.transact((tx) => tx.insert("Item", { name: "waiting" }));

@@ -110,20 +110,19 @@ describe.skipIf(skip)(
         return (await counted()) === before + 2;
       }));
 
-    test("with { once }, it counts one; that it may have been another's is said", () =>
-      untilShown(async () => {
-        const before = await counted();
+    test.each([{ once: true }, { retryWrites: true }])(
+      "with %j, it counts one, and is told as committed",
+      async (option) => {
         const settled = await underSilence((db) =>
-          db.transact((tx) => tx.where("Counter", { name: COUNTED }).mutate((m) => m.n.add(1)), {
+          db.transact((tx) => void tx.where("Counter", { name: COUNTED }).mutate((m) => m.n.add(1)), {
             ...PATIENT,
-            once: true,
+            ...option,
           }),
         );
-        expect(await counted()).toBe(before + 1);
-        if (settled.status === "fulfilled") return false;
-        expect(settled.reason).toMatchObject({ code: "OUTCOME_UNKNOWN", cause: { code: "TIMED_OUT" } });
-        return true;
-      }));
+        expect(settled).toEqual({ status: "fulfilled", value: undefined });
+        expect(await counted()).toBe(1);
+      },
+    );
 
     test("with { once } and a lock, it counts one, and is told as committed", async () => {
       const settled = await underSilence(async (db) => {
@@ -138,14 +137,6 @@ describe.skipIf(skip)(
       expect(await counted()).toBe(1);
     });
 
-    test("an update with { once } is told as committed", async () => {
-      const settled = await underSilence((db) =>
-        db.transact((tx) => void tx.where("Counter", { name: COUNTED }).update({ n: 7 }), { ...PATIENT, once: true }),
-      );
-      expect(settled).toEqual({ status: "fulfilled", value: undefined });
-      expect(await counted()).toBe(7);
-    });
-
     test("an edit without { once } counts two, though each run was held to what it had read", () =>
       untilShown(async () => {
         const before = await counted();
@@ -154,11 +145,8 @@ describe.skipIf(skip)(
         return (await counted()) === before + 2;
       }));
 
-    test("an edit with { once } and a lock counts one", async () => {
-      const settled = await underSilence(async (db) => {
-        await using lock = await db.lock("counting");
-        return await editCounter(db, { once: true, lock });
-      });
+    test("an edit with { once } counts one", async () => {
+      const settled = await underSilence((db) => editCounter(db, { once: true }));
       expect(settled.status).toBe("fulfilled");
       expect(await counted()).toBe(1);
     });
@@ -209,34 +197,29 @@ describe.skipIf(skip)(
       expect(error).toBeInstanceOf(OutcomeUnknownError);
       await cluster.waitConnected();
       const told = await waitFor(() => (error as OutcomeUnknownError).resolve?.(), { what: "the outcome" });
+      expect(told.committed).toBeTypeOf("boolean");
       expect(await rows("Item")).toHaveLength(told.committed === true ? 1 : 0);
     });
   },
 );
 
-describe.skipIf(skip)("a leader that is frozen with requests unread in its socket", () => {
+describe.skipIf(skip)("a leader that is frozen with a request unread in its socket", () => {
   afterEach(expectNoStrayRejections);
 
-  test("may carry them out when it wakes: until then the outcome is unknown, afterwards it is correct", async () => {
+  test("cannot carry it out when it wakes, once resolve has said that it was not committed", async () => {
     await using cluster = await startCluster({ schema: Work.literal });
     await using db = await openDatabase(Work, { remote: cluster.remote, ...QUICK });
+    const insert = (name: string) => db.transact((tx) => tx.insert("Item", { name }), { once: true });
     for (let round = 0; round < 3; round++) {
-      const names = Array.from({ length: 5 }, (_none, index) => `unread-${round}-${index}`);
+      await insert("before");
       const leader = cluster.member(await cluster.waitForLeader());
       leader.pause();
-      const writes = names.map((name) =>
-        db.transact((tx) => tx.insert("Item", { name }), { once: true }).catch((reason: unknown) => reason),
-      );
-      const errors = (await Promise.all(writes)).filter((error) => error instanceof OutcomeUnknownError);
-      expect(errors).toHaveLength(names.length);
-      const early = await Promise.all(errors.map((error) => error.resolve?.({ timeoutMs: 1_000 })));
-      for (const told of early) expect(told?.committed).toBe("unknown");
+      const error = await insert("unread").catch((reason: unknown) => reason);
+      expect(await (error as OutcomeUnknownError).resolve?.()).toEqual({ committed: false });
       leader.resume();
       await cluster.waitConnected();
-      const told = await Promise.all(errors.map((error) => error.resolve?.()));
-      const items = await db.select("Item");
-      const found = names.map((name) => items.some((row) => row.name === name));
-      expect(told.map((one) => one?.committed)).toEqual(found);
     }
+    await insert("after");
+    expect(await db.select("Item", { where: { name: "unread" } })).toEqual([]);
   });
 });

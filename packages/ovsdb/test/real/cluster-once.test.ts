@@ -1,6 +1,6 @@
 import { type OvsdbCluster, startCluster, startProxy } from "@ovnha/testkit";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { ConflictError, type Database, openDatabase, OutcomeUnknownError } from "../../src/index.ts";
+import { type Database, openDatabase, OutcomeUnknownError } from "../../src/index.ts";
 import { DuplicateUuidError } from "../../src/error/index.ts";
 import { expectNoStrayRejections, QUICK, Work } from "./cluster-work.ts";
 
@@ -42,41 +42,30 @@ describe("a reply that never comes", () => {
       expect(await db.select("Item", { where: { name: "passed-on" } })).toHaveLength(told?.committed === true ? 1 : 0);
     }));
 
-  test("for an update and a delete: the values tell; for a count nobody can, and it is not claimed", () =>
+  test("for an update, a count and a delete with { once }: resolve says that each was committed", () =>
     throughProxy(async (db, proxy) => {
-      await db.transact((tx) => tx.insert("Counter", { name: "c", n: 1 }));
+      await db.transact((tx) => tx.insert("Counter", { name: "c", n: 1 }), { once: true });
       const lose = async (build: Parameters<typeof db.transact<unknown>>[0]): Promise<unknown> => {
-        // The guard's `wait` answers {}; its reads before that look different.
-        proxy.dropBeforeReply('[{},{"count":1}]');
+        proxy.dropBeforeReply('{"count":1}');
         return (await unknownOf(db.transact(build, { once: true }))).resolve?.();
       };
       expect(await lose((tx) => tx.where("Counter", { name: "c" }).update({ n: 2 }))).toEqual({ committed: true });
-      expect(await lose((tx) => tx.where("Counter", { name: "c" }).mutate((m) => m.n.add(1)))).toMatchObject({
-        committed: "unknown",
+      expect(await lose((tx) => tx.where("Counter", { name: "c" }).mutate((m) => m.n.add(1)))).toEqual({
+        committed: true,
       });
+      expect(await db.select("Counter", { where: { name: "c" } })).toMatchObject([{ n: 3 }]);
       expect(await lose((tx) => tx.where("Counter", { name: "c" }).delete())).toEqual({ committed: true });
       expect(await db.select("Counter", { where: { name: "c" } })).toEqual([]);
     }));
 
-  test("of a counter that two programs raise at once with { once }: both counts arrive", () =>
+  test("of a counter that two programs raise at once with { once }: all counts arrive", () =>
     throughProxy(async (db) => {
       await using other = await openDatabase(Work, { remote: cluster.remote, ...QUICK });
       await db.transact((tx) => tx.insert("Counter", { name: "two", n: 0 }));
       const raise = (one: Database<typeof Work>) =>
         one.transact((tx) => tx.where("Counter", { name: "two" }).mutate((m) => m.n.add(1)), { once: true });
-      const outcomes = await Promise.allSettled(
-        Array.from({ length: 20 }, (_none, index) => raise(index % 2 === 0 ? db : other)),
-      );
-      const [row] = await db.select("Counter", { where: { name: "two" } });
-      // A refusal that took the server 200 ms could be that of a second run, so a slow machine has unknown outcomes.
-      for (const outcome of outcomes)
-        if (outcome.status === "rejected" && !(outcome.reason instanceof OutcomeUnknownError))
-          expect(outcome.reason).toBeInstanceOf(ConflictError);
-      const counted = outcomes.filter(({ status }) => status === "fulfilled").length;
-      const unknown = outcomes.filter((one) => one.status === "rejected" && one.reason instanceof OutcomeUnknownError);
-      expect(row?.n).toBeGreaterThanOrEqual(Math.max(1, counted));
-      expect(row?.n).toBeLessThanOrEqual(counted + unknown.length);
-      expect(counted + unknown.length).toBeGreaterThan(10);
+      await Promise.all(Array.from({ length: 20 }, (_none, index) => raise(index % 2 === 0 ? db : other)));
+      expect(await db.select("Counter", { where: { name: "two" } })).toMatchObject([{ n: 20 }]);
     }));
 
   test("a uuid that the caller chose, and that is taken, is a refusal and not an earlier success", () =>
@@ -93,6 +82,6 @@ describe("a reply that never comes", () => {
     throughProxy(async (db, proxy) => {
       proxy.dropBeforeReply('"uuid"');
       const error = await unknownOf(db.transact((tx) => tx.insert("Item", { name: "unguarded" }), { once: false }));
-      expect(error.resolve).toBeUndefined();
+      expect(await error.resolve?.()).toMatchObject({ committed: "unknown", canAskAgain: false });
     }));
 });

@@ -21,6 +21,12 @@ export const Work = defineSchema({
   name: "Work",
   version: "1.0.0",
   tables: {
+    /** The place of the clients' write keys. */
+    Global: {
+      isRoot: true,
+      maxRows: 1,
+      columns: { external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } } },
+    },
     /** Nothing unique but the uuid: a second copy would show. */
     Item: { isRoot: true, columns: { name: { type: "string" } } },
     Named: { isRoot: true, columns: { name: { type: "string" } }, indexes: [["name"]] },
@@ -162,7 +168,7 @@ class Writer implements AsyncDisposable {
     }
   }
 
-  /** Asks at once, and for a guarded insert again in the end, if the server that received it was silent. */
+  /** Asks at once, and for a write with a key again in the end, if no server has answered. */
   async #ask(entry: Entry, error: OutcomeUnknownError): Promise<void> {
     this.unknown++;
     const { resolve } = error;
@@ -180,12 +186,12 @@ class Writer implements AsyncDisposable {
         deadlineMs: 60_000,
       }),
     );
-    if (!isTold && entry.kind === "once") this.#later.push(async () => tell(await resolve()));
+    if (!isTold && entry.kind !== "named") this.#later.push(async () => tell(await resolve()));
   }
 
   /** What could not be told at the time. */
   async settle(): Promise<void> {
-    for (const ask of this.#later.splice(0)) await waitFor(ask, { what: "the outcome of a guarded insert" });
+    for (const ask of this.#later.splice(0)) await waitFor(ask, { what: "the outcome of a write with a key" });
   }
 }
 

@@ -1,6 +1,6 @@
 /** Edits with many conditions on a real server: how many scans they cost, and that they still notice other writers. */
 import { startStandalone } from "@ovnha/testkit";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { defineSchema, type Edit, type NewRow, openDatabase, type ReplicaTable } from "../../src/index.ts";
 import type { EditBuilder } from "../../src/transaction/edit-builder.ts";
 import { Family } from "../support/family.ts";
@@ -34,9 +34,9 @@ test.each([
   const table = lab[name] as ReplicaTable<typeof Lab, "Plain">;
   const ensure = async (prefix: string, meanwhile: (tx: Edit<typeof Lab>) => unknown): Promise<void> => {
     let last: Edit<typeof Lab> | undefined;
+    // It is sent first, and the replica shows it only after the edit's first run.
+    void db.transact(meanwhile as never);
     await db.edit(lab, (tx) => {
-      // It is sent first, and the replica shows it only after this run.
-      if (last === undefined) void db.transact(meanwhile as never);
       last = tx;
       for (const wanted of [...namesOf("old"), ...namesOf(prefix)])
         if (tx.readWhere(table, { name: wanted }).length === 0) tx.insert(name, { name: wanted });
@@ -61,12 +61,9 @@ test.each([
     return tx.insert("Switch", {});
   });
   await using family = await db.replicate({ Switch: true, Port: true });
-  const other = vi.fn(() =>
-    db.transact((tx) => tx.row("Switch", parent).mutate((m) => m.ports.insert(tx.insert("Port", { name: "new7" })))),
-  );
+  void db.transact((tx) => tx.row("Switch", parent).mutate((m) => m.ports.insert(tx.insert("Port", { name: "new7" }))));
   let last: unknown;
   const found = await db.edit(family, (tx) => {
-    if (other.mock.calls.length === 0) void other();
     last = tx;
     const missing = namesOf("new").filter((name) => tx.readWhere(family.Port, { name }).length === 0);
     const ports = missing.map((name) => tx.insert("Port", { name }));
@@ -108,9 +105,8 @@ test("readWhere takes every condition, sees the edit's own writes, and is verifi
   await using db = await openDatabase(Lab, { remote: server.remote });
   await db.transact((tx) => [1, 2, 3].map((count) => tx.insert("Plain", { name: `${count}`, count })));
   await using lab = await db.replicate({ Plain: true });
-  const other = vi.fn(() => void db.transact((tx) => tx.insert("Plain", { name: "other", count: 9 })));
+  void db.transact((tx) => tx.insert("Plain", { name: "other", count: 9 }));
   const found = await db.edit(lab, (tx) => {
-    if (other.mock.calls.length === 0) other();
     const names = (rows: readonly { name: string }[]): string[] => rows.map(({ name }) => name).sort();
     tx.insert("Plain", { name: "own", count: 5, labels: { a: "b", c: "d" } });
     for (const row of tx.readWhere(lab.Plain, { name: "3" }))

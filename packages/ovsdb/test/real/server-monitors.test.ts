@@ -220,13 +220,7 @@ describe("a conversion of the schema", () => {
     let isDone = false;
     let written = 0;
     const writing = (async () => {
-      for (; !isDone; written++)
-        await other.transact(
-          (tx) => {
-            tx.insert("T", { name: `w${written}` });
-          },
-          { once: true },
-        );
+      for (; !isDone; written++) await other.transact((tx) => tx.insert("T", { name: `w${written}` }));
     })();
     for (let version = 1; version <= 6; version++) {
       const extra = version % 2 === 0 ? {} : { extra: { type: "string" } };

@@ -280,8 +280,8 @@ describe.skipIf(realOvs() === "skip")("role-based access control", () => {
       ["another's row", () => asBob.transact((tx) => tx.row("Note", note).update({ text: "bob's" }))],
       ["another's row, gone", () => asBob.transact((tx) => tx.row("Note", note).delete())],
       [
-        "another's row, mutated",
-        () => asBob.transact((tx) => tx.row("Note", note).update({ text: "x" }), { once: true }),
+        "another's row, with retryWrites",
+        () => asBob.transact((tx) => tx.row("Note", note).update({ text: "x" }), { retryWrites: true }),
       ],
       ["a column outside the role", () => asAnn.transact((tx) => tx.row("Note", note).update({ sealed: "open" }))],
       [

@@ -14,7 +14,6 @@ import {
   type Transaction,
   type TransactOptions,
 } from "../../src/index.ts";
-import { systemClock, type Clock } from "../../src/runtime/edge/clock.ts";
 import { warningChannel } from "../../src/runtime/edge/diagnostics.ts";
 import { OperationEncoder } from "../../src/operation/encoder.ts";
 import { TransactionBuilder } from "../../src/transaction/builder.ts";
@@ -35,12 +34,6 @@ afterAll(async () => {
   await server?.[Symbol.asyncDispose]();
 });
 
-/** The pauses of `resolve` are for requests that a follower passes on, and a standalone server has none. */
-const hurried: Clock = {
-  ...systemClock,
-  after: (ms, run) => systemClock.after(ms === 1_000 || ms === 500 ? 1 : ms, run),
-};
-
 /** Opens a client whose write meets the fault. `skip` writes pass before it. */
 function openWith(fault: Fault, skip = 0): Promise<Database> {
   let left = fault === "none" ? -1 : skip;
@@ -59,7 +52,7 @@ function openWith(fault: Fault, skip = 0): Promise<Database> {
     return link;
   };
   let client: Database;
-  return openDatabase(Family.name, { remote: server.remote, transport, clock: hurried }).then((db) => (client = db));
+  return openDatabase(Family.name, { remote: server.remote, transport }).then((db) => (client = db));
 }
 
 async function reset(): Promise<Old> {
@@ -89,14 +82,19 @@ describe("random transactions", { timeout: 120_000 }, () => {
   test("no answer contradicts the server, whether the request or the reply is lost", async () => {
     const told = new Set<unknown>();
     const fault = fc.constantFrom<Fault>("none", "request lost", "reply lost");
+    const option = fc.constantFrom<TransactOptions>({}, { once: true }, { retryWrites: true });
     await fc.assert(
-      fc.property(programs, fault, fc.nat(3), fc.constantFrom(undefined, true), async (steps, drawn, skip, once) => {
+      fc.property(programs, fault, fc.nat(3), option, async (steps, drawn, skip, options) => {
         const old = await reset();
         await using db = await openWith(drawn, skip === 3 ? 1 : 0);
-        const { value, error } = await settle(db.transact((tx) => runSteps(tx, steps, old), { once }));
+        const { value, error } = await settle(db.transact((tx) => runSteps(tx, steps, old), options));
         if (error instanceof OutcomeUnknownError) {
           const { committed = "unknown" } = (await error.resolve?.()) ?? {};
           told.add(committed);
+          if (options.once) expect(committed).toBeTypeOf("boolean");
+          else expect(committed).not.toBe(false);
+          // With retryWrites, only the result of a committed transaction can be lost.
+          if (options.retryWrites) expect(committed).toBe(true);
           if (committed !== "unknown") expect(await counted()).toBe(committed ? 1 : 0);
         } else
           expect(await counted()).toBe(
@@ -144,17 +142,21 @@ const addPort = (parents: Record<string, string>) => (tx: Transaction) => {
 };
 
 describe("a new port", () => {
-  test.each<[string, Fault, boolean]>([
-    ["old", "request lost", false],
-    ["old", "reply lost", true],
-    ["none", "request lost", false],
-    ["none", "reply lost", false],
-  ])("of the switch %s, %s: committed is %s", async (name, fault, committed) => {
+  test.each<[string, Fault, TransactOptions, boolean | "unknown"]>([
+    ["old", "request lost", {}, "unknown"],
+    ["old", "reply lost", {}, true],
+    ["none", "request lost", {}, "unknown"],
+    ["none", "reply lost", {}, "unknown"],
+    ["old", "request lost", { once: true }, false],
+    ["old", "reply lost", { once: true }, true],
+    ["none", "request lost", { once: true }, false],
+    ["none", "reply lost", { once: true }, true],
+  ])("of the switch %s, %s, with %j: committed is %s", async (name, fault, options, committed) => {
     await reset();
     await using db = await openWith(fault);
-    const { error } = await settle(db.transact((tx) => void addPort({ Switch: name })(tx)));
-    expect(await (error as OutcomeUnknownError).resolve?.()).toEqual({ committed });
-    expect(await counted()).toBe(committed ? 1 : 0);
+    const { error } = await settle(db.transact((tx) => void addPort({ Switch: name })(tx), options));
+    expect(await (error as OutcomeUnknownError).resolve?.()).toMatchObject({ committed });
+    expect(await counted()).toBe(committed === true ? 1 : 0);
   });
 
   test("without a parent is refused if it is returned, and dropped with a warning if not", async () => {

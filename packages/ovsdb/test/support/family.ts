@@ -10,6 +10,12 @@ export const Family = defineSchema({
   name: "Family",
   version: "1.0.0",
   tables: {
+    /** The place of the clients' write keys. */
+    Global: {
+      isRoot: true,
+      maxRows: 1,
+      columns: { external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } } },
+    },
     Counter: { isRoot: true, maxRows: 1, columns: { count: { type: "integer" }, load: { type: "real" } } },
     Switch: {
       isRoot: true,

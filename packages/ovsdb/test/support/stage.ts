@@ -48,12 +48,13 @@ export class Stage {
   async waits(timeoutMs?: number) {
     const { server, clock } = this;
     const host = server.insert("Host", { name: "h1" });
-    const [db, other] = [await this.open(), await this.open()];
+    // `close` would wait 5 s for the unanswered writes.
+    const [db, other] = [await this.open({ limits: { closeMs: 1 } }), await this.open()];
     await other.lock("taken");
     const replica = await db.replicate({ Host: ["name", "count"] });
     const streamed = { initial: false, signal: this.signal.signal };
     for (const method of ["transact", "monitor_cond_change", "monitor_cond_since"]) server.muted.add(method);
-    const guarded = db.transact((tx) => tx.insert("Host", { name: "h2" }), { once: true, timeoutMs: 10 });
+    const guarded = db.transact((tx) => tx.insert("Host", { name: "h2" }), { timeoutMs: 10 });
     guarded.catch(() => {});
     await clock.advance(10);
     const { resolve } = (await guarded.catch((error: unknown) => error)) as OutcomeUnknownError;

@@ -66,12 +66,13 @@ test("edits that number a new row by a search take turns", async () => {
 
 test("an edit that only reads what the others write does not run out of attempts", async () => {
   const { db, replica, addOne, counter } = await stage(2);
-  let writers: Promise<unknown> = Promise.resolve();
-  let conflicts = 0;
+  // Each run of the edit is sent after a write that its replica does not show yet.
+  let writers = addOne([0]);
+  let runs = 0;
   await db.edit(replica, (tx) => {
     const [source, target] = [0, 1].map((at) => tx.readWhere(replica.Host, { name: `h${at}` })[0]!);
     tx.update(target!, { n: source!.n + 1 });
-    if (conflicts++ < 20) writers = addOne([0]);
+    if (++runs > 1 && runs <= 20) writers = addOne([0]);
   });
   await writers;
   expect([counter(0), counter(1)]).toEqual([20, 21]);
@@ -89,13 +90,18 @@ test("edits of other rows give an edit no further attempts", async () => {
     ["a", "b"].map((digit) => tx.insert("Host", { _uuid: `${digit.repeat(8)}-0000-4000-8000-000000000000` })),
   );
   const rivals: Promise<unknown>[] = [];
+  const startRivals = (): void => {
+    rivals.push(db.edit(replica, (tx) => tx.row("Host", other!).mutate(({ n }) => n.add(1))));
+    rivals.push(db.transact((tx) => tx.row("Host", mine!).mutate(({ n }) => n.add(10))));
+  };
+  startRivals();
+  let runs = 0;
   const change = db.edit(
     replica,
     (tx) => {
       const row = tx.read(replica.Host, mine!)!;
       tx.update(row, { n: row.n + 1 });
-      rivals.push(db.edit(replica, (inner) => inner.row("Host", other!).mutate(({ n }) => n.add(1))));
-      rivals.push(db.transact((inner) => inner.row("Host", mine!).mutate(({ n }) => n.add(10))));
+      if (++runs > 1) startRivals();
     },
     { attempts: 2 },
   );

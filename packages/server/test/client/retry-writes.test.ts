@@ -3,20 +3,19 @@ import { startServer } from "../../src/index.ts";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { socketDialer } from "@ovnha/client/transport";
 import type { Dialer } from "@ovnha/client/transport";
-import {
-  type Database,
-  defineSchema,
-  type Edit,
-  openDatabase,
-  OutcomeUnknownError,
-  TransportError,
-} from "@ovnha/client";
+import { type Database, defineSchema, type Edit, openDatabase } from "@ovnha/client";
 
 const strings = { type: { key: "string", min: 0, max: "unlimited" } } as const;
 const Site = defineSchema({
   name: "Site",
   version: "1.0.0",
   tables: {
+    /** The place of the clients' write keys. */
+    Global: {
+      isRoot: true,
+      maxRows: 1,
+      columns: { external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } } },
+    },
     Host: {
       isRoot: true,
       columns: {
@@ -32,7 +31,7 @@ const Site = defineSchema({
 type Fault = "lose request" | "lose reply";
 type Meanwhile = (other: Database<typeof Site>) => Promise<unknown>;
 
-/** `faults` hit the client's writes in turn, and not the reads of their guards. `meanwhile` runs before the client reconnects. */
+/** `faults` hit the client's writes in turn, and not the reads of its key. `meanwhile` runs before the client reconnects. */
 async function stage(faults: readonly Fault[], meanwhile?: Meanwhile) {
   const server = await startServer({ schema: Site, rows: { Host: [{ name: "web", n: 0, tags: ["a"] }] } });
   const other = await openDatabase(Site, { remote: server.remote });
@@ -92,7 +91,6 @@ const setN =
   (n: number): Meanwhile =>
   (db) =>
     db.transact((tx) => tx.where("Host", { name: "web" }).update({ n }));
-const FINAL = { code: "OUTCOME_UNKNOWN", canAskAgain: false };
 
 describe.each<[Fault, number]>([
   ["lose request", 2],
@@ -142,82 +140,73 @@ describe.each<[Fault, number]>([
     expect((await web()).tags).toEqual(new Set(["a", "mine", ...(meanwhile ? ["theirs"] : [])]));
   });
 
-  test("an update does not overwrite the value that another writer has set since", async () => {
+  test("an update is repeated after another writer's only if it was not committed", async () => {
     const { db, web } = await stage([fault], setN(9));
-    await expect(setN(1)(db)).rejects.toMatchObject(FINAL);
-    expect((await web()).n).toBe(9);
+    await setN(1)(db);
+    expect((await web()).n).toBe(fault === "lose reply" ? 9 : 1);
   });
 
-  test("a counter with a limit is not taken for a desired state", async () => {
-    const { edit, web } = await stage([fault], setN(2));
-    await expect(edit((tx, row) => void tx.update(row, { n: Math.min(3, row.n + 1) }))).rejects.toMatchObject(FINAL);
-    expect((await web()).n).toBe(2);
+  test("an edit of a counter counts once, and returns what its committed run has returned", async () => {
+    const add: Meanwhile = (db) => db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.add(10)));
+    const { edit, web } = await stage([fault], add);
+    const seen = await edit((tx, row) => {
+      tx.update(row, { n: row.n + 1 });
+      return row.n;
+    });
+    expect([seen, (await web()).n]).toEqual([fault === "lose reply" ? 0 : 10, 11]);
+  });
+
+  test("a delete that finds no row reports its unmet expectation", async () => {
+    const { db } = await stage([fault]);
+    const remove = db.transact((tx) => tx.where("Host", { name: "job" }).delete().expect({ min: 1 }));
+    await expect(remove).rejects.toMatchObject({ code: "EXPECTATION" });
   });
 });
 
-test("a counter is repeated only if it has not moved", async () => {
+test("a counter counts once after a lost request and a lost reply", async () => {
   const { edit, web } = await stage(["lose request", "lose reply"]);
-  await expect(edit((tx, row) => tx.update(row, { n: row.n + 1 }))).rejects.toMatchObject(FINAL);
+  await edit((tx, row) => tx.update(row, { n: row.n + 1 }));
   expect((await web()).n).toBe(1);
 });
 
-test("an edit whose answer depends on who was first gives no answer", async () => {
-  const { edit } = await stage(["lose reply"]);
-  await expect(edit((tx, row) => tx.update(row, { n: 1 }) !== undefined)).rejects.toMatchObject(FINAL);
-});
-
-test("an edit that may have been committed never reports that nothing was", async () => {
-  const { edit } = await stage(["lose reply"], setN(9));
-  const change = edit((tx, row) => {
+test("an edit that was committed does not run again", async () => {
+  const { edit, web } = await stage(["lose reply"], setN(9));
+  await edit((tx, row) => {
     if (row.n === 9) throw new Error("not mine any more");
     tx.update(row, { n: 1 });
   });
-  await expect(change).rejects.toMatchObject(FINAL);
-});
-
-test("an edit that counts down to zero is not repeated on a counter that has grown since", async () => {
-  const { other, replica, edit, web } = await stage(["lose reply"], setN(5));
-  await setN(1)(other);
-  await replica.synced();
-  const countDown = edit((tx, row) => void tx.update(row, { n: Math.max(0, row.n - 1) }));
-  await expect(countDown).rejects.toMatchObject(FINAL);
-  expect((await web()).n).toBe(5);
+  expect((await web()).n).toBe(9);
 });
 
 test("an edit that deletes the first row does not take a second one", async () => {
   const insert: Meanwhile = (db) => db.transact((tx) => tx.insert("Host", { name: "next" }));
   const { db, other, replica } = await stage(["lose reply"], insert);
-  const takeFirst = db.edit(replica, (tx) => {
+  await db.edit(replica, (tx) => {
     for (const row of tx.readWhere(replica.Host, true).slice(0, 1)) tx.delete(row);
   });
-  await expect(takeFirst).rejects.toMatchObject(FINAL);
   expect(await other.select("Host")).toMatchObject([{ name: "next" }]);
 });
 
 test("a compare-and-set does not take another writer's success for its own", async () => {
   const claim: Meanwhile = (db) => db.transact((tx) => tx.where("Host", { n: 0 }).update({ n: 1 }).expect({ min: 1 }));
   const { db } = await stage(["lose request"], claim);
-  await expect(claim(db)).rejects.toMatchObject(FINAL);
+  await expect(claim(db)).rejects.toMatchObject({ code: "EXPECTATION" });
 });
 
-test("a lost write that seemed to change nothing never reports that nothing was committed", async () => {
-  const remove = (db: Database<typeof Site>, options = {}) =>
-    db.transact((tx) => tx.where("Host", { name: "job" }).delete().expect({ min: 1 }), options);
-  const { db } = await stage(["lose reply", "lose reply"]);
-  await expect(remove(db, { retryWrites: false, once: true })).rejects.toMatchObject(FINAL);
-  await expect(remove(db)).rejects.toMatchObject(FINAL);
+test("a write that was committed on its third broken connection succeeds", async () => {
+  const { db, web } = await stage(["lose request", "lose request", "lose reply"]);
+  await db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.add(1)));
+  expect((await web()).n).toBe(1);
 });
 
-test("after the third broken connection, canAskAgain still says whether the rows can tell", async () => {
-  const { db } = await stage(["lose request", "lose request", "lose reply"]);
-  await expect(db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.add(1)))).rejects.toMatchObject(FINAL);
-});
-
-test("a write that ends every connection is sent three times", async () => {
-  const { db, writes } = await stage(Array(5).fill("lose request"));
+test("a write that ends three connections is not sent again, and fails as not committed", async () => {
+  const { db, other } = await stage(Array(3).fill("lose request"));
   const insert = db.transact((tx) => tx.insert("Host", { name: "new" }));
-  await expect(insert).rejects.toMatchObject({ canAskAgain: true, cause: expect.any(TransportError) });
-  expect(writes()).toBe(3);
+  await expect(insert).rejects.toMatchObject({
+    code: "TRANSPORT",
+    message: expect.stringContaining("Nothing was committed"),
+  });
+  expect(await other.select("Host", { where: { name: "new" } })).toEqual([]);
 });
 
 test("a call can turn the option off", async () => {
@@ -226,16 +215,21 @@ test("a call can turn the option off", async () => {
   await expect(insert).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN", canAskAgain: true });
 });
 
-test("the loss of a guard's read is retried, and without the option resolves to false", async () => {
-  const { server, db, other, web } = await stage([]);
-  server.breakNext("lose request");
-  await setN(1)(db);
-  server.breakNext("lose request");
-  const error = await other
-    .transact((tx) => tx.where("Host", true).update({ n: 2 }), { once: true })
-    .catch((lost) => lost);
-  expect(error).toBeInstanceOf(OutcomeUnknownError);
-  expect([await error.resolve(), (await web()).n]).toEqual([{ committed: false }, 1]);
+test.each([{ retryWrites: true }, { once: true }])("with %j, a lost read of the key is repeated", async (option) => {
+  const { server, web } = await stage([]);
+  let requests = 0;
+  const transport: Dialer = (endpoint, events, sink) => {
+    const connection = socketDialer()(endpoint, events, sink);
+    const send = connection.send.bind(connection);
+    connection.send = (message) => {
+      const isFirst = "method" in message && message.method === "transact" && ++requests === 1;
+      return isFirst ? connection.close() : send(message);
+    };
+    return connection;
+  };
+  await using db = await openDatabase(Site, { remote: server.remote, transport, backoff: { minMs: 5, maxMs: 20 } });
+  await db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.add(1)), option);
+  expect([(await web()).n, requests]).toEqual([1, 3]);
 });
 
 test("concurrent mutations of one set do not refuse each other", async () => {

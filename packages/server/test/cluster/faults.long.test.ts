@@ -5,7 +5,13 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type ClusterMember, ManualClock, startCluster, type StartClusterOptions } from "../../src/index.ts";
 
 const columns = { name: { type: "string" }, n: { type: "integer", ephemeral: true } } as const;
-const LAB = defineSchema({ name: "Lab", version: "2.0.0", tables: { Item: { isRoot: true, columns } } } as const);
+const map = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;
+/** `Global` is the place of the write keys. */
+const tables = {
+  Item: { isRoot: true, columns },
+  Global: { isRoot: true, maxRows: 1, columns: { external_ids: map } },
+} as const;
+const LAB = defineSchema({ name: "Lab", version: "2.0.0", tables } as const);
 
 async function start(options: StartClusterOptions = {}) {
   const clock = new ManualClock();
@@ -87,7 +93,7 @@ describe("the loss of the leader", () => {
     },
   );
 
-  test("does not make a guarded write fail that is sent before the client notices", async () => {
+  test("does not make a write with once fail that is sent before the client notices", async () => {
     const { clock, db, add, first } = await start();
     await add("a");
     void first.stop();
@@ -117,11 +123,16 @@ describe("the network", () => {
     ["dropReplyBeforeCommit", 0, ["a"]],
     ["dropReplyAfterCommit", 1, ["a"]],
   ] as const)("after %s the client finds out the outcome", async (fault, committedBefore, names) => {
-    const { clock, cluster, add, settledNames, first } = await start();
+    const { clock, cluster, db, settledNames, first } = await start();
+    const once = { once: true };
+    // The fault must meet the write, and not the client's first read of its key.
+    await clock.until(db.transact((tx) => tx.where("Item", true).delete(), once));
     const { index } = first;
     cluster.delay(20);
     cluster[fault]();
-    const error = (await add("a").catch((thrown: unknown) => thrown)) as OutcomeUnknownError;
+    const error = (await clock
+      .until(db.transact((tx) => tx.insert("Item", { name: "a" }), once))
+      .catch((thrown: unknown) => thrown)) as OutcomeUnknownError;
     expect([error.code, first.index - index]).toEqual(["OUTCOME_UNKNOWN", committedBefore]);
     expect(await settledNames()).toEqual(names);
     expect(await clock.until(Promise.resolve(error.resolve?.()))).toMatchObject({ committed: names.length > 0 });

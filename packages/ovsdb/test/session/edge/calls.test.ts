@@ -8,6 +8,7 @@ import {
   openSession,
   type TransactOptions,
 } from "../../../src/index.ts";
+import { isKeyRead } from "../../../src/transaction/sequence/operations.ts";
 import type { Json } from "../../../src/wire/json.ts";
 import { LAB, Lab } from "../../support/lab-schema.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
@@ -164,16 +165,18 @@ describe("a request that ends each server that gets it", () => {
   test.each([
     ["a select", (db: Database<typeof Lab>) => db.select("Host"), 2, "TRANSPORT"],
     ["a write", update({}), 1, "OUTCOME_UNKNOWN"],
-    ["a guarded write, whose reads come first", update({ once: true }), 1, "OUTCOME_UNKNOWN"],
+    ["a write with once", update({ once: true }), 1, "OUTCOME_UNKNOWN"],
     ["a dry run", update({ dryRun: true }), 1, "TRANSPORT"],
   ] as const)("%s is given up before it ends them all", async (_name, call, ended, code) => {
     const servers = new MemoryServer(LAB);
     let requests = 0;
-    servers.onTransact = () => {
+    servers.onTransact = (operations) => {
+      if (isKeyRead(operations)) return [{ rows: [] }, {}];
       requests++;
       return "hang up";
     };
-    await using db = await openDatabase(Lab, { ...THREE, transport: servers.dialer });
+    const writeKeys = { table: "Host", column: "labels" };
+    await using db = await openDatabase(Lab, { ...THREE, transport: servers.dialer, writeKeys });
     await expect(call(db)).rejects.toMatchObject({ code });
     expect(requests).toBe(ended);
   });
@@ -190,7 +193,7 @@ test("a process that stood still reads the replies that have arrived before it g
 });
 
 test.each([
-  [true, "error.resolve()"],
+  [undefined, "error.resolve()"],
   [false, "read the affected rows"],
 ])("the error of a lost reply says what to do next, once: %s", async (once, remedy) => {
   const servers = new MemoryServer(LAB);

@@ -3,7 +3,7 @@ import { Stage } from "../../support/stage.ts";
 
 test.each([
   [{ attempts: 1 }, /attempts: 1\).*raise attempts/],
-  [{ attempts: 9, timeoutMs: 100 }, /attempts: 2\).*raise timeoutMs/],
+  [{ attempts: 9, timeoutMs: 200 }, /attempts: 2\).*raise timeoutMs/],
 ])("an edit that always conflicts names the limit that ended it: %j", async (options, message) => {
   const stage = new Stage();
   const host = stage.server.insert("Host", { name: "a" });

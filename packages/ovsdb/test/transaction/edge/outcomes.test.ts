@@ -1,12 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { warningChannel } from "../../../src/runtime/edge/diagnostics.ts";
 import { type Database, openDatabase, OutcomeUnknownError } from "../../../src/index.ts";
-import type { Dialer } from "../../../src/connection/connection.ts";
 import type { Json, JsonObject } from "../../../src/wire/json.ts";
-import { formatEndpoint } from "../../../src/connection/remote.ts";
 import { LAB, Lab } from "../../support/lab-schema.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
-import { memoryDialer } from "../../support/memory-dialer.ts";
 import { type Answer, MemoryServer } from "../../support/memory-server.ts";
 
 const REMOTE = "tcp:10.0.0.1:6641";
@@ -58,28 +54,18 @@ describe("finding out", () => {
     expect(await (await lost(db)).resolve?.()).toEqual({ committed: true });
   });
 
-  test("does not take a firewall that refuses connections for the end of a frozen server", async () => {
-    const clock = new ManualClock();
-    const [frozen, next] = [REMOTE, "tcp:10.0.0.2:6641"];
-    const servers = new MemoryServer(LAB);
-    servers.onTransact = (operations, remote) =>
-      remote === frozen ? "say nothing" : operations.map(() => ({ rows: [] }));
-    let isRefused = false;
-    const transport: Dialer = (endpoint, events) =>
-      (isRefused && formatEndpoint(endpoint) === frozen ? memoryDialer(new Map()) : servers.dialer)(endpoint, events);
-    await using db = await openDatabase(Lab, { remote: frozen, transport, clock });
-    const losing = lost(db);
-    await clock.advance(5_000);
-    isRefused = true;
-    db.setRemotes(next);
-    const { resolve } = await losing;
-    const told = await clock.settle(Promise.resolve(resolve?.()));
-    expect(told).toMatchObject({ committed: "unknown", why: expect.stringContaining(frozen) });
+  test("does not take missing rows for a proof that nothing was committed", async () => {
+    await using db = await whenInserted(() => "hang up");
+    const told = await (await lost(db)).resolve?.();
+    expect(told).toEqual({ committed: "unknown", canAskAgain: false, why: expect.stringContaining("retryWrites") });
   });
 
   test("ends at its limit, and with the caller's signal", async () => {
-    await using db = await whenInserted(() => "hang up");
+    const servers = new MemoryServer(LAB);
+    servers.onTransact = () => "hang up";
+    await using db = await openDatabase(Lab, { remote: REMOTE, transport: servers.dialer });
     const error = await lost(db);
+    servers.onTransact = () => "say nothing";
     const told = await error.resolve?.({ timeoutMs: 1 });
     expect(told).toMatchObject({ committed: "unknown", why: expect.stringContaining("resolve() again") });
     const stop = new AbortController();
@@ -89,10 +75,13 @@ describe("finding out", () => {
   });
 
   test("works after the database was closed", async () => {
-    const db = await whenInserted(() => "say nothing");
+    const servers = new MemoryServer(LAB);
+    servers.onTransact = () => "say nothing";
+    const db = await openDatabase(Lab, { remote: REMOTE, transport: servers.dialer, limits: { closeMs: 1 } });
     const losing = lost(db);
     await db.close();
-    expect(await (await losing).resolve?.()).toEqual({ committed: false });
+    servers.onTransact = () => [{ rows: [{ _uuid: ["uuid", "5e7d3c1a-0000-4000-8000-000000000001"] }] }];
+    expect(await (await losing).resolve?.()).toEqual({ committed: true });
   });
 });
 
