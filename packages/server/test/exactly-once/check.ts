@@ -35,6 +35,7 @@ export async function check(stage: Stage, size: Size): Promise<Report> {
   const writers: Writer[] = [];
   for (const [at, server] of SERVERS.entries())
     writers.push(stack.use(await Writer.open(stage, `${server}${at}`, server)));
+  cluster.delay(stage.delayMs);
   const log = new RaftLog();
   const stop = new AbortController();
   const [faults] = await Promise.all([
@@ -84,7 +85,7 @@ async function causeFaults(
     await untilCallsEnd();
     await until(() => ended() >= (caused.length + 1) * size.callsPerFault);
     log.collect(cluster.members);
-    await cause({ ...stage, leader: await cluster.untilLed(), links, untilCallsEnd });
+    await cause({ ...stage, leader: await cluster.untilLed(), log, links, untilCallsEnd });
     caused.push(name);
   }
   await untilCallsEnd();

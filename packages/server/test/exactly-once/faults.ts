@@ -2,11 +2,12 @@
 import type { ClusterMember } from "../../src/index.ts";
 import type { Link } from "./link.ts";
 import { Northbound } from "./model.ts";
-import { fileOf } from "./raft-log.ts";
+import { fileOf, type RaftLog } from "./raft-log.ts";
 import { pause, type Stage } from "./stage.ts";
 
 export type Scene = Stage & {
   readonly leader: ClusterMember;
+  readonly log: RaftLog;
   readonly links: readonly Link[];
   /** Resolves when every client has finished the calls that it has started. */
   readonly untilCallsEnd: () => Promise<void>;
@@ -41,6 +42,15 @@ export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>
     for (const follower of followers) follower.resume();
   },
 
+  /** One member at a time, so that the others still have the entries that it removes. */
+  async compaction({ cluster, log }) {
+    for (const member of cluster.members) {
+      await member.appctl("ovsdb-server/compact");
+      await cluster.untilSettled();
+      log.collect(cluster.members);
+    }
+  },
+
   /** What a follower forwards reaches the leader after its clients have left, and have sent their writes again. */
   async "delayed forwarding"(scene) {
     const { cluster, leader, links, random } = scene;
@@ -55,12 +65,10 @@ export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>
   async "slow network"(scene) {
     scene.cluster.delay(scene.random.between(50, 400));
     await endure(scene);
-    scene.cluster.delay(0);
+    scene.cluster.delay(scene.delayMs);
   },
 
   "leadership transfer": ({ leader }) => leader.appctl("cluster/failure-test", "transfer-leadership"),
-
-  compaction: ({ leader }) => leader.appctl("ovsdb-server/compact"),
 
   /** The clients must finish without any sign of the old leader. Only then does a new server take its place. */
   async "leader that never returns"({ cluster, leader, links, untilCallsEnd }) {

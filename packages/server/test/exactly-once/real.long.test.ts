@@ -41,7 +41,7 @@ test.skipIf(ovsVersion() === undefined)(
     const untilNorthdIsCurrent = () => runCommand("ovn-nbctl", [`--db=${cluster.remote}`, "--wait=sb", "sync"], 60_000);
     await untilNorthdIsCurrent();
 
-    const stage = { cluster, clock: systemClock, random: new Random(SEED) };
+    const stage = { cluster, clock: systemClock, random: new Random(SEED), delayMs: 0 };
     const { violations, faults, outcomes } = await check(stage, { faults: FAULT_COUNT, callsPerFault: 60 });
     console.log({ faults, outcomes });
     expect(violations).toEqual({});

@@ -3,7 +3,11 @@ import type { RunningCluster } from "../../src/index.ts";
 import type { Random } from "./random.ts";
 
 /** What a check runs on: three members with an empty Northbound database, their clock, and the source of all choices. */
-export type Stage = { readonly cluster: RunningCluster; readonly clock: Clock; readonly random: Random };
+export type Stage = {
+readonly cluster: RunningCluster; readonly clock: Clock; readonly random: Random;
+  /** The usual delay between members. Without one, a commit takes no time on a manual clock, and no fault could meet it. */
+  readonly delayMs: number;
+};
 
 /** Sets the pace of writes and faults. No verdict depends on it. */
 export function pause(clock: Clock, ms: number): Promise<void> {
