@@ -52,6 +52,7 @@ export function newTransactHost(parts: ClientParts): TransactHost {
     sentOn: () => driver.sentOn,
     unavailable: () => (driver.state.status.state === "ready" ? undefined : parts.unavailable()),
     usesLeader: () => driver.state.options.server === "leader",
+    isOnLeader: () => driver.isOnLeader,
     withLeader: (signal, ask) => (!closing.aborted && host.usesLeader() ? ask(host) : leader.use(signal, ask)),
   };
   return host;

@@ -108,6 +108,12 @@ export class SessionDriver {
     return this.#sentOn;
   }
 
+  /** Whether the server in use reports that it is the leader. */
+  get isOnLeader(): boolean {
+    const { active, links } = this.state;
+    return active !== undefined && links.get(active)?.row?.leader === true;
+  }
+
   /** Returns a carrier that sends calls through this session. */
   carrier(unavailable: () => OvsdbError): CallCarrier {
     return {

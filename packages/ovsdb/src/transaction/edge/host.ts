@@ -73,6 +73,8 @@ export interface TransactHost {
   unavailable(): UnavailableError | undefined;
   /** Whether this client uses only the leader. */
   usesLeader(): boolean;
+  /** Whether the server in use reports that it is the leader. */
+  isOnLeader(): boolean;
   /** Runs `ask` with a client of the leader: this one if possible. */
   withLeader<T>(signal: AbortSignal, ask: (leader: TransactHost) => Promise<T>): Promise<T>;
   /** Rejects with `OutcomeUnknownError` when the reply is lost. */

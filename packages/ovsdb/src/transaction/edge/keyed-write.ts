@@ -16,6 +16,7 @@ import { IDLE_MS_MAX, type Write } from "../sequence/sequence.ts";
 import { Call } from "./call.ts";
 import type { TransactHost } from "./host.ts";
 import { type Sent, sendPlain } from "./plain-write.ts";
+import { sendUntilPromotion } from "./promotion.ts";
 import { type Request, sendOnce } from "./request.ts";
 import { resolverOf } from "./resolve.ts";
 import type { WriteKey } from "./write-key.ts";
@@ -133,7 +134,8 @@ async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Re
     if (write.committed === true || write.committed === "unknown") return { type: "settled" };
 
     const operations = withKeyChange(place, key.sequence.sending(write), request.operations);
-    const reply = sendOnce(call, { ...request, operations }, whileDown);
+    const send = call.mode === "retry" && !host.usesLeader() ? sendUntilPromotion : sendOnce;
+    const reply = send(call, { ...request, operations }, whileDown);
     if (request !== EMPTY) lead(key, call, write);
     const attempt = judge(key, host, write, await reply);
     if (attempt !== undefined) return attempt;

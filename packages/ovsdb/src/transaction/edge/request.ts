@@ -16,12 +16,17 @@ export type Request = SentTransaction & {
 };
 
 /** Never rejects: an error becomes a decision too. */
-export function sendOnce(call: Call, request: Request, whileDown: InnerOptions["whileDown"]): Promise<Decision> {
+export function sendOnce(
+  call: Call,
+  request: Request,
+  whileDown: InnerOptions["whileDown"],
+  signal: AbortSignal | undefined = call.options.signal,
+): Promise<Decision> {
   const { host, options } = call;
   const { operations, dryRun, onSent } = request;
   return host
     .call("transact", paramsOf(call, request), call.leftMs, {
-      signal: options.signal,
+      signal,
       whileDown,
       holding: options.lock?.signal,
       triesMax: dryRun ? DRY_RUN_TRIES : undefined,
