@@ -7,7 +7,7 @@ import { FAULTS } from "./faults.ts";
 import { insertFirstRows, Northbound, readModel } from "./model.ts";
 import { findViolations, type Violations } from "./oracle.ts";
 import { RaftLog } from "./raft-log.ts";
-import { pause, type Stage } from "./stage.ts";
+import { pause, type Stage, untilCaughtUp } from "./stage.ts";
 import { outcomeOf, Writer } from "./writer.ts";
 
 export type Report = {
@@ -81,7 +81,7 @@ async function causeFaults(
   const caused: string[] = [];
   while (caused.length < size.faults && !stop.aborted) {
     const [name, cause] = kinds[caused.length % kinds.length] as (typeof kinds)[number];
-    await cluster.untilSettled();
+    await untilCaughtUp(cluster);
     await untilCallsEnd();
     await until(() => ended() >= (caused.length + 1) * size.callsPerFault);
     log.collect(cluster.members);

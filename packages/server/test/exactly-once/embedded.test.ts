@@ -26,8 +26,9 @@ test(`writes commit exactly once and in order, through every kind of fault (seed
   const clock = new SeededClock();
   await using cluster = await startCluster({ schema: Northbound, listen: false, clock });
   const size = { faults: Object.keys(FAULTS).length, callsPerFault: 30 };
-  const { violations, outcomes } = await clock.until(check({ cluster, clock, random: clock.random, delayMs: 10 }, size));
-  console.log(JSON.stringify(outcomes), clock.nowMs());
+  const { violations, outcomes } = await clock.until(
+    check({ cluster, clock, random: clock.random, delayMs: 10 }, size),
+  );
   expect(violations).toEqual({});
   for (const kind of Object.keys(WRITES)) expect(outcomes[kind]?.["ok"], kind).toBeGreaterThan(0);
 });

@@ -3,7 +3,7 @@ import type { ClusterMember } from "../../src/index.ts";
 import type { Link } from "./link.ts";
 import { Northbound } from "./model.ts";
 import { fileOf, type RaftLog } from "./raft-log.ts";
-import { pause, type Stage } from "./stage.ts";
+import { pause, type Stage, untilCaughtUp } from "./stage.ts";
 
 export type Scene = Stage & {
   readonly leader: ClusterMember;
@@ -46,7 +46,7 @@ export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>
   async compaction({ cluster, log }) {
     for (const member of cluster.members) {
       await member.appctl("ovsdb-server/compact");
-      await cluster.untilSettled();
+      await untilCaughtUp(cluster);
       log.collect(cluster.members);
     }
   },

@@ -18,7 +18,7 @@ export type Call = Omit<Write, "result"> & {
 /** Far longer than any fault, so every call can reach a majority in time. */
 const TIMEOUT_MS = 120_000;
 const CALLS_AT_ONCE_MAX = 5;
-const GAP_MS_MAX = 200;
+const GAP_MS_MAX = 500;
 
 export class Writer implements AsyncDisposable {
   /** The calls that have ended. */
