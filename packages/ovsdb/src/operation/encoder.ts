@@ -3,6 +3,7 @@
  * ovsdb-server accepts; each method throws a {@link ValueError} that names table, column and reason.
  */
 
+import { OutOfLimitsError } from "../error/local.ts";
 import { defaultAtom } from "../value/atom.ts";
 import { columnOf, encodeCondition } from "./condition.ts";
 import { satisfies } from "../value/atom-encoder.ts";
@@ -206,7 +207,7 @@ export class OperationEncoder {
     const json = this.#row(table, row, "insert");
     for (const column of this.#requiredColumns(this.table(table))) {
       if (json[column] === undefined)
-        throw new ValueError(table, column, "must be given: its default value is not allowed in this column");
+        throw new OutOfLimitsError(table, column, "must be given: its default value is not allowed in this column");
     }
     return json;
   }
