@@ -75,12 +75,15 @@ test.each<[string, () => unknown]>([
 test("a row of an earlier attempt of the same edit is refused", async () => {
   let first: typeof kept | undefined;
   let otherWrite: Promise<unknown> | undefined;
+  const row = { external_ids: ["map", [["other", "writer"]]] };
+  const otherUpdate = { op: "update", table: "Port_Group", where: [["name", "==", "admins"]], row };
   const editing = db.edit(nb, (tx) => {
     const port = addPort(tx);
     first ??= port;
     for (const group of tx.readWhere(nb.Port_Group, { name: "admins" }))
       tx.update(group, { ports: [first], external_ids: new Map(group.external_ids).set("a", "b") });
-    otherWrite ??= db.transact((other) => admins(other).update({ external_ids: { other: "writer" } }));
+    // Unlike `transact`, `call` does not queue behind this edit.
+    otherWrite ??= db.call("transact", ["OVN_Northbound", otherUpdate]);
   });
   await expect(editing).rejects.toMatchObject(REFUSAL);
   await otherWrite;

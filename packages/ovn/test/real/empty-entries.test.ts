@@ -1,5 +1,5 @@
 /** A log entry that changes no row leaves the transactions of other clients waiting, so the libraries must cause none. */
-import { realOvs, serverRow, startCluster } from "@ovnha/testkit";
+import { dumpRows, realOvs, serverRow, startCluster } from "@ovnha/testkit";
 import { expect, test } from "vitest";
 import { openNorthbound } from "../../src/index.ts";
 import { NEWEST } from "../support/ovn.ts";
@@ -23,7 +23,7 @@ test.skipIf(realOvs() === "skip")("a write without an effect does not reach the 
   const before = await index();
   await expect(outdated.apply()).rejects.toThrow();
   await nb.apply({ owner: "groups", Port_Group: [{ name: "pg" }] });
-  for (const options of [{}, { once: true }, { dryRun: true }, { comment: "a comment" }]) {
+  for (const options of [{}, { dryRun: true }, { comment: "a comment" }]) {
     await nb.transact((tx) => tx.where("Port_Group", { name: "pg" }).update({ name: "pg" }), options);
   }
   // The switch is missing, so the server drops the port.
@@ -35,4 +35,10 @@ test.skipIf(realOvs() === "skip")("a write without an effect does not reach the 
 
   expect(await add("stays")).toBe(1);
   expect(await index()).toBe(Number(before) + 1);
+  // This write reaches the log, but it changes a row: that of the client's write key.
+  const keys = async () => [...((await dumpRows(cluster.remote, cluster.database)).get("Address_Set")?.values() ?? [])];
+  const keysBefore = await keys();
+  await nb.transact((tx) => tx.where("Port_Group", { name: "pg" }).update({ name: "pg" }), { once: true });
+  expect(await index()).toBe(Number(before) + 2);
+  expect((await keys())[0]?.["external_ids"]).not.toEqual(keysBefore[0]?.["external_ids"]);
 });
