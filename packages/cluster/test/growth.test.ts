@@ -80,6 +80,7 @@ test.each<[string, string, (index: number) => object, boolean[]]>([
   ["two values", "SB_Global", (index) => externalIds(index % 2), [true]],
   ["new values", "Logical_Router", externalIds, [false]],
   ["a reused address", "Address_Set", () => ({ addresses: "10.0.0.1" }), [false]],
+  ["write keys", "Address_Set", (index) => ({ external_ids: ["map", [["ovnha:writer:a", `${index}`]]] }), []],
   ["nb_cfg", "NB_Global", (index) => ({ nb_cfg: index }), []],
   ["heartbeats", "Chassis_Private", externalIds, []],
   ["refreshes", "MAC_Binding", (index) => ({ timestamp: index }), []],

@@ -8,4 +8,5 @@ export { compareRows } from "./history/edge/compare-rows.ts";
 export { readPendingTransaction } from "./history/edge/pending-transaction.ts";
 export { nameOf as describeRow } from "./history/row-names.ts";
 export { inspectAppended, schemaOf } from "./inspect/edge/inspect.ts";
+export { countDataRows } from "./replay/edge/data-rows.ts";
 export { refuseLostSnapshot } from "./survey/lost-snapshot.ts";

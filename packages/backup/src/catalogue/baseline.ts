@@ -2,7 +2,7 @@
 import type { Manifest } from "../store/manifest.ts";
 import type { CatalogueEntry } from "./entry.ts";
 
-export type Described = Pick<Manifest, "database" | "createdAt" | "cluster" | "rows"> & {
+export type Described = Pick<Manifest, "database" | "createdAt" | "cluster" | "rows" | "keyRows"> & {
   readonly file: Pick<Manifest["file"], "name">;
 };
 

@@ -2,6 +2,7 @@
  * Compares a backup with the one before it. A backup without damage can still be worthless, if it was taken from an empty
  * database after all disks were wiped, or from a file that lost most of its records.
  */
+import { withoutKeyRows } from "@ovnha/client/internal/core";
 import { isLearnedTable } from "@ovnha/cluster/internal/core";
 import { type Described, previousOf } from "./baseline.ts";
 import { hasSameData, type Subject } from "./clusters.ts";
@@ -50,13 +51,14 @@ export function lossesSince(previous: Described, backup: Described): Loss[] {
     losses.push({
       message: `this backup has older data than ${before}: the log index went back from ${old.index} to ${lastIndex}`,
     });
-  const tables = Object.keys(previous.rows).filter((table) => !isLearnedTable(table));
+  const [earlier, later] = [withoutKeyRows(previous), withoutKeyRows(backup)];
+  const tables = Object.keys(earlier).filter((table) => !isLearnedTable(table));
   const sum = (rows: Described["rows"]): number => tables.reduce((total, table) => total + (rows[table] ?? 0), 0);
-  const [rowsBefore, rowsNow] = [sum(previous.rows), sum(backup.rows)];
+  const [rowsBefore, rowsNow] = [sum(earlier), sum(later)];
   if (isLarge(rowsBefore, rowsNow) || (rowsBefore > 0 && rowsNow === 0))
     losses.push({ message: `this backup has ${rowCount(rowsNow)}, down from ${rowsBefore} in ${before}` });
   for (const table of tables) {
-    const [had, has] = [previous.rows[table] ?? 0, backup.rows[table] ?? 0];
+    const [had, has] = [earlier[table] ?? 0, later[table] ?? 0];
     if (isLarge(had, has))
       losses.push({ table, message: `${table} has ${rowCount(has)}, down from ${had} in ${before}` });
   }

@@ -1,4 +1,5 @@
 /** The answers about one database's backups. Callers get them from here, and do not sort or filter backups themselves. */
+import { withoutKeyRows } from "@ovnha/client/internal/core";
 import type { ClusterEvidence } from "@ovnha/cluster/internal";
 import type { Manifest } from "../store/manifest.ts";
 import { type BackedUpCluster, clustersIn, hasSameData, type Subject, summarize } from "./clusters.ts";
@@ -201,7 +202,8 @@ export class SiteCatalogue {
     const here = this.#clusters.filter(({ clusterId }) => !this.#records.elsewhere?.includes(clusterId));
     return here.map((cluster) => {
       const full = this.#entries.find(({ clusterId, manifest }) => clusterId === cluster.clusterId && manifest);
-      return { ...cluster, evidence: backupEvidence(cluster, here), rows: full?.manifest?.rows };
+      const rows = full?.manifest && withoutKeyRows(full.manifest);
+      return { ...cluster, evidence: backupEvidence(cluster, here), rows };
     });
   }
 

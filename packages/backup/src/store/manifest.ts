@@ -64,6 +64,8 @@ export type Manifest = IdentityLabel & {
   readonly cluster?: BackupCluster | undefined;
   /** Rows of each table of the schema, empty tables included. */
   readonly rows: { readonly [table: string]: number };
+  /** How many of the `Address_Set` rows hold the clients' write keys, and so are not the site's data. Absent if none does. */
+  readonly keyRows?: number | undefined;
   readonly file: {
     /** A name without a folder: the manifest is in the same folder. */
     readonly name: string;
@@ -107,6 +109,7 @@ const manifestSchema: z.ZodType<Manifest> = z.object({
     })
     .optional(),
   rows: z.record(z.string(), count),
+  keyRows: count.optional(),
   file: z.object({
     name: z
       .string()

@@ -88,6 +88,8 @@ export type ClusterInspection = Common &
     /** True if the server has left its cluster. */
     readonly left: boolean;
     readonly lastDateMs: number | undefined;
+    /** Like `lastDateMs`, without the transactions that change only the clients' write keys. */
+    readonly lastWriteMs: number | undefined;
   };
 
 export type Inspection = StandaloneInspection | JoiningInspection | ClusterInspection;
@@ -127,7 +129,7 @@ function describeJoining({ format, header }: JoiningSurvey, common: Omit<Common,
 
 function describeCluster(survey: ClusterSurvey, common: Common & SchemaFacts): ClusterInspection {
   const { header, snapshot, format, term, vote, leader, electionTimerMs, servers } = survey;
-  const { logStart, logEnd, lastTerm, lastEid, commitIndex, overwritten, left, lastDateMs } = survey;
+  const { logStart, logEnd, lastTerm, lastEid, commitIndex, overwritten, left, lastDateMs, lastWriteMs } = survey;
   return {
     format,
     ...common,
@@ -157,6 +159,7 @@ function describeCluster(survey: ClusterSurvey, common: Common & SchemaFacts): C
     overwritten,
     left,
     lastDateMs,
+    lastWriteMs,
   };
 }
 

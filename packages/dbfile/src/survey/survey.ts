@@ -4,6 +4,7 @@ import type { EntryRecord, JoiningHeader, MemberHeader, Servers } from "@ovnha/r
 import { ELECTION_TIMER_DEFAULT_MS, isOnlyMember } from "@ovnha/raft/internal";
 import { Budget } from "../budget.ts";
 import { DbFileError } from "../error.ts";
+import { LastWrite } from "./last-write.ts";
 import { EntryPlaces } from "./entry-places.ts";
 import { type DataPlace, decodeOutlined, limitSchema, type LogFileRecord } from "../record/file-record.ts";
 import type { Damage, RecordPlace } from "../record/record.ts";
@@ -77,6 +78,8 @@ export type ClusterSurvey = Common & {
   readonly overwritten: number;
   readonly firstDateMs: number | undefined;
   readonly lastDateMs: number | undefined;
+  /** Like `lastDateMs`, without the transactions that change only write keys. */
+  readonly lastWriteMs: number | undefined;
 };
 
 export type Survey = StandaloneSurvey | JoiningSurvey | ClusterSurvey;
@@ -191,6 +194,7 @@ function* surveyLog(
   const progress = new Progress(place);
   progress.unloadable = unloadableError(snapshot?.transaction);
   progress.date(snapshot?.transaction?.dateMs);
+  const lastWrite = new LastWrite(reader.window.source, progress.lastDateMs);
   for (;;) {
     const walked = reader.nearEntry() ?? reader.near() ?? (yield* reader.next());
     const record = walked.type === "record" ? decodeOutlined("CLUSTER", walked, reader.window, true) : walked;
@@ -200,11 +204,13 @@ function* surveyLog(
     progress.refusal = log.take(record);
     if (progress.refusal !== undefined) break;
     progress.date(record.data?.transaction?.dateMs);
+    lastWrite.add(record.data?.transaction);
     progress.took(record.place);
   }
   const result = log.result();
   const lastEid = result.lastEid ?? (yield* findLastEid(again(place, progress.endOffset), result.truncations));
-  return { format: "clustered", ...progress, header, log, snapshot, ...result, lastEid: lastEid ?? header.prev_eid };
+  const last = { lastEid: lastEid ?? header.prev_eid, lastWriteMs: lastWrite.find() };
+  return { format: "clustered", ...progress, header, log, snapshot, ...result, ...last };
 }
 
 /** The id of the newest data that was not overwritten: ids are not kept, for entries may be as many as fit into a file. */
@@ -236,7 +242,7 @@ const SETTING_BYTES = 100;
 
 type Setting<Value> = { readonly index: number; readonly value: Value };
 
-type Described = "format" | "header" | "log" | "snapshot" | "firstDateMs" | "lastDateMs" | "lastEid";
+type Described = "format" | "header" | "log" | "snapshot" | "firstDateMs" | "lastDateMs" | "lastWriteMs" | "lastEid";
 
 /** The log as the server has it after reading the records so far (raft_apply_record). */
 export class LogState {

@@ -44,7 +44,8 @@ export function prepareSteps(context: PlanContext, cluster: NewCluster): Step[] 
   const fetched = at === HERE ? path : workFile(context, `${key}.source.db`);
   // A server may append to its file until that is copied. A backup must have all its rows, also if its damage was accepted: it is
   // one transaction, so damage leaves none of them.
-  const { contentBytes, rows } = kind === "backup" ? source : { contentBytes: undefined, rows: undefined };
+  const contentBytes = kind === "backup" ? source.contentBytes : undefined;
+  const rows = kind === "backup" ? (source.storedRows ?? source.rows) : undefined;
   const term = kind === "clustered file" ? source.term : undefined;
   const fetch = step({
     id: `fetch.${key}`,

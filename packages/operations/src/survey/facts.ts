@@ -132,8 +132,10 @@ export interface SourceFacts {
   readonly electionTimerMs?: number;
   /** Milliseconds since 1970. */
   readonly takenMs: number;
-  /** Rows by table; tables without rows may be missing. */
+  /** Rows by table, except the one with the clients' write keys; tables without rows may be missing. */
   readonly rows: Readonly<Record<string, number>> | undefined;
+  /** The row counts in the manifest of a backup, if they include a row with write keys. */
+  readonly storedRows?: Readonly<Record<string, number>>;
   /** When it was last verified, in ms since 1970; undefined: never. */
   readonly verifiedMs: number | undefined;
   /** What is wrong with it, one sentence each. */

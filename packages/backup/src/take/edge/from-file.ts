@@ -62,7 +62,7 @@ export async function takeFromFile(source: FileSource, partial: string, options:
       readContent(file, { ...chosen, stream }, source.database, options, sink),
     );
     copy?.report();
-    const { writer, schema, nbCfg, globalRow, garbledRow } = copy as RowCopy;
+    const { writer, schema, nbCfg, globalRow, keyRows, garbledRow } = copy as RowCopy;
     const changes = garbledRow === undefined ? [] : [acceptGarbled(garbledRow, chosen.path, options)];
     const counts = new Map(Object.entries(rows));
     const written = await writer.finish(createdAt.getTime(), `backup of ${source.database} by ovnha`);
@@ -84,6 +84,7 @@ export async function takeFromFile(source: FileSource, partial: string, options:
           }
         : {}),
       rows: Object.fromEntries([...schema.tables.keys()].map((name) => [name, counts.get(name) ?? 0])),
+      keyRows,
       source: {
         kind: "file",
         place: chosen.path,

@@ -1,6 +1,7 @@
 /** Reads one database from the best member of a cluster into a file that has a temporary name. */
 import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
+import { isKeyRow } from "@ovnha/client/internal/core";
 import { formatDuration } from "@ovnha/client/util/quantities";
 import type { ServerRow } from "@ovnha/cluster";
 import { type Json, OvsdbError } from "@ovnha/client";
@@ -35,6 +36,7 @@ export type Taken = Written & {
   readonly schema: { readonly version?: string | undefined; readonly cksum?: string | undefined };
   readonly cluster?: BackupCluster | undefined;
   readonly rows: { readonly [table: string]: number };
+  readonly keyRows: number;
   readonly source: BackupSource;
   readonly nbCfg?: number | undefined;
   readonly globalRow?: string | undefined;
@@ -164,6 +166,7 @@ async function readOnce(
   const before = await session.serverRow(database);
   const rows = new Map([...schema.tables.keys()].map((table) => [table, 0]));
   let total = 0;
+  let keyRows = 0;
   let nbCfg: number | undefined;
   let globalRow: string | undefined;
   const globalTable = globalTableOf(schema.tables.keys());
@@ -175,6 +178,7 @@ async function readOnce(
       if (table === "NB_Global" || table === "SB_Global")
         nbCfg = Number((JSON.parse(json) as { nb_cfg?: number }).nb_cfg ?? 0);
       if (table === globalTable) globalRow = uuid;
+      if (isKeyRow(table, json)) keyRows++;
       writer.row(table, uuid, json);
       if (++total % 1_000 === 0) options.onRows?.(total, writer.contentBytes);
     };
@@ -202,6 +206,7 @@ async function readOnce(
         ? {}
         : { cluster: { cid, sid, index: before.index, indexMax, term, lastTransaction, electionTimerMs } }),
       rows: Object.fromEntries(rows),
+      keyRows,
       nbCfg,
       globalRow,
     };

@@ -1,6 +1,7 @@
 /** Writes the rows of a database file into a backup while they are read. */
 import { isUtf8 } from "node:buffer";
 import { rmSync } from "node:fs";
+import { isKeyRow } from "@ovnha/client/internal/core";
 import { type DatabaseSchema, type Json, type JsonObject, parseJsonExact, stringifyJson } from "@ovnha/client/core";
 import { globalTableOf } from "../../catalogue/identity.ts";
 import { StandaloneWriter, type WriterOptions } from "./standalone-writer.ts";
@@ -16,6 +17,7 @@ export class RowCopy {
   readonly writer: StandaloneWriter;
   nbCfg: number | undefined;
   globalRow: string | undefined;
+  keyRows = 0;
   /** The first row that is not valid UTF-8. The copy has U+FFFD in place of such bytes. */
   garbledRow: string | undefined;
   readonly #path: string;
@@ -44,6 +46,7 @@ export class RowCopy {
     const ephemeral = this.#ephemeral.get(table);
     this.writer.row(table, uuid, ephemeral === undefined ? text : without(text, ephemeral));
     if (table === this.#globalTable) this.globalRow = uuid;
+    if (isKeyRow(table, text)) this.keyRows++;
     if (GLOBAL_TABLES.includes(table)) this.nbCfg ??= Number((parseJsonExact(text) as JsonObject)["nb_cfg"] ?? 0);
     if (++this.#rows % REPORT_ROWS === 0) this.report();
   }

@@ -294,6 +294,7 @@ function manifestOf(
     schema: taken.schema,
     cluster: taken.cluster,
     rows: taken.rows,
+    ...(taken.keyRows > 0 && { keyRows: taken.keyRows }),
     file: {
       name: about.name,
       compression: about.isCompressed ? "gzip" : "none",

@@ -16,7 +16,7 @@ export function contentFacts(found: Inspection): ContentFacts {
   const { electionTimerMs, term, lastTerm, commitIndex, members: servers, left: hasLeft } = found;
   const lastIndex = found.logEnd - 1;
   const log = { term, lastTerm, lastIndex, commitIndex };
-  const written = found.lastDateMs === undefined ? {} : { lastWriteMs: found.lastDateMs };
+  const written = found.lastWriteMs === undefined ? {} : { lastWriteMs: found.lastWriteMs };
   return { ...identity, ...log, ...written, electionTimerMs, servers, hasLeft, hasJoined: true };
 }
 

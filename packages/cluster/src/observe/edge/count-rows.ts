@@ -1,4 +1,5 @@
 /** Counts rows on one server. */
+import { dataRowsOf } from "@ovnha/client/internal/core";
 import { DATABASE_OF, type Target } from "../../site/targets.ts";
 import { countTransaction, type Matching, NETWORK_TABLES, parseCounts, type RowCounts, sumRows } from "../tables.ts";
 import { type Answer, type MemberObservation, statusOf } from "../types.ts";
@@ -10,7 +11,7 @@ const RECOUNT_CHANGE = 0.01;
 const CELLS_PER_TIMER_MS = 3_000;
 const DEFAULT_TIMER_MS = 1_000;
 
-/** Counts all rows of these tables. */
+/** Counts the rows of these tables, except the one with the clients' write keys. */
 export async function countRows(
   target: Target,
   tables: readonly string[],
@@ -18,7 +19,7 @@ export async function countRows(
 ): Promise<Answer<RowCounts | undefined>> {
   const answer = await countMatches(
     target,
-    tables.map((table) => ({ table, where: [] })),
+    tables.map((table) => ({ table, where: dataRowsOf(table) })),
     options,
   );
   if (!answer.ok) return answer;

@@ -1,4 +1,5 @@
 /** Finds the rows that are rewritten again and again, in the last transactions of a database file (ovsdb(5)). */
+import { isKeyMap } from "@ovnha/client/internal/core";
 
 export type RewrittenRow = {
   readonly database: string;
@@ -109,7 +110,7 @@ function* changedCells(tables: Fields): Generator<Cell & { readonly value: unkno
   for (const [table, rows] of Object.entries(tables))
     for (const [uuid, row] of Object.entries(fieldsOf(rows)))
       for (const [column, value] of Object.entries(fieldsOf(row)))
-        if (/^[\w-]{1,200}$/.test(table + uuid + column)) yield { table, uuid, column, value };
+        if (!isKeyMap(value) && /^[\w-]{1,200}$/.test(table + uuid + column)) yield { table, uuid, column, value };
 }
 
 /** A standalone record is the transaction itself, and a Raft entry has it in `data`. */

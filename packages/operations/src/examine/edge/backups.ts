@@ -1,4 +1,5 @@
 /** The last good backup of each database, by the manifests in the site's folder. */
+import { withoutKeyRows } from "@ovnha/client/internal/core";
 import {
   entriesIn,
   isContinuous,
@@ -47,7 +48,7 @@ export async function readBackups(
 }
 
 function sizeOf({ manifest, endMs }: ManifestEntry): NonNullable<BackupSample["last"]> {
-  const durableRows = totalRows({ rows: withoutLearnedTables(manifest.rows) });
+  const durableRows = totalRows({ rows: withoutLearnedTables(withoutKeyRows(manifest)) });
   return { atMs: endMs, bytes: manifest.file.bytes, rows: totalRows(manifest), durableRows };
 }
 

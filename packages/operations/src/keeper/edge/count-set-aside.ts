@@ -1,6 +1,7 @@
 /** Counts the rows in the files that an action has taken out of service. */
 import type { SetAsideWrites } from "@ovnha/cluster/internal";
-import { countRows, inspect } from "@ovnha/dbfile";
+import { inspect } from "@ovnha/dbfile";
+import { countDataRows } from "@ovnha/dbfile/internal";
 import type { Plan } from "../../plan/plan.ts";
 import { clientRows } from "../../survey/client-rows.ts";
 import { withMemberFile } from "../../survey/edge/member-file.ts";
@@ -38,7 +39,7 @@ function countFile(
   return withMemberFile(host, path, sizeBytes, async (copy) => {
     const found = await inspect(copy, { signal });
     if (found.format !== "clustered" || !clusterIds.includes(found.clusterId)) return undefined;
-    const { rows } = await countRows(copy, { signal, includeUncommitted: true, untilBad: true });
+    const { rows } = await countDataRows(copy, { signal, includeUncommitted: true, untilBad: true });
     return { clusterId: found.clusterId, rows: clientRows("nb", rows) };
   });
 }

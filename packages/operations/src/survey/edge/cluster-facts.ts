@@ -1,7 +1,8 @@
 /** Reads from a member's file what tells two clusters apart: their rows, and how and when each began. */
 import type { Host } from "@ovnha/backup/internal";
 import type { DatabaseKey } from "@ovnha/cluster/internal/core";
-import { countRows, inspect, type Inspection, replay } from "@ovnha/dbfile";
+import { inspect, type Inspection, replay } from "@ovnha/dbfile";
+import { countDataRows } from "@ovnha/dbfile/internal";
 import { clientRows, isClientTable, NETWORK_TABLES } from "../client-rows.ts";
 import type { ClusterFacts } from "../survey.ts";
 import { withMemberFile } from "./member-file.ts";
@@ -32,11 +33,13 @@ export async function readCluster(
       if (written.size < WRITTEN_MAX && isClientTable(key, table))
         written.set(`${table} ${uuid}`, `${table} ${nameOf(uuid, row)}`);
     };
-    const { rows, dateMs } = await countRows(file, { signal, includeUncommitted: true, untilBad: true, onRow });
+    const { rows, dateMs } = await countDataRows(file, { signal, includeUncommitted: true, untilBad: true, onRow });
     const birth = await birthOf(file, found, firstUsedMs, signal);
     const totalRows = Object.values(rows).reduce((sum, count) => sum + count, 0);
     const datapaths = NETWORK_TABLES.reduce((sum, table) => sum + (rows[table] ?? 0), 0);
-    const facts = { ...birth, totalRows, datapaths, lastWriteMs: dateMs, written: [...written.values()], globalRow };
+    const endsWithKeys = found.format === "clustered" && found.lastWriteMs !== found.lastDateMs;
+    const lastWriteMs = endsWithKeys ? found.lastWriteMs : dateMs;
+    const facts = { ...birth, totalRows, datapaths, lastWriteMs, written: [...written.values()], globalRow };
     return { rows: clientRows(key, rows), facts };
   };
   const counted = await withMemberFile(host, path, sizeBytes, read).catch(() => undefined);

@@ -1,8 +1,10 @@
 /** Counts the rows that a restore would replace, and those of the newest verified backup beside the source. */
 import { basename } from "node:path";
+import { withoutKeyRows } from "@ovnha/client/internal/core";
 import { backupDirectoryOf, type Host, readableEntries, SiteCatalogue } from "@ovnha/backup/internal";
 import { DATABASE_NAMES, HERE, type Site } from "@ovnha/cluster/internal/core";
-import { countRows as countInFile, DbFileError } from "@ovnha/dbfile";
+import { DbFileError } from "@ovnha/dbfile";
+import { countDataRows } from "@ovnha/dbfile/internal";
 import type { MemberFacts, RowReference, SourceFacts } from "../facts.ts";
 import { withMemberFile } from "./member-file.ts";
 
@@ -63,7 +65,7 @@ export function countRows(
   return withMemberFile(host, path, sizeBytes, async (file) => {
     try {
       let schemaVersion: string | undefined;
-      const { rows, index } = await countInFile(file, {
+      const { rows, index } = await countDataRows(file, {
         signal,
         includeUncommitted: true,
         untilBad: true,
@@ -88,6 +90,6 @@ async function ofBackups({ database, path, kind, cid, isContinuous }: SourceFact
   const entries = await readableEntries([backupDirectoryOf(path)], DATABASE_NAMES[database]);
   const newest = new SiteCatalogue(entries, {}, Date.now()).baselineFor({ path, clusterId: cid });
   if (newest === undefined) return undefined;
-  const { rows, createdAt } = newest.manifest;
+  const [{ createdAt }, rows] = [newest.manifest, withoutKeyRows(newest.manifest)];
   return { database, what: `the backup ${basename(newest.path)} from ${createdAt}`, rows };
 }

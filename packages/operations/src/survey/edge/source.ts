@@ -2,8 +2,9 @@
 import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type CountedRows, countRows, DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
-import { archiveOf } from "@ovnha/dbfile/internal";
+import { withoutKeyRows } from "@ovnha/client/internal/core";
+import { type CountedRows, DbFileError, inspect, type Inspection, openDbFile } from "@ovnha/dbfile";
+import { countDataRows, archiveOf } from "@ovnha/dbfile/internal";
 import { plural } from "@ovnha/client/util/plural";
 import { PlanError } from "../../plan/error.ts";
 import { DATABASE_KEYS, DATABASE_NAMES, type DatabaseKey, HERE } from "@ovnha/cluster/internal/core";
@@ -115,7 +116,8 @@ async function backup(
     contentBytes: file.contentBytes,
     sha256: digest.sha256,
     takenMs: Date.parse(createdAt),
-    rows,
+    rows: withoutKeyRows(manifest),
+    ...(manifest.keyRows !== undefined && { storedRows: rows }),
     verifiedMs,
     problems,
     cid: cluster?.cid,
@@ -292,7 +294,7 @@ async function readOnce(path: string, signal: AbortSignal | undefined, stream?: 
   const counted =
     found.format === "joining"
       ? undefined
-      : await countRows(file, { signal, includeUncommitted: true, untilBad: true });
+      : await countDataRows(file, { signal, includeUncommitted: true, untilBad: true });
   if (counted?.stoppedBy !== undefined) problems.push(counted.stoppedBy.message);
   const hash = createHash("sha256");
   let bytesLeft = stream?.syncedBytes ?? Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 /** Compares a Northbound cluster with the other side of a question: a backup, or a second cluster. */
 import type { Site } from "@ovnha/cluster/internal/core";
-import { countRows } from "@ovnha/dbfile";
+import { countDataRows } from "@ovnha/dbfile/internal";
 import { isClientTable } from "../client-rows.ts";
 import { clustersOf } from "../clusters.ts";
 import { newestFirst, type Server } from "../server.ts";
@@ -58,7 +58,7 @@ async function namesIn(file: string, signal: AbortSignal | undefined): Promise<S
     const { name } = JSON.parse(decoder.decode(row)) as { readonly name?: unknown };
     if (typeof name === "string" && name !== "") names.add(`${table} ${name}`);
   };
-  await countRows(file, { signal, includeUncommitted: true, untilBad: true, onRow });
+  await countDataRows(file, { signal, includeUncommitted: true, untilBad: true, onRow });
   return names.size > NAMES_MAX ? undefined : names;
 }
 
