@@ -22,7 +22,7 @@ export interface FakeNorthd extends AsyncDisposable {
 }
 
 const SELECTION = { NB_Global: ["nb_cfg", "sb_cfg", "hv_cfg"], Logical_Switch_Port: ["name", "type", "up"] } as const;
-/** The errors of a fail-over. Each write can be repeated, because it is computed from the rows again. */
+/** The errors of an outage that outlasts a write's time limit. The next write is computed from the rows again. */
 const PASSING: ReadonlySet<string> = new Set(["OUTCOME_UNKNOWN", "UNAVAILABLE", "TRANSPORT", "TIMEOUT"]);
 
 /**
@@ -38,7 +38,8 @@ export async function fakeNorthd(
 ): Promise<FakeNorthd> {
   const { remote, transport } =
     typeof server === "object" && "remote" in server ? server : { remote: server, transport: undefined };
-  const database = await openDatabase(Northbound, { ...options, remote, ...(transport && { transport }) });
+  const connection = { ...options, remote, ...(transport && { transport }) };
+  const database = await openDatabase(Northbound, { ...connection, retryWrites: true });
   try {
     const rows = await database.replicate(SELECTION, { require: ["NB_Global", "Logical_Switch_Port"] });
     return await new StandIn(database, rows, bound === "all").start();
@@ -123,7 +124,7 @@ class StandIn implements FakeNorthd {
 
   #write(): Promise<void> {
     const written = this.#writing.then(async () => {
-      // The replica then has what the caller of `bind` has committed, and the result of a write whose reply was lost.
+      // The replica then has what the caller of `bind` has committed.
       await this.#rows.synced();
       await this.#database.edit(this.#rows, (tx) => {
         for (const { _uuid, up } of this.#wrongPorts()) tx.row("Logical_Switch_Port", _uuid).update({ up });

@@ -233,11 +233,11 @@ class Comparison {
           column,
           [...value].flatMap(([name, isThere]) => (isThere ? [name] : [])),
         );
-      const { inventory, options } = this.#matching;
+      const { inventory } = this.#matching;
       const shape = inventory.shapes.get(column.target) as Shape;
       for (const [name, isThere] of value) {
         // The same change can remove the row that it detaches.
-        if (!isThere && (options.isRepeat || inventory.withKey(shape, name).length > 0)) continue;
+        if (!isThere && inventory.withKey(shape, name).length > 0) continue;
         const target = this.#matching.resolve(this.#wanted, column, name);
         if (isThere) want.set(name, target);
       }

@@ -48,8 +48,6 @@ export type Wanted = {
 export type MatchOptions = {
   /** What the state does not name stays as it is. */
   readonly isPartial: boolean;
-  /** An earlier attempt may have been committed, so a row that is to be removed may be gone. */
-  readonly isRepeat: boolean;
 };
 
 export const OWNER_NAME: RegExp = /^[\w./-]{1,64}$/;
@@ -332,7 +330,7 @@ export class Matching {
       this.refuse(wanted, undefined, `${what} is ambiguous: ${candidates.length} rows match; rename or delete some`);
     const isThere = parent === undefined || elementsOf(parent.stored?.row[column?.name ?? ""]).has(stored?.uuid ?? "");
     if (stored === undefined || (mode !== "own" && !isThere)) {
-      if (mode === "remove if exists" || (mode === "remove" && this.options.isRepeat)) return undefined;
+      if (mode === "remove if exists") return undefined;
       const place = parent === undefined ? "" : ` in ${quoted(parent.key)}`;
       this.refuse(wanted, undefined, `${what} does not exist${place}; correct its key, or create it first`);
     }

@@ -1,4 +1,5 @@
 /** Refuses a plan that writes what OVN cannot use. Values that the plan does not write are not checked. */
+import { KEY_ROW_NAME, KEY_TABLE } from "@ovnha/client/internal/core";
 import { ipsOfPortAddress } from "./addresses.ts";
 import type { Planning } from "./compare.ts";
 import { type Drafts, isStored, type Target, targetOf } from "./drafts.ts";
@@ -71,6 +72,8 @@ function checkName(matching: Matching, wanted: Wanted, row: Subject): void {
     refuse(`a ${other} has the name ${quoted(key)} too; rename one of them`);
   if (shape.name === "Address_Set" && RESERVED_SET.test(key))
     refuse(`ovn-northd generates an address set ${key} itself; choose another name`);
+  if (shape.name === KEY_TABLE && key === KEY_ROW_NAME)
+    refuse(`the client stores its write keys in the address set ${key}; choose another name`);
   const group = shape.name === "Address_Set" ? /^(.*)_ip[46]$/.exec(key)?.[1] : undefined;
   const sets = shape.name === "Port_Group" ? [`${key}_ip4`, `${key}_ip6`] : [];
   const set = sets.find((name) => row.exists("Address_Set", name));

@@ -7,11 +7,12 @@ export type RawRows = ReadonlyMap<string, RawRow>;
 const DATABASE = "OVN_Northbound";
 const OF_SERVERS = ["_version", "up", "tag", "dynamic_addresses"];
 
-/** Returns the rows by uuid, without NB_Global and the columns that the servers write. */
+/** Returns the rows by uuid, without NB_Global, the row of the write keys, and the columns that the servers write. */
 export async function readRows(remote: string): Promise<RawRows> {
   const rows = new Map<string, RawRow>();
   for (const [table, list] of await dumpRows(remote, DATABASE)) {
     for (const [uuid, row] of table === "NB_Global" ? [] : list) {
+      if (row["name"] === "ovnha_write_keys") continue;
       const columns = Object.fromEntries(Object.entries(row).filter(([name]) => !OF_SERVERS.includes(name)));
       rows.set(uuid, { table, uuid, columns });
     }
@@ -19,10 +20,11 @@ export async function readRows(remote: string): Promise<RawRows> {
   return rows;
 }
 
-/** Deletes all rows but that of NB_Global. */
+/** Deletes all rows but those of NB_Global and the write keys. */
 export async function clearRows(remote: string): Promise<void> {
   const tables = new Set([...(await readRows(remote)).values()].map(({ table }) => table));
-  const operations = [...tables].map((table) => ({ op: "delete", table, where: [] }));
+  const where = (table: string) => (table === "Address_Set" ? [["name", "!=", "ovnha_write_keys"]] : []);
+  const operations = [...tables].map((table) => ({ op: "delete", table, where: where(table) }));
   await rawCall(remote, "transact", [DATABASE, ...operations]);
 }
 

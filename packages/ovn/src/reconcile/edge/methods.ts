@@ -17,11 +17,11 @@ export interface ReconcilerMethods {
   plan(desired: DesiredState, options?: WaitOptions): Promise<NorthboundPlan & OtherParties>;
   /**
    * Brings about the desired state in one transaction, and returns the changes. It plans again if another writer was
-   * faster or a reply was lost, so do not modify `desired` before the call ends. The calls of one owner on this
-   * database object are committed in their order.
+   * faster, so do not modify `desired` before the call ends. The calls of one owner on this database object are
+   * committed in their order. It always writes with `retryWrites`.
    *
-   * @throws DesiredStateError; ConflictError after 30 attempts; OutcomeUnknownError if the rows cannot be read after a
-   * lost reply. It is always safe to call it again.
+   * @throws DesiredStateError; ConflictError after 30 attempts; OutcomeUnknownError if a reply was lost, and the cluster
+   * stayed unavailable or refuses the write key. It is always safe to call it again.
    */
   apply(desired: DesiredState, options?: ReconcileOptions): Promise<Reconciliation & OtherParties>;
   /** Applies what `desired` returns: when this instance gets the lock, when rows change, and after `refresh`. */

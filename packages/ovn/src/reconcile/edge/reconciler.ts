@@ -4,7 +4,6 @@ import {
   type Database,
   type LiveReplica,
   type OpenOptions,
-  OutcomeUnknownError,
   OvsdbError,
   type AnySchema,
   TimeoutError,
@@ -73,7 +72,7 @@ export class Reconciler {
 
   async plan(desired: unknown, options: WaitOptions = {}): Promise<NorthboundPlan & OtherParties> {
     const replica = await this.synced(this.#limit(options));
-    return this.#offer(desired, this.#plan(replica, { desired, isPartial: false }, false));
+    return this.#offer(desired, this.#plan(replica, { desired, isPartial: false }));
   }
 
   async export(
@@ -89,7 +88,7 @@ export class Reconciler {
     return exportState(inventory, checkOwner(owner), options.filter ?? (() => true));
   }
 
-  /** Plans and commits, and plans again if another writer was faster or the reply was lost. */
+  /** Plans and commits, and plans again if another writer was faster. */
   async apply(task: Task, options: ReconcileOptions = {}): Promise<Report> {
     const { wait, lock, dryRun = false } = options;
     if (lock !== undefined && typeof lock?.held !== "boolean")
@@ -177,8 +176,8 @@ export class Reconciler {
     return replica;
   }
 
-  #plan(replica: Replica, { desired, isPartial }: Task, isRepeat: boolean): Planned {
-    return makePlan(this.#inventoryOf(replica), desired, { isPartial, isRepeat }, () => this.clock.randomUuid());
+  #plan(replica: Replica, { desired, isPartial }: Task): Planned {
+    return makePlan(this.#inventoryOf(replica), desired, { isPartial }, () => this.clock.randomUuid());
   }
 
   #inventoryOf(replica: Replica): Inventory {
@@ -200,32 +199,28 @@ export class Reconciler {
   }
 
   async #commit(task: Task, options: ReconcileOptions, left: () => WaitOptions): Promise<Report> {
-    let lost: { readonly error: OutcomeUnknownError; readonly report: Report } | undefined;
     let refused: Report | undefined;
     for (let attempt = 1; ; attempt++) {
       let report: Report | undefined;
       try {
-        const planned = this.#plan(await this.synced(left), task, lost !== undefined);
-        const found = reportOf(planned);
-        const isDone = lost !== undefined && found.isEmpty;
-        if (task.approved !== undefined && !isDone && !isApproved(task.approved, found))
+        const planned = this.#plan(await this.synced(left), task);
+        report = reportOf(planned);
+        if (task.approved !== undefined && !isApproved(task.approved, report))
           throw new StalePlanError(this.#offer(task.desired, planned));
-        report = isDone ? (lost?.report ?? found) : found;
         if (options.dryRun !== true) await this.#send(planned, options, left);
         return report;
       } catch (error) {
         if (options.signal?.aborted) throw error;
-        if (error instanceof OutcomeUnknownError && report !== undefined) lost = { error, report };
         const code = error instanceof OvsdbError && !(error instanceof StalePlanError) ? error.code : "";
         // A constraint that fails twice for one plan is not the work of another writer.
         const isViolation = code === "CONSTRAINT" || code === "REFERENTIAL";
         const isFinal = isViolation && refused !== undefined && isSame(refused.changes, report?.changes);
         refused = isViolation ? report : undefined;
         const isBeaten = BEATEN.includes(code) && !isFinal;
-        const mayRepeat = isBeaten || code === "OUTCOME_UNKNOWN" || code === "TRANSPORT";
+        // The client resends a write as often as that is safe, so only the read is repeated after a broken connection.
+        const mayRepeat = isBeaten || (code === "TRANSPORT" && report === undefined);
         if (!mayRepeat || attempt >= ATTEMPTS || left().timeoutMs === 1) {
-          // After a lost reply, no other error may say that nothing was committed.
-          if (lost !== undefined || !isBeaten) throw lost?.error ?? error;
+          if (!isBeaten) throw error;
           const reason = `another writer changed the same rows on every attempt (attempts: ${attempt}); nothing was committed, so you can retry`;
           throw new ConflictError(attempt, reason, { cause: error });
         }
@@ -242,8 +237,7 @@ export class Reconciler {
         drafts.write(tx);
         if (wait !== undefined) tx.where(GLOBAL, true).mutate((row) => row["nb_cfg"]?.add(1));
       },
-      // After a lost reply, the reconciler reads the rows and plans again.
-      { ...left(), lock, retryWrites: false },
+      { ...left(), lock, retryWrites: true },
     );
   }
 
