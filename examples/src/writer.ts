@@ -37,12 +37,12 @@ export class Writer implements AsyncDisposable {
     for (let number = 1, lastMs = performance.now(); !signal.aborted; number++) {
       const name = `sw${number}`;
       try {
-        await db.transact((tx) => void tx.insert("Logical_Switch", { name }), { signal });
+        await db.transact((tx) => void tx.insert("Logical_Switch", { name }), { signal, retryWrites: true });
         this.acknowledged.push(name);
         this.#longestMs = Math.max(this.#longestMs, performance.now() - lastMs);
         lastMs = performance.now();
       } catch (error) {
-        // The cluster has promised nothing about this switch. With `retryWrites`, the client would find out whether it exists.
+        // The outage has outlasted the write's time limit, or the cluster was rebuilt. It has promised nothing about this switch.
         if (!(error instanceof OvsdbError || signal.aborted)) throw error;
       }
       await pause(EVERY_MS);

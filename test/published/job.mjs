@@ -16,15 +16,23 @@ const [command] = process.argv.slice(2);
 async function useLibraries() {
   const Lab = defineSchema({
     name: "Lab",
-    tables: { Switch: { isRoot: true, columns: { name: { type: "string" } } } },
+    tables: {
+      // Clients store their write keys in this map.
+      Global: {
+        isRoot: true,
+        maxRows: 1,
+        columns: { external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } } },
+      },
+      Switch: { isRoot: true, columns: { name: { type: "string" } } },
+    },
   });
   const cluster = await startCluster({ schema: Lab, members: 3 });
-  const db = await openDatabase(Lab, { remote: cluster.remote });
-  await db.transact((tx) => tx.insert("Switch", { name: "before" }), { once: true });
+  const db = await openDatabase(Lab, { remote: cluster.remote, retryWrites: true });
+  await db.transact((tx) => tx.insert("Switch", { name: "before" }));
   const killed = cluster.leader;
   await killed.kill();
   await cluster.untilLed({ not: killed });
-  await db.transact((tx) => tx.insert("Switch", { name: "after" }), { once: true });
+  await db.transact((tx) => tx.insert("Switch", { name: "after" }));
   assert.deepEqual((await db.select("Switch")).map(({ name }) => name).sort(), ["after", "before"]);
   await db.close();
 
