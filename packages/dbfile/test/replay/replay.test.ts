@@ -304,6 +304,7 @@ describe("inspect", () => {
       overwritten: 1,
       left: false,
       lastDateMs: at(4),
+      lastWriteMs: at(4),
     });
   });
 
