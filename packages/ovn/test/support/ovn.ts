@@ -17,6 +17,8 @@ export type Ovn = AsyncDisposable & {
   readonly nb: NorthboundDatabase;
   readonly remote: string;
   nbctl(...args: string[]): Promise<string>;
+  /** Sends a command to the control socket of ovn-northd. */
+  northdCtl(command: string): Promise<string>;
   /** Returns for each packet whether ovn-trace delivers it. */
   trace(probes: readonly Probe[]): Promise<boolean[]>;
   /** The same for one packet to port 22. */
@@ -46,6 +48,7 @@ async function start(schemas: readonly (string | object)[], programs: string | u
     nb,
     remote,
     nbctl: (...words) => runCommand(`${programs ?? ""}ovn-nbctl`, [`--db=${remote}`, ...words], 50_000),
+    northdCtl: async (command) => String(await rawCall(`unix:${dir}/northd.ctl`, command, [])),
     trace: (probes) => trace(remote, join(dir, "trace.ctl"), probes),
     delivers: async (datapath, from, to) =>
       (await trace(remote, join(dir, "trace.ctl"), [{ datapath, from, to, port: 22 }]))[0] === true,
