@@ -1,0 +1,135 @@
+/** The queue of a client's writes: their order, their time limits, and `close`. */
+import { ManualClock } from "../../src/index.ts";
+import * as fc from "fast-check";
+import { expect, test } from "vitest";
+import { increment, stage } from "./keyed-stage.ts";
+
+const outcomeOf = (call: Promise<unknown>): Promise<string> =>
+  call.then(
+    () => "committed",
+    (error) => error.code,
+  );
+
+test("writes of every kind commit in the order of their calls, and a failure affects no other write", async () => {
+  const { open, other, server } = await stage();
+  const db = await open();
+  const replica = await db.replicate({ Host: true });
+  const where = { name: "web" };
+  // Each write appends its digit to the counter.
+  const append = (digit: number, options = {}) =>
+    db.transact((tx) => tx.where("Host", where).mutate((row) => row.n.multiply(10).n.add(digit)), options);
+  const kinds = {
+    transact: append,
+    once: (digit: number) => append(digit, { once: true }),
+    edit: (digit: number) =>
+      db.edit(replica, (tx) =>
+        tx.readWhere(replica.Host, where).map((row) => tx.update(row, { n: row.n * 10 + digit })),
+      ),
+    failing: () => db.transact((tx) => tx.where("Host", { name: "none" }).delete().expect({ min: 1 })),
+  };
+  const calls = fc.array(fc.constantFrom("transact", "once", "edit", "failing"), { maxLength: 9 });
+  const faults = fc.constantFrom(undefined, "lose request", "lose reply");
+  await fc.assert(
+    fc.property(calls, faults, async (names, fault) => {
+      await db.transact((tx) => tx.where("Host", where).update({ n: 0 }));
+      if (fault !== undefined && names.length > 0) server.breakNext(fault);
+      const outcomes = await Promise.all(names.map((name, index) => outcomeOf(kinds[name](index + 1))));
+      expect(outcomes).toEqual(names.map((name) => (name === "failing" ? "EXPECTATION" : "committed")));
+      const digits = names.flatMap((name, index) => (name === "failing" ? [] : index + 1));
+      expect(await other.select("Host", { where })).toMatchObject([{ n: Number(digits.join("")) }]);
+    }),
+  );
+});
+
+test("a plain or raw write does not overtake earlier writes with a key", async () => {
+  const { open, counter, server } = await stage();
+  const db = await open();
+  const double = { op: "mutate", table: "Host", where: [], mutations: [["n", "*=", 2]] };
+  server.breakNext("lose request");
+  await Promise.all([
+    increment(db),
+    db.transactRaw([double]),
+    increment(db),
+    db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.multiply(10)), { retryWrites: false }),
+  ]);
+  expect(await counter()).toBe(30);
+});
+
+test("a transaction can wait for a later write of its own client", async () => {
+  const { open, other, keys } = await stage();
+  const db = await open();
+  const waiting = db.transact((tx) => {
+    tx.waitUntil("Host", { where: { name: "web" }, columns: ["n"], until: "==", rows: [{ n: 1 }], timeout: 10_000 });
+    return tx.where("Host", { name: "web" }).update({ name: "claimed" });
+  });
+  expect(await Promise.all([waiting, increment(db)])).toEqual([1, 1]);
+  expect(await other.select("Host")).toMatchObject([{ name: "claimed", n: 1 }]);
+  expect(await keys()).toHaveLength(1);
+});
+
+test("a write whose time runs out in the queue is never sent", async () => {
+  const { open, counter, server } = await stage();
+  const clock = new ManualClock();
+  const db = await open({ clock, transport: server.transport, probeMs: 0 });
+  server.pause();
+  const outcomes = [60_000, 1_000, 2_100].map((timeoutMs) => outcomeOf(increment(db, { timeoutMs })));
+  await clock.advance(2_000);
+  server.resume();
+  // The third has less than a tenth of its time left.
+  expect(await clock.until(Promise.all(outcomes))).toEqual(["committed", "TIMEOUT", "TIMEOUT"]);
+  expect(await counter()).toBe(1);
+});
+
+test("an edit that can never commit does not use up the time of a later write", async () => {
+  const { open, other, server } = await stage();
+  await other.transact((tx) => tx.insert("Host", { name: "unseen" }));
+  const clock = new ManualClock();
+  const db = await open({ clock, transport: server.transport, probeMs: 0 });
+  const partial = await db.replicate({ Host: { where: { name: "web" } } });
+  const edit = db.edit(partial, (tx) => tx.readWhere(partial.Host, true).map((row) => tx.delete(row)));
+  const outcomes = Promise.all([edit, increment(db)].map(outcomeOf));
+  expect(await clock.until(outcomes)).toEqual(["CONFLICT", "committed"]);
+});
+
+test.each([true, false])(
+  "with retryWrites %s, close finishes earlier writes and refuses later ones",
+  async (retryWrites) => {
+    const { open, counter, keys } = await stage();
+    const db = await open({ retryWrites });
+    const earlier = [increment(db), increment(db), increment(db)];
+    const closed = db.close();
+    const outcomes = await Promise.all([...earlier, increment(db)].map(outcomeOf));
+    await closed;
+    expect(outcomes).toEqual(["committed", "committed", "committed", "CLOSED"]);
+    expect([await counter(), await keys()]).toEqual([3, []]);
+  },
+);
+
+test("close gives up after its limit, and each write reports what is known", async () => {
+  const { open, server } = await stage();
+  const clock = new ManualClock();
+  const db = await open({ clock, transport: server.transport, probeMs: 0 });
+  await increment(db);
+  server.pause();
+  const outcomes = Promise.all([increment(db), increment(db), increment(db)].map(outcomeOf));
+  await clock.until(db.close());
+  // The second request follows the first without waiting for its reply.
+  expect(await outcomes).toEqual(["OUTCOME_UNKNOWN", "OUTCOME_UNKNOWN", "CLOSED"]);
+});
+
+test.each([true, false])("with retryWrites %s, an edit that writes nothing is verified", async (retryWrites) => {
+  const { open, other, counter, server } = await stage();
+  const clock = new ManualClock();
+  const db = await open({ retryWrites, clock, transport: server.transport });
+  const replica = await db.replicate({ Host: true });
+  // The client cannot reconnect while its clock stands still.
+  db.setRemotes("unix:/nowhere");
+  server.disconnect();
+  await other.select("Host");
+  await increment(other);
+  expect(replica.Host.rows()).toMatchObject([{ n: 0 }]);
+  const edit = db.edit(replica, (tx) => tx.readWhere(replica.Host, true).map((row) => tx.update(row, { n: 0 })));
+  db.setRemotes(server.remote);
+  await clock.until(edit);
+  expect(await counter()).toBe(0);
+});
