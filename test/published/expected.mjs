@@ -9,9 +9,9 @@ export const EXPECTED = {
   "library-test-server-1": { prints: /sw0/ },
   "library-test-server-2": { prints: /p0 is up after \d{4} ms/ },
   "library-ovn-2": { prints: /vm1 came up and went down/ },
-  "library-client-13": { prints: /initial vm1 on hv1 at 192\.0\.2\.1\nupdate vm1 on hv1 at 192\.0\.2\.9/ },
+  "library-client-14": { prints: /initial vm1 on hv1 at 192\.0\.2\.1\nupdate vm1 on hv1 at 192\.0\.2\.9/ },
   // The transaction's parent is the span of the request, which ends last.
-  "library-client-14": {
+  "library-client-15": {
     prints:
       /parentSpanContext: \{[^}]*spanId: '(\w+)'.*name: 'transact OVN_Northbound'.*'ovnha.client': 'api'.*'ovnha.endpoint': 'tcp:.*name: 'request',\s+id: '\1'/s,
   },
@@ -27,15 +27,16 @@ export const EXPECTED = {
   "ovnha-1": { prints: /^initial blog$/m, servers: true, endless: true },
   "ovsdb-1": { prints: /sw0/, servers: true },
   "ovnha-3": { prints: /^OVN_Northbound$/m, servers: true },
-  "library-client-12": { prints: /br-int/ },
+  "library-client-13": { prints: /br-int/ },
   "library-client-3": { prints: /^web Set\(0\) \{\}\n$/ },
   "library-client-5": { prints: /^vm1 is on web$/m },
   "library-client-6": { prints: /^\[ 'web' \]\n\[ 'db', 'old' \]$/m },
   "library-client-7": { prints: /^would delete 1$/m },
   "library-client-8": { prints: /^1 switch$/m },
-  "library-client-9": { prints: /^held: true standby: undefined$/m },
-  "library-client-10": { prints: /^1 switch$/m },
-  "library-client-11": { prints: /^committed: true$/m },
+  "library-client-9": { prints: /^same row: true$/m },
+  "library-client-10": { prints: /^held: true standby: undefined$/m },
+  "library-client-11": { prints: /^1 switch$/m },
+  "library-client-12": { prints: /^committed: true$/m },
   "library-client-4": {
     nbctl: ["ls-add web -- lsp-add web web-1"],
     prints: /^initial web 1$/m,
