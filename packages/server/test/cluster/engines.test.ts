@@ -8,7 +8,13 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type ClusterMember, ManualClock, startCluster, type StartClusterOptions } from "../../src/index.ts";
 
 const columns = { name: { type: "string" } } as const;
-const LAB = defineSchema({ name: "Lab", version: "2.0.0", tables: { Item: { isRoot: true, columns } } } as const);
+const map = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;
+/** `Global` is the place of the write keys. */
+const tables = {
+  Item: { isRoot: true, columns },
+  Global: { isRoot: true, maxRows: 1, columns: { external_ids: map } },
+} as const;
+const LAB = defineSchema({ name: "Lab", version: "2.0.0", tables } as const);
 
 async function namesAt({ remote }: ClusterMember): Promise<string[]> {
   const [result] = (await rawCall(remote, "transact", ["Lab", { op: "select", table: "Item", where: [] }])) as never[];
@@ -84,12 +90,13 @@ for (const engine of ["embedded", "ovsdb-server"] as const)
       ["dropRequest", ["first"]],
       ["dropReplyBeforeCommit", ["a", "first"]],
       ["dropReplyAfterCommit", ["a", "first"]],
-    ] as const)("after %s the client finds the rows that were committed", async (fault, names) => {
+    ] as const)("after %s the client finds out the outcome of its first write with once", async (fault, names) => {
       await using lab = await start();
       lab.cluster[fault]();
-      const error = (await lab.write("a").catch((thrown: unknown) => thrown)) as OutcomeUnknownError;
+      const write = lab.db.transact((tx) => tx.insert("Item", { name: "a" }), { once: true });
+      const error = (await write.catch((thrown: unknown) => thrown)) as OutcomeUnknownError;
       expect(error.code).toBe("OUTCOME_UNKNOWN");
-      expect(await error.resolve?.()).toMatchObject({ committed: names.length > 1 || "unknown" });
+      expect(await error.resolve?.()).toMatchObject({ committed: names.length > 1 });
       await lab.expectOnAll(...names);
     });
 

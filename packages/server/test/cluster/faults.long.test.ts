@@ -124,14 +124,11 @@ describe("the network", () => {
     ["dropReplyAfterCommit", 1, ["a"]],
   ] as const)("after %s the client finds out the outcome", async (fault, committedBefore, names) => {
     const { clock, cluster, db, settledNames, first } = await start();
-    const once = { once: true };
-    // The fault must meet the write, and not the client's first read of its key.
-    await clock.until(db.transact((tx) => tx.where("Item", true).delete(), once));
     const { index } = first;
     cluster.delay(20);
     cluster[fault]();
     const error = (await clock
-      .until(db.transact((tx) => tx.insert("Item", { name: "a" }), once))
+      .until(db.transact((tx) => tx.insert("Item", { name: "a" }), { once: true }))
       .catch((thrown: unknown) => thrown)) as OutcomeUnknownError;
     expect([error.code, first.index - index]).toEqual(["OUTCOME_UNKNOWN", committedBefore]);
     expect(await settledNames()).toEqual(names);

@@ -6,6 +6,7 @@ import { type ClientListener, listenFor } from "../../session/edge/listener.ts";
 import { DatabaseServer } from "../../session/server.ts";
 import { ServerDatabase } from "../../session/server-database.ts";
 import type { Controlled } from "../commands.ts";
+import { takesLoss } from "../loss.ts";
 import { Counter } from "../coverage.ts";
 import type { LogLevels } from "../log-levels.ts";
 import { noteText } from "../note-text.ts";
@@ -158,8 +159,7 @@ export class MemberProcess implements Controlled {
       const connection = connect({
         ...events,
         message: (message, bytes) => {
-          const isTransaction = "method" in message && message.method === "transact";
-          const loss = isTransaction && !this.life.isPaused ? this.#options.takeLoss?.() : undefined;
+          const loss = takesLoss(message) && !this.life.isPaused ? this.#options.takeLoss?.() : undefined;
           if (loss === "reply after commit") this.#clients.fault = "lose reply";
           if (loss === "reply before commit") this.#clients.fault = "lose reply early";
           if (loss === "request") connection.close();

@@ -7,6 +7,7 @@ import {
   request,
   socketDialer,
 } from "@ovnha/client/transport";
+import { takesLoss } from "../../cluster/loss.ts";
 import type { Loss } from "../../cluster/types.ts";
 import { Output } from "../../session/edge/output.ts";
 import type { Reply } from "../../session/session.ts";
@@ -60,7 +61,7 @@ export class ClientRelay {
       opened: () => {},
       bytes: () => {},
       message: (message) => {
-        const isTransaction = "method" in message && "id" in message && message.method === "transact";
+        const isTransaction = "id" in message && takesLoss(message);
         const loss = isTransaction ? this.loss : undefined;
         if (isTransaction && loss !== undefined) [this.loss, lostId] = [undefined, stringifyJson(message.id as Json)];
         if (loss !== "request") server.send(this.#withoutForgotten(message));
