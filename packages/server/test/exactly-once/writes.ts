@@ -110,7 +110,7 @@ export const WRITES: Readonly<Record<string, (context: Context) => Write | undef
       lock,
     }),
     apply: (model) => model.counters.fenced++,
-    mayFailWith: ["LOCK_LOST", "NOT_OWNER"],
+    mayFailWith: ["NOT_OWNER"],
   }),
 };
 
