@@ -2,7 +2,7 @@
 import { formatDuration } from "@ovnha/client/util/quantities";
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { type Database, type Json, openDatabase, type TlsSource } from "@ovnha/client";
+import { type Database, type Json, openDatabase, OutcomeUnknownError, type TlsSource } from "@ovnha/client";
 import type { Dialer } from "@ovnha/client/transport";
 import { type Call, findTarget, GONE, readIndex, refusalIn } from "../../probe/edge/write.ts";
 import { type ProbeTarget, probeOperations } from "../../probe/test-write.ts";
@@ -106,17 +106,22 @@ export class Clients implements AsyncDisposable {
     attempt: (call: Call) => Promise<string | undefined>,
   ): Promise<string | undefined> {
     const leftMs = (): number => Math.ceil(startedMs + this.#options.pauseMsMax - performance.now());
-    // A second run of the write does no harm, so the client may send it again if the reply is lost.
     const call: Call = (method, params) =>
-      client.call(method, params, { changes: false, timeoutMs: Math.max(1, leftMs()) });
+      client.call(method, params, { changes: params.some(isMutation), timeoutMs: Math.max(1, leftMs()) });
     for (;;) {
-      const failure = await attempt(call).catch((error: Error) => error.message);
+      const result = await attempt(call).catch((error: Error) => error);
+      const failure = result instanceof Error ? result.message : result;
       if (failure === undefined) return leftMs() > 0 ? undefined : "the response arrived too late";
       if (leftMs() <= restMs || client.status.state === "closed") return failure;
-      await pause(restMs);
+      // The client waits for the next server anyway, and a rest would be measured as part of the outage.
+      if (!(result instanceof OutcomeUnknownError)) await pause(restMs);
     }
   }
 
+  /**
+   * Nobody reads the value, so a write without a reply is not resent, but followed by a new one. A write key would change
+   * `SB_Global`, which makes ovn-northd 23.03 recompute.
+   */
   async #write(call: Call): Promise<string | undefined> {
     const { database } = this.#options;
     const target = this.#target ?? (await findTarget(call, database));
@@ -135,4 +140,8 @@ export class Clients implements AsyncDisposable {
       ? undefined
       : `${this.#reader.status.endpoint} is at log index ${index}, expected ${this.#index}`;
   }
+}
+
+function isMutation(param: Json): boolean {
+  return Object(param).op === "mutate";
 }
