@@ -154,6 +154,7 @@ describe("a cluster rebuilt from a backup", () => {
     await using cluster = await startCluster({ schema: Work.literal });
     await using work = await startWork(cluster);
     await work.progress();
+    work.wasRebuilt = true;
     await cluster.rebuildFromBackup(await cluster.waitForLeader());
     await work.progress();
     await work.audit();

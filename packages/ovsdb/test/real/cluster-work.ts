@@ -205,8 +205,8 @@ export class Workforce implements AsyncDisposable {
   readonly replica: Awaited<ReturnType<typeof everything>>;
   readonly #writers: readonly Writer[];
   readonly #mirrors: readonly Mirror[];
-  /** A server whose file was thrown away can't be asked any more, so some outcomes stay unknown. */
-  hasLostServers = false;
+  /** In a cluster that was rebuilt from a backup, a write key proves less, so some outcomes stay unknown. */
+  wasRebuilt = false;
 
   constructor(
     cluster: OvsdbCluster,
@@ -264,7 +264,7 @@ export class Workforce implements AsyncDisposable {
   async audit(): Promise<{ readonly committed: number; readonly unknown: number }> {
     await Promise.all(this.#writers.map((writer) => writer.stop()));
     await this.cluster.waitConnected();
-    if (!this.hasLostServers) await Promise.all(this.#writers.map((writer) => writer.settle()));
+    if (!this.wasRebuilt) await Promise.all(this.#writers.map((writer) => writer.settle()));
     const leader = this.cluster.member(await this.cluster.waitForLeader());
     await this.replica.synced();
     const dump = await dumpRows(leader.unix, "Work");

@@ -62,7 +62,6 @@ export async function runSchedule(steps: readonly Step[]): Promise<{ committed: 
   await work.progress(2);
   for (const [index, { faults, length }] of steps.entries()) {
     const leader = await cluster.waitForLeader();
-    work.hasLostServers ||= faults.some(({ kind }) => kind === "rebuild");
     const mends = faults.map((fault) => {
       if (fault.kind === "convert") return convert(cluster, index);
       return begin(cluster, proxies, fault.kind, (leader + fault.member) % 3);

@@ -28,7 +28,11 @@ const Outage = defineSchema({
     Item: { isRoot: true, columns: { name: { type: "string" } } },
     Global: {
       isRoot: true,
-      columns: { connections: { type: { key: { type: "uuid", refTable: "Connection" }, min: 0, max: "unlimited" } } },
+      maxRows: 1,
+      columns: {
+        connections: { type: { key: { type: "uuid", refTable: "Connection" }, min: 0, max: "unlimited" } },
+        external_ids: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
+      },
     },
     Connection: {
       columns: {
@@ -82,14 +86,15 @@ class Writer {
   /** Whether the row is surely there; if not, it surely is not. */
   async #write(name: string): Promise<boolean> {
     try {
-      await this.#db.transact((tx) => void tx.insert("Item", { name }));
+      await this.#db.transact((tx) => void tx.insert("Item", { name }), { once: true });
       return true;
     } catch (error) {
       if (error instanceof UnavailableError || error instanceof TimeoutError) return false;
       if (!(error instanceof OutcomeUnknownError)) throw error;
       for (;;) {
         const outcome = await error.resolve?.();
-        if (typeof outcome?.committed !== "boolean") continue;
+        if (outcome?.committed === "unknown" && outcome.canAskAgain) continue;
+        if (typeof outcome?.committed !== "boolean") throw error;
         this.told[outcome.committed ? "committed" : "not committed"]++;
         return outcome.committed;
       }
