@@ -16,7 +16,7 @@ const used = (rows: Readonly<Record<string, number>> = {}) => Object.entries(row
 /** A controller's clean-up that finds nothing to delete. It creates its key, and removes it when it closes. */
 async function writeNothing({ database, remote }: OvsdbCluster): Promise<void> {
   await using db = await openDatabase(database, { remote, retryWrites: true });
-  await db.transact((tx) => void tx.where("Port_Group", { name: "none" }).delete());
+  await db.transact((tx) => void tx.where("Address_Set", { name: "none" }).delete());
 }
 
 function insert({ database, remote }: OvsdbCluster, table: string, row: Record<string, string>): Promise<unknown> {
