@@ -4,5 +4,5 @@ export type { SelectionOf } from "./replica/typed-replica.ts";
 export { sameSchema } from "./schema/same-schema.ts";
 export { atomText } from "./value/atom-text.ts";
 export { argumentError, checkTransactionOptions } from "./safety.ts";
-export { isKeyRead } from "./transaction/sequence/operations.ts";
+export { isKeyPreparation } from "./transaction/sequence/operations.ts";
 export { OutOfLimitsError } from "./error/local.ts";

@@ -1,5 +1,6 @@
 /** Writes rows of the database as a desired state, whose adoption changes only marks. */
 import { ValueError } from "@ovnha/client";
+import { KEY_ROW_NAME, KEY_TABLE } from "@ovnha/client/internal/core";
 import { contentsOf, parentsOf, isBorrowed, writersIn } from "./holders.ts";
 import type { Inventory, Stored } from "./inventory.ts";
 import { KEY_MARK } from "./marks.ts";
@@ -17,7 +18,7 @@ export function exportState(inventory: Inventory, owner: string, filter: ExportF
   const roots = [...inventory.shapes.values()].filter(({ entry }) => entry.parents === undefined);
   const rows = roots.map((shape) => sorted(inventory.rowsOf(shape)));
   const isChosen = (row: Stored): boolean =>
-    row.owner === undefined && row.shape.name !== GLOBAL && filter(row.shape.name, row.key);
+    row.owner === undefined && row.shape.name !== GLOBAL && !isKeyCopy(row) && filter(row.shape.name, row.key);
   const exporter = new Exporter(inventory, owner, new Set(rows.flat().filter(isChosen)));
   const state: Row = { owner };
   for (const [index, { name }] of roots.entries()) {
@@ -25,6 +26,11 @@ export function exportState(inventory: Inventory, owner: string, filter: ExportF
     if (list.length > 0) state[name] = name === GLOBAL ? list[0] : list;
   }
   return state;
+}
+
+/** `ovsdb-client restore` gives the row with the clients' write keys another UUID, under which replicas show it. */
+function isKeyCopy({ shape, key }: Stored): boolean {
+  return shape.name === KEY_TABLE && key === KEY_ROW_NAME;
 }
 
 function sorted(rows: Stored[]): Stored[] {

@@ -1,7 +1,9 @@
 /** Splits the row of an upsert into its key and its other columns. */
 import { ValueError } from "../error/index.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
+import { sameValue } from "../replica/same-value.ts";
 import type { TableSchema } from "../schema/schema.ts";
+import type { Value } from "../value/value.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -11,8 +13,10 @@ export type UpsertPlan = {
   readonly where: readonly (readonly [string, "==" | "includes", unknown])[];
   /** What is inserted if there is none. */
   readonly row: Values;
-  /** What an existing row gets. */
-  readonly changes: Values;
+  /** The immutable columns of the row, which a look-up must read. */
+  readonly fixed: readonly string[];
+  /** Returns what an existing row gets. An immutable column is left out if it already has the value. */
+  changesFor(existing: Values): Values;
 };
 
 /**
@@ -41,8 +45,13 @@ export function planUpsert(
       throw new ValueError(table, column, "is part of the key of this upsert, so the row needs a value for it");
     return [column, value instanceof Map ? "includes" : "==", value] as const;
   });
-  const changes = Object.fromEntries(Object.entries(row).filter(([column]) => !columns.includes(column)));
-  return { table, where, row, changes };
+  const others = Object.keys(row).filter((column) => !columns.includes(column));
+  const fixed = others.filter((column) => schema.columns.get(column)?.mutable === false);
+  const changesFor = (existing: Values): Values => {
+    const changed = others.filter((column) => !fixed.includes(column) || !sameValue(existing[column] as Value, row[column]));
+    return Object.fromEntries(changed.map((column) => [column, row[column]]));
+  };
+  return { table, where, row, fixed, changesFor };
 }
 
 function keyAdvice({ indexes: [index] }: TableSchema): string {

@@ -16,7 +16,7 @@ const tables = {
       ports: { type: { key: { type: "uuid", refTable: "Port" }, min: 0, max: "unlimited" } },
     },
   },
-  Port: { columns: { name, n: { type: "integer" } }, indexes: [["name"]] },
+  Port: { columns: { name, n: { type: "integer" }, kind: { type: "string", mutable: false } }, indexes: [["name"]] },
   Address_Set: { isRoot: true, columns: { name, external_ids: map }, indexes: [["name"]] },
 } as const;
 
@@ -59,6 +59,7 @@ export async function stage(schema = Site) {
       const reply = await other.transactRaw([{ op: "select", table, where: [], columns: ["external_ids"] }]);
       return JSON.stringify(reply).match(/ovnha:writer:[\w-]+/g) ?? [];
     },
+    deleteKeys: () => other.transactRaw([{ op: "delete", table, where: [] }]),
     clearKeys: () => other.transactRaw([{ op: "update", table, where: [], row: { external_ids: ["map", []] } }]),
   };
 }

@@ -33,13 +33,13 @@ test("a map in the key matches by its entries, and keeps its other entries", asy
   expect([row?.name, row?.ids.get("theirs")]).toEqual(["new", "x"]);
 });
 
-test("onInsert gives a new row its parent", async () => {
+test("onInsert gives a new row its parent, and an immutable column may keep its value", async () => {
   const { open } = await stage();
   const db = await open();
   const upsert = (n: number) =>
     db.upsert(
       "Port",
-      { name: "eth0", n },
+      { name: "eth0", n, kind: "tap" },
       { onInsert: (tx, port) => tx.where("Host", { name: "web" }).mutate((row) => row.ports.insert(port)) },
     );
   const [first, second] = await Promise.all([upsert(1), upsert(2)]);

@@ -1,5 +1,5 @@
 /** Where the write keys are, when they go away, and what happens if they are lost. */
-import { OutcomeUnknownError, ValueError } from "@ovnha/client";
+import { defineSchema, OutcomeUnknownError, ValueError } from "@ovnha/client";
 import { describe, expect, test } from "vitest";
 import { Bare, increment, North, Site, stage } from "./keyed-stage.ts";
 
@@ -57,6 +57,18 @@ describe.each([
     await clearKeys();
     expect(await lost.resolve?.()).toMatchObject({ committed: "unknown", canAskAgain: false });
     expect(await counter()).toBe(fault === "lose reply" ? 2 : 1);
+  });
+
+  test.each(["cleared", "deleted"])("a first write is not repeated if the keys are %s meanwhile", async (how) => {
+    const { open, clearKeys, deleteKeys, counter, server } = await stage(schema);
+    const db = await open({ retryWrites: false });
+    server.breakNext("lose reply");
+    const lost: OutcomeUnknownError = await increment(db, { once: true }).catch((error) => error);
+    await (how === "cleared" ? clearKeys() : deleteKeys());
+    // Another client creates the place again.
+    await increment(await open());
+    expect(await lost.resolve?.()).toMatchObject({ committed: "unknown" });
+    expect(await counter()).toBe(2);
   });
 
   test("the outcome of a first write is unknown once other clients may have removed its key", async () => {
@@ -134,6 +146,38 @@ test("a write may insert the single row, or replace its whole map", async () => 
   expect(await keys()).toHaveLength(1);
 });
 
+test("the program can insert the single row once, also after the keys have created it", async () => {
+  const { open, other, counter, server } = await stage();
+  const db = await open();
+  const insert = () => db.transact((tx) => tx.insert("Global", {}));
+  await increment(db);
+  await insert();
+  await expect(insert()).rejects.toMatchObject({ code: "CONSTRAINT" });
+  server.breakNext("lose reply");
+  await increment(db);
+  expect([await counter(), (await other.select("Global")).length]).toEqual([2, 1]);
+});
+
+test.each([{ name: "theirs" }, { external_ids: { theirs: "" } }])("a single row with %j is not replaced", async (row) => {
+  const { open, other } = await stage();
+  const db = await open();
+  await increment(db);
+  await other.transact((tx) => {
+    const global = tx.where("Global", true);
+    return "name" in row ? global.update(row) : global.mutate((each) => each.external_ids.insert(row.external_ids));
+  });
+  await expect(db.transact((tx) => tx.insert("Global", {}))).rejects.toMatchObject({ code: "CONSTRAINT" });
+});
+
+test("writes succeed if the single row cannot be created without a reference", async () => {
+  const columns = { ...Site.literal.tables.Global.columns, host: { type: { key: { type: "uuid", refTable: "Host" } } } };
+  const tables = { ...Site.literal.tables, Global: { ...Site.literal.tables.Global, columns } };
+  const { open, counter } = await stage(defineSchema({ ...Site.literal, tables } as never));
+  const db = await open();
+  await Promise.all([increment(db), increment(db)]);
+  expect(await counter()).toBe(2);
+});
+
 describe("without a place for the keys", () => {
   test("retryWrites sends plain writes, and a lost reply names the option writeKeys", async () => {
     const { open, counter, server } = await stage(Bare);
@@ -146,9 +190,9 @@ describe("without a place for the keys", () => {
     expect(await counter()).toBe(3);
   });
 
-  test("once is refused", async () => {
-    const { other, counter } = await stage(Bare);
-    await expect(increment(other, { once: true })).rejects.toThrow(ValueError);
+  test.each([true, false])("once is refused, with retryWrites %s", async (retryWrites) => {
+    const { open, counter } = await stage(Bare);
+    await expect(increment(await open({ retryWrites }), { once: true })).rejects.toThrow(ValueError);
     expect(await counter()).toBe(0);
   });
 

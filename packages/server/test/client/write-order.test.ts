@@ -67,6 +67,16 @@ test("a transaction can wait for a later write of its own client", async () => {
   expect(await keys()).toHaveLength(1);
 });
 
+test("a lock is released after the writes that were called before", async () => {
+  const { open, other } = await stage();
+  const db = await open();
+  const lock = await db.lock("writer");
+  const writes = [1, 2, 3].map(() => increment(db, { lock }));
+  await lock.release();
+  expect(await Promise.all(writes)).toEqual([1, 1, 1]);
+  expect((await other.lock("writer")).held).toBe(true);
+});
+
 test("a write whose time runs out in the queue is never sent", async () => {
   const { open, counter, server } = await stage();
   const clock = new ManualClock();
@@ -87,7 +97,7 @@ test("an edit that can never commit does not use up the time of a later write", 
   const db = await open({ clock, transport: server.transport, probeMs: 0 });
   const partial = await db.replicate({ Host: { where: { name: "web" } } });
   const edit = db.edit(partial, (tx) => tx.readWhere(partial.Host, true).map((row) => tx.delete(row)));
-  const outcomes = Promise.all([edit, increment(db)].map(outcomeOf));
+  const outcomes = Promise.all([edit, increment(db, { timeoutMs: 3_000 })].map(outcomeOf));
   expect(await clock.until(outcomes)).toEqual(["CONFLICT", "committed"]);
 });
 

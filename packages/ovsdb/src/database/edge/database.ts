@@ -94,8 +94,8 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
       unavailable: () => this.#unavailable(),
       open: async (others) => (await openDatabase(this.name, others)).#host,
     });
-    const { unavailable } = this.#host;
-    this.#locks = new Locks({ clock: this.#clock, transactMs: this.#limits.transactMs, driver, unavailable });
+    const { clock, transactMs, unavailable, writes } = this.#host;
+    this.#locks = new Locks({ clock, transactMs, driver, unavailable, queuedWrites: () => writes.flushed() });
     this.#replicas = new Replicas({
       clientName,
       clock: this.#clock,

@@ -19,8 +19,9 @@ export type CallOptions = {
 /** The connection that a request was sent on. */
 export type SentOn = {
   readonly endpoint: string;
-  /** Undefined for a standalone server. */
+  /** Undefined for a standalone server or a relay. */
   readonly clusterId: string | undefined;
+  readonly isStandalone: boolean;
   /** The server refuses inserts with a chosen uuid, as those before 2.13 do. */
   refusesUuid?: boolean;
 };

@@ -102,7 +102,8 @@ export class SessionDriver {
     const link = this.state.active === undefined ? undefined : this.state.links.get(this.state.active);
     if (link === undefined) return undefined;
     if (this.#sentOnLink !== link.id) {
-      this.#sentOn = { endpoint: link.at.name, clusterId: link.row?.cid };
+      const { cid, model = "standalone" } = link.row ?? {};
+      this.#sentOn = { endpoint: link.at.name, clusterId: cid, isStandalone: model === "standalone" };
       this.#sentOnLink = link.id;
     }
     return this.#sentOn;

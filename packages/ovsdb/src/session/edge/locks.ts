@@ -16,16 +16,16 @@ export interface Lock extends AsyncDisposable {
   readonly held: boolean;
   /** Aborts when the lock ends. The reason is an error. */
   readonly signal: AbortSignal;
-  /** Gives the lock back. */
+  /** Gives the lock back, after the writes with `retryWrites` or `once` that were already called. */
   release(): Promise<void>;
 }
 
 class Holding implements Lock {
   readonly name: string;
-  readonly #onRelease: () => void;
+  readonly #onRelease: () => Promise<void>;
   readonly #end = new AbortController();
 
-  constructor(name: string, onRelease: () => void) {
+  constructor(name: string, onRelease: () => Promise<void>) {
     this.name = name;
     this.#onRelease = onRelease;
   }
@@ -43,7 +43,7 @@ class Holding implements Lock {
   }
 
   async release(): Promise<void> {
-    if (this.held) this.#onRelease();
+    if (this.held) await this.#onRelease();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -64,6 +64,8 @@ export interface LocksHost {
   /** Default limit of `tryLock`. */
   readonly transactMs: number;
   driver(): SessionDriver;
+  /** Returns a promise for the end of the writes that are queued, or undefined if there are none. */
+  queuedWrites(): Promise<void> | undefined;
   /** Why no server serves now; undefined if one does. */
   unavailable(): UnavailableError | undefined;
 }
@@ -128,11 +130,18 @@ export class Locks {
         `this client already holds or is waiting for the lock "${name}"; ${reason}`,
       );
     }
-    const onRelease = (): void => {
+    const giveBack = (): void => {
+      if (!lock.held) return;
       this.#end(name, new NotOwnerError(`the lock "${name}" was released`));
       this.#host.driver().feed({ type: "unlock", name });
     };
-    const lock = new Holding(name, onRelease);
+    const lock: Holding = new Holding(name, async () => {
+      const writes = this.#host.queuedWrites();
+      // The wait also ends if the lock is lost.
+      if (writes !== undefined)
+        await within(this.#host.clock, writes, { signal: lock.signal }, () => undefined).catch(() => {});
+      giveBack();
+    });
     const answered = new Promise<boolean>((answer, refuse) => {
       this.#requests.set(name, { lock, isTry, answer, refuse });
     });
@@ -142,10 +151,10 @@ export class Locks {
     try {
       if (await within(this.#host.clock, answered, options, late)) return lock;
     } catch (error) {
-      await lock.release();
+      giveBack();
       throw error;
     }
-    await lock.release();
+    giveBack();
     return undefined;
   }
 

@@ -100,7 +100,8 @@ async function editUntilCommitted<T>(
       }
       // Each commit of this client's other edits may explain one conflict.
       const isExhausted = attempt - countOwnCommits() >= attempts && !mayGoOn();
-      const pauseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** attempt, call.leftMs);
+      const isHoldingUp = call.mode !== "plain" && host.writes.hasWaiting;
+      const pauseMs = Math.min(isHoldingUp ? PAUSE_MS_MIN : PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** attempt, call.leftMs);
       if (!isExhausted && !call.isTooLate) await moved(host, replica, builder, pauseMs, options.signal);
       const details = `the edit conflicted with another writer on every attempt (attempts: ${attempt}); make the edit smaller, or raise ${isExhausted ? "attempts" : "timeoutMs"}`;
       if (isExhausted || call.isTooLate) throw new ConflictError(attempt, details, { cause: error });

@@ -24,8 +24,8 @@ export type TransactOptions = {
   /** Commits only while this lock is held, and rejects with `NotOwnerError` otherwise. The server checks it too. */
   readonly lock?: Lock | undefined;
   /**
-   * Like `retryWrites`, but the write is not sent again. After a lost reply, `OutcomeUnknownError.resolve` says for certain
-   * whether it was committed. The call is refused if the database has no place for a write key.
+   * Like `retryWrites`, but by itself it does not send the write again. After a lost reply, `OutcomeUnknownError.resolve` says for
+   * certain whether it was committed. The call is refused if the database has no place for a write key.
    *
    * By default, only a transaction that inserts rows cannot be applied twice, because the client chooses the rows' uuids.
    * `false` turns that off, and `retryWrites` too.

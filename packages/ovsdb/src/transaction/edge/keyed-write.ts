@@ -8,23 +8,21 @@ import {
   ValueError,
 } from "../../error/index.ts";
 import { pause, within } from "../../runtime/edge/wait.ts";
-import type { SentOn } from "../../session/edge/calls.ts";
 import { committedBefore, type Decision } from "../decision.ts";
 import { isFirstRun } from "../insert-guard.ts";
-import { keysIn, readKeys, removeKey, withKeyChange } from "../sequence/operations.ts";
-import { IDLE_MS_MAX, type Write } from "../sequence/sequence.ts";
+import { insertsSingleRow, removeKey, withKeyChange } from "../sequence/operations.ts";
+import type { Write } from "../sequence/sequence.ts";
 import { Call } from "./call.ts";
 import type { TransactHost } from "./host.ts";
 import { type Sent, sendPlain } from "./plain-write.ts";
 import { sendUntilPromotion } from "./promotion.ts";
+import { mustRead, prepareEpoch, readKey } from "./read-keys.ts";
 import { type Request, sendOnce } from "./request.ts";
 import { resolverOf } from "./resolve.ts";
 import type { WriteKey } from "./write-key.ts";
 
 /** The write itself may be what ends the servers, so it must not visit every member of a large cluster. */
 const BROKEN_CONNECTIONS_MAX = 3;
-/** The keys are read again after this time, to notice that the own one was removed, and to find those of dead clients. */
-const READ_EVERY_MS = IDLE_MS_MAX / 6;
 /** A server that refuses the condition again and again has not caught up yet. */
 const REFUSED_PAUSE_MS = 50;
 
@@ -40,6 +38,8 @@ type Attempt = Decision | { readonly type: "settled" } | { readonly type: "no ke
 /** Sends a write until its outcome is known, or its time is up. */
 export async function sendKeyed(key: WriteKey, call: Call, request: Request): Promise<Sent> {
   const write = key.sequence.newWrite(call.host.clock.wallMs());
+  const place = call.host.keyPlace();
+  if (place !== undefined && insertsSingleRow(place, request.operations)) key.read = undefined;
   let loss: Loss | undefined;
   let brokenConnections = 0;
   const earlier = call.earlier();
@@ -63,7 +63,7 @@ export async function sendKeyed(key: WriteKey, call: Call, request: Request): Pr
   if (attempt.type === "unknown" || attempt.type === "settled" || write.committed === "unknown" || write.isInDoubt)
     return unknown(key, call, write, loss);
   if (attempt.type !== "no key") return attempt;
-  if (call.mode === "retry") return sendPlain(call, request, attempt.advice);
+  if (call.options.once !== true) return sendPlain(call, request, attempt.advice);
   return { type: "failed", error: new ValueError(undefined, undefined, `once needs a write key. ${attempt.advice}`) };
 }
 
@@ -125,13 +125,16 @@ async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Re
     try {
       if (refusals > 1) await pause(host.clock, REFUSED_PAUSE_MS, call.options.signal);
       if (refusals > 0 && call.isOver) throw host.unavailable() ?? refusedUntilTimeout();
-      if (mustRead(key, host)) await readKey(key, call, whileDown);
+      if (mustRead(key, host)) await readKey(key, call, place, whileDown);
       if (write.after?.isInDoubt === true) await settle(key, withoutLock(call), write.after);
+      if (write.committed === true || write.committed === "unknown") return { type: "settled" };
+      const refusal = key.sequence.needsEpoch ? await prepareEpoch(key, call, place, whileDown) : undefined;
+      if (refusal !== undefined) return forbid(key, host, refusal);
     } catch (error) {
       key.sequence.failed(write);
       return { type: "failed", error };
     }
-    if (write.committed === true || write.committed === "unknown") return { type: "settled" };
+    if (key.sequence.needsEpoch) continue;
 
     const operations = withKeyChange(place, key.sequence.sending(write), request.operations);
     const send = call.mode === "retry" && !host.usesLeader() ? sendUntilPromotion : sendOnce;
@@ -155,53 +158,35 @@ function judge(key: WriteKey, host: TransactHost, write: Write, decision: Decisi
   const isRefused = role === "sequence" && error?.code === "TIMED_OUT";
   // ovsdb-server runs a request again if the cluster is slow. The reply is that of the last run, and an earlier one may have
   // committed. It may even commit later, if the rows are the same, and only the lock was lost meanwhile.
-  const mayHaveRun = role === "lock" || (isRefused && !isFirstRun(error.details));
+  const mayHaveRun =
+    role === "lock" || (isRefused && !isFirstRun(error.details) && host.sentOn()?.isStandalone !== true);
   if (decision.type === "unknown") sequence.lost(write);
   else if (mayHaveRun) sequence.doubt(write);
   else if (isRefused) sequence.refused(write);
   else sequence.failed(write);
   if (isRefused || write.isInDoubt || decision.type === "committed before") key.read = undefined;
   if (role !== "sequence") return decision;
-  if (isRefused) return undefined;
-  const advice = `The server refuses the write key (${error?.message}); name another string map with the option writeKeys`;
+  return isRefused ? undefined : forbid(key, host, error as OvsdbError);
+}
+
+function forbid(key: WriteKey, host: TransactHost, error: OvsdbError): Attempt {
+  const advice = `The server refuses the write key (${error.message}); name another string map with the option writeKeys`;
   key.forbidden = { on: host.sentOn(), advice };
   return { type: "no key", advice };
-}
-
-function mustRead(key: WriteKey, host: TransactHost): boolean {
-  const { read } = key;
-  return read === undefined || read.on !== host.sentOn() || host.clock.wallMs() - read.wallMs > READ_EVERY_MS;
-}
-
-async function readKey(
-  key: WriteKey,
-  { host, options, leftMs }: Call,
-  whileDown: "wait" | "reject" | undefined,
-): Promise<void> {
-  const place = host.keyPlace();
-  if (place === undefined) return;
-  let on: SentOn | undefined;
-  const reply = await host.call("transact", [host.database, ...readKeys(place)], leftMs, {
-    signal: options.signal,
-    whileDown,
-    holding: options.lock?.signal,
-    triesMax: Number.POSITIVE_INFINITY,
-    onSent: (connection) => (on = connection),
-  });
-  const wallMs = host.clock.wallMs();
-  key.sequence.found({ ...keysIn(place, reply), clusterId: on?.clusterId }, wallMs);
-  key.read = { on, wallMs };
 }
 
 /** Advances the key without other operations, until the write either has committed or never can. */
 async function settle(key: WriteKey, call: Call, write: Write): Promise<void> {
   const fence = key.sequence.newWrite(call.host.clock.wallMs());
-  if (write.isInDoubt) await readKey(key, call, "wait");
+  const place = call.host.keyPlace();
+  if (write.isInDoubt && place !== undefined) await readKey(key, call, place, "wait");
   while (write.isInDoubt) {
     const attempt = await attemptWrite(key, call, fence, EMPTY);
     if (attempt.type === "failed") throw attempt.error;
-    if (attempt.type === "no key") throw new Error(attempt.advice);
-    if (attempt.type === "unknown" && call.isOver) throw new Error(attempt.why);
+    if (attempt.type === "no key") throw new ValueError(undefined, undefined, attempt.advice);
+    call.options.signal?.throwIfAborted();
+    if (write.isInDoubt && call.isOver)
+      throw new TimeoutError("the outcome of an earlier write was not settled in time");
   }
 }
 

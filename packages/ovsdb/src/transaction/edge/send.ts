@@ -18,7 +18,7 @@ export function send(call: Call, request: Request): Promise<Sent> {
  */
 function needsKey({ host, mode }: Call, operations: readonly LaidOperation[]): boolean {
   if (changesData(operations)) return true;
-  const isStandalone = host.unavailable() === undefined && host.sentOn()?.clusterId === undefined;
+  const isStandalone = host.sentOn()?.isStandalone === true;
   const onlyVerifies = operations.every(({ role, op }) => role !== "caller" || op === "comment");
   return mode === "retry" && onlyVerifies && !isStandalone;
 }
@@ -41,9 +41,13 @@ async function sendBlocking(call: Call, request: Request): Promise<Sent> {
   const isBlocked =
     sent.type === "failed" && request.operations.some((each) => each.id === sent.failed?.id && canBlock(each));
   if (!isBlocked) return sent;
-  call.stepAside();
+  // The server must have the request before a later write changes the rows.
+  const onSent: Request["onSent"] = (connection) => {
+    request.onSent(connection);
+    call.stepAside();
+  };
   const key = newWriteKey(host.clock);
-  const result = await sendKeyed(key, call, request);
+  const result = await sendKeyed(key, call, { ...request, onSent });
   await dropKey(key, host, call.leftMs);
   return result;
 }

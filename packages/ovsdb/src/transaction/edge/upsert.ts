@@ -26,25 +26,27 @@ export function upsert(call: Call, table: string, row: object): Promise<unknown>
 /** Looks the key up, and writes on the condition that the same rows still have it. */
 async function upsertUntilCommitted(call: Call, plan: UpsertPlan, onInsert: Options["onInsert"]): Promise<unknown> {
   const { host, options } = call;
-  const { table, where, row, changes } = plan;
+  const { table, where, row, fixed } = plan;
   for (let attempt = 1; ; attempt++) {
     const { signal, whileDown } = options;
     const reading = new Call(host, { signal, whileDown, timeoutMs: call.leftMs });
-    const found = await transact(reading, (tx) => tx.where(table, where).select(["_uuid"]));
+    const found = await transact(reading, (tx) => tx.where(table, where).select(["_uuid", ...fixed]));
     if (found.length > 1) {
       const remedy = "delete the duplicates, or choose a key that is unique";
       throw new ValueError(table, undefined, `${found.length} rows have the key of this upsert; ${remedy}`);
     }
-    const uuid = found[0]?.["_uuid"];
+    const [existing] = found;
+    const rows = found.map(({ _uuid }) => ({ _uuid }));
     const { builder, value } = buildTransaction(call, (tx) => {
-      tx.add("verify", host.encoder().wait(table, { where, columns: ["_uuid"], until: "==", rows: found, timeout: 0 }));
-      if (uuid === undefined) {
+      tx.add("verify", host.encoder().wait(table, { where, columns: ["_uuid"], until: "==", rows, timeout: 0 }));
+      if (existing === undefined) {
         const inserted = tx.insert(table, row);
         onInsert?.(tx, inserted);
         return inserted;
       }
-      if (Object.keys(changes).length > 0) tx.row(table, uuid).update(changes);
-      return uuid;
+      const changes = plan.changesFor(existing);
+      if (Object.keys(changes).length > 0) tx.row(table, existing).update(changes);
+      return existing["_uuid"];
     });
     try {
       return await commit(call, builder, value);

@@ -41,6 +41,11 @@ export class WriteQueue {
     return this.#unfinished === 0;
   }
 
+  /** Whether a write waits for another one. */
+  get hasWaiting(): boolean {
+    return this.#line.size > 1;
+  }
+
   /** Whether a write that waits has reached the time at which it became urgent. */
   hasUrgent(nowMs: number): boolean {
     const [, ...waiting] = this.#line;
@@ -50,12 +55,23 @@ export class WriteQueue {
   /** Adds a write. @throws ClosedError after {@link close}. */
   add(waiting: Waiting): Ticket {
     if (this.#closing !== undefined) throw this.#closing.error;
+    if (this.#line.size >= this.#max) {
+      const remedy = "wait for pending calls to finish, or raise pendingCallsMax";
+      throw new LimitError("pendingCallsMax", `too many writes are waiting (the limit is ${this.#max}); ${remedy}`);
+    }
     return this.#add(waiting);
   }
 
   /** Adds a question about an earlier write, which is allowed after {@link close} too. */
   addQuestion(): Ticket {
     return this.#add({ urgentMs: Number.POSITIVE_INFINITY, canOverlap: false });
+  }
+
+  /** Returns a promise for the end of the writes that are now in the queue, or undefined if there are none. */
+  flushed(): Promise<void> | undefined {
+    if (this.#line.size === 0) return undefined;
+    const { ready, end } = this.addQuestion();
+    return ready?.then(end);
   }
 
   /** Refuses further writes. Resolves when the others have ended. */
@@ -66,10 +82,6 @@ export class WriteQueue {
   }
 
   #add({ urgentMs, canOverlap }: Waiting): Ticket {
-    if (this.#line.size >= this.#max) {
-      const remedy = "wait for pending calls to finish, or raise pendingCallsMax";
-      throw new LimitError("pendingCallsMax", `too many writes are waiting (the limit is ${this.#max}); ${remedy}`);
-    }
     const entry: Entry = { urgentMs, canOverlap, isInviting: false, start: nothing, becomeFirst: nothing };
     const ready = this.#line.size === 0 ? undefined : new Promise<void>((resolve) => (entry.start = resolve));
     this.#line.add(entry);

@@ -3,11 +3,13 @@ import { ProtocolError } from "../../error/index.ts";
 import { isJsonObject, type Json, type JsonObject } from "../../wire/json.ts";
 import type { LaidOperation } from "../layout.ts";
 import { KEY_ROW, KEY_ROW_NAME, type KeyPlace } from "./place.ts";
-import type { FoundKeys, KeyChange } from "./sequence.ts";
+import { ENTRY_PREFIX, EPOCH, type FoundKeys, type KeyChange } from "./sequence.ts";
 
+/** Part of the stored format: this entry marks a row that a client has inserted only to hold the keys. */
+const CREATED = [`${ENTRY_PREFIX}s:row`, "created"] as const;
 /** Ids below those of all other operations. */
 const FIRST_ID = -(2 ** 30);
-const READ_COMMENT = "ovnha: read the write keys";
+const PREPARATION = "ovnha: prepare a write key";
 
 /**
  * Surrounds a transaction with the change of the key. The condition comes first, because everything else may fail in a second
@@ -22,41 +24,41 @@ export function withKeyChange(
   const lay = (json: JsonObject): LaidOperation => {
     return { id: id--, role: "sequence", op: json["op"] as string, table: place.table, json, expectation: undefined };
   };
-  const insertsRow = (): boolean =>
-    !place.isOwnRow && operations.some(({ op, table }) => op === "insert" && table === place.table);
-  const storing = change.hasRow || insertsRow() ? [storeValue(place, change)] : insertRow(place, change);
-  return [...condition(place, change).map(lay), ...operations, ...storing.map(lay)];
+  const before = condition(place, change);
+  if (insertsSingleRow(place, operations)) before.push(...deletePlaceholder(place, change.found));
+  return [...before.map(lay), ...operations, lay(storeValue(place, change))];
 }
 
-function condition(place: KeyPlace, { key, from, hasRow }: KeyChange): JsonObject[] {
-  const { table, column } = place;
-  const wait = (where: readonly Json[], until: "==" | "!="): JsonObject => {
-    return { op: "wait", table, timeout: 0, where, columns: ["_uuid"], until, rows: [] };
-  };
-  const holds = (value: string): JsonObject => wait([...rowOf(place), [column, "includes", pair(key, value)]], "!=");
-  if (from !== undefined) return [holds(from)];
-  if (!hasRow) return [wait(rowOf(place), "==")];
+function condition(place: KeyPlace, { key, from, found }: KeyChange): JsonObject[] {
+  const { column } = place;
+  const holds = (...entries: readonly Entry[]): JsonObject =>
+    wait(place, [...rowOf(place), [column, "includes", ["map", entries]]], "!=");
+  if (from !== undefined) return [holds([key, from])];
   // OVSDB has no condition for a missing key, but `insert` leaves an existing key unchanged.
-  return [mutate(place, [[column, "insert", pair(key, "")]]), holds(""), removeKey(place, key)];
+  const epoch = found.get(EPOCH) ?? "";
+  return [insertEntry(place, [key, ""]), holds([key, ""], [EPOCH, epoch]), removeKey(place, key)];
 }
 
 function storeValue(place: KeyPlace, { key, to, dead }: KeyChange): JsonObject {
   const { column } = place;
   const mutations: Json[] = [
     [column, "delete", ["set", [key]]],
-    [column, "insert", pair(key, to)],
+    [column, "insert", ["map", [[key, to]]]],
   ];
   // With its value, a key is removed only if its client has not written meanwhile.
   if (dead.length > 0) mutations.push([column, "delete", ["map", dead]]);
   return mutate(place, mutations);
 }
 
-function insertRow({ table, column, isOwnRow, nameColumns }: KeyPlace, { key, to }: KeyChange): JsonObject[] {
-  if (!isOwnRow) return [{ op: "insert", table, row: { [column]: pair(key, to) } }];
-  const row = { ...Object.fromEntries(nameColumns.map((name) => [name, KEY_ROW_NAME])), [column]: pair(key, to) };
-  // `ovsdb-client restore` gives the row another UUID, under which it would still occupy the name.
-  const copies = nameColumns.map((name) => ({ op: "delete", table, where: [[name, "==", KEY_ROW_NAME]] }));
-  return [...copies, { op: "insert", table, uuid: KEY_ROW, row }];
+/** Whether the program inserts the one row of the table that has the keys. */
+export function insertsSingleRow(place: KeyPlace, operations: readonly LaidOperation[]): boolean {
+  return !place.isOwnRow && operations.some(({ op, table }) => op === "insert" && table === place.table);
+}
+
+/** Makes room for the program's row, if the present one was created for the keys, and has nothing else. */
+function deletePlaceholder({ table, column, defaults }: KeyPlace, found: KeyChange["found"]): JsonObject[] {
+  const isPlaceholder = found.has(CREATED[0]) && found.keys().every((name) => name.startsWith(ENTRY_PREFIX));
+  return isPlaceholder ? [{ op: "delete", table, where: [[column, "==", ["map", [...found]]], ...defaults()] }] : [];
 }
 
 export function removeKey(place: KeyPlace, key: string): JsonObject {
@@ -66,39 +68,59 @@ export function removeKey(place: KeyPlace, key: string): JsonObject {
 export function readKeys(place: KeyPlace): JsonObject[] {
   return [
     { op: "select", table: place.table, where: rowOf(place), columns: [place.column] },
-    { op: "comment", comment: READ_COMMENT },
+    { op: "comment", comment: PREPARATION },
   ];
 }
 
-/** Whether these parameters of a `transact` come from {@link readKeys}. */
-export function isKeyRead(params: readonly Json[]): boolean {
-  return Object(params.at(-1)).comment === READ_COMMENT;
+/** Gives the map an epoch unless it has one, and reads the keys. The `wait` fails if another client has just created the row. */
+export function startEpoch(place: KeyPlace, hasRow: boolean, epoch: string): JsonObject[] {
+  if (hasRow) return [insertEntry(place, [EPOCH, epoch]), ...readKeys(place)];
+  const { table, column, isOwnRow, nameColumns } = place;
+  const map = { [column]: ["map", [CREATED, [EPOCH, epoch]]] };
+  const isMissing = wait(place, rowOf(place), "==");
+  if (!isOwnRow) return [isMissing, { op: "insert", table, row: map }, ...readKeys(place)];
+  const row = { ...Object.fromEntries(nameColumns.map((name) => [name, KEY_ROW_NAME])), ...map };
+  // `ovsdb-client restore` leaves a copy of the row under another UUID.
+  const marks = [[column, "includes", ["map", [CREATED]]], ...nameColumns.map((name) => [name, "==", KEY_ROW_NAME])];
+  const copies = marks.map((clause) => ({ op: "delete", table, where: [clause] }));
+  return [isMissing, ...copies, { op: "insert", table, uuid: KEY_ROW, row }, ...readKeys(place)];
 }
 
-/** Interprets the reply to {@link readKeys}. */
+/** Whether these parameters of a `transact` come from {@link readKeys} or {@link startEpoch}. */
+export function isKeyPreparation(params: readonly Json[]): boolean {
+  return Object(params.at(-1)).comment === PREPARATION;
+}
+
+/** Interprets the reply to {@link readKeys} or {@link startEpoch}. */
 export function keysIn({ column }: KeyPlace, reply: Json): Omit<FoundKeys, "clusterId"> {
-  const rows: unknown = Object(Object(reply)[0]).rows;
+  const rows: unknown = Array.isArray(reply) ? Object(reply.at(-2)).rows : undefined;
   if (!Array.isArray(rows)) throw new ProtocolError("the reply to a select of the write keys has no rows");
   const [row] = rows as readonly Json[];
   if (!isJsonObject(row)) return { hasRow: false, keys: new Map() };
-  const pairs: unknown = Object(row[column])[1];
-  if (!Array.isArray(pairs) || !pairs.every(isPair))
+  const entries: unknown = Object(row[column])[1];
+  if (!Array.isArray(entries) || !entries.every(isEntry))
     throw new ProtocolError(`the write keys in ${column} are not a map of strings`);
-  return { hasRow: true, keys: new Map(pairs) };
+  return { hasRow: true, keys: new Map(entries) };
 }
 
-function isPair(value: unknown): value is [string, string] {
+type Entry = readonly [string, string];
+
+function isEntry(value: unknown): value is Entry {
   return Array.isArray(value) && typeof value[0] === "string" && typeof value[1] === "string";
+}
+
+function insertEntry(place: KeyPlace, entry: Entry): JsonObject {
+  return mutate(place, [[place.column, "insert", ["map", [entry]]]]);
 }
 
 function mutate(place: KeyPlace, mutations: readonly Json[]): JsonObject {
   return { op: "mutate", table: place.table, where: rowOf(place), mutations };
 }
 
-function rowOf({ isOwnRow }: KeyPlace): Json[] {
-  return isOwnRow ? [["_uuid", "==", ["uuid", KEY_ROW]]] : [];
+function wait({ table }: KeyPlace, where: readonly Json[], until: "==" | "!="): JsonObject {
+  return { op: "wait", table, timeout: 0, where, columns: ["_uuid"], until, rows: [] };
 }
 
-function pair(key: string, value: string): Json {
-  return ["map", [[key, value]]];
+function rowOf({ isOwnRow }: KeyPlace): Json[] {
+  return isOwnRow ? [["_uuid", "==", ["uuid", KEY_ROW]]] : [];
 }

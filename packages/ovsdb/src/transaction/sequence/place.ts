@@ -1,6 +1,7 @@
 /** Where the clients of a database keep their write keys. docs/design/lost-replies.md gives the reasons for each place. */
 import { ValueError } from "../../error/index.ts";
-import type { ColumnSchema, DatabaseSchema, TableSchema } from "../../schema/schema.ts";
+import type { BaseType, ColumnSchema, DatabaseSchema, TableSchema } from "../../schema/schema.ts";
+import { defaultAtom, encodeAtom } from "../../value/atom.ts";
 import type { Json, JsonObject } from "../../wire/json.ts";
 import { onlyRow } from "../references.ts";
 
@@ -12,6 +13,8 @@ export type KeyPlace = WriteKeys & {
   readonly isOwnRow: boolean;
   /** The string columns in a unique index. A row of their own has {@link KEY_ROW_NAME} in each. */
   readonly nameColumns: readonly string[];
+  /** Returns the clauses for a row whose other columns have their default values. */
+  defaults(): Json[];
 };
 
 /** Part of the stored format, like the name. The first digits spell "ovnha" in ASCII. */
@@ -46,15 +49,24 @@ export function checkNamedPlace(named: WriteKeys | undefined, found: KeyPlace | 
 function placeIn(schema: DatabaseSchema, { table: name, column }: WriteKeys): KeyPlace | undefined {
   const table = schema.tables.get(name);
   if (table?.isRoot !== true || !isFreeMap(table.columns.get(column))) return undefined;
-  return { table: name, column, isOwnRow: table.maxRows > 1, nameColumns: nameColumnsOf(table) };
+  const defaults = (): Json[] =>
+    [...table.columns.values()].flatMap((each) => (each.name === column ? [] : [[each.name, "==", defaultOf(each)]]));
+  return { table: name, column, isOwnRow: table.maxRows > 1, nameColumns: nameColumnsOf(table), defaults };
 }
 
 function isFreeMap(column: ColumnSchema | undefined): boolean {
   if (column === undefined || column.ephemeral || !column.mutable) return false;
   const { key, value, min, max } = column.type;
-  const isFreeText = (base: typeof value): boolean =>
+  const isFreeText = (base: BaseType | undefined): boolean =>
     base?.type === "string" && (base.enum ?? base.minLength ?? base.maxLength) === undefined;
   return isFreeText(key) && isFreeText(value) && min === 0 && max === Number.POSITIVE_INFINITY;
+}
+
+/** The default of a column is empty, or one default atom (RFC 7047 §5.2.1). */
+function defaultOf({ type: { key, value, min } }: ColumnSchema): Json {
+  const atom = ({ type }: BaseType): Json => encodeAtom(type, defaultAtom(type));
+  if (value === undefined) return ["set", min === 0 ? [] : [atom(key)]];
+  return ["map", min === 0 ? [] : [[atom(key), atom(value)]]];
 }
 
 function nameColumnsOf({ indexes, columns }: TableSchema): string[] {

@@ -1,7 +1,7 @@
 /** Recognizes write keys in stored rows and transactions. They are the clients' bookkeeping, and never a site's data. */
 import { isJsonObject, type Json, type JsonObject } from "../../wire/json.ts";
 import { KEY_ROW, KEY_ROW_NAME } from "./place.ts";
-import { KEY_PREFIX } from "./sequence.ts";
+import { ENTRY_PREFIX } from "./sequence.ts";
 
 /** Northbound has the key row in this table, and ovn-northd copies the row's name to the same table of Southbound. */
 export const KEY_TABLE: string = "Address_Set";
@@ -32,7 +32,7 @@ export function dataRowsOf(table: string): Json[] {
 /** Whether a column's value, or its difference, is a map of nothing but write keys. */
 export function isKeyMap(value: unknown): boolean {
   const [tag, pairs] = Array.isArray(value) ? value : [];
-  const isKey = (pair: unknown): boolean => Array.isArray(pair) && String(pair[0]).startsWith(KEY_PREFIX);
+  const isKey = (pair: unknown): boolean => Array.isArray(pair) && String(pair[0]).startsWith(ENTRY_PREFIX);
   return tag === "map" && Array.isArray(pairs) && pairs.length > 0 && pairs.every(isKey);
 }
 

@@ -9,11 +9,17 @@
  * client sends the same request again, and the first one can no longer commit after it. A request without other operations
  * that turns 7 into 9 proves that write 8 was not committed, and never will be. Any other value proves nothing.
  *
+ * The first write has no value to require. It requires that the key is missing, and that the map still has its *epoch*: a random
+ * entry that disappears if the map is cleared or replaced. Only with the same epoch does a missing key mean "not committed".
+ *
  * To keep the server busy, write 9 may be sent while write 8 is under way. It requires 8, so it commits only after write 8.
  */
 
-/** Part of the stored format. A key is this prefix and a UUID, and its value is a number and a time. */
-export const KEY_PREFIX: string = "ovnha:writer:";
+/** Part of the stored format, like the two below: all entries of ovnha in the map begin with this. */
+export const ENTRY_PREFIX: string = "ovnha:writer";
+export const EPOCH: string = `${ENTRY_PREFIX}s:epoch`;
+/** A key is this prefix and a UUID, and its value is a number and a time. */
+const KEY_PREFIX = `${ENTRY_PREFIX}:`;
 
 /** Other clients remove a key whose value is older than this. */
 export const IDLE_MS_MAX: number = 3_600_000;
@@ -44,7 +50,8 @@ export type KeyChange = {
   /** Undefined for the first write, which requires that the key is missing. */
   readonly from: string | undefined;
   readonly to: string;
-  readonly hasRow: boolean;
+  /** The map at the last read. */
+  readonly found: FoundKeys["keys"];
   /** The keys and values of dead clients, which the request removes. */
   readonly dead: readonly (readonly [string, string])[];
 };
@@ -58,8 +65,8 @@ export class Sequence {
   #count = 0;
   /** The writes that were sent, and can still commit. Each requires the present value, or that of its `after`. */
   readonly #open = new Set<Write>();
-  #hasRow = false;
-  #clusterId: string | undefined;
+  /** The last read. A relay does not report its cluster, so `clusterId` is the last one that is known. */
+  #found: FoundKeys = { hasRow: false, keys: new Map(), clusterId: undefined };
   #dead: KeyChange["dead"] = [];
   /** A request that requires a missing key may still be on its way, and could commit again if the key were removed. */
   #mustStay = false;
@@ -74,6 +81,15 @@ export class Sequence {
     return this.#value === undefined || this.#mustStay || this.#open.size > 0 ? undefined : this.#key;
   }
 
+  get hasRow(): boolean {
+    return this.#found.hasRow;
+  }
+
+  /** Whether the next write is a first one, and the map has no epoch for it. */
+  get needsEpoch(): boolean {
+    return this.#value === undefined && !this.#found.keys.has(EPOCH);
+  }
+
   newWrite(wallMs: number): Write {
     return { value: this.#newValue(wallMs), wallMs, after: undefined, isInDoubt: false, committed: undefined };
   }
@@ -84,7 +100,7 @@ export class Sequence {
     write.after = undefined;
     write.committed = undefined;
     this.#open.add(write);
-    return { key: this.#key, from: this.#value, to: write.value, hasRow: this.#hasRow, dead: this.#dead };
+    return { key: this.#key, from: this.#value, to: write.value, found: this.#found.keys, dead: this.#dead };
   }
 
   /** Like {@link sending}, for a write that follows one without a reply yet. Returns undefined if any write is in doubt. */
@@ -92,7 +108,7 @@ export class Sequence {
     if (earlier.isInDoubt || this.#open.size > 1 || !this.#open.has(earlier)) return undefined;
     write.after = earlier;
     this.#open.add(write);
-    return { key: this.#key, from: earlier.value, to: write.value, hasRow: true, dead: [] };
+    return { key: this.#key, from: earlier.value, to: write.value, found: this.#found.keys, dead: [] };
   }
 
   /** The request has no reply. The server may have committed it, or may still run it. */
@@ -125,29 +141,39 @@ export class Sequence {
       else this.#settle(each, each === write);
     }
     this.#value = write.value;
-    this.#hasRow = true;
     this.#dead = [];
   }
 
   /** Draws the conclusions from a read. */
-  found({ hasRow, keys, clusterId }: FoundKeys, wallMs: number): void {
-    const value = keys.get(this.#key);
-    const winner = [...this.#open].find((write) => write.value === value);
+  found(found: FoundKeys, wallMs: number): void {
+    const winner = this.#winnerIn(found);
     if (winner !== undefined) this.committed(winner);
-    else if (value !== this.#value || clusterId !== this.#clusterId || this.#mayBeRemoved(hasRow, wallMs))
-      this.#startAgain();
-    this.#hasRow = hasRow;
-    this.#clusterId = clusterId;
-    this.#dead = [...keys]
-      .filter(([key, text]) => key !== this.#key && isDead(key, text, wallMs))
-      .slice(0, REMOVALS_MAX);
+    else if (this.#isLostIn(found) || this.#mayHaveExpired(wallMs)) this.#startAgain();
+    this.#found = { ...found, clusterId: found.clusterId ?? this.#found.clusterId };
+    const dead = [...found.keys].filter(([key, value]) => key !== this.#key && isDead(key, value, wallMs));
+    this.#dead = dead.slice(0, REMOVALS_MAX);
   }
 
-  /** Whether a first write may have created the key, although it is missing now. */
-  #mayBeRemoved(hasRow: boolean, wallMs: number): boolean {
-    if (this.#value !== undefined) return false;
-    // The half leaves room for the clocks of other clients.
-    return (this.#hasRow && !hasRow) || [...this.#open].some((write) => wallMs - write.wallMs > IDLE_MS_MAX / 2);
+  /** Whether {@link found} would leave a write that is in doubt unknown for ever. */
+  wouldLoseOutcome(found: FoundKeys): boolean {
+    const isInDoubt = [...this.#open].some((write) => write.isInDoubt);
+    return isInDoubt && this.#winnerIn(found) === undefined && this.#isLostIn(found);
+  }
+
+  #winnerIn({ keys }: FoundKeys): Write | undefined {
+    return [...this.#open].find(({ value }) => value === keys.get(this.#key));
+  }
+
+  #isLostIn({ keys, clusterId }: FoundKeys): boolean {
+    const known = this.#found;
+    const isOtherCluster = clusterId !== undefined && known.clusterId !== undefined && clusterId !== known.clusterId;
+    const isOtherEpoch = this.#value === undefined && keys.get(EPOCH) !== known.keys.get(EPOCH);
+    return keys.get(this.#key) !== this.#value || isOtherCluster || isOtherEpoch;
+  }
+
+  /** Whether other clients may have removed the key of a first write as dead. The half leaves room for their clocks. */
+  #mayHaveExpired(wallMs: number): boolean {
+    return this.#value === undefined && [...this.#open].some((write) => wallMs - write.wallMs > IDLE_MS_MAX / 2);
   }
 
   /** Somebody else has changed the key, or the cluster was replaced. So the key proves nothing any more. */

@@ -8,7 +8,8 @@ import {
   openSession,
   type TransactOptions,
 } from "../../../src/index.ts";
-import { isKeyRead } from "../../../src/transaction/sequence/operations.ts";
+import { isKeyPreparation } from "../../../src/transaction/sequence/operations.ts";
+import { EPOCH } from "../../../src/transaction/sequence/sequence.ts";
 import type { Json } from "../../../src/wire/json.ts";
 import { LAB, Lab } from "../../support/lab-schema.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
@@ -171,7 +172,7 @@ describe("a request that ends each server that gets it", () => {
     const servers = new MemoryServer(LAB);
     let requests = 0;
     servers.onTransact = (operations) => {
-      if (isKeyRead(operations)) return [{ rows: [] }, {}];
+      if (isKeyPreparation(operations)) return [{ rows: [{ labels: ["map", [[EPOCH, "1"]]] }] }, {}];
       requests++;
       return "hang up";
     };

@@ -1,5 +1,5 @@
 /** Carries the sessions of a server: connections in, replies out, and the time. */
-import { isKeyRead } from "@ovnha/client/internal";
+import { isKeyPreparation } from "@ovnha/client/internal";
 import {
   type AcceptedConnection,
   type Clock,
@@ -120,8 +120,8 @@ export class Clients implements Disposable {
     const bytes = client.connection.messageMemory;
     const params = (message.params ?? []) as readonly Json[];
     const id = "id" in message ? (message.id as Json) : undefined;
-    // The fault is meant for the program's write, and not for the read with which the client prepares it.
-    const fault = method === "transact" && !isKeyRead(params) ? this.fault : undefined;
+    // The fault is meant for the program's write, and not for the requests with which the client prepares it.
+    const fault = method === "transact" && !isKeyPreparation(params) ? this.fault : undefined;
     if (fault !== undefined) {
       this.fault = undefined;
       // Earlier replies are not lost.
