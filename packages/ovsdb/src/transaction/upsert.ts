@@ -48,7 +48,9 @@ export function planUpsert(
   const others = Object.keys(row).filter((column) => !columns.includes(column));
   const fixed = others.filter((column) => schema.columns.get(column)?.mutable === false);
   const changesFor = (existing: Values): Values => {
-    const changed = others.filter((column) => !fixed.includes(column) || !sameValue(existing[column] as Value, row[column]));
+    const changed = others.filter(
+      (column) => !fixed.includes(column) || !sameValue(existing[column] as Value, row[column]),
+    );
     return Object.fromEntries(changed.map((column) => [column, row[column]]));
   };
   return { table, where, row, fixed, changesFor };

@@ -27,7 +27,11 @@ export const Site = defineSchema({
   tables: { ...tables, Global: { isRoot: true, maxRows: 1, columns: { name, external_ids: map } } },
 } as const);
 /** The keys have a row of their own in `Address_Set`. */
-export const North = defineSchema({ name: "OVN_Northbound", version: "1.0.0", tables } as const) as never as typeof Site;
+export const North = defineSchema({
+  name: "OVN_Northbound",
+  version: "1.0.0",
+  tables,
+} as const) as never as typeof Site;
 /** There is no place for the keys. */
 export const Bare = defineSchema({ name: "Bare", version: "1.0.0", tables } as const) as never as typeof Site;
 

@@ -31,7 +31,7 @@ const Site = defineSchema({
 type Fault = "lose request" | "lose reply";
 type Meanwhile = (other: Database<typeof Site>) => Promise<unknown>;
 
-/** `faults` hit the client's writes in turn, and not the reads of its key. `meanwhile` runs before the client reconnects. */
+/** `faults` hit the client's writes in turn, and not the preparation of its key. `meanwhile` runs before the client reconnects. */
 async function stage(faults: readonly Fault[], meanwhile?: Meanwhile) {
   const server = await startServer({ schema: Site, rows: { Host: [{ name: "web", n: 0, tags: ["a"] }] } });
   const other = await openDatabase(Site, { remote: server.remote });
@@ -55,7 +55,7 @@ async function stage(faults: readonly Fault[], meanwhile?: Meanwhile) {
     const send = connection.send.bind(connection);
     connection.send = (message) => {
       const text = JSON.stringify(message);
-      if (/"op":"(insert|update|mutate|delete)"/.test(text) && !text.includes('"abort"')) {
+      if (/"op":"(insert|update|mutate|delete)"/.test(text) && !/"abort"|prepare a write key/.test(text)) {
         writes++;
         const fault = left.shift();
         isBroken = fault !== undefined;
@@ -215,21 +215,40 @@ test("a call can turn the option off", async () => {
   await expect(insert).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN", canAskAgain: true });
 });
 
-test.each([{ retryWrites: true }, { once: true }])("with %j, a lost read of the key is repeated", async (option) => {
+/** Opens a client whose connection ends instead of sending its nth `transact`. The first two prepare the key. */
+async function losing(nth: number) {
   const { server, web } = await stage([]);
   let requests = 0;
   const transport: Dialer = (endpoint, events, sink) => {
     const connection = socketDialer()(endpoint, events, sink);
     const send = connection.send.bind(connection);
     connection.send = (message) => {
-      const isFirst = "method" in message && message.method === "transact" && ++requests === 1;
-      return isFirst ? connection.close() : send(message);
+      const isLost = "method" in message && message.method === "transact" && ++requests === nth;
+      return isLost ? connection.close() : send(message);
     };
     return connection;
   };
-  await using db = await openDatabase(Site, { remote: server.remote, transport, backoff: { minMs: 5, maxMs: 20 } });
-  await db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.add(1)), option);
-  expect([(await web()).n, requests]).toEqual([1, 3]);
+  const db = await openDatabase(Site, { remote: server.remote, transport, backoff: { minMs: 5, maxMs: 20 } });
+  onTestFinished(() => db.close());
+  const increment = (option: object) =>
+    db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.add(1)), option);
+  return { increment, counter: async () => (await web()).n };
+}
+
+test.each([
+  [{ retryWrites: true }, "the read of the keys", 1],
+  [{ once: true }, "the read of the keys", 1],
+  [{ retryWrites: true }, "the start of the epoch", 2],
+])("with %j, %s is repeated if it is lost", async (option, _, nth) => {
+  const { increment, counter } = await losing(nth);
+  await increment(option);
+  expect(await counter()).toBe(1);
+});
+
+test("with once, a lost start of the epoch ends like a lost write that was not committed", async () => {
+  const { increment, counter } = await losing(2);
+  const lost = await increment({ once: true }).catch((error) => error);
+  expect([await lost.resolve(), await counter()]).toEqual([{ committed: false }, 0]);
 });
 
 test("concurrent mutations of one set do not refuse each other", async () => {

@@ -158,24 +158,43 @@ test("the program can insert the single row once, also after the keys have creat
   expect([await counter(), (await other.select("Global")).length]).toEqual([2, 1]);
 });
 
-test.each([{ name: "theirs" }, { external_ids: { theirs: "" } }])("a single row with %j is not replaced", async (row) => {
-  const { open, other } = await stage();
+test("the program can insert the single row although the keys have changed since it has read them", async () => {
+  const { open, other, server } = await stage();
   const db = await open();
   await increment(db);
-  await other.transact((tx) => {
-    const global = tx.where("Global", true);
-    return "name" in row ? global.update(row) : global.mutate((each) => each.external_ids.insert(row.external_ids));
-  });
-  await expect(db.transact((tx) => tx.insert("Global", {}))).rejects.toMatchObject({ code: "CONSTRAINT" });
+  server.breakNext("lose request");
+  await Promise.all([increment(db), db.transact((tx) => tx.insert("Global", { name: "mine" }))]);
+  expect(await other.select("Global")).toMatchObject([{ name: "mine" }]);
 });
 
-test("writes succeed if the single row cannot be created without a reference", async () => {
-  const columns = { ...Site.literal.tables.Global.columns, host: { type: { key: { type: "uuid", refTable: "Host" } } } };
+test.each([{ name: "theirs" }, { external_ids: { theirs: "" } }])(
+  "a single row with %j is not replaced",
+  async (row) => {
+    const { open, other } = await stage();
+    const db = await open();
+    await increment(db);
+    await other.transact((tx) => {
+      const global = tx.where("Global", true);
+      return "name" in row ? global.update(row) : global.mutate((each) => each.external_ids.insert(row.external_ids));
+    });
+    await expect(db.transact((tx) => tx.insert("Global", {}))).rejects.toMatchObject({ code: "CONSTRAINT" });
+  },
+);
+
+test("if the single row needs a reference, writes are plain until the program has inserted it", async () => {
+  const columns = {
+    ...Site.literal.tables.Global.columns,
+    host: { type: { key: { type: "uuid", refTable: "Host" } } },
+  };
   const tables = { ...Site.literal.tables, Global: { ...Site.literal.tables.Global, columns } };
-  const { open, counter } = await stage(defineSchema({ ...Site.literal, tables } as never));
+  const { open, counter, server } = await stage(defineSchema({ ...Site.literal, tables } as never));
   const db = await open();
   await Promise.all([increment(db), increment(db)]);
-  expect(await counter()).toBe(2);
+  const [host] = await db.select("Host");
+  await db.transact((tx) => tx.insert("Global", { host: host?._uuid } as never));
+  server.breakNext("lose reply");
+  await increment(db);
+  expect(await counter()).toBe(3);
 });
 
 describe("without a place for the keys", () => {

@@ -77,6 +77,17 @@ test("a lock is released after the writes that were called before", async () => 
   expect((await other.lock("writer")).held).toBe(true);
 });
 
+test("a release that waits for earlier writes ends the lock for later calls at once", async () => {
+  const db = await (await stage()).open();
+  const lock = await db.lock("writer");
+  const earlier = increment(db, { lock });
+  void lock.release();
+  expect(lock.held).toBe(false);
+  const [later, again] = [increment(db, { lock }), db.lock("writer")];
+  expect(await Promise.all([earlier, later].map(outcomeOf))).toEqual(["committed", "NOT_OWNER"]);
+  expect((await again).held).toBe(true);
+});
+
 test("a write whose time runs out in the queue is never sent", async () => {
   const { open, counter, server } = await stage();
   const clock = new ManualClock();

@@ -95,7 +95,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
       open: async (others) => (await openDatabase(this.name, others)).#host,
     });
     const { clock, transactMs, unavailable, writes } = this.#host;
-    this.#locks = new Locks({ clock, transactMs, driver, unavailable, queuedWrites: () => writes.flushed() });
+    this.#locks = new Locks({ clock, transactMs, driver, unavailable, writes });
     this.#replicas = new Replicas({
       clientName,
       clock: this.#clock,

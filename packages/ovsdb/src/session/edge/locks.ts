@@ -24,6 +24,8 @@ class Holding implements Lock {
   readonly name: string;
   readonly #onRelease: () => Promise<void>;
   readonly #end = new AbortController();
+  /** Set by the first call of `release`. */
+  releasing: Promise<void> | undefined;
 
   constructor(name: string, onRelease: () => Promise<void>) {
     this.name = name;
@@ -31,7 +33,7 @@ class Holding implements Lock {
   }
 
   get held(): boolean {
-    return !this.signal.aborted;
+    return !this.signal.aborted && this.releasing === undefined;
   }
 
   get signal(): AbortSignal {
@@ -43,7 +45,8 @@ class Holding implements Lock {
   }
 
   async release(): Promise<void> {
-    if (this.held) await this.#onRelease();
+    if (this.held) this.releasing = this.#onRelease();
+    await this.releasing;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -64,8 +67,7 @@ export interface LocksHost {
   /** Default limit of `tryLock`. */
   readonly transactMs: number;
   driver(): SessionDriver;
-  /** Returns a promise for the end of the writes that are queued, or undefined if there are none. */
-  queuedWrites(): Promise<void> | undefined;
+  readonly writes: { afterQueued(action: () => void): Promise<void> };
   /** Why no server serves now; undefined if one does. */
   unavailable(): UnavailableError | undefined;
 }
@@ -117,11 +119,15 @@ export class Locks {
     options: WaitOptions,
   ): Promise<Lock | undefined> {
     options.signal?.throwIfAborted();
-    if (this.#closed !== undefined) throw this.#closed;
     if (typeof name !== "string" || !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
       const reason = "is not a lock name; use a letter or _, then letters, digits and _";
       throw new ValueError(undefined, undefined, `${JSON.stringify(name) ?? String(name)} ${reason}`);
     }
+    const late = (timeoutMs: number): OvsdbError =>
+      this.#host.unavailable() ?? new TimeoutError(`the lock "${name}" was not granted within ${timeoutMs} ms`);
+    const releasing = this.#requests.get(name)?.lock.releasing;
+    if (releasing !== undefined) await within(this.#host.clock, releasing, options, late);
+    if (this.#closed !== undefined) throw this.#closed;
     if (this.#requests.has(name)) {
       const reason = "release it first, or share the Lock object";
       throw new ValueError(
@@ -131,23 +137,19 @@ export class Locks {
       );
     }
     const giveBack = (): void => {
-      if (!lock.held) return;
+      if (lock.signal.aborted) return;
       this.#end(name, new NotOwnerError(`the lock "${name}" was released`));
       this.#host.driver().feed({ type: "unlock", name });
     };
-    const lock: Holding = new Holding(name, async () => {
-      const writes = this.#host.queuedWrites();
+    const lock: Holding = new Holding(name, () => {
+      const released = this.#host.writes.afterQueued(giveBack);
       // The wait also ends if the lock is lost.
-      if (writes !== undefined)
-        await within(this.#host.clock, writes, { signal: lock.signal }, () => undefined).catch(() => {});
-      giveBack();
+      return within(this.#host.clock, released, { signal: lock.signal }, () => undefined).catch(() => {});
     });
     const answered = new Promise<boolean>((answer, refuse) => {
       this.#requests.set(name, { lock, isTry, answer, refuse });
     });
     this.#host.driver().feed({ type: "lock", name, steal });
-    const late = (timeoutMs: number): OvsdbError =>
-      this.#host.unavailable() ?? new TimeoutError(`the lock "${name}" was not granted within ${timeoutMs} ms`);
     try {
       if (await within(this.#host.clock, answered, options, late)) return lock;
     } catch (error) {

@@ -1,8 +1,11 @@
 /** Sends writes together with a client's write key. sequence/sequence.ts explains why each commits at most once. */
 import {
+  ConstraintError,
   type OutcomeResolution,
   OutcomeUnknownError,
   type OvsdbError,
+  ReferentialError,
+  TimedOutError,
   TimeoutError,
   TransportError,
   ValueError,
@@ -10,13 +13,13 @@ import {
 import { pause, within } from "../../runtime/edge/wait.ts";
 import { committedBefore, type Decision } from "../decision.ts";
 import { isFirstRun } from "../insert-guard.ts";
-import { insertsSingleRow, removeKey, withKeyChange } from "../sequence/operations.ts";
+import { removeKey, startEpoch, withKeyChange } from "../sequence/operations.ts";
 import type { Write } from "../sequence/sequence.ts";
 import { Call } from "./call.ts";
 import type { TransactHost } from "./host.ts";
 import { type Sent, sendPlain } from "./plain-write.ts";
 import { sendUntilPromotion } from "./promotion.ts";
-import { mustRead, prepareEpoch, readKey } from "./read-keys.ts";
+import { mustRead, readKey } from "./read-keys.ts";
 import { type Request, sendOnce } from "./request.ts";
 import { resolverOf } from "./resolve.ts";
 import type { WriteKey } from "./write-key.ts";
@@ -38,8 +41,6 @@ type Attempt = Decision | { readonly type: "settled" } | { readonly type: "no ke
 /** Sends a write until its outcome is known, or its time is up. */
 export async function sendKeyed(key: WriteKey, call: Call, request: Request): Promise<Sent> {
   const write = key.sequence.newWrite(call.host.clock.wallMs());
-  const place = call.host.keyPlace();
-  if (place !== undefined && insertsSingleRow(place, request.operations)) key.read = undefined;
   let loss: Loss | undefined;
   let brokenConnections = 0;
   const earlier = call.earlier();
@@ -127,17 +128,20 @@ async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Re
       if (refusals > 0 && call.isOver) throw host.unavailable() ?? refusedUntilTimeout();
       if (mustRead(key, host)) await readKey(key, call, place, whileDown);
       if (write.after?.isInDoubt === true) await settle(key, withoutLock(call), write.after);
-      if (write.committed === true || write.committed === "unknown") return { type: "settled" };
-      const refusal = key.sequence.needsEpoch ? await prepareEpoch(key, call, place, whileDown) : undefined;
-      if (refusal !== undefined) return forbid(key, host, refusal);
     } catch (error) {
       key.sequence.failed(write);
       return { type: "failed", error };
     }
-    if (key.sequence.needsEpoch) continue;
+    if (write.committed === true || write.committed === "unknown") return { type: "settled" };
 
-    const operations = withKeyChange(place, key.sequence.sending(write), request.operations);
     const send = call.mode === "retry" && !host.usesLeader() ? sendUntilPromotion : sendOnce;
+    if (key.sequence.needsEpoch) {
+      const operations = startEpoch(place, key.sequence.hasRow, host.clock.randomUuid());
+      const attempt = judgeEpoch(key, host, await send(withoutLock(call), { ...EMPTY, operations }, whileDown));
+      if (attempt !== undefined) return attempt;
+      continue;
+    }
+    const operations = withKeyChange(place, key.sequence.sending(write), request.operations);
     const reply = send(call, { ...request, operations }, whileDown);
     if (request !== EMPTY) lead(key, call, write);
     const attempt = judge(key, host, write, await reply);
@@ -169,9 +173,21 @@ function judge(key: WriteKey, host: TransactHost, write: Write, decision: Decisi
   return isRefused ? undefined : forbid(key, host, error as OvsdbError);
 }
 
+/** Returns undefined if the map has an epoch now. Otherwise the attempt ends like this request, which is a part of it. */
+function judgeEpoch(key: WriteKey, host: TransactHost, decision: Decision): Attempt | undefined {
+  key.read = undefined;
+  if (decision.type === "committed") return undefined;
+  if (decision.type !== "failed") return decision;
+  const { error, failed } = decision;
+  if (error instanceof TimedOutError) return undefined;
+  const isAboutPlace = failed !== undefined || error instanceof ConstraintError || error instanceof ReferentialError;
+  return isAboutPlace ? forbid(key, host, error as OvsdbError) : decision;
+}
+
+/** Only a missing permission lasts. Other causes, such as a row that needs a reference, may be gone by the next write. */
 function forbid(key: WriteKey, host: TransactHost, error: OvsdbError): Attempt {
   const advice = `The server refuses the write key (${error.message}); name another string map with the option writeKeys`;
-  key.forbidden = { on: host.sentOn(), advice };
+  if (error.code === "PERMISSION") key.forbidden = { on: host.sentOn(), advice };
   return { type: "no key", advice };
 }
 

@@ -67,11 +67,12 @@ export class WriteQueue {
     return this.#add({ urgentMs: Number.POSITIVE_INFINITY, canOverlap: false });
   }
 
-  /** Returns a promise for the end of the writes that are now in the queue, or undefined if there are none. */
-  flushed(): Promise<void> | undefined {
-    if (this.#line.size === 0) return undefined;
+  /** Runs `action` after the writes that are now in the queue, and before any later one. Without any, it runs at once. */
+  async afterQueued(action: () => void): Promise<void> {
     const { ready, end } = this.addQuestion();
-    return ready?.then(end);
+    if (ready !== undefined) await ready;
+    action();
+    end();
   }
 
   /** Refuses further writes. Resolves when the others have ended. */

@@ -9,7 +9,7 @@ import { ENTRY_PREFIX, EPOCH, type FoundKeys, type KeyChange } from "./sequence.
 const CREATED = [`${ENTRY_PREFIX}s:row`, "created"] as const;
 /** Ids below those of all other operations. */
 const FIRST_ID = -(2 ** 30);
-const PREPARATION = "ovnha: prepare a write key";
+const PREPARATION = { op: "comment", comment: "ovnha: prepare a write key" } as const;
 
 /**
  * Surrounds a transaction with the change of the key. The condition comes first, because everything else may fail in a second
@@ -20,13 +20,15 @@ export function withKeyChange(
   change: KeyChange,
   operations: readonly LaidOperation[],
 ): LaidOperation[] {
-  let id = FIRST_ID;
-  const lay = (json: JsonObject): LaidOperation => {
-    return { id: id--, role: "sequence", op: json["op"] as string, table: place.table, json, expectation: undefined };
-  };
+  const lay = layerFor(place);
   const before = condition(place, change);
   if (insertsSingleRow(place, operations)) before.push(...deletePlaceholder(place, change.found));
   return [...before.map(lay), ...operations, lay(storeValue(place, change))];
+}
+
+function layerFor({ table }: KeyPlace): (json: JsonObject) => LaidOperation {
+  let id = FIRST_ID;
+  return (json) => ({ id: id--, role: "sequence", op: json["op"] as string, table, json, expectation: undefined });
 }
 
 function condition(place: KeyPlace, { key, from, found }: KeyChange): JsonObject[] {
@@ -51,14 +53,18 @@ function storeValue(place: KeyPlace, { key, to, dead }: KeyChange): JsonObject {
 }
 
 /** Whether the program inserts the one row of the table that has the keys. */
-export function insertsSingleRow(place: KeyPlace, operations: readonly LaidOperation[]): boolean {
+function insertsSingleRow(place: KeyPlace, operations: readonly LaidOperation[]): boolean {
   return !place.isOwnRow && operations.some(({ op, table }) => op === "insert" && table === place.table);
 }
 
 /** Makes room for the program's row, if the present one was created for the keys, and has nothing else. */
-function deletePlaceholder({ table, column, defaults }: KeyPlace, found: KeyChange["found"]): JsonObject[] {
+function deletePlaceholder(place: KeyPlace, found: KeyChange["found"]): JsonObject[] {
+  const { table, column, defaults } = place;
   const isPlaceholder = found.has(CREATED[0]) && found.keys().every((name) => name.startsWith(ENTRY_PREFIX));
-  return isPlaceholder ? [{ op: "delete", table, where: [[column, "==", ["map", [...found]]], ...defaults()] }] : [];
+  if (!isPlaceholder) return [];
+  // If the map has changed since the last read, the `wait` makes the client read it again.
+  const isUnchanged = [column, "==", ["map", [...found]]];
+  return [wait(place, [isUnchanged], "!="), { op: "delete", table, where: defaults() }];
 }
 
 export function removeKey(place: KeyPlace, key: string): JsonObject {
@@ -66,34 +72,36 @@ export function removeKey(place: KeyPlace, key: string): JsonObject {
 }
 
 export function readKeys(place: KeyPlace): JsonObject[] {
-  return [
-    { op: "select", table: place.table, where: rowOf(place), columns: [place.column] },
-    { op: "comment", comment: PREPARATION },
-  ];
+  return [{ op: "select", table: place.table, where: rowOf(place), columns: [place.column] }, PREPARATION];
 }
 
-/** Gives the map an epoch unless it has one, and reads the keys. The `wait` fails if another client has just created the row. */
-export function startEpoch(place: KeyPlace, hasRow: boolean, epoch: string): JsonObject[] {
-  if (hasRow) return [insertEntry(place, [EPOCH, epoch]), ...readKeys(place)];
+/** Gives the map an epoch unless it has one. */
+export function startEpoch(place: KeyPlace, hasRow: boolean, epoch: string): LaidOperation[] {
+  const operations = hasRow ? [insertEntry(place, [EPOCH, epoch])] : createRow(place, epoch);
+  return [...operations, PREPARATION].map(layerFor(place));
+}
+
+/** The `wait` fails if another client has just created the row. */
+function createRow(place: KeyPlace, epoch: string): JsonObject[] {
   const { table, column, isOwnRow, nameColumns } = place;
   const map = { [column]: ["map", [CREATED, [EPOCH, epoch]]] };
   const isMissing = wait(place, rowOf(place), "==");
-  if (!isOwnRow) return [isMissing, { op: "insert", table, row: map }, ...readKeys(place)];
+  if (!isOwnRow) return [isMissing, { op: "insert", table, row: map }];
   const row = { ...Object.fromEntries(nameColumns.map((name) => [name, KEY_ROW_NAME])), ...map };
   // `ovsdb-client restore` leaves a copy of the row under another UUID.
   const marks = [[column, "includes", ["map", [CREATED]]], ...nameColumns.map((name) => [name, "==", KEY_ROW_NAME])];
   const copies = marks.map((clause) => ({ op: "delete", table, where: [clause] }));
-  return [isMissing, ...copies, { op: "insert", table, uuid: KEY_ROW, row }, ...readKeys(place)];
+  return [isMissing, ...copies, { op: "insert", table, uuid: KEY_ROW, row }];
 }
 
 /** Whether these parameters of a `transact` come from {@link readKeys} or {@link startEpoch}. */
 export function isKeyPreparation(params: readonly Json[]): boolean {
-  return Object(params.at(-1)).comment === PREPARATION;
+  return params.some((each) => Object(each).comment === PREPARATION.comment);
 }
 
-/** Interprets the reply to {@link readKeys} or {@link startEpoch}. */
+/** Interprets the reply to {@link readKeys}. */
 export function keysIn({ column }: KeyPlace, reply: Json): Omit<FoundKeys, "clusterId"> {
-  const rows: unknown = Array.isArray(reply) ? Object(reply.at(-2)).rows : undefined;
+  const rows: unknown = Array.isArray(reply) ? Object(reply[0]).rows : undefined;
   if (!Array.isArray(rows)) throw new ProtocolError("the reply to a select of the write keys has no rows");
   const [row] = rows as readonly Json[];
   if (!isJsonObject(row)) return { hasRow: false, keys: new Map() };
