@@ -167,6 +167,19 @@ test("the program can insert the single row although the keys have changed since
   expect(await other.select("Global")).toMatchObject([{ name: "mine" }]);
 });
 
+test("the program can insert the single row while another client keeps writing", async () => {
+  const { open, other } = await stage();
+  const [db, busy] = [await open(), await open()];
+  await increment(busy);
+  let isInserted = false;
+  const writing = (async () => {
+    while (!isInserted) await increment(busy);
+  })();
+  await db.transact((tx) => tx.insert("Global", { name: "mine" })).finally(() => (isInserted = true));
+  await writing;
+  expect(await other.select("Global")).toMatchObject([{ name: "mine" }]);
+});
+
 test.each([{ name: "theirs" }, { external_ids: { theirs: "" } }])(
   "a single row with %j is not replaced",
   async (row) => {

@@ -11,7 +11,7 @@ import type { WriteKey } from "./write-key.ts";
 /** The keys are read again after this time, to notice that the own one was removed, and to find those of dead clients. */
 const READ_EVERY_MS = IDLE_MS_MAX / 6;
 /** A follower or a relay gets this long to catch up, before the client believes that its key is lost. */
-const CATCH_UP_READS = 20;
+const CATCH_UP_READS = 50;
 const CATCH_UP_PAUSE_MS = 100;
 
 type WhileDown = "wait" | "reject" | undefined;

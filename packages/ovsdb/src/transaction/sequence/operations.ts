@@ -22,7 +22,7 @@ export function withKeyChange(
 ): LaidOperation[] {
   const lay = layerFor(place);
   const before = condition(place, change);
-  if (insertsSingleRow(place, operations)) before.push(...deletePlaceholder(place, change.found));
+  if (insertsSingleRow(place, operations)) before.push(...deletePlaceholder(place, change));
   return [...before.map(lay), ...operations, lay(storeValue(place, change))];
 }
 
@@ -58,13 +58,17 @@ function insertsSingleRow(place: KeyPlace, operations: readonly LaidOperation[])
 }
 
 /** Makes room for the program's row, if the present one was created for the keys, and has nothing else. */
-function deletePlaceholder(place: KeyPlace, found: KeyChange["found"]): JsonObject[] {
+function deletePlaceholder(place: KeyPlace, { key, found }: KeyChange): JsonObject[] {
   const { table, column, defaults } = place;
   const isPlaceholder = found.has(CREATED[0]) && found.keys().every((name) => name.startsWith(ENTRY_PREFIX));
   if (!isPlaceholder) return [];
-  // If the map has changed since the last read, the `wait` makes the client read it again.
-  const isUnchanged = [column, "==", ["map", [...found]]];
-  return [wait(place, [isUnchanged], "!="), { op: "delete", table, where: defaults() }];
+  // If the row was replaced or its map has gained an entry since the last read, a `wait` makes the client read it again.
+  return [
+    wait(place, [[column, "includes", ["map", [CREATED]]]], "!="),
+    mutate(place, [[column, "delete", ["set", [...new Set(found.keys()).add(key)]]]]),
+    wait(place, [[column, "==", ["map", []]]], "!="),
+    { op: "delete", table, where: defaults() },
+  ];
 }
 
 export function removeKey(place: KeyPlace, key: string): JsonObject {
