@@ -8,7 +8,8 @@ export function nearestWord(text: string, words: readonly string[]): string | un
   let best: string | undefined;
   let fewest = MISTAKES_MAX + 1;
   for (const word of words) {
-    const mistakes = distance(text.slice(0, 40).toLowerCase(), word.toLowerCase());
+    if (Math.abs(text.length - word.length) > MISTAKES_MAX) continue;
+    const mistakes = distance(text.toLowerCase(), word.toLowerCase());
     if (mistakes >= fewest || mistakes * 2 >= word.length) continue;
     best = word;
     fewest = mistakes;
