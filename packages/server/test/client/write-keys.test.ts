@@ -180,6 +180,18 @@ test("the program can insert the single row while another client keeps writing",
   expect(await other.select("Global")).toMatchObject([{ name: "mine" }]);
 });
 
+test("the program can insert the single row after another client's entry has left it", async () => {
+  const { open, other } = await stage();
+  const db = await open();
+  const insert = () => db.transact((tx) => tx.insert("Global", { name: "mine" }));
+  await increment(db);
+  await other.transact((tx) => tx.where("Global", true).mutate((row) => row.external_ids.insert({ theirs: "" })));
+  await expect(insert()).rejects.toMatchObject({ code: "CONSTRAINT" });
+  await other.transact((tx) => tx.where("Global", true).mutate((row) => row.external_ids.delete(["theirs"])));
+  await insert();
+  expect(await other.select("Global")).toMatchObject([{ name: "mine" }]);
+});
+
 test.each([{ name: "theirs" }, { external_ids: { theirs: "" } }])(
   "a single row with %j is not replaced",
   async (row) => {

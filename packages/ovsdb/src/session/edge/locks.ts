@@ -126,7 +126,10 @@ export class Locks {
     const late = (timeoutMs: number): OvsdbError =>
       this.#host.unavailable() ?? new TimeoutError(`the lock "${name}" was not granted within ${timeoutMs} ms`);
     const releasing = this.#requests.get(name)?.lock.releasing;
+    const startMs = this.#host.clock.nowMs();
     if (releasing !== undefined) await within(this.#host.clock, releasing, options, late);
+    const spentMs = releasing === undefined ? 0 : Math.floor(this.#host.clock.nowMs() - startMs);
+    const timeoutMs = options.timeoutMs && Math.max(1, options.timeoutMs - spentMs);
     if (this.#closed !== undefined) throw this.#closed;
     if (this.#requests.has(name)) {
       const reason = "release it first, or share the Lock object";
@@ -151,7 +154,7 @@ export class Locks {
     });
     this.#host.driver().feed({ type: "lock", name, steal });
     try {
-      if (await within(this.#host.clock, answered, options, late)) return lock;
+      if (await within(this.#host.clock, answered, { signal: options.signal, timeoutMs }, late)) return lock;
     } catch (error) {
       giveBack();
       throw error;

@@ -13,7 +13,7 @@ import {
 import { pause, within } from "../../runtime/edge/wait.ts";
 import { committedBefore, type Decision } from "../decision.ts";
 import { isFirstRun } from "../insert-guard.ts";
-import { removeKey, startEpoch, withKeyChange } from "../sequence/operations.ts";
+import { insertsSingleRow, removeKey, startEpoch, withKeyChange } from "../sequence/operations.ts";
 import type { Write } from "../sequence/sequence.ts";
 import { Call } from "./call.ts";
 import type { TransactHost } from "./host.ts";
@@ -41,6 +41,9 @@ type Attempt = Decision | { readonly type: "settled" } | { readonly type: "no ke
 /** Sends a write until its outcome is known, or its time is up. */
 export async function sendKeyed(key: WriteKey, call: Call, request: Request): Promise<Sent> {
   const write = key.sequence.newWrite(call.host.clock.wallMs());
+  const place = call.host.keyPlace();
+  // Only a new read shows whether the present row may be replaced.
+  if (place !== undefined && insertsSingleRow(place, request.operations)) key.read = undefined;
   let loss: Loss | undefined;
   let brokenConnections = 0;
   const earlier = call.earlier();

@@ -1,4 +1,5 @@
 /** Reads the keys before a write, when the client cannot be sure of its own. */
+import { TimeoutError } from "../../error/index.ts";
 import { pause } from "../../runtime/edge/wait.ts";
 import type { SentOn } from "../../session/edge/calls.ts";
 import { keysIn, readKeys } from "../sequence/operations.ts";
@@ -31,6 +32,7 @@ export async function readKey(key: WriteKey, call: Call, place: KeyPlace, whileD
       key.read = { on, wallMs };
       return;
     }
+    if (call.isOver) throw new TimeoutError("transact: the server did not show this client's write key in time");
     await pause(host.clock, CATCH_UP_PAUSE_MS, call.options.signal);
   }
 }

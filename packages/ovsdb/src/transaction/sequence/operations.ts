@@ -53,7 +53,7 @@ function storeValue(place: KeyPlace, { key, to, dead }: KeyChange): JsonObject {
 }
 
 /** Whether the program inserts the one row of the table that has the keys. */
-function insertsSingleRow(place: KeyPlace, operations: readonly LaidOperation[]): boolean {
+export function insertsSingleRow(place: KeyPlace, operations: readonly LaidOperation[]): boolean {
   return !place.isOwnRow && operations.some(({ op, table }) => op === "insert" && table === place.table);
 }
 
