@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { canNetns, rawCall, runCommand, waitFor } from "../src/index.ts";
 import { type NetnsCluster, startNetnsCluster } from "../src/netns.ts";
 import { removeStale } from "../src/networks.ts";
@@ -12,6 +12,13 @@ describe.skipIf(!canNetns())("a cluster in network namespaces", () => {
     cluster = await startNetnsCluster({ schema: NOTES, clients: "tcp", electionTimerMs: 500 });
   });
   afterAll(() => cluster?.[Symbol.asyncDispose]());
+  // A timeout alone does not say why a member has stayed away.
+  beforeEach(({ onTestFailed }) =>
+    onTestFailed(() => {
+      for (const member of cluster.members)
+        console.error(`${member.unix} ${member.isRunning ? "runs" : "has exited"}:\n${member.log().slice(-3_000)}`);
+    }),
+  );
 
   test("is reached over TCP from here", async () => {
     expect(cluster.remote.split(",")).toHaveLength(3);
