@@ -15,7 +15,8 @@ export const STORIES: Readonly<Record<string, RegExp>> = {
   exporter:
     /fault_tolerance\{database="OVN_Northbound"\} 1[\s\S]*killing[\s\S]*fault_tolerance\{database="OVN_Northbound"\} 0[\s\S]*my_tool_up 1/,
   "emergency-runbook": /# Runbook for OVN_Northbound: critical[\s\S]*start member1[\s\S]*cluster\/kick/,
-  backup: /OVN_Northbound: 1000 rows.*\n {2}verification: passed\n.*test: (passed|skipped)[\s\S]*keep 1 and remove 0/,
+  // The lab has added 1,000 switches with retryWrites, whose keys have a row too.
+  backup: /OVN_Northbound: 1001 rows.*\n {2}verification: passed\n.*test: (passed|skipped)[\s\S]*keep 1 and remove 0/,
   "restore-cluster": /lost their disks[\s\S]*\[\d+\/\d+\] [\s\S]*100 of 100 switches/,
   recover: /rebuild .* file on member\d\n100 of 100 switches/,
   keeper: /idle: [\s\S]*acting: .*replace member2\ndone: [\s\S]*100 of 100 switches/,
