@@ -1,7 +1,7 @@
 /** The write keys must not make ovn-northd recompute. `OVNHA_LAB_OVS` selects another version of OVN. */
 import { realOvs } from "@ovnha/testkit";
 import { describe, expect, test } from "vitest";
-import { type NorthboundDatabase, openNorthbound, openSouthbound } from "../../src/index.ts";
+import { type NorthboundDatabase, openNorthbound } from "../../src/index.ts";
 import { startOvn } from "../support/ovn.ts";
 
 const CLIENTS = 20;
@@ -23,28 +23,21 @@ async function start() {
   const stack = new AsyncDisposableStack();
   const ovn = stack.use(await startOvn());
   const { nb, remote } = ovn;
-  const sb = stack.use(await openSouthbound({ remote }));
-  const south = stack.use(await sb.replicate({ Address_Set: true }));
   await nb.transact((tx) => {
     tx.insert("Logical_Switch", { name: "web" });
-    for (const name of ["barrier", "pods"]) tx.insert("Address_Set", { name });
+    tx.insert("Address_Set", { name: "pods" });
   });
   await ovn.nbctl("--wait=sb", "sync");
-  let barriers = 0;
 
   /**
-   * Waits until ovn-northd has processed all earlier changes, and then the results of its own writes. `nb_cfg` cannot show that,
-   * because changing it makes OVN 23.03 recompute.
+   * Waits until ovn-northd has processed all earlier changes, and then the results of its own writes. It must not write for that:
+   * OVN 23.03 recomputes if any change arrives while it awaits the reply to its own transaction. Both programs serve all their
+   * sockets in each run of their main loop, so the second answer proves that a whole run has followed the first question.
    */
   async function settle(): Promise<void> {
     for (let round = 0; round < 3; round++) {
-      const address = `10.1.${++barriers >> 8}.${barriers % 256}`;
-      await nb.transact((tx) => void tx.where("Address_Set", { name: "barrier" }).update({ addresses: [address] }));
-      await south.until(() => [...south.Address_Set].some(({ addresses }) => addresses.has(address)));
-      // OVN 23.03 also recomputes if a change arrives while it awaits the reply to its own transaction.
-      await sb.select("SB_Global");
-      await ovn.northdCtl("status");
-      await ovn.northdCtl("status");
+      for (let answers = 0; answers < 2; answers++) await nb.select("NB_Global");
+      for (let answers = 0; answers < 2; answers++) await ovn.northdCtl("status");
     }
   }
 
