@@ -132,10 +132,38 @@ test("close gives up after its limit, and each write reports what is known", asy
   const db = await open({ clock, transport: server.transport, probeMs: 0 });
   await increment(db);
   server.pause();
-  const outcomes = Promise.all([increment(db), increment(db), increment(db)].map(outcomeOf));
+  const outcomes = Promise.all(Array.from({ length: 18 }, () => outcomeOf(increment(db))));
   await clock.until(db.close());
-  // The second request follows the first without waiting for its reply.
-  expect(await outcomes).toEqual(["OUTCOME_UNKNOWN", "OUTCOME_UNKNOWN", "CLOSED"]);
+  // Up to 16 requests are sent without waiting for a reply.
+  expect(await outcomes).toEqual([...Array(16).fill("OUTCOME_UNKNOWN"), "CLOSED", "CLOSED"]);
+});
+
+test("a long backlog keeps its order through failures and a lost message", async () => {
+  const { open, other, server } = await stage();
+  const db = await open();
+  const where = { name: "web" };
+  // The counter is a checksum of the committed writes, in their order.
+  const next = (sum: number, index: number) => (sum * 31 + index) % 1_000_003;
+  const write = (index: number, fails: boolean) =>
+    db.transact((tx) => {
+      tx.where("Host", where).mutate((row) => row.n.multiply(31).n.add(index).n.modulo(1_000_003));
+      if (fails) tx.where("Host", { name: "none" }).delete().expect({ min: 1 });
+    });
+  const rarely = fc.nat(15).map((number) => number === 0);
+  const calls = fc.array(rarely, { minLength: 17, maxLength: 60, size: "max" });
+  await fc.assert(
+    fc.property(calls, fc.nat(15), fc.constantFrom("lose request", "lose reply"), async (failing, position, fault) => {
+      await db.transact((tx) => tx.where("Host", where).update({ n: 0 }));
+      const outcomes = failing.map((fails, index) => outcomeOf(write(index, fails)));
+      await outcomes[position];
+      server.breakNext(fault);
+      const last = outcomeOf(write(failing.length, false));
+      expect(await Promise.all(outcomes)).toEqual(failing.map((fails) => (fails ? "EXPECTATION" : "committed")));
+      expect(await last).toBe("committed");
+      const committed = [...failing, false].flatMap((fails, index) => (fails ? [] : index));
+      expect(await other.select("Host", { where })).toMatchObject([{ n: committed.reduce(next, 0) }]);
+    }),
+  );
 });
 
 test.each([true, false])("with retryWrites %s, an edit that writes nothing is verified", async (retryWrites) => {

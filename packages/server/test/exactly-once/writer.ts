@@ -18,6 +18,8 @@ export type Call = Omit<Write, "result"> & {
 /** Far longer than any fault, so every call can reach a majority in time. */
 const TIMEOUT_MS = 120_000;
 const CALLS_AT_ONCE_MAX = 5;
+/** Now and then, a client starts more calls than it sends in one chain. It leaves out the kinds that end a chain. */
+const BURST = { everyRounds: 8, calls: 24, without: /edit|upsert/ };
 const GAP_MS_MAX = 500;
 
 export class Writer implements AsyncDisposable {
@@ -62,17 +64,18 @@ export class Writer implements AsyncDisposable {
     while (!stop.aborted) {
       // A client loses the lock with its connection, and when another client of the same server starts its calls.
       await using lock = await this.#db.steal("fence", { timeoutMs: TIMEOUT_MS });
-      const count = random.between(1, CALLS_AT_ONCE_MAX);
-      await Promise.all(Array.from({ length: count }, () => this.#call(lock)));
+      const isBurst = random.between(1, BURST.everyRounds) === 1;
+      const count = isBurst ? BURST.calls : random.between(1, CALLS_AT_ONCE_MAX);
+      const kinds = Object.entries(WRITES).filter(([kind]) => !isBurst || !BURST.without.test(kind));
+      await Promise.all(Array.from({ length: count }, () => this.#call(lock, random.pick(kinds))));
       this.rounds++;
       await pause(clock, random.between(0, GAP_MS_MAX));
     }
     this.link.isLossy = false;
   }
 
-  async #call(lock: Lock): Promise<void> {
+  async #call(lock: Lock, [kind, start]: [string, (typeof WRITES)[string]]): Promise<void> {
     const { random } = this.#stage;
-    const [kind, start] = random.pick(Object.entries(WRITES));
     const number = ++this.#started;
     const comment = `${this.#name}-${number}`;
     const write = start({ db: this.#db, replica: this.#replica, lock, random, options: { comment } });

@@ -1,6 +1,7 @@
 /** One call of `transact`, `edit` or `upsert`, across all its requests. */
 import { TimeoutError } from "../../error/index.ts";
 import { within } from "../../runtime/edge/wait.ts";
+import type { Write } from "../sequence/sequence.ts";
 import type { OnSent, TransactHost, TransactOptions } from "./host.ts";
 import type { Ticket } from "./write-queue.ts";
 
@@ -65,9 +66,15 @@ export class Call {
     return this.#ticket?.earlier();
   }
 
-  /** Lets the next write send its request behind this one's. */
-  inviteNext(): void {
-    this.#ticket?.invite();
+  /** The write that has invited this one to follow it. */
+  get ahead(): Write | undefined {
+    return this.#ticket?.ahead();
+  }
+
+  /** Lets the next write send its request behind this one's, until this one has its reply. */
+  inviteNext(write: Write, reply: Promise<unknown>): void {
+    this.#ticket?.invite(write);
+    void reply.then(() => this.#ticket?.invite(undefined));
   }
 
   /** Lets later writes overtake this one. */

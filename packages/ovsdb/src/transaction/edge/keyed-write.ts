@@ -80,8 +80,8 @@ export async function dropKey(key: WriteKey, host: TransactHost, timeoutMs: numb
 }
 
 /**
- * Sends a write behind the one that awaits its reply, so that the server need not wait for this client between them. Only a
- * leader holds the second request back until it has applied the first.
+ * Sends a write behind those that await their replies, so that the server need not wait for this client between them. Only a
+ * leader holds a request back until it has applied the previous one.
  */
 async function attemptBehind(
   key: WriteKey,
@@ -92,28 +92,38 @@ async function attemptBehind(
 ): Promise<Attempt> {
   const { host, options } = call;
   const place = host.keyPlace();
-  const ahead = host.usesLeader() && !mustRead(key, host) ? key.inFlight : undefined;
+  const ahead = host.usesLeader() && !mustRead(key, host) ? call.ahead : undefined;
   const change = ahead && key.sequence.sendingAfter(write, ahead);
   const operations = place && change && withKeyChange(place, change, request.operations);
   const reply = operations && sendOnce(call, { ...request, operations }, options.whileDown);
-  const late = await call.waitFor(earlier, "writes").catch((error): Attempt => ({ type: "failed", error }));
-  if (reply === undefined) return late ?? attemptWrite(key, call, write, request);
-
-  if (late === undefined && write.committed === undefined && write.after === undefined) lead(key, call, write);
+  if (reply !== undefined) void extendChain(key, call, write, reply, earlier);
   const decision = await reply;
-  // The write ahead has failed, so the condition of this request can never hold.
-  const isVoid = write.committed === false && decision.type !== "committed";
-  const attempt = isVoid ? undefined : judge(key, host, write, decision);
+  // A commit proves that the writes ahead were committed too. Any other reply can be judged only after theirs.
+  if (decision?.type === "committed") {
+    key.sequence.committed(write);
+    return decision;
+  }
+  const late = await call.waitFor(earlier, "writes").catch((error): Attempt => ({ type: "failed", error }));
+  if (decision === undefined) return late ?? attemptWrite(key, call, write, request);
+
+  // If a write ahead has failed, the condition of this request can never hold.
+  const attempt = write.committed === false ? undefined : judge(key, host, write, decision);
   if (attempt !== undefined) return attempt;
   if (late === undefined) return attemptWrite(key, call, write, request);
   key.sequence.failed(write);
   return late;
 }
 
-/** Lets the next write follow this one. */
-function lead(key: WriteKey, call: Call, write: Write): void {
-  key.inFlight = write;
-  call.inviteNext();
+/** The last write of a full chain invites the next one when those ahead have ended, unless it has its own reply by then. */
+async function extendChain(
+  key: WriteKey,
+  call: Call,
+  write: Write,
+  reply: Promise<Decision>,
+  earlier: Promise<void>,
+): Promise<void> {
+  const decision = key.sequence.hasRoom ? undefined : await Promise.race([reply, earlier]);
+  if (decision === undefined) call.inviteNext(write, reply);
 }
 
 /** Sends a write until the server has accepted its condition, or until its reply is lost. */
@@ -146,7 +156,7 @@ async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Re
     }
     const operations = withKeyChange(place, key.sequence.sending(write), request.operations);
     const reply = send(call, { ...request, operations }, whileDown);
-    if (request !== EMPTY) lead(key, call, write);
+    if (request !== EMPTY) call.inviteNext(write, reply);
     const attempt = judge(key, host, write, await reply);
     if (attempt !== undefined) return attempt;
   }
@@ -155,7 +165,6 @@ async function attemptWrite(key: WriteKey, call: Call, write: Write, request: Re
 /** Tells the sequence what became of one request. Returns undefined if the server has refused the key's condition. */
 function judge(key: WriteKey, host: TransactHost, write: Write, decision: Decision): Attempt | undefined {
   const { sequence } = key;
-  if (key.inFlight === write) key.inFlight = undefined;
   if (decision.type === "committed") {
     sequence.committed(write);
     return decision;

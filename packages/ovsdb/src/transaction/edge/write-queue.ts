@@ -1,5 +1,6 @@
 /** Keeps the writes of one client in the order of their calls, and knows when all of them have ended. */
 import { type ClosedError, LimitError } from "../../error/index.ts";
+import type { Write } from "../sequence/sequence.ts";
 
 /** The place of one write in the queue. */
 export type Ticket = {
@@ -7,8 +8,10 @@ export type Ticket = {
   readonly ready: Promise<void> | undefined;
   /** Returns a promise for the end of the earlier writes, or undefined if they have ended. */
   earlier(): Promise<void> | undefined;
-  /** Lets the next write start while this one runs, if that one can overlap. */
-  invite(): void;
+  /** Lets the next write start behind this one, if it can overlap. Undefined withdraws the invitation. */
+  invite(write: Write | undefined): void;
+  /** Returns the write whose invitation has started this one. */
+  ahead(): Write | undefined;
   /** Stops holding up the later writes. */
   pass(): void;
   /** Call it when the write has ended, also if it has never started. */
@@ -22,7 +25,13 @@ export type Waiting = {
   readonly canOverlap: boolean;
 };
 
-type Entry = Waiting & { isInviting: boolean; start: () => void; becomeFirst: () => void };
+type Entry = Waiting & {
+  invitation?: Write | undefined;
+  ahead?: Write | undefined;
+  /** It is undefined once the write has started. */
+  start?: (() => void) | undefined;
+  becomeFirst?: (() => void) | undefined;
+};
 
 export class WriteQueue {
   readonly #max: number;
@@ -83,11 +92,11 @@ export class WriteQueue {
   }
 
   #add({ urgentMs, canOverlap }: Waiting): Ticket {
-    const entry: Entry = { urgentMs, canOverlap, isInviting: false, start: nothing, becomeFirst: nothing };
+    const entry: Entry = { urgentMs, canOverlap };
     const ready = this.#line.size === 0 ? undefined : new Promise<void>((resolve) => (entry.start = resolve));
     this.#line.add(entry);
     this.#unfinished++;
-    if (this.#line.size === 2) this.#advance();
+    if (ready !== undefined) this.#advance();
     const pass = (): void => {
       if (this.#line.delete(entry)) this.#advance();
     };
@@ -99,10 +108,11 @@ export class WriteQueue {
           ? undefined
           : new Promise((resolve) => (entry.becomeFirst = resolve));
       },
-      invite: () => {
-        entry.isInviting = true;
-        this.#advance();
+      invite: (write) => {
+        entry.invitation = write;
+        if (write !== undefined) this.#advance();
       },
+      ahead: () => entry.ahead,
       pass,
       end: () => {
         pass();
@@ -112,11 +122,19 @@ export class WriteQueue {
   }
 
   #advance(): void {
-    const [first, second] = this.#line;
-    first?.start();
-    first?.becomeFirst();
-    if (first?.isInviting === true && second?.canOverlap === true) second.start();
+    let previous: Entry | undefined;
+    for (const entry of this.#line) {
+      if (previous === undefined) {
+        entry.becomeFirst?.();
+        entry.becomeFirst = undefined;
+      }
+      if (entry.start !== undefined) {
+        if (previous !== undefined && (previous.invitation === undefined || !entry.canOverlap)) return;
+        entry.ahead = previous?.invitation;
+        entry.start();
+        entry.start = undefined;
+      }
+      previous = entry;
+    }
   }
 }
-
-function nothing(): void {}

@@ -13,12 +13,13 @@
  * entry that disappears if the map is cleared or replaced. Only with the same epoch does a missing key mean "not committed".
  *
  * To keep the server busy, write 9 may be sent while write 8 is under way. It requires 8, so it commits only after write 8.
+ * Several writes can form such a *chain*.
  */
 
 /** Part of the stored format, like the two below: all entries of ovnha in the map begin with this. */
 export const ENTRY_PREFIX: string = "ovnha:writer";
 export const EPOCH: string = `${ENTRY_PREFIX}s:epoch`;
-/** A key is this prefix and a UUID, and its value is a number and a time. */
+/** A key is this prefix and a random ID. Its value is a number, and the time in seconds since 1970. */
 const KEY_PREFIX = `${ENTRY_PREFIX}:`;
 
 /** Other clients remove a key whose value is older than this. */
@@ -57,13 +58,15 @@ export type KeyChange = {
 };
 
 const REMOVALS_MAX = 1_000;
+/** Requests are cheaper in bursts, but an outage leaves every write of a chain in doubt. */
+const CHAIN_MAX = 16;
 
 export class Sequence {
   readonly #newId: () => string;
   #key: string;
   #value: string | undefined;
   #count = 0;
-  /** The writes that were sent, and can still commit. Each requires the present value, or that of its `after`. */
+  /** The writes that were sent, and can still commit. Each requires the present value, or that of its `after`, which precedes it. */
   readonly #open = new Set<Write>();
   /** The last read. A relay does not report its cluster, so `clusterId` is the last one that is known. */
   #found: FoundKeys = { hasRow: false, keys: new Map(), clusterId: undefined };
@@ -79,6 +82,11 @@ export class Sequence {
   /** The key, if it exists and the client may remove it. */
   get removableKey(): string | undefined {
     return this.#value === undefined || this.#mustStay || this.#open.size > 0 ? undefined : this.#key;
+  }
+
+  /** Whether another write should join the chain now. If not, the next chain starts at the last write of this one. */
+  get hasRoom(): boolean {
+    return this.#open.size < CHAIN_MAX;
   }
 
   get hasRow(): boolean {
@@ -105,7 +113,9 @@ export class Sequence {
 
   /** Like {@link sending}, for a write that follows one without a reply yet. Returns undefined if any write is in doubt. */
   sendingAfter(write: Write, earlier: Write): KeyChange | undefined {
-    if (earlier.isInDoubt || this.#open.size > 1 || !this.#open.has(earlier)) return undefined;
+    let ahead = 0;
+    for (let each: Write | undefined = earlier; each !== undefined && !each.isInDoubt; each = each.after) ahead++;
+    if (!this.#open.has(earlier) || ahead !== this.#open.size) return undefined;
     write.after = earlier;
     this.#open.add(write);
     return { key: this.#key, from: earlier.value, to: write.value, found: this.#found.keys, dead: [] };
@@ -130,7 +140,7 @@ export class Sequence {
   /** The request has failed, or was not sent. That says nothing about earlier requests of the write. */
   failed(write: Write): void {
     if (write.isInDoubt) return;
-    for (const each of this.#open) if (each === write || each.after === write) this.#settle(each, false);
+    for (const each of this.#open) if (each === write || each.after?.committed === false) this.#settle(each, false);
   }
 
   committed(write: Write): void {
@@ -138,7 +148,7 @@ export class Sequence {
     if (write.after !== undefined) this.committed(write.after);
     for (const each of this.#open) {
       if (each.after === write) each.after = undefined;
-      else this.#settle(each, each === write);
+      else if (each.after === undefined || each.after.committed === false) this.#settle(each, each === write);
     }
     this.#value = write.value;
     this.#dead = [];
@@ -193,10 +203,10 @@ export class Sequence {
   }
 
   #newValue(wallMs: number): string {
-    return `${++this.#count} ${new Date(wallMs).toISOString()}`;
+    return `${++this.#count} ${Math.floor(wallMs / 1_000)}`;
   }
 }
 
 function isDead(key: string, value: string, wallMs: number): boolean {
-  return key.startsWith(KEY_PREFIX) && wallMs - Date.parse(value.slice(value.indexOf(" ") + 1)) > IDLE_MS_MAX;
+  return key.startsWith(KEY_PREFIX) && wallMs - 1_000 * Number(value.split(" ")[1]) > IDLE_MS_MAX;
 }
