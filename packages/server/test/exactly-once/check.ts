@@ -19,7 +19,12 @@ export type Report = {
 };
 type Counts = Readonly<Record<string, number>>;
 
-export type Size = { readonly faults: number; readonly callsPerFault: number };
+export type Size = {
+  readonly faults: number;
+  readonly callsPerFault: number;
+  /** With bursts, the embedded members would compact their logs before the entries are collected. */
+  readonly hasBursts: boolean;
+};
 
 const SERVERS = ["leader", "leader", "leader", "any", "any", "any"] as const;
 const POLL_MS = 50;
@@ -40,7 +45,7 @@ export async function check(stage: Stage, size: Size): Promise<Report> {
   const stop = new AbortController();
   const [faults] = await Promise.all([
     causeFaults(stage, size, writers, log, stop.signal).finally(() => stop.abort()),
-    ...writers.map((writer) => writer.run(stop.signal).finally(() => stop.abort())),
+    ...writers.map((writer) => writer.run(stop.signal, size.hasBursts).finally(() => stop.abort())),
   ]);
 
   // A request that is still on its way must get its chance to commit.

@@ -25,7 +25,7 @@ class SeededClock extends ManualClock {
 test(`writes commit exactly once and in order, through every kind of fault (seed ${SEED})`, async () => {
   const clock = new SeededClock();
   await using cluster = await startCluster({ schema: Northbound, listen: false, clock });
-  const size = { faults: Object.keys(FAULTS).length, callsPerFault: 30 };
+  const size = { faults: Object.keys(FAULTS).length, callsPerFault: 30, hasBursts: false };
   const { violations, outcomes } = await clock.until(
     check({ cluster, clock, random: clock.random, delayMs: 10 }, size),
   );

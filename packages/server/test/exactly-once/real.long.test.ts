@@ -42,7 +42,8 @@ test.skipIf(ovsVersion() === undefined)(
     await untilNorthdIsCurrent();
 
     const stage = { cluster, clock: systemClock, random: new Random(SEED), delayMs: 0 };
-    const { violations, faults, outcomes } = await check(stage, { faults: FAULT_COUNT, callsPerFault: 60 });
+    const size = { faults: FAULT_COUNT, callsPerFault: 60, hasBursts: true };
+    const { violations, faults, outcomes } = await check(stage, size);
     console.log({ faults, outcomes });
     expect(violations).toEqual({});
     for (const kind of Object.keys(WRITES)) expect(outcomes[kind]?.["ok"], kind).toBeGreaterThan(0);

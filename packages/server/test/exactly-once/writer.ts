@@ -58,13 +58,13 @@ export class Writer implements AsyncDisposable {
     this.#replica = replica;
   }
 
-  async run(stop: AbortSignal): Promise<void> {
+  async run(stop: AbortSignal, hasBursts: boolean): Promise<void> {
     const { clock, random } = this.#stage;
     this.link.isLossy = true;
     while (!stop.aborted) {
       // A client loses the lock with its connection, and when another client of the same server starts its calls.
       await using lock = await this.#db.steal("fence", { timeoutMs: TIMEOUT_MS });
-      const isBurst = random.between(1, BURST.everyRounds) === 1;
+      const isBurst = hasBursts && random.between(1, BURST.everyRounds) === 1;
       const count = isBurst ? BURST.calls : random.between(1, CALLS_AT_ONCE_MAX);
       const kinds = Object.entries(WRITES).filter(([kind]) => !isBurst || !BURST.without.test(kind));
       await Promise.all(Array.from({ length: count }, () => this.#call(lock, random.pick(kinds))));
