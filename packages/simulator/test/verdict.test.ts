@@ -1,7 +1,7 @@
 /** A verdict says no more than the run has shown. */
 import { expect, test } from "vitest";
 import { outageCauses } from "../src/run/cause.ts";
-import { findScenario, parseScenario, simulate, timeline } from "../src/index.ts";
+import { findScenario, parseScenario, simulate, sweep, timeline } from "../src/index.ts";
 
 const runOf = (text: string): ReturnType<typeof simulate> => simulate(parseScenario(`version: 1\nname: v\n${text}`));
 
@@ -26,6 +26,20 @@ test("without a writer, a lost quorum is not judged, and no writes are drawn", (
   const run = runOf(`clients: []\n${schedule}\nrun: { for: 2m }`);
   expect(run.verdict).toMatchObject({ isJudged: false, text: expect.stringContaining("no writes") });
   expect(timeline(run)).toContain("writes none");
+});
+
+test("without a writer, nothing can expect or count runs without an outage", async () => {
+  expect(() => runOf("clients: []\nexpect: { verdict: safe }")).toThrow("add a writer");
+  await expect(sweep(parseScenario("version: 1\nname: v\nclients: []"))).rejects.toThrow("add a writer");
+});
+
+test.each([
+  ["restart: m3, down: 1s, wipe: all, boot: join", "isolate: m2", "restore the network links of m2"],
+  ["stop: m3", "cut: [m1, m2]", "start m3, and restore the network link m1–m2"],
+  ["pause: m3", "mute: m2", "resume m3, and restart m2"],
+])("the recovery names what prevents an election: %s, then %s", (first, second, recovery) => {
+  const { verdict } = runOf(`schedule: [{ at: 1s, ${first} }, { at: 15s, ${second} }]\nrun: { for: 40s }`);
+  expect(verdict).toMatchObject({ word: "outage", recovery });
 });
 
 test("verbs agree with the number of members", () => {

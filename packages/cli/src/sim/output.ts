@@ -63,6 +63,7 @@ export function printRun(
   const elected = `${run.leaderChanges} won in ${count(run.elections, "attempt")}`;
   say(`  elections  ${elected}; leader at the end: ${run.leader ?? "none"}`);
   say(`  recovery   ${bold(run.verdict.recovery)}`);
+  say(`  trace hash ${run.traceHash}`);
   if (run.verdict.guessesJoin === true)
     say(
       "  note       joins were instant in this simulation. If a real join is still in progress at the next restart, the quorum can be lost permanently.",

@@ -210,7 +210,7 @@ function textOf(group: Group, view: View & Pick<Cause, "leader">): string {
   if (leader !== undefined)
     return `${leader} is the leader: ${votes}${missing.length === 0 ? "" : `; ${listed(missing)}`}`;
   const own = voters.filter(({ member }) => member === lastLeader);
-  const [lost] = own.some(({ state }) => state === "reachable") ? [] : reasonsOf({ ...view, voters: own.slice(-1) });
+  const lost = whyLost(view, own);
   const stale = leads.has(lastLeader) ? states.get(lastLeader) : undefined;
   if (lost === undefined && stale?.process === "running") {
     const its = viewOf(group, stale);
@@ -223,6 +223,15 @@ function textOf(group: Group, view: View & Pick<Cause, "leader">): string {
     return `${votes}, but OVS before 3.3 (${listed(older)}) rejects the pre-votes of ${listed(newer)}. The election deadlocks if the older version's log is too far behind to win`;
   if (lost === undefined) return `${votes}, but they have not elected a leader`;
   return `${votes}, but they have not replaced the leader yet: ${lost}`;
+}
+
+/** Why the last leader is missing; undefined if it is not. `own` has its server ids. */
+function whyLost(view: View, own: readonly SimulatedVoter[]): string | undefined {
+  const last = own.at(-1);
+  if (last === undefined || own.some(({ state }) => state === "reachable")) return undefined;
+  // The others have a quorum, so the stale ID that the leader left is not what they wait for.
+  if (last.state === "ghost") return `${last.member} was stopped and lost its database`;
+  return reasonsOf({ ...view, voters: [last] })[0];
 }
 
 const STATE_WORDS = { down: "down", frozen: "frozen", muted: "muted", failed: "in a failed state" } as const;

@@ -3,6 +3,7 @@ import { type Header, logEnd, nodeStatus, type RaftNode, type Servers, termAt } 
 import { majority } from "@ovnha/raft/internal";
 import { plural } from "@ovnha/client/util/plural";
 import { NO_RECOVERY, type MemberEnd, type Run } from "./trace.ts";
+import { hasWriter } from "../scenario/check.ts";
 import { usableLeader } from "../world/conditions.ts";
 import type { Host } from "../world/host.ts";
 import type { Server } from "../world/server.ts";
@@ -83,7 +84,7 @@ function wordOf(world: World, lead: Lead, quorum: Run["quorum"], ackedLost: numb
         : `no leader at the end: ${quorum.alive} of ${plural(configured, "configured server")} ${quorum.alive === 1 ? "is" : "are"} running, and the quorum is ${needed}`,
       recovery: recoveryOf(world, lead),
     };
-  if (world.clients.outages.length === 0 && world.scenario.clients.every(({ kind }) => kind !== "writer")) {
+  if (world.clients.outages.length === 0 && !hasWriter(world.scenario)) {
     const text = 'the scenario sends no writes; add a writer under "clients"';
     return { word: "safe", text, recovery: recoveryOf(world, lead), isJudged: false };
   }
@@ -103,7 +104,8 @@ function recoveryOf(world: World, lead: Lead): string {
   if (refused.length > 0)
     return `${refused.map(({ name, refusal }) => `${name} fails to start (${refusal})`).join("; ")}. Remove ${refused.length === 1 ? "its server ID, then add it as a new member" : "their server IDs, then add them as new members"}`;
   if (lead === undefined) {
-    if (down.length > 0) return `start ${down.map(({ name }) => name).join(", ")}`;
+    const repairs = repairsOf(world, down);
+    if (repairs.length > 0) return repairs.join(", and ");
     if (isDeadlocked(world)) return "upgrade the members that run an OVS version before 3.3";
     const leaving = world.hosts.filter(({ server }) => server !== undefined && !mayCampaign(server.node));
     return leaving.length === 0 || canElect(world)
@@ -115,6 +117,29 @@ function recoveryOf(world: World, lead: Lead): string {
   if (orphans.length > 0)
     return `remove the stale server ${orphans.length === 1 ? "ID" : "IDs"} ${orphans.map((sid) => sid.slice(0, 4)).join(", ")} from the Raft configuration`;
   return down.length === 0 ? NO_RECOVERY : `start ${down.map(({ name }) => name).join(", ")}`;
+}
+
+/** Returns what keeps voters from an election, as instructions. */
+function repairsOf(world: World, down: readonly Host<Server>[]): string[] {
+  const { hosts, net } = world;
+  const isCut = (a: Host<Server>, b: Host<Server>): boolean =>
+    net.isBlocked(a.index, b.index) || net.isBlocked(b.index, a.index);
+  const isolated = hosts.filter((host) => hosts.length > 2 && hosts.every((b) => b === host || isCut(host, b)));
+  const others = hosts.filter((host) => !isolated.includes(host));
+  const links = others.flatMap((a, i) =>
+    others.slice(i + 1).flatMap((b) => (isCut(a, b) ? `${a.name}–${b.name}` : [])),
+  );
+  const instruction = (verb: string, concerned: readonly Host<Server>[]): string[] =>
+    concerned.length === 0 ? [] : [`${verb} ${concerned.map(({ name }) => name).join(", ")}`];
+  const frozen = hosts.filter(({ server }) => server?.isPaused);
+  const broken = hosts.filter(({ server }) => server?.isMuted || server?.node.failed);
+  return [
+    ...instruction("start", down),
+    ...instruction("resume", frozen),
+    ...instruction("restart", broken),
+    ...instruction("restore the network links of", isolated),
+    ...(links.length === 0 ? [] : [`restore the network ${links.length === 1 ? "link" : "links"} ${links.join(", ")}`]),
+  ];
 }
 
 function mayCampaign(node: RaftNode): boolean {

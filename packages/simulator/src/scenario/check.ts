@@ -9,7 +9,21 @@ import { TARGET_WORDS } from "./values.ts";
 type StepProblem = { readonly step: number | undefined; readonly text: string };
 
 export function problemsOf(scenario: Scenario): StepProblem[] {
-  return [...checkNames(scenario), ...checkTimes(scenario), ...checkGroups(scenario)];
+  return [...checkNames(scenario), ...checkTimes(scenario), ...checkGroups(scenario), ...checkWriter(scenario)];
+}
+
+/** Only a writer notices an outage. */
+export function hasWriter({ clients }: Pick<Scenario, "clients">): boolean {
+  return clients.some(({ kind }) => kind === "writer");
+}
+
+/** Without a writer, an expectation that writes continue would hold even while the quorum is lost. */
+function checkWriter(scenario: Scenario): StepProblem[] {
+  const { verdict, outageMs } = scenario.expect;
+  if (hasWriter(scenario) || (outageMs === undefined && verdict?.includes("safe") !== true)) return [];
+  return [
+    { step: undefined, text: '"expect" is about write outages, but nothing writes; add a writer under "clients"' },
+  ];
 }
 
 /** A member or a name must exist by the time that a step uses it. */

@@ -2,6 +2,8 @@
 import { fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import type { Agent } from "../../agent/agent.ts";
+import { hasWriter } from "../../scenario/check.ts";
+import { ScenarioError } from "../../scenario/error.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { runSeed, type SeedResult, type Sweep, summarize } from "../sweep.ts";
 import { type WorkerProgram, workerProgram } from "../../edge/worker-program.ts";
@@ -26,6 +28,8 @@ const CHUNK = 10;
 
 /** Runs many seeds of a scenario on all cores. After an abort it returns the results so far; `seeds` is their number. */
 export async function sweep(scenario: Scenario, options: SweepOptions = {}): Promise<Sweep> {
+  if (!hasWriter(scenario))
+    throw new ScenarioError('a sweep measures write outages, but nothing writes; add a writer under "clients"');
   const { seeds = scenario.seeds, firstSeed = 1, profile, onProgress } = options;
   const results: SeedResult[] = [];
   const take = (more: readonly SeedResult[]): void => {
