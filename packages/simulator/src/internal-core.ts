@@ -10,7 +10,8 @@ export { heatMapSvg, MAP_WORDS, mapTitle, shortSeconds } from "./picture/heat-ma
 export { htmlPage } from "./picture/page.ts";
 export { advise, type TimerAdvice, timerLadder } from "./plan/advise.ts";
 export { timeText, waitText } from "./plan/heat-map.ts";
-export { smallestWaits } from "./plan/rule.ts";
+export { isBlocked } from "./plan/live.ts";
+export { smallestWaits, toleratesRestart } from "./plan/rule.ts";
 export { stopCommand } from "./plan/steps.ts";
 export { whatIf } from "./plan/what-if.ts";
 export { failuresOf, findingOf, replayFinding } from "./replay/finding.ts";

@@ -1,6 +1,6 @@
 /** The cluster that a plan begins with: what its members report in `cluster/status`. */
 import { existsSync } from "node:fs";
-import { observe } from "@ovnha/cluster";
+import { assess, observe } from "@ovnha/cluster";
 import { type LiveCluster, liveCluster } from "@ovnha/simulator/core";
 import { readPasted } from "../cluster/paste-input.ts";
 import { type KubernetesFlags, placeIn } from "../site/kubernetes.ts";
@@ -11,7 +11,8 @@ import { print } from "../terminal/text.ts";
 
 export async function liveOfSite(terminal: Terminal, flags: KubernetesFlags): Promise<LiveCluster> {
   const site = await resolveSite({ ...placeIn(flags) }, terminal);
-  return liveCluster(await observe(site, { signal: terminal.signal }));
+  const observation = await observe(site, { signal: terminal.signal });
+  return liveCluster({ observation, verdict: assess(observation, { expected: site.expected }) });
 }
 
 /** The files may have any number of statuses, in any form that `ovnha doctor FILE` reads. A plan is for one database. */
@@ -31,22 +32,20 @@ export async function liveOfFiles(terminal: Terminal, files: readonly string[], 
     const remedy = error?.meaning ?? 'Pass the output of "ovs-appctl -t SOCKET cluster/status DATABASE".';
     throw new UsageError(`--status ${empty}: ${error?.text ?? "no cluster/status output found"}. ${remedy}`);
   }
-  const whole = report.statuses.find(({ cut }) => cut === undefined) ?? report.statuses[0];
-  const statuses = report.statuses.filter(({ database }) => database === whole?.database);
-  const others = new Set(report.statuses.map(({ database }) => database).filter((name) => name !== whole?.database));
-  const problems = statuses.flatMap(({ source, line, cut, skipped }) => {
+  const problems = report.statuses.flatMap(({ source, line, cut, skipped }) => {
     const place = `--status ${source}: the cluster/status output at line ${line}`;
     if (skipped?.reason === "repeated") return [`${place} is ignored: ${skipped.text}`];
     return cut === undefined ? [] : [`${place} is incomplete: ${cut}`];
   });
-  const used = statuses.filter(({ skipped }) => skipped?.reason !== "repeated");
+  const databases = Map.groupBy(report.statuses, ({ database }) => database);
   // A list that lacks a server would give a plan for a smaller cluster.
-  if (used.every(({ cut }) => cut !== undefined))
+  if (databases.values().some((statuses) => statuses.every(({ cut }) => cut !== undefined)))
     throw new UsageError(`${problems.join("; ")}; pass the complete cluster/status output`);
-  if (others.size > 0)
+  const live = liveCluster(report);
+  if (databases.size > 1)
     problems.push(
-      `simulating only ${whole?.database}. The input also contains ${[...others].join(", ")}. Use --db to select another database.`,
+      `simulating only ${live.database}, because no other database is worse off. The input also contains ${[...databases.keys()].filter((name) => name !== live.database).join(", ")}. Use --db to select another database.`,
     );
   for (const problem of problems) print({ ...terminal, out: terminal.err }, `ovnha: warning: ${problem}\n`);
-  return liveCluster(used.map(({ status }) => status));
+  return live;
 }

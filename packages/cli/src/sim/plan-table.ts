@@ -8,6 +8,7 @@ import {
   shortSeconds,
   smallestWaits,
   timeText,
+  toleratesRestart,
   waitText,
 } from "@ovnha/simulator/internal/core";
 import { EXIT } from "../terminal/exit.ts";
@@ -33,21 +34,16 @@ export async function printMap(
   const map = await withProgress(terminal, (onProgress) => heatMap(asked, { signal, onProgress }));
   terminal.progress.show("searching for the shortest safe wait …");
   const found = await smallestWaits({ ...question, signal, breathe }, map.downsMs).finally(terminal.progress.clear);
-  // A table of a cluster with an inactive member describes it as it would be after the repair.
-  const repair = (live?.inactive ?? []).map(({ member }) => nameIn(live, member)).join(", ");
-  const advice =
-    repair === ""
-      ? found.answer
-      : `Do not restart any member until you have reconnected ${repair} to the cluster. ${found.answer}`;
   // The advice treats unresponsive servers as stale, but they may be only down.
-  const answer = (live?.ghosts ?? 0) > 0 ? `${advice} ${KICK_ONLY_IF_GONE}` : advice;
+  const answer = (live?.ghosts ?? 0) > 0 ? `${found.answer} ${KICK_ONLY_IF_GONE}` : found.answer;
   if (options.json === true) printJson(terminal, { ...map, ...found, answer });
   else {
     print(terminal, `${colours(terminal).bold(answer)}\n\n`);
     printTable(terminal, { ...map, order: map.order.map((member) => nameIn(live, member)) }, found.smallestWaitsMs);
-    if (live === undefined)
+    const hasProcedure = toleratesRestart({ ...map, kickGhosts: true });
+    if (hasProcedure && live === undefined)
       printNext(terminal, "To print the restart procedure", procedureArguments(map, options.target));
-    else
+    else if (hasProcedure)
       print(
         terminal,
         "\nTo print the restart procedure, run the command again with one --down value and --wait healthy.\n",
@@ -55,7 +51,8 @@ export async function printMap(
   }
   if (options.write !== undefined)
     writeOutput(options.write, options.write.endsWith(".svg") ? heatMapSvg(map) : simulatorPage({ map }));
-  return signal.aborted ? EXIT.interrupted : EXIT.good;
+  if (signal.aborted) return EXIT.interrupted;
+  return toleratesRestart({ ...map, kickGhosts: false }) ? EXIT.good : EXIT.warning;
 }
 
 /** Returns the arguments for a single plan with the table's settings and its longest downtime. */

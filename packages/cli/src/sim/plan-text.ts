@@ -50,9 +50,13 @@ function printLive(terminal: Terminal, live: LiveCluster, timerMs?: number): voi
   const leader = live.leader === undefined ? "unknown" : nameIn(live, live.leader);
   const isChanged = timerMs !== undefined && timerMs !== live.electionTimerMs;
   const timer = `election timer ${live.electionTimerMs} ms${isChanged ? `, changed to ${timerMs} ms by --timer` : ""}`;
-  const about = `${names.join(", ")}; leader ${leader}; ${count(live.ghosts, "unresponsive server")}; ${timer}`;
-  print(terminal, `${dim(`cluster/status: ${about}`)}\n`);
+  const inactive = live.inactive.length === 0 ? "" : `${count(live.inactive.length, "inactive member")}; `;
+  const about = `${names.join(", ")}; leader ${leader}; ${inactive}${count(live.ghosts, "unresponsive server")}; ${timer}`;
+  const database = live.database === undefined ? "" : `; database ${live.database}`;
+  print(terminal, `${dim(`cluster/status: ${about}${database}`)}\n`);
   for (const { id, isAlive, why } of live.withoutStatus) {
+    // The reason for the refusal describes an inactive member.
+    if (live.inactive.some((each) => each.id === id)) continue;
     const meaning = isAlive
       ? "The simulation treats this server as running."
       : "The simulation treats this server as down or stale. If it is running, pass its cluster/status output too.";
@@ -77,8 +81,7 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   say(
     `Result  ${bold(paint(isMisleading ? "not recommended" : word))}: ${isMisleading ? found.why : MEANINGS[asked.word]}`,
   );
-  const hasCommands = found.steps.every(({ ovnha }) => ovnha.length > 0);
-  if ((!found.meetsTarget || !hasCommands) && !isMisleading) say(`Why     ${found.why}`);
+  if (!found.meetsTarget && !isMisleading) say(`Why     ${found.why}`);
   if (fatalStep !== undefined)
     say(`Fatal   restart number ${fatalStep} (${nameIn(live, asked.order[fatalStep - 1] ?? "")})`);
   if (isSimulated && asked.outageMs.max > 0) say(`Writes  ${outage(asked)} (target: ${duration(found.targetMs)})`);
@@ -93,13 +96,9 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
     say(`\n${bold("Do this instead")}: ${describe(instead, live)}. ${dim(`Writes ${outage(instead)}.`)}`);
   const kicks =
     instead.kickGhosts || (live?.ghosts ?? 0) > 0 || found.steps[0]?.ovnha[0]?.startsWith("ovnha kick ") === true;
-  if (!hasCommands)
-    say(
-      "\n`ovnha restart` and `ovnha replace` refuse this plan, because the cluster would lose its quorum. Add members first.",
-    );
-  if (!about.isSite || !hasCommands) {
+  if (!about.isSite) {
     if (kicks) say(`\n${KICK_ONLY_IF_GONE}`);
-    if (hasCommands) say("\nFollow either the manual procedure or the ovnha commands at the end.");
+    say("\nFollow either the manual procedure or the ovnha commands at the end.");
     printManual(terminal, found.steps, instead.wait);
   }
   if (asked.wipe && instead.wipe) say(`\n${bold("Tip")}: ${keepTheDisks(members)}`);
@@ -115,7 +114,6 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
       `\n${bold("Tip")}: With a graceful exit (--how exit), the leader transfers leadership first, and ${gain}.${command}`,
     );
   }
-  if (!hasCommands) return;
   if (kicks) say(`\n${KICK_ONLY_IF_GONE}`);
   printCommands(terminal, found.steps);
 }

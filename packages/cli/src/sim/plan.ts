@@ -1,7 +1,7 @@
 /** `ovnha sim plan`: judges a rolling restart, and finds the smallest change that makes it safe. */
 import type { Command } from "commander";
 import { type LiveCluster, planWait } from "@ovnha/simulator/core";
-import { whatIf } from "@ovnha/simulator/internal/core";
+import { isBlocked, whatIf } from "@ovnha/simulator/internal/core";
 import type { CommandContext } from "../command.ts";
 import { integer, list, option, time } from "../terminal/arguments.ts";
 import { type KubernetesFlags, placeIn } from "../site/kubernetes.ts";
@@ -12,6 +12,7 @@ import { checkWritable, writeOutput } from "../terminal/files.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { print } from "../terminal/text.ts";
 import type { PlanOptions, Question } from "./plan-options.ts";
 import { labelsForPeople, printAdvice } from "./plan-text.ts";
 import { readWait, release } from "./scenario.ts";
@@ -31,7 +32,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--target <time>", "longest acceptable write outage", time)
     .option("--seeds <n>", "simulated runs per plan", integer(1, 10_000), 30)
     .option("--status [files...]", "model your cluster, or saved cluster/status output")
-    .option("--db <name>", "with --status FILE: nb or sb (default: the first)")
+    .option("--db <name>", "with --status FILE: nb or sb (default: the worse)")
     .option("--write <file>", "write a scenario (.yaml), page (.html) or table (.svg)")
     .option("--json", "print JSON")
     .action(async (order: readonly string[], options: PlanOptions & KubernetesFlags) => {
@@ -41,7 +42,8 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       const live = options.status === undefined ? undefined : await readLive(options.status, options, terminal);
       const question = questionOf(order, options, live);
       const isTable = options.down.length > 1 || options.wait.length > 1;
-      if (!isTable) return end(await judge(question, live, options, terminal));
+      // A cluster that needs a repair gets the same refusal for every cell.
+      if (!isTable || isBlocked(question)) return end(await judge(question, live, options, terminal));
       const { printMap } = await import("./plan-table.ts");
       end(await printMap(question, live, options, terminal));
     });
@@ -107,7 +109,12 @@ async function judge(
   options: PlanOptions & KubernetesFlags,
   terminal: Terminal,
 ): Promise<number> {
-  if (options.write !== undefined) {
+  if (options.write !== undefined && isBlocked(question))
+    print(
+      { ...terminal, out: terminal.err },
+      `ovnha: ${options.write} was not written, because nothing was simulated\n`,
+    );
+  else if (options.write !== undefined) {
     const { simulatorPage } = await import("@ovnha/simulator/core");
     const { formatScenario } = await import("@ovnha/simulator/internal/core");
     const scenario = whatIf(question);

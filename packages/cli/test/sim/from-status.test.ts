@@ -1,5 +1,5 @@
 /** `ovnha sim plan --status`: the plan begins with what the members report. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -70,12 +70,12 @@ test("while a member is inactive, no other member is restarted", async () => {
   const { code, out } = await plan("--status", ...files);
   expect(code).toBe(1);
   expect(out).toContain("cccc at tcp:10.0.0.3:6643 is not participating");
-  expect(out).toMatch(/2 of 3 .* quorum is 2.* one more failure/);
+  expect(out).not.toContain("tolerates");
   expect(out).not.toContain("kill -TERM");
   const json = JSON.parse((await plan("--json", "--status", ...files)).out) as Record<string, unknown>;
   expect(json).toMatchObject({
     ...{ version: 1, live: { inactive: [{ member: "m3", id: "cccc" }] }, meetsTarget: false, steps: [] },
-    why: expect.stringMatching(/2 of 3 .* quorum is 2/),
+    why: expect.stringContaining("it is a candidate"),
   });
 });
 
@@ -83,16 +83,16 @@ test("a leader of an older term is inactive, though it does not know", async () 
   const files = [status("aaaa", { term: 5 }), status("bbbb", { term: 6, leader: "cccc" })];
   const { code, out } = await plan("bbbb,aaaa,cccc", "--status", ...files);
   expect(code).toBe(1);
-  expect(out).toMatch(/aaaa at tcp:10\.0\.0\.1:6643 .*leader.* term 5.* cccc .* term 6/);
+  expect(out).toMatch(/10\.0\.0\.1: .* term 5, but term 6 has a leader/);
   expect(out).not.toContain("kill -TERM");
   const behind = await plan("--status", status("cccc", { term: 5 }), status("aaaa"));
-  expect(behind.out).toMatch(/in term 5, .* in term 7/);
+  expect(behind.out).toMatch(/from term 5, but term 7/);
 });
 
-test("without a majority, writes have stopped", async () => {
+test("without a leader, no member is restarted", async () => {
   const alone = { role: "candidate", leader: "unknown" };
   const { out } = await plan("--status", status("aaaa", alone), status("bbbb", alone), status("cccc", alone));
-  expect(out).toMatch(/0 of 3 .* quorum is 2.* writes have stopped/);
+  expect(out).toMatch(/^Do not restart any member now.*no member .* reports a leader/s);
 });
 
 test("a ghost is kicked by its id, in a step of its own that no gate for whole clusters holds up", async () => {
@@ -112,7 +112,7 @@ test("without the leader's own answer no id is named for a kick", async () => {
   expect(out).not.toContain("cluster/kick OVN_Northbound 9f9f");
 });
 
-test("commands are those of the database that was asked; of two, the first or that of --db", async () => {
+test("commands are those of the database that was asked; of two, the worse or that of --db", async () => {
   const files = (["aaaa", "bbbb", "cccc"] as const).map((id) =>
     status(id, { ghost: true, database: "OVN_Southbound" }),
   );
@@ -160,13 +160,25 @@ test("a wipe that goes well is still told what it costs, and one restart needs n
   expect(one.out).toContain("steps on m1:\n");
 });
 
-test("the advice to kick a server that may only be down has its warning, also if no plan was found", async () => {
+test("the advice to kick a server that may only be down has its warning, and no plan leaves only two members", async () => {
   const file = status("aaaa");
   writeFileSync(file, readFileSync(file, "utf8").replace("->cccc <-cccc", "(->cccc)"));
-  expect((await plan("--status", file)).out).toMatch(/Do this instead.* only down.*cluster\/kick/s);
-  const { out } = await plan("--down", "20s", "--status", file);
+  const { code, out } = await plan("--status", file);
+  expect(code).toBe(1);
+  expect(out).toMatch(/^Do not restart any member now\. The cluster tolerates no failure.* only down.* bring it back/s);
   expect(out).not.toContain("Do this");
-  expect(out).toMatch(/permanently gone, remove .*\n\nIf .* only down.* bring it back/);
+  const files = (["aaaa", "bbbb", "cccc"] as const).map((id) => status(id, { ghost: true }));
+  expect((await plan("--status", ...files)).out).toMatch(/Do this instead.* only down.*cluster\/kick/s);
+});
+
+test("a cluster that needs a repair gets no table and no file", async () => {
+  const files = [status("aaaa"), status("cccc", { role: "candidate", leader: "unknown" })];
+  const page = join(folder, "plan.html");
+  const { code, out, err } = await plan("--wait", "10s,20s", "--write", page, "--status", ...files);
+  expect([code, existsSync(page)]).toEqual([1, false]);
+  expect(out).toMatch(/^Do not restart any member now/);
+  expect(out).not.toContain("minimum wait");
+  expect(err).toContain("was not written");
 });
 
 test("a table has that warning too, unless the IDs are known to be stale", async () => {

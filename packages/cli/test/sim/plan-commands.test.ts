@@ -17,7 +17,6 @@ test.each<[Question, string[]]>([
   [{ members: 5, ghosts: 1, wait: 5000 }, ["kick nb ID", "restart m2"]],
   [{ ids: { m2: "2b3c" } }, ["restart NAME-OF-2b3c"]],
   [{ siteNames: { m2: "a; reboot" } }, ["restart MEMBER"]],
-  [{ members: 2, targetMs: 60_000 }, []],
 ])("the steps of %j", async (question, expected) => {
   const { steps } = await planWait({ ...QUICK, ...question });
   expect(steps).not.toEqual([]);
@@ -32,10 +31,21 @@ test.each<[Question, string[]]>([
   }
 });
 
-test("without a majority during a restart, the plan says so", async () => {
-  const { out } = await run("sim", "plan", "--members", "1", "--down", "1s", "--seeds", "1");
-  expect(out).toMatch(/Why +each restart stops all writes.*0 of 1/);
-  expect(out).toContain("`ovnha restart` and `ovnha replace` refuse");
+test.each(["1", "2"])("a cluster of %s gets no steps, however short the restart is", async (members) => {
+  const { code, out } = await run(
+    "sim",
+    "plan",
+    "--members",
+    members,
+    "--down",
+    "1s",
+    "--seeds",
+    "1",
+    "--target",
+    "1m",
+  );
+  expect(code).toBe(1);
+  expect(out).toMatch(/^Do not restart any member now\. .* Add members first.*each restart stops all writes/s);
   expect(out).not.toContain("ovnha restart m1");
 });
 

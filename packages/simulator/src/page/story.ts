@@ -137,6 +137,14 @@ export function withClick(story: Story, click: Click): Story {
   return { ...story, clicks: [...story.clicks.filter(({ atMs }) => atMs <= click.atMs), click] };
 }
 
+/** Returns the story with other choices. It keeps the clicks on members that still exist, unless they were made in a scenario. */
+export function withChoices({ choices: before, scenario, clicks, seed }: Story, change: Partial<Choices>): Story {
+  const choices = { ...before, ...change };
+  const exists = (name = "m1"): boolean => Number(name.slice(1)) <= choices.members + (choices.ghosts ?? 0);
+  const kept = scenario === undefined ? clicks.filter(({ member, other }) => exists(member) && exists(other)) : [];
+  return { choices, clicks: kept, seed };
+}
+
 /** Returns the story of the same cluster, to which nothing happens. */
 export function calmStory({ choices, scenario, seed }: Story): Story {
   const planned = scenarioOf({ choices: { ...choices, ghosts: 0 }, scenario, clicks: [], seed });

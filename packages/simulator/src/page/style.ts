@@ -23,7 +23,7 @@ textarea{width:100%;font:13px ui-monospace,monospace}input[type=number]{width:7e
 
 .choices{display:grid;grid-template-columns:repeat(auto-fill,minmax(145px,1fr));gap:8px 12px;align-content:start}
 .choices label{display:grid;gap:2px;font-size:13px;color:var(--faint)}.choices select{font-size:15px;color:var(--ink);width:100%;min-width:0;padding-inline:8px}
-.note{--tone:var(--ok);background:var(--ok-soft);padding:14px 18px;border-radius:10px;margin:0}.note.bad{--tone:var(--no);background:var(--no-soft)}
+.note{--tone:var(--ok);background:var(--ok-soft);padding:14px 18px;border-radius:10px;margin:0}.note.bad{--tone:var(--no);background:var(--no-soft)}.note.neutral{--tone:var(--ink);background:var(--plain)}
 .note h2{display:flex;gap:10px;align-items:center;font-size:22px;line-height:1.2;color:var(--tone)}
 .sign{flex:none;width:26px;border-radius:50%;background:var(--tone);color:var(--card);font-size:16px;line-height:26px;text-align:center}
 .stale>#verdict{opacity:.5;transition:opacity .2s .3s}#summary{margin:6px 4px 0;font-weight:600}#explanation .note{margin-top:12px}#problem{white-space:pre-line;margin-top:12px}#advice{min-height:112px}#advice p{margin-top:0}

@@ -1,8 +1,18 @@
-/** Turns what the members of a running cluster report into a question for the planner. */
-import type { ClusterStatus, Observation } from "@ovnha/cluster/core";
-import { serverRowOf, statusOf } from "@ovnha/cluster/internal/core";
+/** Turns the diagnosis of a running cluster into a question for the planner. Which servers are alive is the diagnosis' decision. */
+import {
+  assess,
+  type ClusterStatus,
+  type DatabaseVerdict,
+  type Finding,
+  type FindingCode,
+  type MemberObservation,
+  type Observation,
+  type PasteReport,
+  type Voter,
+} from "@ovnha/cluster/core";
+import { statusOf } from "@ovnha/cluster/internal/core";
 import { plural } from "@ovnha/client/util/plural";
-import { formatDuration } from "@ovnha/client/util/quantities";
+import { majority } from "@ovnha/raft/internal";
 import { ScenarioError } from "../scenario/error.ts";
 
 /** A configured member of which there is no `cluster/status`. */
@@ -13,16 +23,20 @@ export type WithoutStatus = {
   readonly why: string;
 };
 
-/** A configured member that runs and does not take part in the cluster now. */
+/** A configured member that runs, but does not take part in the cluster now. */
 export type Inactive = { readonly member: string; readonly id: string; readonly why: string };
 
 export type LiveCluster = {
   /** Such as "OVN_Northbound"; undefined if no status names it. */
   readonly database: string | undefined;
-  /** Number of configured members that are alive: they answered, or another member hears them. */
+  /** Number of configured members that run, including the inactive ones. */
   readonly members: number;
-  /** Number of configured server ids that no member hears: servers that are down, or ids that no server has any more. */
+  /** Number of unresponsive server ids: servers that are down, or ids that no server has any more. */
   readonly ghosts: number;
+  /** Number of members that the diagnosis counts as up. */
+  readonly active: number;
+  /** How many more members can fail without losing the quorum, according to the diagnosis. */
+  readonly toleranceLeft: number;
   readonly electionTimerMs: number;
   /** Server ids by member name. The leader is m1, as in every simulation. */
   readonly ids: Readonly<Record<string, string>>;
@@ -33,208 +47,243 @@ export type LiveCluster = {
   readonly leader: string | undefined;
   /** While a member is inactive, no other member may be restarted. */
   readonly inactive: readonly Inactive[];
-  /** Server ids that no member hears. Empty without the leader's own status: a kick needs the leader's confirmation. */
+  /** The other diagnosed faults that rule out a restart, such as a missing leader or stalled writes. */
+  readonly blockers: readonly string[];
+  /** The unresponsive server ids. Empty without the leader's own status: a kick needs the leader's confirmation. */
   readonly ghostIds: readonly string[];
   readonly withoutStatus: readonly WithoutStatus[];
 };
 
-/** One member's report, with the 4-digit ids that `cluster/status` prints. */
-type Report = {
-  readonly id: string;
-  readonly status: ClusterStatus;
-  readonly term: number;
-  /** The id of the leader that this member follows, or its own. */
-  readonly leader: string | undefined;
-};
+/** A result of `explainPaste`, or an observation with its verdict from `assess`. */
+type Diagnosis = Pick<PasteReport, "observation" | "verdict"> & Partial<Pick<PasteReport, "statuses">>;
 
-/** `connected` of each server that answered clients, by server id. */
-type Answers = ReadonlyMap<string, boolean>;
+/** Findings about a member that runs, but whose vote is missing. */
+const INACTIVE: ReadonlySet<FindingCode> = new Set([
+  "believes-removed",
+  "disconnected",
+  "joining",
+  "joining-stuck",
+  "peer-not-replicating",
+  "stuck-candidate",
+  "term-ahead",
+]);
+
+/** Findings below "critical" after which one restart can cost the quorum. A simulation cannot start from these states. */
+const BLOCKING: ReadonlySet<FindingCode> = new Set([
+  "frozen-entries",
+  "join-in-progress",
+  "leader-silent",
+  "leaving",
+  "one-way-link",
+  "peer-link-down",
+  "removal-stuck",
+  "removing",
+  "replication-stalled",
+  "views-differ",
+]);
 
 /**
- * Describes a running cluster for `planWait`. Takes what `observe` of `@ovnha/cluster` returns, or statuses that
- * `parseClusterStatus` made from texts, one for each member.
+ * Describes a running cluster for `planWait`, in the state that the diagnosis reports. Takes the result of `observe` or of
+ * `explainPaste`, or statuses from `parseClusterStatus`, one for each member.
  *
- * `database` selects one of several observed databases. Default: the first one that has a status.
+ * `database` selects one of several databases. Default: the one that is worst off, because a restart affects them all.
  *
  * Throws `ScenarioError` if no status comes from a configured member, or if the statuses do not belong together.
  */
-export function liveCluster(seen: Observation | readonly ClusterStatus[], database?: string): LiveCluster {
-  const { statuses, answers, names }: Observed =
-    "databases" in seen ? observed(seen, database) : { statuses: seen, answers: new Map(), names: new Map() };
-  const reports = statuses.flatMap(reportOf);
-  refuseMixed(reports);
-  const newest = [...reports].sort((a, b) => rank(b) - rank(a)).find(({ status }) => status.servers?.length);
-  if (newest === undefined)
+export function liveCluster(seen: Observation | Diagnosis | readonly ClusterStatus[], database?: string): LiveCluster {
+  const diagnosis = diagnose(seen);
+  const all = diagnosis.verdict.databases;
+  if (database !== undefined) {
+    const named = all.find((verdict) => verdict.database === database);
+    if (named !== undefined) return describe(diagnosis, named);
+    const names = all.map((verdict) => verdict.database).join(", ") || "none";
+    throw new ScenarioError(`the observation has no database ${database}; it has ${names}`);
+  }
+  const rank = (live: LiveCluster): number => (isBlocked(live) ? -1 : live.toleranceLeft);
+  const [worst] = all
+    .filter((verdict) => membersOf(diagnosis, verdict).length > 0 && verdict.quorum.state !== "not-applicable")
+    .map((verdict) => describe(diagnosis, verdict))
+    .sort((a, b) => rank(a) - rank(b));
+  if (worst === undefined)
+    throw new ScenarioError(
+      "there is no cluster/status output of a clustered database; pass the output of its members",
+    );
+  return worst;
+}
+
+/** Returns whether the cluster must be repaired before any restart. */
+export function isBlocked({
+  inactive = [],
+  blockers = [],
+}: {
+  readonly inactive?: readonly Inactive[] | undefined;
+  readonly blockers?: readonly string[] | undefined;
+}): boolean {
+  return inactive.length + blockers.length > 0;
+}
+
+function diagnose(seen: Observation | Diagnosis | readonly ClusterStatus[]): Diagnosis {
+  if ("verdict" in seen) return seen;
+  if ("databases" in seen) return { observation: seen, verdict: assess(seen) };
+  const members = seen.map(
+    (status, i): MemberObservation => ({
+      member: status.serverId?.short ?? `status ${i + 1}`,
+      asked: {},
+      status: { ok: true, value: { type: "status", status }, via: "paste", atMs: 0, tookMs: 0 },
+    }),
+  );
+  const observation = { startedMs: 0, endedMs: 0, databases: [{ database: seen[0]?.name ?? "", members }] };
+  return { observation, verdict: assess(observation), statuses: [] };
+}
+
+function membersOf({ observation }: Diagnosis, { database }: DatabaseVerdict): readonly MemberObservation[] {
+  return observation.databases.find((each) => each.database === database)?.members ?? [];
+}
+
+function describe(diagnosis: Diagnosis, verdict: DatabaseVerdict): LiveCluster {
+  const { voters, toleranceLeft } = verdict.quorum;
+  const observed = membersOf(diagnosis, verdict);
+  const statuses = observed.flatMap((member) => statusOf(member) ?? []);
+  const pasted = diagnosis.statuses?.filter(({ database }) => database === verdict.database) ?? [];
+  const observedAs = ({ member }: Voter): MemberObservation | undefined =>
+    observed.find((each) => each.member === member);
+  const ownStatus = (voter: Voter): ClusterStatus | undefined => {
+    const own = observedAs(voter);
+    return own && statusOf(own);
+  };
+  if (statuses.length === 0)
+    throw new ScenarioError(
+      `could not read cluster/status of ${verdict.database} from any member; check that the servers run and their control sockets are reachable`,
+    );
+  refuseMixed(statuses);
+  if (pasted.length > 0 && pasted.every(({ cut }) => cut !== undefined))
+    throw new ScenarioError(`the cluster/status output of ${verdict.database} is incomplete; pass all of it`);
+  if (voters.length === 0)
     throw new ScenarioError(
       "the cluster/status output lists no servers; pass the output from a member that has joined the cluster",
     );
-  const servers = newest.status.servers ?? [];
-  const hasStatus = (id: string): boolean => reports.some((report) => report.id === id);
-  const configured = servers.map(({ short }) => short);
-  if (!configured.some(hasStatus))
+  if (!voters.some(ownStatus))
     throw new ScenarioError(
       "the cluster/status output is only from servers outside the Raft configuration; pass the output from a current member",
     );
-  const withoutStatus = configured.filter((id) => !hasStatus(id)).map((id) => findEvidence(id, reports, answers));
-  const ghosts = withoutStatus.filter(({ isAlive }) => !isAlive).map(({ id }) => id);
-  const leader = leaderOf(reports);
-  const alive = servers.filter(({ short }) => !ghosts.includes(short));
-  const named = [
-    ...alive.filter(({ short }) => short === leader),
-    ...alive.filter(({ short }) => short !== leader),
-  ].map(({ short: id, address }, i) => ({ member: `m${i + 1}`, id, address }));
+
+  const whyInactive = (voter: Voter): string | undefined => {
+    if (voter.isGhost) return undefined;
+    const own = ownStatus(voter);
+    const reported = own && whyNotFollowing(own, verdict);
+    if (reported !== undefined) return reported;
+    const finding = verdict.findings.find((each) => INACTIVE.has(each.code) && concerns(each, voter));
+    if (finding !== undefined) return finding.title;
+    const hasAnswered = own !== undefined || observedAs(voter)?.server?.ok === true;
+    return voter.liveness === "silent" && hasAnswered ? lostContact(voter) : undefined;
+  };
+  const ghosts = voters.filter((voter) => voter.liveness === "silent" && whyInactive(voter) === undefined);
+  const isLeader = ({ short }: Voter): boolean => short === verdict.leader?.short;
+  const running = voters
+    .filter((voter) => !ghosts.includes(voter))
+    .sort((a, b) => Number(isLeader(b)) - Number(isLeader(a)))
+    .map((voter, i) => ({ member: `m${i + 1}`, id: voter.short, voter }));
+  const inactive = running.flatMap(({ member, id, voter }) => {
+    const why = whyInactive(voter);
+    return why === undefined ? [] : [{ member, id, why }];
+  });
+  const leader = running.find(({ voter }) => isLeader(voter));
+  const active = voters.filter(({ liveness }) => liveness !== "silent").length;
+  const inSite = diagnosis.statuses === undefined ? running : [];
   return {
-    database: newest.status.name,
-    members: named.length,
+    database: statuses.find(({ name }) => name !== undefined)?.name,
+    members: running.length,
     ghosts: ghosts.length,
-    electionTimerMs: newest.status.electionTimer?.ms ?? 1000,
-    ids: Object.fromEntries(named.map(({ member, id }) => [member, id])),
-    labels: Object.fromEntries(named.map(({ member, id, address }) => [member, `${member} (${id} at ${address})`])),
+    active,
+    toleranceLeft,
+    electionTimerMs: verdict.electionTimerMs ?? 1000,
+    ids: Object.fromEntries(running.map(({ member, id }) => [member, id])),
+    labels: Object.fromEntries(
+      running.map(({ member, id, voter }) => [member, `${member} (${id} at ${voter.address})`]),
+    ),
     siteNames: Object.fromEntries(
-      named.flatMap(({ member, id }) => (names.has(id) ? [[member, names.get(id) ?? ""]] : [])),
+      inSite.flatMap(({ member, voter }) => (voter.member ? [[member, voter.member]] : [])),
     ),
-    leader: named.find(({ id }) => id === leader)?.member,
-    inactive: named.flatMap(({ member, id }) => {
-      const why = id === leader ? undefined : whyInactive(id, leader, reports, answers);
-      return why === undefined ? [] : [{ member, id, why }];
-    }),
-    ghostIds: reports.some(({ id, status }) => id === leader && status.role === "leader") ? ghosts : [],
-    withoutStatus,
+    leader: leader?.member,
+    inactive,
+    blockers: blockersOf(verdict, pasted, active),
+    ghostIds: leader && ownStatus(leader.voter)?.role === "leader" ? ghosts.map(({ short }) => short) : [],
+    withoutStatus: voters
+      .filter((voter) => ownStatus(voter) === undefined)
+      .map((voter) => ({
+        id: voter.short,
+        isAlive: !ghosts.includes(voter),
+        why: evidenceOf(voter, observedAs(voter)),
+      })),
   };
 }
 
-/** `names`: what the site calls each server id. */
-type Observed = {
-  readonly statuses: readonly ClusterStatus[];
-  readonly answers: Answers;
-  readonly names: ReadonlyMap<string, string>;
-};
+/** Returns what a member itself reports against following the cluster's leader. A missing leader is a blocker instead. */
+function whyNotFollowing({ state, role, leader, term }: ClusterStatus, verdict: DatabaseVerdict): string | undefined {
+  if (verdict.leader === undefined) return undefined;
+  if (state !== undefined && state !== "cluster member") return `it reports the status "${state}"`;
+  if (role === "candidate") return "it is a candidate and has no leader";
+  if (leader === "unknown") return "it has no leader";
+  if (term === undefined || verdict.term === undefined || term === verdict.term) return undefined;
+  return `it is in term ${term}, but other members are in term ${verdict.term}`;
+}
 
-function observed({ databases }: Observation, database: string | undefined): Observed {
-  const found = databases.find(({ database: name, members }) =>
-    database === undefined ? members.some((member) => statusOf(member) !== undefined) : name === database,
+function concerns({ servers, members }: Finding, { key, member }: Voter): boolean {
+  return servers.includes(key) || (member !== undefined && members.includes(member));
+}
+
+function lostContact({ silentTo }: Voter): string {
+  const members = silentTo.filter((name) => name !== "observer");
+  return members.length === 0 ? "it does not respond" : `it does not respond to ${members.join(", ")}`;
+}
+
+function evidenceOf(voter: Voter, observed: MemberObservation | undefined): string {
+  if (voter.isGhost) return "a server with a different ID now uses its address";
+  if (voter.liveness === "silent") return lostContact(voter);
+  if (voter.heardBy.length > 0) return `${voter.heardBy.join(", ")} recently received a message from it`;
+  return observed?.server?.ok === true ? "it responds to clients" : "no member reports it as down";
+}
+
+function blockersOf({ findings, quorum }: DatabaseVerdict, pasted: PasteReport["statuses"], active: number): string[] {
+  const found = findings
+    .filter(({ code, severity, isHint }) => isHint !== true && (severity === "critical" || BLOCKING.has(code)))
+    .map(({ title, members }) => (members.length === 0 ? title : `${title} (${members.join(", ")})`));
+  const outdated = pasted.flatMap(({ member, skipped }) =>
+    skipped?.reason === "older-term" ? [`${member}: ${skipped.text}`] : [],
   );
-  if (found === undefined) {
-    const names = databases.map(({ database: name }) => name).join(", ") || "none";
-    throw new ScenarioError(
-      database === undefined
-        ? "could not read cluster/status from any member; check that the control sockets are reachable"
-        : `the observation has no database ${database}; it has ${names}`,
-    );
-  }
-  const rows = found.members.flatMap((member) => serverRowOf(member) ?? []);
-  return {
-    statuses: found.members.flatMap((member) => statusOf(member) ?? []),
-    names: new Map(
-      found.members.flatMap((member) => {
-        const id = statusOf(member)?.serverId?.short ?? serverRowOf(member)?.sid?.slice(0, 4);
-        return id === undefined ? [] : [[id, member.member]];
-      }),
-    ),
-    answers: new Map(rows.flatMap(({ sid, connected }) => (sid === undefined ? [] : [[sid.slice(0, 4), connected]]))),
-  };
+  if (found.length + outdated.length > 0) return [...found, ...outdated];
+  const hasQuorum = quorum.state === "yes" || quorum.state === "presumed";
+  if (!hasQuorum) return ["the cluster is not known to have a working quorum"];
+  return active - quorum.needed > quorum.toleranceLeft ? ["not every member is confirmed to be up"] : [];
 }
 
-function reportOf(status: ClusterStatus): Report[] {
-  const { serverId, leader, role, servers = [], term = 0 } = status;
-  if (serverId === undefined) return [];
-  // A server with a unix: address is called by the name of its socket, and two sockets can have one name.
-  const followed = servers.filter(({ nickname }) => nickname === leader);
-  const [one] = followed;
-  const isOwn = role === "leader" || leader === "self";
-  return [
-    {
-      id: serverId.short,
-      status,
-      term,
-      leader: isOwn ? serverId.short : followed.length === 1 ? one?.short : undefined,
-    },
-  ];
-}
-
-function refuseMixed(reports: readonly Report[]): void {
-  const twice = reports.find(({ id }, i) => reports.findIndex((other) => other.id === id) !== i);
+function refuseMixed(statuses: readonly ClusterStatus[]): void {
+  const ids = statuses.flatMap(({ serverId }) => serverId?.short ?? []);
+  const twice = ids.find((id, i) => ids.indexOf(id) !== i);
   if (twice !== undefined)
-    throw new ScenarioError(`the cluster/status output of server ${twice.id} appears twice; pass it once per member`);
-  const databases = new Set(reports.flatMap(({ status }) => status.name ?? []));
+    throw new ScenarioError(`the cluster/status output of server ${twice} appears twice; pass it once per member`);
+  const databases = new Set(statuses.flatMap(({ name }) => name ?? []));
   if (databases.size > 1)
     throw new ScenarioError(
       `the cluster/status outputs are from different databases (${[...databases].join(", ")}); pass the outputs of only one database`,
     );
-  const clusters = new Set(
-    reports.flatMap(({ status: { clusterId } }) => (typeof clusterId === "object" ? clusterId.short : [])),
-  );
+  const clusters = new Set(statuses.flatMap(({ clusterId }) => (typeof clusterId === "object" ? clusterId.short : [])));
   if (clusters.size > 1)
     throw new ScenarioError(
       `the cluster/status outputs are from different clusters (${[...clusters].join(", ")}); pass the outputs of only one cluster`,
     );
 }
 
-/** The leader of the newest term. Its own report counts more than the report of a follower. */
-function leaderOf(reports: readonly Report[]): string | undefined {
-  const known = reports.filter(({ leader }) => leader !== undefined);
-  return known.sort((a, b) => rank(b) - rank(a))[0]?.leader;
-}
-
-function rank({ term, status }: Report): number {
-  return 2 * term + (status.role === "leader" ? 1 : 0);
-}
-
-/** A leader steps down, and a follower campaigns, after at most two of these windows of silence (raft_run). */
-function silenceMaxMs({ status }: Report): number {
-  return 2 * ((status.electionTimer?.ms ?? 1000) + 1000);
-}
-
-/** Why a member that is alive does not take part in the cluster; undefined if it does. */
-function whyInactive(
-  id: string,
-  leader: string | undefined,
-  reports: readonly Report[],
-  answers: Answers,
-): string | undefined {
-  const own = reports.find((report) => report.id === id);
-  const term = Math.max(...reports.map((report) => report.term));
-  if (own !== undefined) {
-    const { state, role } = own.status;
-    if (state !== undefined && state !== "cluster member") return `it reports the status "${state}"`;
-    if (role === "leader")
-      return `it still acts as the leader of term ${own.term}, but ${leader ?? "another server"} is the leader of term ${term}`;
-    if (role === "candidate") return "it is a candidate and has no leader";
-    if (own.status.leader === "unknown") return "it has no leader";
-    if (own.term < term) return `it is in term ${own.term}, but other members are in term ${term}`;
-  }
-  if (answers.get(id) === false) return "it reports to clients that it is not connected to the cluster";
-  const lead = reports.find((report) => report.id === leader && report.status.role === "leader");
-  const ms = lead?.status.servers?.find(({ short }) => short === id)?.lastMessageMs;
-  if (lead === undefined || ms === undefined || ms <= silenceMaxMs(lead)) return undefined;
-  return `the leader last received a message from it ${formatDuration(ms)} ago`;
-}
-
-/** Looks for signs of life of a member that gave no status. */
-function findEvidence(id: string, reports: readonly Report[], answers: Answers): WithoutStatus {
-  if (answers.has(id)) return { id, isAlive: true, why: "it responds to clients" };
-  for (const report of reports) {
-    const { servers = [], connections = [] } = report.status;
-    const server = servers.find(({ short }) => short === id);
-    // Only an incoming session proves which server it is: an outgoing one reaches any server that has the address now.
-    const isLinked = connections.some(
-      ({ direction, isConnected, nickname }) => direction === "in" && isConnected && nickname === server?.nickname,
-    );
-    if (isLinked) return { id, isAlive: true, why: `it is connected to ${report.id}` };
-    const ms = server?.lastMessageMs;
-    if (ms !== undefined && ms <= silenceMaxMs(report))
-      return { id, isAlive: true, why: `${report.id} received a message from it ${formatDuration(ms)} ago` };
-  }
-  return { id, isAlive: false, why: "no member reports a connection or a recent message from it" };
-}
-
 /** How many more members can fail before writes stop, in a sentence. */
-export function spareOf({ members, ghosts, inactive }: Pick<LiveCluster, "members" | "ghosts" | "inactive">): string {
-  const configured = members + ghosts;
-  const needed = Math.floor(configured / 2) + 1;
-  const active = members - inactive.length;
+export function spareOf(live: Pick<LiveCluster, "members" | "ghosts" | "active" | "inactive" | "blockers">): string {
+  const { active } = live;
+  const configured = live.members + live.ghosts;
+  const needed = majority(configured);
   const count = `${active} of ${plural(configured, "configured member")} ${active === 1 ? "is" : "are"} active and the quorum is ${needed}`;
   if (active < needed) return `${count}, so writes have stopped`;
+  // With a fault such as stalled writes, the count promises nothing.
+  if (live.blockers.length > 0 || (active > needed && isBlocked(live)))
+    return "In this state, the cluster may not survive a failure";
   if (active === needed) return `${count}, so one more failure stops writes`;
   return `${count}, so the cluster tolerates ${plural(active - needed, "more failure")}`;
 }

@@ -5,7 +5,7 @@ import { durationMs } from "../scenario/duration.ts";
 import { ScenarioError } from "../scenario/error.ts";
 import { summarize, type Sweep } from "../search/sweep.ts";
 import { completePlan, type CompletePlan, type Wait, whatIf } from "./what-if.ts";
-import { type Inactive, spareOf } from "./live.ts";
+import { isBlocked, spareOf } from "./live.ts";
 import {
   capitalized,
   endsAsTolerant,
@@ -14,11 +14,14 @@ import {
   needsCondition,
   NO_FIXED_WAIT,
   type RuleQuestion,
+  REPAIR_FIRST,
   ruleText,
   SEEDS,
   smallestWait,
   spareAtFirst,
   targetOf,
+  toleratesRestart,
+  tooFewMembers,
   UNTIL_JOINED,
   waitAnswer,
 } from "./rule.ts";
@@ -38,15 +41,15 @@ export type PlanQuestion = RuleQuestion & {
   readonly siteNames?: Readonly<Record<string, string>> | undefined;
   /** The server ids of the members of a real cluster. */
   readonly ids?: Readonly<Record<string, string>> | undefined;
-  /** Members that run and do not take part now. While there is one, every plan is blocked. */
-  readonly inactive?: readonly Inactive[] | undefined;
+  /** How many members count as up, for the explanation. Default: those that are not inactive. */
+  readonly active?: number | undefined;
   /** Also finds the smallest fixed wait, which takes most of the time. Default: true. */
   readonly findsWait?: boolean | undefined;
 };
 
 export type PlanVariant = Pick<CompletePlan, "how" | "wait" | "order" | "wipe" | "kick" | "kickGhosts"> & {
   readonly word: PlanWord;
-  /** Longest time without writes, over all seeds. Infinity if the plan was not simulated because a member is inactive. */
+  /** Longest time without writes, over all seeds. Infinity if the plan was not simulated because the cluster needs a repair. */
   readonly outageMs: Sweep["outageMs"];
   /** Share of the seeds in which the quorum or an acknowledged write was lost. */
   readonly fatalShare: number;
@@ -61,8 +64,8 @@ export type RestartAdvice = {
   readonly asked: PlanVariant;
   readonly targetMs: number;
   /**
-   * Whether the plan keeps the rule: only one member is down at a time, writes stop for at most `targetMs`, and the cluster
-   * ends as tolerant as it began.
+   * Whether the plan keeps the rule: only one member is down at a time, the others are a quorum, writes stop for at most
+   * `targetMs`, and the cluster ends as tolerant as it began.
    */
   readonly meetsTarget: boolean;
   /** For a fatal plan: the number of the restart after which the cluster does not recover. Counts from 1. */
@@ -117,10 +120,10 @@ export function planWait(question: PlanQuestion): Promise<RestartAdvice>;
 export async function planWait(written: WrittenQuestion): Promise<RestartAdvice> {
   const given = inMilliseconds(written);
   const question: Plan = { ...given, ...completePlan(given) };
-  const { how, wait, order, wipe, kick, ghosts, inactive = [] } = question;
+  const { how, wait, order, wipe, kick, ghosts } = question;
   const targetMs = targetOf(question);
   const base = { how, wait, order, wipe, kick, kickGhosts: false };
-  if (inactive.length > 0) return blocked(question, base, targetMs);
+  if (isBlocked(question)) return blocked(question, base, targetMs);
   const asked = await variant(question, base);
   const smallestWaitMs = question.findsWait === false ? undefined : await smallestWait(question);
   // The smallest wait has passed more seeds than the plan in question, so it decides between the two.
@@ -129,7 +132,7 @@ export async function planWait(written: WrittenQuestion): Promise<RestartAdvice>
   const fatalStep = asked.word === "fatal" ? await firstFatal(question, base) : undefined;
   let instead = meetsTarget ? asked : undefined;
   for (const changed of alternatives(base, ghosts)) {
-    if (instead !== undefined || question.signal?.aborted === true) break;
+    if (instead !== undefined || tooFewMembers(question) !== undefined || question.signal?.aborted === true) break;
     const tried = await variant(question, changed);
     if (keepsRule(question, tried)) instead = tried;
   }
@@ -158,7 +161,7 @@ function guessesJoin(base: Base): boolean {
 
 function keepsRule(question: Plan, tried: PlanVariant): boolean {
   const { word, outageMs, end } = tried;
-  if (guessesJoin(tried)) return false;
+  if (guessesJoin(tried) || !toleratesRestart({ ...question, ...tried })) return false;
   if (word === "fatal" || word === "blocked" || end === undefined || overlaps(question, tried)) return false;
   return outageMs.max <= targetOf(question) && endsAsTolerant(question, end);
 }
@@ -167,6 +170,8 @@ function answerOf(question: Plan, found: Pick<RestartAdvice, "meetsTarget" | "sm
   const { meetsTarget, smallestWaitMs, instead } = found;
   const rule = ruleText(question);
   if (question.signal?.aborted === true) return INTERRUPTED;
+  const refusal = tooFewMembers(question);
+  if (refusal !== undefined) return refusal;
   if (smallestWaitMs !== undefined) {
     const answer = waitAnswer(question, [{ waitMs: smallestWaitMs, downMs: question.downMs }]);
     return meetsTarget ? capitalized(answer) : `Do not follow this plan. ${capitalized(answer)}`;
@@ -188,21 +193,26 @@ function answerOf(question: Plan, found: Pick<RestartAdvice, "meetsTarget" | "sm
   return `Do not follow this plan. Instead, ${changes.join(", and ") || "wait for a healthy cluster first"}. That way, ${rule}.`;
 }
 
-/** An inactive member is already the one that may be missing: a restart of another member could stop all writes. */
-function blocked(question: Plan, base: Base, targetMs: number): RestartAdvice {
-  const { inactive = [], labels = {} } = question;
+/** Returns why a cluster must be repaired before any restart, in sentences without the last full stop. */
+function whyBlocked(question: Plan): string {
+  const { inactive = [], blockers = [], labels = {}, active = question.members - inactive.length } = question;
   const each = inactive.map(
     ({ member, why }) => `${labels[member] ?? member} is not participating in the cluster: ${why}`,
   );
+  const faults = [...each, ...blockers].join("; ");
+  return `${faults}. ${spareOf({ ...question, active, inactive, blockers })}. Fix this before you restart any member`;
+}
+
+/** A faulty member is already the one that may be missing: a restart of another member could stop all writes. */
+function blocked(question: Plan, base: Base, targetMs: number): RestartAdvice {
   const never = Number.POSITIVE_INFINITY;
   return {
-    answer:
-      "Do not restart any member now. A member is running but not participating in the cluster, so a restart could stop all writes.",
+    answer: REPAIR_FIRST,
     asked: { ...base, word: "blocked", outageMs: { p50: never, p90: never, p99: never, max: never }, fatalShare: 0 },
     targetMs,
     meetsTarget: false,
     fatalStep: undefined,
-    why: `${each.join("; ")}. ${spareOf({ ...question, inactive })}. Fix this before you restart any other member`,
+    why: whyBlocked(question),
     smallestWaitMs: undefined,
     instead: undefined,
     better: undefined,
@@ -277,7 +287,7 @@ function whyOf(
       : "the quorum or acknowledged writes are lost in at least one simulated run";
   if (asked.word === "blocked" && asked.wipe && !asked.kick)
     return "the plan waits for all configured servers, but a wiped member's old server ID never reconnects. Remove the old ID";
-  if (asked.word === "blocked")
+  if (asked.word === "blocked" && tooFewMembers(question) === undefined)
     return ghosts > 0
       ? `the plan waits for all configured servers, but ${ghosts === 1 ? "one is not responding. If that server is permanently gone, remove its server ID" : `${ghosts} are not responding. If those servers are permanently gone, remove their server IDs`} first`
       : "the plan waits for a healthy cluster, but the cluster does not become healthy in time";

@@ -24,6 +24,22 @@ export function spareAtFirst({ members, ghosts }: CompletePlan): number {
   return members - majority(members + ghosts);
 }
 
+/** Whether the others are a quorum while one member is down. No plan is approved without that, however short the restart. */
+export function toleratesRestart({
+  members,
+  ghosts,
+  kickGhosts,
+}: Pick<CompletePlan, "members" | "ghosts" | "kickGhosts">): boolean {
+  return members > majority(members + (kickGhosts ? 0 : ghosts));
+}
+
+/** Returns the refusal of all plans if the cluster has too few members, even without its ghosts. */
+export function tooFewMembers({ members, ghosts }: Pick<CompletePlan, "members" | "ghosts">): string | undefined {
+  if (toleratesRestart({ members, ghosts, kickGhosts: true })) return undefined;
+  const remedy = ghosts > 0 ? "Bring back or replace the unresponsive servers first" : "Add members first";
+  return `Do not restart any member now. The cluster tolerates no failure, so every restart stops all writes. ${remedy}.`;
+}
+
 /** With a shorter wait, two members are down at the same time. The second is the time that a server takes to start. */
 export function leastWaitMs(downMs: number): number {
   return downMs + 1000;
@@ -56,11 +72,11 @@ export function capitalized(text: string): string {
 /**
  * Finds the smallest time from one stop to the next, in whole seconds, with which every seed keeps the rule, if all ghosts
  * are kicked. Four times as many seeds that the search has not seen confirm it. Undefined if there is none, if the plan
- * restarts one member or wipes disks, or if the search is interrupted.
+ * restarts one member or wipes disks, if the cluster is too small, or if the search is interrupted.
  */
 export async function smallestWait(question: RuleQuestion): Promise<number | undefined> {
   const given = completePlan(question);
-  if (given.order.length < 2 || needsCondition(given)) return undefined;
+  if (given.order.length < 2 || needsCondition(given) || tooFewMembers(given) !== undefined) return undefined;
   const plan = { ...given, kickGhosts: given.ghosts > 0 };
   const { seeds = SEEDS, signal } = question;
   const targetMs = targetOf(question);
@@ -110,11 +126,16 @@ export async function smallestWaits(question: RuleQuestion, downsMs: readonly nu
     return waitMs === undefined ? [] : [{ waitMs, downMs }];
   });
   if (waits.length > 0) return { answer: capitalized(waitAnswer(question, waits)), smallestWaitsMs };
+  const refusal = tooFewMembers(plan);
+  if (refusal !== undefined) return { answer: refusal, smallestWaitsMs };
   if (plan.order.length < 2) return { answer: "One restart needs no wait.", smallestWaitsMs };
   if (needsCondition(plan)) return { answer: ABOUT_JOINS, smallestWaitsMs };
   if (question.signal?.aborted === true) return { answer: INTERRUPTED, smallestWaitsMs };
   return { answer: `No fixed wait ensures that ${ruleText(question)}.`, smallestWaitsMs };
 }
+
+export const REPAIR_FIRST =
+  "Do not restart any member now. Repair the cluster first, because a restart could stop all writes.";
 
 export const INTERRUPTED = "The search was interrupted before it found an answer. Run it again.";
 

@@ -1,6 +1,5 @@
 /** A restart plan as an operator carries it out: conditions, commands, and what to do if a condition is not met. */
 import { DATABASE_OF, type DatabaseLayout, findProfile, SETTLE_TIMERS } from "@ovnha/cluster/internal/core";
-import { majority } from "@ovnha/raft/internal";
 import { formatDuration } from "../scenario/duration.ts";
 import type { StopHow } from "../scenario/types.ts";
 import type { Wait } from "./what-if.ts";
@@ -14,8 +13,8 @@ export type PlanStep = {
   /** Stop waiting for the gate after this time. */
   readonly gateWithinMs: number;
   /**
-   * The commands of `ovnha` that carry out the step on a real cluster. None if the step takes the quorum, because they
-   * refuse that. `ovnha kick` cannot tell whether a silent server will return.
+   * The commands of `ovnha` that carry out the step on a real cluster. `ovnha kick` cannot tell
+   * whether a silent server will return.
    */
   readonly ovnha: readonly string[];
   /** The same by hand, with the paths of the Debian packages. */
@@ -95,8 +94,6 @@ function stopAction(how: StopHow, database: string | undefined): Action {
 export type StepFacts = {
   readonly electionTimerMs: number;
   readonly downMs: number;
-  /** The members that can vote. Default: 3. */
-  readonly members?: number | undefined;
   /** Configured ids that no server has. Default: 0. */
   readonly ghosts?: number | undefined;
   /** What people call the members, such as "m2 (2b3c at tcp:10.0.0.2:6643)". Default: the name. */
@@ -136,8 +133,7 @@ function ghostKicks({ database, ghostIds = [] }: StepFacts): string[] {
 }
 
 function ovnhaOf({ wipe, kickGhosts, order }: Variant, facts: StepFacts, member: string): string[] {
-  const { members = 3, ghosts = 0, database, siteNames = {}, ids = {} } = facts;
-  if (members - 1 < majority(members)) return [];
+  const { ghosts = 0, database, siteNames = {}, ids = {} } = facts;
   // The name in the simulation may be that of another member in the site file.
   const name = wordOr(siteNames[member] ?? (member in ids ? `NAME-OF-${ids[member]}` : member), "MEMBER");
   // Without --db, the database that the plan is not about would lose its file too.

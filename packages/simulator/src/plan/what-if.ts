@@ -5,6 +5,7 @@ import { ScenarioError } from "../scenario/error.ts";
 import type { Scenario, Step } from "../scenario/scenario.ts";
 import { DATABASE_BYTES, type StopHow } from "../scenario/types.ts";
 import type { StepAction } from "../verbs/table.ts";
+import { type Inactive, isBlocked } from "./live.ts";
 
 /**
  * The time between two restarts: milliseconds from stop to stop, or a condition. `healthy` waits until the whole cluster is
@@ -38,12 +39,17 @@ export type RestartPlan = {
   readonly kickGhosts?: boolean | undefined;
   /** The longest acceptable time without writes. Default: no limit. */
   readonly outageMs?: number | undefined;
+  /** From `liveCluster`: members that run and do not take part now. While there is one, every plan is blocked. */
+  readonly inactive?: readonly Inactive[] | undefined;
+  /** From `liveCluster`: other faults that block every plan. */
+  readonly blockers?: readonly string[] | undefined;
 };
 
 type Complete<T> = { readonly [K in keyof T]-?: Exclude<T[K], undefined> };
 
 /** A plan with its defaults filled in. */
-export type CompletePlan = Complete<Omit<RestartPlan, "outageMs">> & Pick<RestartPlan, "outageMs">;
+export type CompletePlan = Complete<Omit<RestartPlan, "outageMs" | "inactive" | "blockers">> &
+  Pick<RestartPlan, "outageMs">;
 
 const FIRST_MS = 10_000;
 const MEMBERS_MAX = 16;
@@ -99,6 +105,10 @@ function ghostSteps({ members, ghosts, kickGhosts }: CompletePlan): Step[] {
 
 /** Returns the scenario of a restart plan, for `simulate` and `sweep`. Throws `ScenarioError` for an invalid plan. */
 export function whatIf(given: RestartPlan): Scenario {
+  if (isBlocked(given))
+    throw new ScenarioError(
+      "the cluster has a fault that a simulation cannot start from; run `ovnha doctor`, and repair the cluster first",
+    );
   const plan = completePlan(given);
   const { members, ghosts, electionTimerMs, order, how, downMs, wait, wipe, kick, profile, outageMs } = plan;
   const gateMs = 20 * electionTimerMs + 20_000;

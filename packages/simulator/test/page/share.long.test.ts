@@ -49,9 +49,27 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
     await other.click("#save");
     const file = join(other.folder, "story.yaml");
     await waitFor(() => existsSync(file), { what: "the YAML to be saved" });
-    const args = ["--conditions=ovnha-source", OVNHA, "sim", "run", file, "--seed", "42", "--json"];
+    const args = ["--conditions=ovnha-source", OVNHA, "sim", "run", file, "--seed", "42"];
     const { stdout } = spawnSync(process.execPath, args, { encoding: "utf8", maxBuffer: 1 << 26 });
-    expect(/"traceHash": ?"(\w+)"/.exec(stdout)?.[1]).toBe(shown.at(-1));
+    expect(/trace hash (\w+)/.exec(stdout)?.[1]).toBe(shown.at(-1));
+  });
+
+  test.each([390, 1280])("at %i px, a link has the seed that was just typed", async (width) => {
+    await tab.open("at=5", {}, width);
+    await tab.read('document.getElementById("seed").select()');
+    await tab.press("7");
+    // One task leaves the field and copies, so the worker cannot answer in between.
+    const copy = 'document.getElementById("copy").focus(); document.getElementById("copy").click(); location.hash';
+    expect(await tab.read(copy)).toContain("seed=7&");
+  });
+
+  test.each([390, 1280])("at %i px, the address has an action while the page still plays", async (width) => {
+    await tab.open("at=0", {}, width);
+    await tab.choose("#speed", "0.001");
+    await tab.press("p");
+    await tab.press("k");
+    await tab.until('location.hash.includes("-kill-m1")');
+    expect(await tab.text("#play")).toContain("Pause");
   });
 
   test("the wait is that of sim plan and of the tour, and the band has 200 other seeds", async () => {

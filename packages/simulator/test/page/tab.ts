@@ -13,7 +13,7 @@ addEventListener("securitypolicyviolation", (event) => troubles.push("request to
 addEventListener("error", (event) => troubles.push(event.message));
 addEventListener("unhandledrejection", (event) => troubles.push(String(event.reason)));`;
 
-const KEY_CODES: Readonly<Record<string, number>> = { Enter: 13, Escape: 27, End: 35, ArrowDown: 40 };
+const KEY_CODES: Readonly<Record<string, number>> = { Tab: 9, Enter: 13, Escape: 27, End: 35, ArrowDown: 40 };
 
 export type Point = { readonly x: number; readonly y: number };
 

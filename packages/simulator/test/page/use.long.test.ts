@@ -129,6 +129,27 @@ describe.skipIf(!hasBrowser())("the page in Chromium", () => {
     expect(await tab.texts(STATES)).toEqual(["leader", "follower", "follower"]);
   });
 
+  test.each([390, 1280])("at %i px, actions survive another wait, and are removed singly or all", async (width) => {
+    await tab.open("did=1000-freeze-m1_2000-thaw-m1_3000-kill-m3&at=5", {}, width);
+    await tab.choose("#choice-wait", "30000");
+    expect(await tab.text("#verdict")).toContain("your 3 actions");
+    await tab.key("Enter", "#undo");
+    expect(await tab.text("#verdict")).toContain("your 2 actions above. Remove all actions");
+    await tab.key("Enter", "#forget");
+    expect(await tab.texts("#forget")).toEqual([]);
+    expect(await tab.read("document.activeElement.id")).toBe("question");
+  });
+
+  test.each([390, 1280])("at %i px, the focus follows the link to the result, which has one verdict", async (width) => {
+    await tab.open("members=5&down=40s&wait=30s", {}, width);
+    await tab.key("Enter", "#why");
+    await tab.key("Tab");
+    expect(await tab.read("document.activeElement.id")).toBe("choice-wait");
+    expect(await tab.text("#verdict.bad h2")).toContain("but the restarts overlap");
+    expect(await tab.text("#summary")).toContain("but the restarts overlap");
+    expect(await tab.texts("#choice-downMs option")).toEqual(expect.arrayContaining(["30 s", "60 s", "120 s"]));
+  });
+
   test("the verdict follows each choice", async () => {
     await tab.open();
     const chosen: Record<string, string> = {};

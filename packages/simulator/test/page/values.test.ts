@@ -2,10 +2,19 @@
 import { describe, expect, test } from "vitest";
 import { findScenario, ScenarioError, simulate } from "../../src/index.ts";
 import { fragmentOf, LINK_MAX, placeOf } from "../../src/page/link.ts";
+import { underRule } from "../../src/page/objection.ts";
 import { explain } from "../../src/page/paste.ts";
 import { Player } from "../../src/page/player.ts";
 import { Service } from "../../src/page/service.ts";
-import { calmStory, FIRST_CHOICES, IF_ONLY_DOWN, scenarioOf, type Story, withClick } from "../../src/page/story.ts";
+import {
+  calmStory,
+  FIRST_CHOICES,
+  IF_ONLY_DOWN,
+  scenarioOf,
+  type Story,
+  withChoices,
+  withClick,
+} from "../../src/page/story.ts";
 import { TOUR } from "../../src/page/tour.ts";
 import { writeScenario } from "../../src/scenario/file.ts";
 import { STATUS_ONE_DOWN, STATUS_WITH_GHOST } from "./samples.ts";
@@ -93,6 +102,39 @@ test("a fixed wait between wiped members is not called good, and none is offered
   expect({ text, waitMs }).toEqual({ text: expect.stringMatching(/^Wait until \D+$/), waitMs: undefined });
 });
 
+test.each([
+  ["members=5&down=40s&wait=30s", 41_000, "the restarts overlap"],
+  ["members=5&down=2s&wait=10s", 12_000, "the wait is too short"],
+  ["members=5&down=2s&wait=10s", undefined, "no fixed wait is known to be safe"],
+  ["members=1&down=1s&wait=healthy", undefined, "the cluster tolerates no failure"],
+  ["members=4&ghosts=1&silent=0996&down=2s&wait=20s", 3000, "a server is already unresponsive"],
+])("a run that goes well is not called good if its plan breaks the rule: %s", (fragment, waitMs, objection) => {
+  const { story } = placeOf(fragment);
+  const { answer } = new Player(story).overview;
+  expect(answer.isGood).toBe(true);
+  expect(underRule(answer, story, { text: "", waitMs })).toMatchObject({
+    isGood: false,
+    headline: `${answer.headline}, but ${objection}`,
+  });
+});
+
+test("a plan that keeps the rule stays good", () => {
+  const { story } = placeOf("down=20s&wait=21s");
+  expect(underRule(new Player(story).overview.answer, story, { text: "", waitMs: 21_000 }).isGood).toBe(true);
+});
+
+test("other choices keep the actions on members that still exist", () => {
+  const { story } = placeOf("members=5&did=1000-kill-m2_2000-cut-m1-m5_3000-kill-m4");
+  expect(withChoices(story, { wait: 60_000 }).clicks).toEqual(story.clicks);
+  expect(withChoices(story, { members: 3 }).clicks).toEqual(story.clicks.slice(0, 1));
+});
+
+test("the failover after a wiped leader is not blamed on its stale ID", () => {
+  const { lines } = playerOf("wipe=yes&kick=yes&down=20s&wait=healthy").overview.answer;
+  expect(lines).toContainEqual(expect.stringMatching(/^Why: .*not replaced the leader yet: m1 was stopped/));
+  expect(lines.join()).not.toContain("stale");
+});
+
 test("a scenario with two databases is shown, and its plan can be cleared", () => {
   const story = { ...FIRST, scenario: writeScenario(findScenario("s21")) };
   const player = new Player(story);
@@ -172,8 +214,8 @@ test("a pasted status is explained, and becomes choices", () => {
 });
 
 test("a silent server keeps its real id, and may be only down", () => {
-  const { headline, isGood, lines, starts } = explain(STATUS_ONE_DOWN);
-  expect({ headline, isGood }).toEqual({ headline: "Warning", isGood: false });
+  const { headline, tone, lines, starts } = explain(STATUS_ONE_DOWN);
+  expect({ headline, tone }).toEqual({ headline: "Warning", tone: "bad" });
   expect(lines).toContainEqual(expect.stringMatching(/^Not responding: 0996\. If .* only down/));
   const story = starts[0]?.story as Story;
   expect(story.choices).toEqual({
@@ -193,12 +235,12 @@ test("a silent server keeps its real id, and may be only down", () => {
 });
 
 test("a log that decides the verdict of a paste is mentioned", () => {
-  expect(explain(`${STATUS_WITH_GHOST}panic: no memory\n`).lines.at(-1)).toContain("logs or error messages");
+  expect(explain(`${STATUS_WITH_GHOST}panic: no memory\n`).lines.at(-1)).toContain("also contains logs");
 });
 
 test("a status without its last line is called cut short, and is not simulated", () => {
-  const { lines, starts, isGood } = explain(STATUS_WITH_GHOST.replace(/.*\n$/, ""));
-  expect({ starts, isGood }).toEqual({ starts: [], isGood: false });
+  const { lines, starts, tone } = explain(STATUS_WITH_GHOST.replace(/.*\n$/, ""));
+  expect({ starts, tone }).toEqual({ starts: [], tone: "neutral" });
   expect(lines[0]).toContain("truncated");
 });
 

@@ -2,6 +2,7 @@
 import { type ClusterStatus, type Observation, parseClusterStatus } from "@ovnha/cluster/core";
 import { describe, expect, test } from "vitest";
 import { liveCluster, planWait, ScenarioError } from "../../src/index.ts";
+import { isBlocked } from "../../src/plan/live.ts";
 
 type Id = "aaaa" | "bbbb" | "cccc" | "dddd";
 const HOSTS: Readonly<Record<Id, number>> = { aaaa: 1, bbbb: 2, cccc: 3, dddd: 3 };
@@ -48,31 +49,31 @@ describe("a member without a status", () => {
     const heard = liveCluster([three([[/Connections: .*/, "Connections: ->aaaa (->cccc)"]])]);
     expect(heard).toMatchObject({ members: 2, ghosts: 1, ids: { m1: "aaaa", m2: "bbbb" } });
     expect(heard.withoutStatus).toMatchObject([
-      { id: "aaaa", isAlive: true, why: expect.stringMatching(/bbbb .* 120 ms/) },
+      { id: "aaaa", isAlive: true, why: "bbbb recently received a message from it" },
       { id: "cccc", isAlive: false },
     ]);
     const linked = liveCluster([three([[/Connections: .*/, "Connections: ->aaaa <-aaaa ->cccc <-cccc"]])]);
     expect(linked).toMatchObject({ members: 3, ghosts: 0 });
-    expect(linked.withoutStatus).toContainEqual({ id: "cccc", isAlive: true, why: "it is connected to bbbb" });
+    expect(linked.withoutStatus).toContainEqual({ id: "cccc", isAlive: true, why: "no member reports it as down" });
   });
 
-  test("is not alive because of an outgoing session or an old message", () => {
+  test("blocks every plan if it is the leader and has long been silent", () => {
     const reached = three([
       [/Connections: .*/, "Connections: ->aaaa ->cccc"],
       ["120 ms", "90000 ms"],
     ]);
-    expect(liveCluster([reached])).toMatchObject({ members: 1, ghosts: 2, ghostIds: [] });
+    expect(liveCluster([reached])).toMatchObject({ blockers: [expect.stringContaining("leader")], ghostIds: [] });
   });
 });
 
-test("the leader is the one of the newest term that any member names", () => {
+test("the leader is the one that a follower names, and a leader of an older term blocks every plan", () => {
   const changes = [
     ["Leader: aaaa", "Leader: dddd"],
     [/Connections: .*/, "Connections: ->aaaa <-aaaa ->dddd <-dddd"],
   ] as const;
   const expected = { leader: "m1", ids: { m1: "dddd", m2: "aaaa", m3: "bbbb" } };
   expect(liveCluster([status("bbbb", changes)])).toMatchObject(expected);
-  expect(liveCluster([status("aaaa", [["Term: 7", "Term: 6"]]), status("bbbb", changes)])).toMatchObject(expected);
+  expect(isBlocked(liveCluster([status("aaaa", [["Term: 7", "Term: 6"]]), status("bbbb", changes)]))).toBe(true);
 });
 
 describe("a member that runs is inactive", () => {
@@ -92,13 +93,16 @@ describe("a member that runs is inactive", () => {
     expect(inactive).toMatchObject([{ id: "dddd", why: expect.stringContaining(why) as unknown }]);
   });
 
-  test("after two windows without a message to the leader, whatever its own status is", () => {
+  test("after an election timer without a message to the leader, whatever its own status is", () => {
     const inactive = (ms: number): string[] => {
-      const leader = status("aaaa", [["10.0.0.2:6643)", `10.0.0.2:6643) last msg ${ms} ms ago`]]);
-      return liveCluster([leader, status("bbbb"), status("dddd")]).inactive.map(({ why }) => why);
+      const leader = status("aaaa", [
+        ["10.0.0.2:6643)", `10.0.0.2:6643) last msg ${ms} ms ago`],
+        ["dddd at tcp:10.0.0.3:6643)", "dddd at tcp:10.0.0.3:6643) last msg 100 ms ago"],
+      ]);
+      return liveCluster([leader, status("bbbb"), status("dddd")]).inactive.map(({ id }) => id);
     };
-    expect(inactive(12_000)).toEqual([]);
-    expect(inactive(12_001)).toEqual([expect.stringMatching(/leader .* 12(\.0)? s ago/)]);
+    expect(inactive(5000)).toEqual([]);
+    expect(inactive(5001)).toEqual(["bbbb"]);
   });
 
   test("and blocks every plan, without commands", async () => {
@@ -109,7 +113,7 @@ describe("a member that runs is inactive", () => {
     expect(advice.why).toContain(
       "m3 (dddd at tcp:10.0.0.3:6643) is not participating in the cluster: it is a candidate",
     );
-    expect(advice.why).toMatch(/2 of 4 .* quorum is 3.* writes have stopped/);
+    expect(advice.why).not.toContain("tolerates");
   });
 });
 
@@ -150,10 +154,14 @@ test("statuses that do not belong together are refused", () => {
 
 describe("an observation", () => {
   const times = { via: "unix:/run/ovn/ovnnb_db.ctl", atMs: 1, tookMs: 1 };
+  const changes = [
+    [/ {4}cccc.*\n/, ""],
+    [/6643\)$/gm, "6643) last msg 100 ms ago"],
+  ] as const;
   const answered = (member: string, id: Id): Observation["databases"][number]["members"][number] => ({
     member,
     asked: {},
-    status: { ok: true, value: { type: "status", status: status(id, [[/ {4}cccc.*\n/, ""]]) }, ...times },
+    status: { ok: true, value: { type: "status", status: status(id, changes) }, ...times },
   });
   const row = (connected: boolean): Observation["databases"][number]["members"][number] => ({
     member: "node3",
@@ -180,7 +188,9 @@ describe("an observation", () => {
   test("is a question for the planner", async () => {
     const live = liveCluster(observation(true));
     expect(live).toMatchObject({ database: "OVN_Northbound", members: 3, ghosts: 0, inactive: [] });
-    expect(live.withoutStatus).toEqual([{ id: "dddd", isAlive: true, why: "it responds to clients" }]);
+    expect(live.withoutStatus).toEqual([
+      { id: "dddd", isAlive: true, why: expect.stringMatching(/^node1, node2 .* message/) },
+    ]);
     const advice = await planWait({ ...live, seeds: 3, downMs: 1000, how: "exit", findsWait: false });
     expect(advice.meetsTarget).toBe(true);
     expect(advice.steps.map(({ member }) => member)).toEqual(["m2", "m3", "m1"]);
@@ -192,6 +202,12 @@ describe("an observation", () => {
 
   test("in which a server reports to clients that it is not connected has an inactive member", () => {
     expect(liveCluster(observation(false)).inactive).toMatchObject([{ id: "dddd", member: "m3" }]);
+  });
+
+  test("is refused if one of its databases is down on every member", () => {
+    const { server: _, ...down } = row(true);
+    const databases = [...observation(true).databases.slice(1), { database: "OVN_Southbound", members: [down] }];
+    expect(() => liveCluster({ ...observation(true), databases })).toThrow("of OVN_Southbound from any member");
   });
 
   test("names its databases if the requested one is missing", () => {

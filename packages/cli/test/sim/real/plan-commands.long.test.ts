@@ -62,6 +62,16 @@ describe.skipIf(realOvs() === "skip")("the commands of a plan", () => {
     await expectAllWrites(lab);
   });
 
+  it.concurrent("are withheld while a Southbound member is down, though Northbound is healthy", async () => {
+    await using lab = await startLoopback();
+    await waitFor(() => isHealthy(lab), { what: "a healthy cluster" });
+    await lab.server("m3", "sb").kill();
+    await waitFor(async () => !(await isHealthy(lab)), { what: "the diagnosis to notice" });
+    const { code, out } = await plan(lab);
+    expect([code, commandsIn(out)]).toEqual([1, []]);
+    expect(out).toMatch(/^Do not restart any member now/);
+  });
+
   it.concurrent("kick a silent id, after a warning that its server must be gone for good", async () => {
     await using lab = await startLoopback({ members: 4, databases: ["nb"] });
     const id = await idOf(lab, "m4", "nb");

@@ -5,7 +5,7 @@ import { linesOf, MAP_WORDS, mapTitle, sentences } from "../../picture/heat-map.
 import { type HeatMap, type MapCell, timeText } from "../../plan/heat-map.ts";
 import { whatIf } from "../../plan/what-if.ts";
 import { writeScenario } from "../../scenario/file.ts";
-import { h } from "./parts.ts";
+import { h, toQuestion } from "./parts.ts";
 import type { Session } from "./session.ts";
 
 export function mapView(session: Session, map: HeatMap): VNode {
@@ -15,7 +15,7 @@ export function mapView(session: Session, map: HeatMap): VNode {
     const onClick = (): void => {
       const scenario = writeScenario(whatIf({ ...map, wait, downMs }));
       session.show({ choices: session.story.choices, scenario, clicks: [], seed });
-      document.getElementById("question")?.scrollIntoView();
+      toQuestion();
     };
     const [first, ...rest] = linesOf(cell);
     const about = { id: `cell-${wait}-${downMs}`, type: "button", class: word, disabled: word === undefined };

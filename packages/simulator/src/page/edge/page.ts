@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import { clusterView } from "./cluster.ts";
 import { FOR_CLUSTER, FOR_MEMBER } from "./keys.ts";
 import { mapView } from "./map.ts";
-import { button, h } from "./parts.ts";
+import { button, h, toQuestion } from "./parts.ts";
 import { questionView } from "./question.ts";
 import type { Session, Shown } from "./session.ts";
 
@@ -36,8 +36,6 @@ const WORDS = {
   "Trace hash": "A checksum of all events of a run. Two runs with the same hash are the same.",
 };
 
-const toQuestion = (): void => document.getElementById("question")?.scrollIntoView();
-
 export function page(session: Session): VNode {
   const { story, shown, problem, opening } = session;
   const { members, ghosts = 0 } = story.choices;
@@ -66,7 +64,7 @@ export function page(session: Session): VNode {
       h(
         "p",
         { id: "summary" },
-        `Result: ${shown.overview.answer.headline}. `,
+        `Result: ${session.answerOf(shown).headline}. `,
         button("why", "Why, and what to change", toQuestion, undefined, { class: "link" }),
       ),
     h("div", { role: "alert" }, problem !== "" && h("p", { id: "problem", class: "note bad" }, problem)),
@@ -83,6 +81,7 @@ function shareView(session: Session, { story, overview }: Shown): VNode {
   const onChange = ({ currentTarget: field }: { currentTarget: HTMLInputElement }): void => {
     const seed = field.valueAsNumber;
     if (Number.isSafeInteger(seed) && seed >= 0) return session.show({ ...session.story, seed }, session.atUs);
+    field.value = `${session.story.seed}`;
     session.notice = "The seed must be an integer of 0 or more.";
     session.draw();
   };
@@ -118,7 +117,7 @@ function shareView(session: Session, { story, overview }: Shown): VNode {
 }
 
 function pasteView(session: Session): VNode {
-  const { headline, isGood, lines = [], gaps = [], starts = [] } = session.explanation ?? {};
+  const { headline, tone, lines = [], gaps = [], starts = [] } = session.explanation ?? {};
   const explain = (): void => void session.explain((document.getElementById("pasted") as HTMLTextAreaElement).value);
   const command = h("code", null, "ovs-appctl -t /var/run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound");
   const startButtons = starts.map(({ text, story }, i) =>
@@ -144,7 +143,7 @@ function pasteView(session: Session): VNode {
       headline &&
         h(
           "div",
-          { class: isGood ? "note" : "note bad" },
+          { class: `note ${tone}` },
           h("h2", null, headline),
           lines.map((line) => h("p", null, line)),
         ),

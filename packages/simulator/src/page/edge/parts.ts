@@ -11,6 +11,13 @@ export function button(id: string, text: string, onClick: () => void, key?: stri
   return h("button", { id, type: "button", onClick, "aria-keyshortcuts": key, ...more }, text, hint);
 }
 
+/** Scrolls to the restart plan and its result, and moves the keyboard focus there. */
+export function toQuestion(): void {
+  const question = document.getElementById("question");
+  question?.scrollIntoView();
+  question?.focus({ preventScroll: true });
+}
+
 export type Option<T> = readonly [value: T, text: string];
 
 /** A link can have a value that is not among the options. It becomes one more, with the text that `textOf` gives. */

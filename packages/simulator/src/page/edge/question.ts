@@ -5,7 +5,7 @@ import { plural } from "@ovnha/client/util/plural";
 import { shortSeconds } from "../../picture/heat-map.ts";
 import type { Choices } from "../story.ts";
 import { BAND_SEEDS } from "./background.ts";
-import { button, h, type Option, select } from "./parts.ts";
+import { button, h, type Option, select, toQuestion } from "./parts.ts";
 import type { Session, Shown } from "./session.ts";
 
 const timeText = (ms: unknown): string => `${Number(ms) / 1000} s`;
@@ -32,7 +32,12 @@ export function questionView(session: Session): VNode {
   const isPlan = story.scenario === undefined;
   return h(
     "section",
-    { id: "question", class: shown?.story === story ? "two" : "two stale", "aria-label": "Restart plan and result" },
+    {
+      id: "question",
+      class: shown?.story === story ? "two" : "two stale",
+      tabIndex: -1,
+      "aria-label": "Restart plan and result",
+    },
     isPlan ? choicesView(session) : scenarioView(session),
     shown ? verdictView(session, shown) : h("p", { class: "note" }, "Simulating …"),
     shown && isPlan && adviceView(session),
@@ -57,7 +62,7 @@ function choicesView(session: Session): VNode {
     );
   return h("div", { class: "choices" }, [
     field("wait", "Wait between stops", WAITS, (wait) => (wait === "joined" ? "until joined" : timeText(wait))),
-    field("downMs", "Downtime per member", times(2, 5, 10, 20, 40, 90, 180), timeText),
+    field("downMs", "Downtime per member", times(2, 5, 10, 20, 30, 40, 60, 90, 120, 180), timeText),
     field("how", "Stopped by", HOWS),
     field("members", "Members", plain(1, 2, 3, 4, 5, 7)),
     field("electionTimerMs", "Election timer", times(1, 2, 5, 10, 16), timeText),
@@ -82,9 +87,15 @@ function scenarioView(session: Session): VNode {
   );
 }
 
-function verdictView(session: Session, { overview, story }: Shown): VNode {
-  const { word, isGood, headline, lines } = overview.answer;
+function verdictView(session: Session, shown: Shown): VNode {
+  const { story } = shown;
+  const { word, isGood, headline, lines } = session.answerOf(shown);
   const { length } = story.clicks;
+  const forget = (): void => {
+    session.show({ ...story, clicks: [] });
+    // The button that has the focus disappears.
+    toQuestion();
+  };
   return h(
     "div",
     { id: "verdict", class: isGood ? "note" : "note bad", role: "status", "data-word": word },
@@ -95,7 +106,7 @@ function verdictView(session: Session, { overview, story }: Shown): VNode {
         "p",
         null,
         `This includes ${length === 1 ? "your action" : `your ${length} actions`} above. `,
-        button("forget", "Undo", () => session.show({ ...story, clicks: [] }), undefined, { class: "link" }),
+        button("forget", "Remove all actions", forget, undefined, { class: "link" }),
       ),
   );
 }

@@ -1,8 +1,10 @@
 /** What the reader has chosen, and the last answers of the workers. */
+import { plural } from "@ovnha/client/util/plural";
 import { fragmentOf, LINK_MAX, placeOf } from "../link.ts";
 import type { Moment } from "../moment.ts";
+import { underRule } from "../objection.ts";
 import { type Explanation, unexplained } from "../paste.ts";
-import type { Overview } from "../player.ts";
+import type { Answer, Overview } from "../player.ts";
 import {
   type Act,
   type Choices,
@@ -11,6 +13,7 @@ import {
   type Opening,
   ownCut,
   type Story,
+  withChoices,
   withClick,
 } from "../story.ts";
 import { TOUR } from "../tour.ts";
@@ -103,8 +106,15 @@ export class Session {
   }
 
   choose(change: Partial<Choices>): void {
-    const { choices, seed } = this.story;
-    this.show({ choices: { ...choices, ...change }, clicks: [], seed });
+    const { clicks } = this.story;
+    this.show(withChoices(this.story, change));
+    const dropped = clicks.length - this.story.clicks.length;
+    if (dropped > 0) this.notice = `Removed ${plural(dropped, "action")} that the new plan cannot include.`;
+    this.draw();
+  }
+
+  answerOf({ overview, story }: Shown): Answer {
+    return underRule(overview.answer, story, this.background.advice);
   }
 
   /** A number that is not a stop of the tour ends it. */
@@ -216,8 +226,8 @@ export class Session {
   }
 
   #writeAddress(): boolean {
-    if (this.shown === undefined) return false;
-    const fragment = fragmentOf({ story: this.shown.story, atUs: this.shown.moment.atUs });
+    // The worker may not have answered yet, so `shown` can lack the reader's last change.
+    const fragment = fragmentOf({ story: this.story, atUs: this.atUs ?? 0 });
     const fits = fragment.length <= LINK_MAX;
     history.replaceState(null, "", `#${fits ? fragment : ""}`);
     return fits;
@@ -248,12 +258,15 @@ export class Session {
     }
     this.isBusy = false;
     this.draw();
-    // A link with a problem stays in the address bar, where the reader can correct it. An untouched page keeps its short address.
+    if (this.#followsAddress()) this.#addressTimer = setTimeout(() => this.#writeAddress(), ADDRESS_DELAY_MS);
+  }
+
+  /** A link with a problem stays in the address bar, where the reader can correct it. An untouched page keeps its short address. */
+  #followsAddress(): boolean {
     const { decisiveUs, endUs } = this.shown?.overview ?? {};
     const isUnmoved = this.isPlaying || this.atUs === decisiveUs || this.atUs === endUs;
     const isUntouched = location.hash === "" && this.story === this.#first && isUnmoved;
-    if (this.problem === "" && !isUntouched)
-      this.#addressTimer = setTimeout(() => this.#writeAddress(), ADDRESS_DELAY_MS);
+    return this.problem === "" && !isUntouched;
   }
 
   async #ask(story: Story, atUs: number | undefined, isNew: boolean): Promise<void> {
@@ -266,5 +279,7 @@ export class Session {
     if (this.story === story && this.atUs === atUs) this.atUs = moment.atUs;
     if (this.chosen >= moment.members.length) this.chosen = 0;
     if (isNew) this.background.begin(story);
+    // The playback position can wait for a pause, but a reload must not lose a change to the story.
+    if (isNew && this.story === story && this.#followsAddress()) this.#writeAddress();
   }
 }
