@@ -15,7 +15,7 @@ test("settings whose names only resemble safety options are ignored, and the tra
   const resembling = { sock: server.remote, mock: false, clock: {}, block: { name: "a" }, locks: ["a"] };
   const settings = { ...resembling, dryrun: false, timeout: 5, timeoutMs: 15_000 };
   await db.transact((tx) => tx.insert("Logical_Switch", { name: "a" }), settings);
-  expect(await db.select("Logical_Switch", settings)).toHaveLength(1);
+  expect(await db.select("Logical_Switch", { ...settings, where: true })).toHaveLength(1);
 });
 
 test("a similar option beside dryRun is ignored", async () => {

@@ -1,5 +1,4 @@
 /** The maps and sets of a row cannot be changed, and are not mistaken for plain objects. */
-import assert from "node:assert";
 import { inspect } from "node:util";
 import type { Row } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
@@ -43,21 +42,24 @@ test.each<[string, (map: object) => object]>([
   ["Object.entries", (map) => Object.fromEntries(Object.entries(map).filter(([key]) => key !== "192.0.2.1:80"))],
   ["a Map of Object.entries", (map) => new Map(Object.entries(map))],
   ["an assignment", (map) => Object.assign(map, { key: "value" })],
-])("an edit refuses %s of a map", async (_idiom, copy) => {
-  await expect(edit((row) => ({ vips: copy(row.vips) }))).rejects.toMatchObject(NOT_AN_OBJECT);
-  expect(Object.fromEntries(web().vips)).toEqual(VIPS);
-});
-
-test("outside an edit, a map has no property that a deep comparison would see", async () => {
-  const kept = await db.edit(nb, (tx) => tx.readWhere(nb.Load_Balancer, { name: "web" })[0]?.vips);
-  expect(kept?.size).toBe(2);
-  let thrown: object = {};
-  const failing = edit((row) => {
-    thrown = row.vips;
-    throw new Error("no");
-  });
-  await expect(failing).rejects.toThrow("no");
-  expect([web().vips, kept!, thrown].flatMap((map) => Reflect.ownKeys(map))).toEqual([]);
+])("%s of a map is refused, wherever it was read and wherever it is written", async (_idiom, copy) => {
+  // An assignment changes the map that it gets, so these are not the rows of the other tests.
+  await using replica = await db.replicate({ Load_Balancer: true });
+  await using view = await db.view("Load_Balancer", { vips: true });
+  for (const [row] of [await db.select("Load_Balancer"), replica.Load_Balancer.rows(), view.rows()]) {
+    const vips = copy(row!.vips) as never;
+    const writes = [
+      () => db.transact((tx) => tx.row("Load_Balancer", web()).update({ vips })),
+      () => db.transact((tx) => tx.row("Load_Balancer", web()).mutate((m) => m.vips.insert(vips))),
+      () => db.transact((tx) => tx.insert("Load_Balancer", { vips })),
+      () => db.upsert("Load_Balancer", { name: "web", vips }, { key: ["name"] }),
+      () => edit(() => ({ vips })),
+      () => db.change("me", (ovn) => ovn.loadBalancer("new").ensure({ vips })),
+      () => db.apply({ owner: "me", Load_Balancer: [{ name: "new", vips }] }),
+    ];
+    for (const write of writes) await expect(write()).rejects.toMatchObject(NOT_AN_OBJECT);
+  }
+  expect(nb.Load_Balancer.rows().map(({ vips }) => Object.fromEntries(vips))).toEqual([VIPS]);
 });
 
 test("a spread of a set into an object shows the array form", async () => {
@@ -92,7 +94,8 @@ test("an edit refuses an assignment to a column", async () => {
 test("a map still compares, prints and copies as a Map", async () => {
   const plain = new Map(web().vips);
   expect(web().vips).toEqual(plain);
-  assert.deepEqual(web().vips, plain);
+  expect(`${web().vips}`).toBe("192.0.2.1:443=10.0.0.1:443,192.0.2.1:80=10.0.0.1:80");
+  expect(`${web().selection_fields}`).toBe("ip_src");
   expect(inspect(web().vips)).toBe(inspect(plain));
   expect(structuredClone(web().vips)).toStrictEqual(plain);
   expect(JSON.parse(JSON.stringify(web().vips))).toEqual(VIPS);

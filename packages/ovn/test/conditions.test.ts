@@ -1,6 +1,6 @@
 /** How a replica combines several clauses. */
 import { startServer } from "@ovnha/server";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";
 
 const server = await startServer({
@@ -16,14 +16,7 @@ afterAll(async () => {
 const named = (...names: string[]) => names.map((name) => ["name", "==", name] as const);
 const namesOf = (rows: Iterable<{ name: string }>) => [...rows].map(({ name }) => name).sort();
 
-function warnings() {
-  const spy = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  onTestFinished(() => spy.mockRestore());
-  return () => spy.mock.calls.map(([, options]) => (options as { code?: string }).code);
-}
-
 test("anyOf selects the rows that meet any clause, and none without a clause", async () => {
-  const codes = warnings();
   await using nb = await db.replicate({ Logical_Switch: { where: { anyOf: named("a", "b") } } });
   expect(namesOf(nb.Logical_Switch)).toEqual(["a", "b"]);
   await nb.setConditions({ Logical_Switch: { anyOf: named("b", "c") } });
@@ -31,27 +24,24 @@ test("anyOf selects the rows that meet any clause, and none without a clause", a
   await nb.setConditions({ Logical_Switch: { anyOf: [] } });
   expect(namesOf(nb.Logical_Switch)).toEqual([]);
   await nb.setConditions({ Logical_Switch: named("c") });
-  expect([namesOf(nb.Logical_Switch), codes()]).toEqual([["c"], []]);
+  expect(namesOf(nb.Logical_Switch)).toEqual(["c"]);
 });
 
-test("a bare list keeps meaning any of its clauses, and warns once", async () => {
-  const codes = warnings();
+test("a bare list of several clauses is refused, because it would mean any of them", async () => {
   await expect(db.replicate({ Logical_Switch: { where: named("a")[0] as never } })).rejects.toThrow("not a clause");
-  expect(codes()).toEqual([]);
-  await using nb = await db.replicate({ Logical_Switch: { where: named("a", "b") } });
-  expect(namesOf(nb.Logical_Switch)).toEqual(["a", "b"]);
-  await nb.setConditions({ Logical_Switch: named("a", "c") });
-  expect([namesOf(nb.Logical_Switch), codes()]).toEqual([["a", "c"], ["OVNHA_AMBIGUOUS_CONDITION"]]);
+  await expect(db.replicate({ Logical_Switch: { where: named("a", "b") } })).rejects.toThrow("{ anyOf: clauses }");
+  await using nb = await db.replicate({ Logical_Switch: { where: named("a") } });
+  await expect(nb.setConditions({ Logical_Switch: named("a", "c") })).rejects.toThrow("{ anyOf: clauses }");
+  expect(namesOf(nb.Logical_Switch)).toEqual(["a"]);
 });
 
-test("a view with several clauses requires all of them, without a warning", async () => {
-  const codes = warnings();
+test("a view with several clauses requires all of them", async () => {
   const where = [
     ["name", "!=", "a"],
     ["name", "!=", "b"],
   ] as const;
   await using view = await db.view("Logical_Switch", { name: true }, { where });
-  expect([namesOf(view.rows()), codes()]).toEqual([["c"], []]);
+  expect(namesOf(view.rows())).toEqual(["c"]);
 });
 
 test.each([{ anyOf: "a" }, { anyOf: named("a"), name: "b" }])("the condition %j is refused", async (where) => {

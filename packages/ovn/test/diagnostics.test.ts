@@ -1,7 +1,7 @@
 /** What a subscriber of the client's diagnostics channels receives. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import type { StateEvent, TransactionEvent, TransactionTrace } from "@ovnha/client";
+import { openDatabase, type StateEvent, type TransactionEvent, type TransactionTrace } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";
@@ -26,12 +26,10 @@ function collect<Event>(name: string): Event[] {
 test.each(["state", "transaction", "latency", "frame", "warning"])("%s events name their client", async (name) => {
   const events = collect<{ client?: string }>(`ovnha:ovsdb:${name}`);
   for (const clientName of ["api", undefined]) {
-    await using db = await openNorthbound({ remote: server.remote, clientName });
-    // The missing parent causes a warning.
-    await db.transact((tx) => {
-      const port = tx.insert("Logical_Switch_Port", { name: "orphan" });
-      tx.where("Logical_Switch", { name: "missing" }).mutate((row) => row.ports.insert(port));
-    });
+    await using db = await openDatabase(Northbound.name, { remote: server.remote, clientName });
+    await db.transact((tx) => tx.insert("Logical_Switch", {}));
+    // The missing table causes a warning.
+    await db.replicate({ Of_A_Later_Release: true });
   }
   expect(new Set(events.flatMap(({ client }) => client ?? []))).toEqual(new Set(["api", "OVN_Northbound"]));
 });

@@ -1,7 +1,7 @@
 /** A condition that is misspelled or misplaced is an error, because ignoring it would select every row. */
 import { openDatabase } from "@ovnha/client";
 import { startServer } from "@ovnha/server";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { Northbound, openNorthbound } from "../src/index.ts";
 
 const T = "Logical_Switch";
@@ -9,9 +9,7 @@ const server = await startServer({ schema: Northbound, rows: { [T]: [{ name: "tm
 const db = await openNorthbound({ remote: server.remote });
 const untyped = await openDatabase(db.name, { remote: server.remote });
 const nb = await db.replicate({ [T]: true });
-const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
 afterAll(async () => {
-  warn.mockRestore();
   await Promise.all([db.close(), untyped.close()]);
   await server.close();
 });
@@ -41,14 +39,23 @@ describe.each<[string, (options: never) => unknown]>([
     [clause],
     [false],
     [() => false],
+    [{ ...tmp, timeoutMs: 5_000 }],
+    [{ uuid: "5e7d3c1a-0000-4000-8000-000000000001" }],
+    [{ owner: "me", signal: undefined }],
+    [{ limit: 1 }],
+    [{ where: undefined }],
+    [{ where: null }],
+    [{ where: { other_config: {} }, ...tmp }],
+    [new Map([["name", "tmp"]])],
+    [Promise.resolve({ where: tmp })],
   ])("refuses %j", async (options) => {
     await expect((async () => call(options as never))()).rejects.toMatchObject(refusal("where: "));
   });
 
   test.each([
-    { name: "my-tool", timeoutMs: 5_000 },
-    { name: "my-tool", remote: server.remote },
-    { filter: "tmp*", when: new Date(0), here: true, timeoutMs: 5_000 },
+    { remote: server.remote, retryWrites: true, dryRun: false, timeoutMs: 5_000 },
+    { name: "my-tool", remote: server.remote, where: true },
+    { filter: "tmp*", when: new Date(0), here: true, timeoutMs: 5_000, where: true },
   ])("accepts the shared settings %j", async (settings) => {
     await call(settings as never);
   });
@@ -63,6 +70,7 @@ test.each<[string, () => unknown, string]>([
   ["the predicate of changes", () => nb[T].changes({ where: tmp as never }), "where: (row) => "],
   ["rows", () => Reflect.apply(nb[T].rows, nb[T], [tmp]), "filter("],
   ["setConditions", () => nb.setConditions({ [T]: { where: tmp } as never }), `setConditions({ ${T}: { column: `],
+  ["an argument too many", () => Reflect.apply(db.select, db, [T, {}, { where: tmp }]), "{ where: "],
   ["tx.where", () => db.transact((tx) => tx.where(T, { where: tmp } as never)), "without where"],
   ["the options of export", () => db.export("me", (() => false) as never), "{ filter: "],
 ])("a condition is refused in %s", async (_place, call, form) => {
@@ -74,4 +82,6 @@ test("a misspelled table is refused, with and without a schema", async () => {
   // @ts-expect-error: the compiler refuses it too.
   await expect(db.replicate(selection)).rejects.toMatchObject(refusal("is not a table"));
   await expect(untyped.replicate(selection)).rejects.toMatchObject(refusal(`did you mean ${T}?`));
+  await expect(untyped.replicate({ Logical_Swich: true })).rejects.toMatchObject(refusal(`did you mean ${T}?`));
+  await expect(untyped.replicate({ [T]: ["port"] })).rejects.toMatchObject(refusal("did you mean ports?"));
 });

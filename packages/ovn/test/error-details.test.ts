@@ -28,7 +28,7 @@ test.each([
   [{ min: 1 }, "c", 'expected at least 1 row in Logical_Switch where name == "c", but 0 matched; nothing was'],
   [1, "c", 'expected 1 row in Logical_Switch where name == "c", but 0 matched; nothing was'],
   [0, "a", 'expected 0 rows in Logical_Switch where name == "a", but at least 1 matched; nothing was'],
-  [{ max: 1 }, undefined, "expected at most 1 row in Logical_Switch, but 2 matched; the transaction was committed"],
+  [{ max: 1 }, undefined, "expected at most 1 row in Logical_Switch, but 2 matched; nothing was"],
 ])("expect(%j) states its bound and the condition", async (rows, name, message) => {
   const update = db.transact((tx) => {
     const switches = tx.where("Logical_Switch", name === undefined || { name });

@@ -1,5 +1,5 @@
 /** The safety options of the client's calls. */
-import { ValueError } from "./error/index.ts";
+import { NotOwnerError, ValueError } from "./error/index.ts";
 import { checkSafetyOptions, type SafetyRules } from "./util/safety-options.ts";
 import type { Json } from "./wire/json.ts";
 
@@ -16,12 +16,28 @@ export function argumentError(message: string): ValueError {
 
 /** Checks the options of a call that sends a transaction. `extra` is an argument after the options, which would be ignored. */
 export function checkTransactionOptions(call: string, options: unknown, extra?: unknown): void {
+  if (typeof options !== "object" || options === null || "held" in options)
+    throw argumentError(
+      `${call}: the options must be an object such as { lock } or { dryRun: true }, so nothing was done`,
+    );
   checkSafetyOptions(call, options, TRANSACTION, argumentError);
+  if ("lock" in options && !options.lock) {
+    const remedy = "check the result of tryLock first, or leave the option out to write without a lock";
+    throw new NotOwnerError(`${call}: the lock is ${options.lock}, so nothing was done; ${remedy}`);
+  }
   if (extra !== undefined && Object(extra).dryRun)
     throw argumentError(`${call}: dryRun is in an extra argument, so nothing was done; move it into the options`);
   // Text such as "5s" would end the wait right after the transaction is sent, and leave its outcome unknown.
   if (typeof Object(options).timeoutMs === "string")
     throw argumentError(`${call}: invalid option "timeoutMs", so nothing was done; its type must be number`);
+}
+
+/** Returns what a function of the program has returned. @throws ValueError if that is a promise, which nobody would await. */
+export function synchronous<T>(result: T, taker: string): T {
+  if (typeof (result as { then?: unknown } | null | undefined)?.then !== "function") return result;
+  // The function may go on and fail, and an unhandled rejection would end the process.
+  (result as PromiseLike<unknown>).then(undefined, () => {});
+  throw argumentError(`the function given to ${taker} must not be async; await what you need before the call`);
 }
 
 /** Without its `key`, an upsert would use a unique index, and could change another row. */

@@ -128,7 +128,8 @@ async function write(db: Db, steps: readonly Step[]): Promise<void> {
           () => onPort.delete(),
           () => onHost.delete(),
         ];
-        choices[kind - 3]?.();
+        // An earlier step may have deleted the row.
+        Object(choices[kind - 3]?.()).expect?.({ min: 0 });
       }
     }
   });

@@ -127,13 +127,16 @@ class StandIn implements FakeNorthd {
       // The replica then has what the caller of `bind` has committed.
       await this.#rows.synced();
       await this.#database.edit(this.#rows, (tx) => {
-        for (const { _uuid, up } of this.#wrongPorts()) tx.row("Logical_Switch_Port", _uuid).update({ up });
+        for (const { _uuid, up } of this.#wrongPorts())
+          tx.row("Logical_Switch_Port", _uuid).update({ up }).expect({ min: 0 });
         // `nb_cfg` is not verified: a program that raises it all the time must not keep the counters back.
         const [global] = this.#rows.NB_Global;
         if (global === undefined && tx.readWhere(this.#rows.NB_Global, true).length === 0) tx.insert("NB_Global", {});
         for (const counter of this.#counters())
           if (global !== undefined && global[counter] !== global.nb_cfg)
-            tx.row("NB_Global", global._uuid).update({ [counter]: global.nb_cfg });
+            tx.row("NB_Global", global._uuid)
+              .update({ [counter]: global.nb_cfg })
+              .expect({ min: 0 });
       });
     });
     this.#writing = written.catch(() => {});

@@ -100,8 +100,7 @@ function requireWhatIsNamed(database: Database): void {
 
 /** A condition in place of the options is passed on as it is, so that the client can refuse it. */
 function withRequire<Options extends object>(options: Options, require: readonly string[]): Options {
-  const isCondition = Array.isArray(options) || ["boolean", "string", "function"].includes(typeof options);
-  return isCondition ? options : { ...options, require };
+  return Object.prototype.toString.call(options) === "[object Object]" ? { ...options, require } : options;
 }
 
 /** Whether the selection of a table names a column, if it uses it. A selection of whole rows can name one in `where`. */

@@ -75,7 +75,7 @@ export type ReconcileOptions = WaitOptions & {
   /** Also waits until ovn-northd ("sb"), or every chassis ("hv"), has processed the change. It increments `nb_cfg`. */
   readonly wait?: "sb" | "hv" | undefined;
   /** Commits only while this lock is held. */
-  readonly lock?: Lock | undefined;
+  readonly lock?: Lock;
   /** Returns the changes, and neither writes nor waits. */
   readonly dryRun?: boolean | undefined;
 };

@@ -29,7 +29,9 @@ test.skipIf(realOvs() === "skip")("a write without an effect does not reach the 
   // The switch is missing, so the server drops the port.
   await nb.transact((tx) => {
     const port = tx.insert("Logical_Switch_Port", { name: "orphan" });
-    tx.where("Logical_Switch", { name: "none" }).mutate((row) => row.ports.insert(port));
+    tx.where("Logical_Switch", { name: "none" })
+      .mutate((row) => row.ports.insert(port))
+      .expect({ min: 0 });
   });
   expect(await index()).toBe(before);
 

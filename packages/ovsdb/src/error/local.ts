@@ -42,7 +42,7 @@ export class SchemaError extends OvsdbError {
   }
 }
 
-/** An operation with `expect` found another number of rows. `details` says whether the transaction was committed. */
+/** An operation has matched an unexpected number of rows, or an inserted row would not exist. */
 export class ExpectationError extends OvsdbError {
   override readonly name: string = "ExpectationError";
   readonly expected: number;

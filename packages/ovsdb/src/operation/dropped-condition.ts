@@ -1,62 +1,58 @@
 /**
- * Refuses options that hold a condition anywhere but in `where`. Other unknown options are ignored, but without its
- * condition a call would select every row.
+ * Refuses options that may hold a condition anywhere but in `where`, because without its condition a call selects every row.
+ *
+ * A program may pass one settings object to every call. So the options of the client's other calls are ignored, and with a
+ * `where`, the program's own keys are too. For example, `{ name: "web", timeoutMs }` is refused, but `{ remote, timeoutMs }` is not.
  */
-import { nearestWord } from "../util/nearest-word.ts";
 import { ValueError } from "../error/index.ts";
 import { findColumn, type TableSchema } from "../schema/schema.ts";
 import { isRelation } from "./condition.ts";
 import type { OperationEncoder } from "./encoder.ts";
 
-/** What other libraries call `where`. */
-const SYNONYM = /^(filters?|cond|conditions?|clauses?|query|match|predicate|criteria|selector|(any|all)Of|where.+)$/i;
-/** Every call takes these, so an object that has one may be the settings that a program passes to all calls. */
+/** An object that has one of these may be the settings that a program passes to all calls. */
 const SHARED: readonly string[] = ["signal", "timeoutMs"];
-/** The other options of the calls that take a condition. */
-const OWN: readonly string[] = ["where", "columns", "indexes", "require", "overflow", "limit", "initial"];
+/** The options of the client's calls. */
+const OPTIONS: ReadonlySet<string> = new Set([
+  ...SHARED,
+  ...["where", "columns", "indexes", "require", "overflow", "initial"],
+  ...["whileDown", "lock", "once", "retryWrites", "dryRun", "comment", "attempts", "wait"],
+  ...["remote", "server", "tls", "limits", "probeMs", "backoff", "parallel", "staggerMs", "shuffle", "dbChangeAware"],
+  ...["writeKeys", "clientName", "transport", "clock"],
+]);
+/** With these, other libraries narrow a query further. */
+const NARROWING = /^(and|andWhere|filters?|limit|take|first)$/;
 
-/**
- * Throws if `options` is a condition, or has one under a wrong name. `usage` is the correct call.
- *
- * A program's settings can have a key that is also a column, such as `name`. They are told from a bare condition by
- * `signal`, `timeoutMs`, or any key that is neither an option nor a column.
- */
+/** Throws if `options` is a condition, or may have one under another name. `usage` is the correct call. */
 export function rejectDroppedCondition(table: TableSchema, options: unknown, usage: string): void {
   const problem = findProblem(table, options);
   if (problem !== undefined)
-    throw new ValueError(table.name, undefined, `${problem}, so every row would be selected; write ${usage}`);
+    throw new ValueError(table.name, undefined, `${problem}; write ${usage}, or where: true for all rows`);
 }
 
 function findProblem(table: TableSchema, options: unknown): string | undefined {
-  if (options === false || typeof options === "function" || typeof options === "string" || hasClause(options))
-    return "a condition is in place of the options";
-  if (typeof options !== "object" || options === null) return undefined;
-  const given = options as Readonly<Record<string, unknown>>;
-  if (given["where"] !== undefined) return undefined;
+  if (options === true) return undefined;
+  if (typeof options !== "object" || options === null || Symbol.iterator in options || options instanceof Promise)
+    return "something else is in place of the options, so every row would be selected";
+  // Without `overflow`, a `limit` would be meant for the number of rows.
+  const names = Object.keys(options).filter((name) => name !== "limit" || !("overflow" in options));
   const isColumn = (name: string): boolean => findColumn(table, name) !== undefined;
-  const names = Object.keys(given);
-  const unknown = names.filter((name) => !OWN.includes(name) && !SHARED.includes(name));
-  const isShared = names.some((name) => SHARED.includes(name));
-  const misnamed = unknown.find((name) => {
-    const value = given[name];
-    if (nearestWord(name, ["where"]) !== undefined) return mayBeCondition(value);
-    if (!SYNONYM.test(name) || !mayBeCondition(value)) return false;
-    if (typeof value === "function") return !isShared;
-    return hasClause(value) || Object.keys(value).some(isColumn);
-  });
-  if (misnamed !== undefined) return `the condition is in ${JSON.stringify(misnamed)} instead of "where"`;
-  if (isShared || unknown.length === 0 || !unknown.every(isColumn)) return undefined;
-  return `${JSON.stringify(unknown[0])} is a column and not an option`;
-}
-
-function mayBeCondition(value: unknown): value is object {
-  if (typeof value === "function" || Array.isArray(value)) return true;
-  return Object.prototype.toString.call(value) === "[object Object]";
+  if (!("where" in options)) {
+    const stray = names.find((name) => isColumn(name) || !OPTIONS.has(name));
+    if (stray === undefined) return undefined;
+    const what = isColumn(stray) ? "a column and not an option" : "not an option";
+    return `${JSON.stringify(stray)} is ${what}, so every row would be selected`;
+  }
+  const { where } = options;
+  if (where === undefined || where === null) return `where is ${where}, so every row would be selected`;
+  if (where === true || names.some((name) => SHARED.includes(name))) return undefined;
+  const stray = names.find((name) => !OPTIONS.has(name) && (isColumn(name) || NARROWING.test(name)));
+  return stray && `${JSON.stringify(stray)} is not a part of where, so too many rows would be selected`;
 }
 
 /** Returns whether options have a condition in `where`. It is for the calls that have no such option. */
 export function hasWhere(options: unknown): boolean {
-  return mayBeCondition(Object(options).where);
+  const { where } = Object(options);
+  return where instanceof Object;
 }
 
 /** Returns whether the value is a clause, or a list with one. */
@@ -65,12 +61,15 @@ export function hasClause(value: unknown): boolean {
   return isClause(value) || (Array.isArray(value) && value.some(isClause));
 }
 
-/** Returns the condition and the columns in the options of a `select`. */
+/** Returns the condition and the columns in the options of a `select`. `extra` is an argument after the options. */
 export function queryOf(
   encoder: OperationEncoder,
   table: string,
   options: { readonly where?: unknown; readonly columns?: readonly string[] | undefined },
+  extra?: unknown,
 ): { readonly where: unknown; readonly columns: readonly string[] | undefined } {
-  rejectDroppedCondition(encoder.table(table), options, "select(table, { where: { column: value } })");
+  const usage = "select(table, { where: { column: value } })";
+  if (extra !== undefined) throw new ValueError(table, undefined, `there is an argument too many; write ${usage}`);
+  rejectDroppedCondition(encoder.table(table), options, usage);
   return { where: options.where ?? true, columns: options.columns };
 }

@@ -11,8 +11,12 @@ export type OrAnyOf<Where> = Where | AnyOf<Where>;
 /** Like `OrAnyOf`, but a row may stand for its uuid. */
 export type OrAnyOfWithRows<Where> = OrRows<Where> | AnyOf<OrRows<Where>>;
 
-/** Replaces `{ anyOf }` with its list of clauses. A bare list of several clauses means the same. */
+/** Replaces `{ anyOf }` with its list of clauses. A bare list of several clauses is refused, because it looks like AND. */
 export function resolveAnyOf(schema: DatabaseSchema, table: string, where: unknown): unknown {
+  if (Array.isArray(where) && where.length > 1 && typeof where[0] !== "string") {
+    const remedy = "write { anyOf: clauses } if you mean that, or use db.view to require all of them";
+    throw new ValueError(table, undefined, `a replica would get the rows that meet any of these clauses; ${remedy}`);
+  }
   const isAnyOf = typeof where === "object" && where !== null && "anyOf" in where;
   if (!isAnyOf || schema.tables.get(table)?.columns.has("anyOf") === true) return where;
   const { anyOf, ...others } = where;

@@ -1,4 +1,5 @@
 /** The changes of one table, row by row. */
+import { synchronous } from "../safety.ts";
 import { LimitError } from "../error/index.ts";
 import { type StoredRow, unpacked } from "../value/packed-row.ts";
 import type { Row } from "../value/row-codec.ts";
@@ -36,7 +37,8 @@ export class ChangeStream extends PullStream<RowChange> {
     this.#table = store.spec.name;
     this.#columns = options.columns ?? store.spec.columns;
     this.#allColumns = options.columns === undefined;
-    this.#where = options.where;
+    const { where } = options;
+    this.#where = typeof where === "function" ? (row) => synchronous(where(row), "changes") : undefined;
     this.#limit = options.limit ?? WAITING_CHANGES_MAX;
     this.#pending = new PendingTable(this.#table, this.#columns);
     if (options.overflow === "error") this.#queue = [];

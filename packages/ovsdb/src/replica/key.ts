@@ -13,9 +13,9 @@ export function keyPart(value: Value): KeyPart {
   if (typeof value === "bigint")
     return BigInt.asIntN(54, value) === value && value !== -(2n ** 53n) ? Number(value) : value;
   if (typeof value !== "object") return value;
+  checkScope(value);
   // A row stands for its uuid.
   if ("_uuid" in value) return value._uuid as string;
-  checkScope(value);
   const members: string[] = [];
   if (value instanceof Map)
     for (const [key, held] of value) members.push(encodeKey([keyPart(key), keyPart(held as Value)]));

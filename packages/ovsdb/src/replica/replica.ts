@@ -2,6 +2,7 @@
 import { type OvsdbError, ValueError } from "../error/index.ts";
 import { isJsonObject, type Json } from "../wire/json.ts";
 import { hasWhere } from "../operation/dropped-condition.ts";
+import { synchronous } from "../safety.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
 import { Batch, type BatchCause, type TableChanges } from "./batch.ts";
@@ -152,7 +153,7 @@ export class Replica {
    * TableReplica.until}.
    */
   async until(predicate: () => boolean, options: UntilOptions = {}): Promise<void> {
-    const look = (): true | undefined => (predicate() ? true : undefined);
+    const look = (): true | undefined => (synchronous(predicate(), "until") ? true : undefined);
     await until<true>(this.#hub, look, (settle) => this.#hub.onBatch(() => settle(look)), options);
   }
 

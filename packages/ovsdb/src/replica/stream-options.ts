@@ -24,7 +24,7 @@ export type ChangesOptions<R = Row> = StreamOptions &
      * Only rows for which this holds: a row that begins to match is an "insert", one that ceases to is a "delete".
      * Asked before anything is copied or queued. If it throws, the stream ends with that error.
      */
-    readonly where?: (row: R) => boolean;
+    readonly where?: ((row: R) => boolean) | true;
     /** Only updates of these columns are reported, and `old` has no others. */
     readonly columns?: readonly (keyof R & string)[];
   };

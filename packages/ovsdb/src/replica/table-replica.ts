@@ -3,6 +3,7 @@ import { matcherOf } from "../datum/local.ts";
 import { ValueError } from "../error/index.ts";
 import { encodeCondition } from "../operation/condition.ts";
 import { hasWhere, rejectDroppedCondition } from "../operation/dropped-condition.ts";
+import { synchronous } from "../safety.ts";
 import { checkScope } from "../value/scope.ts";
 import {
   isUuid,
@@ -117,13 +118,14 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
     const uuid = uuidOfRow(wanted) as Uuid;
     if (typeof uuid !== "string") checkScope(uuid, this.name, "_uuid");
     const row = this.#store.get(uuid) as R | undefined;
-    if (row === undefined && typeof uuid === "string" && !isUuid(uuid))
+    if (row !== undefined || typeof uuid !== "string") return row;
+    if (!isUuid(uuid))
       throw new ValueError(
         this.name,
         "_uuid",
         `${JSON.stringify(uuid)} is not a uuid; to find a row by another column, use find, byIndex or index`,
       );
-    return row;
+    return this.#store.get(uuid.toLowerCase()) as R | undefined;
   }
 
   /** @throws ValueError as {@link get}. */
@@ -190,7 +192,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
 
   *#matching(test: unknown): Generator<R> {
     if (typeof test === "function") {
-      for (const row of this) if (test(row)) yield row;
+      for (const row of this) if (synchronous(test(row), "filter, find or until")) yield row;
       return;
     }
     const { schema, columns } = this.#store.spec;
@@ -229,7 +231,7 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
   changes(options: ChangesOptions<R> = {}): ChangesOf<R> {
     const usage = "changes({ where: (row) => row.column === value })";
     rejectDroppedCondition(this.#store.spec.schema, options, usage);
-    if (options.where !== undefined && typeof options.where !== "function")
+    if (options.where !== undefined && options.where !== true && typeof options.where !== "function")
       throw new ValueError(this.name, undefined, `the condition of changes must be a function; write ${usage}`);
     return new ChangeStream(this.#store, this.#hub, options as unknown as ChangesOptions) as unknown as ChangesOf<R>;
   }
@@ -281,9 +283,8 @@ export class TableReplica<R = Row, I = unknown, W = never> implements Iterable<R
       (settle) =>
         this.#hub.onTable(this.name, ({ inserted, updated }) =>
           settle(() => {
-            const found =
-              inserted.find((row) => predicate(unpacked(row) as R)) ??
-              updated.find(({ row }) => predicate(row as R))?.row;
+            const holds = (row: Row): boolean => synchronous(predicate(row as R), "until");
+            const found = inserted.find((row) => holds(unpacked(row))) ?? updated.find(({ row }) => holds(row))?.row;
             return found && (unpacked(found) as R);
           }),
         ),

@@ -1,7 +1,8 @@
 /** Reads the arguments of `replicate` and `setConditions`, and refuses those that would replicate rows that were not meant. */
 import { ValueError } from "../error/index.ts";
 import { hasClause, hasWhere, rejectDroppedCondition } from "../operation/dropped-condition.ts";
-import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
+import { type DatabaseSchema, findColumn, type TableSchema } from "../schema/schema.ts";
+import { nearestWord } from "../util/nearest-word.ts";
 import type { TableWish } from "./selection.ts";
 
 /** Returns what `selection` asks of each table. `program` has no tables if the database was opened by its name. */
@@ -17,7 +18,9 @@ export function wishesOf(
     const table = program.tables.get(name) ?? server.tables.get(name);
     if (table === undefined) checkAbsentTable(name, server);
     else tables.push(table);
-    wishes.set(name, wishOf(name, table, selected));
+    const wish = wishOf(name, table, selected);
+    if (table !== undefined && !program.tables.has(name)) checkAbsentColumns(table, wish.columns);
+    wishes.set(name, wish);
   }
   if ([...wishes.values()].some(({ where }) => where !== undefined)) return wishes;
   if (hasWhere(options)) throw misplacedWhere();
@@ -25,8 +28,10 @@ export function wishesOf(
   return wishes;
 }
 
-/** Refuses `{ where }` in `setConditions`, which takes the bare condition. */
+/** Refuses a missing condition in `setConditions`, and `{ where }` in place of the bare condition. */
 export function rejectSelection(table: string, where: unknown, server: DatabaseSchema): void {
+  if (where === undefined)
+    throw new ValueError(table, undefined, "the condition is undefined; give true for every row");
   if (!Object.hasOwn(Object(where), "where") || server.tables.get(table)?.columns.has("where") === true) return;
   const usage = `setConditions({ ${table}: { column: value } })`;
   throw new ValueError(table, undefined, `setConditions takes the condition itself, without where; write ${usage}`);
@@ -35,10 +40,22 @@ export function rejectSelection(table: string, where: unknown, server: DatabaseS
 /** An older server may lack a table. Without the program's schema, only an obvious slip can be told from that. */
 function checkAbsentTable(name: string, server: DatabaseSchema): void {
   if (name === "where") throw misplacedWhere();
-  const plain = (text: string): string => text.replace(/[-_]/g, "").toLowerCase();
-  const meant = [...server.tables.keys()].find((each) => plain(each) === plain(name));
+  const meant = meantName(name, [...server.tables.keys()]);
   if (meant !== undefined)
     throw new ValueError(name, undefined, `is not a table of ${server.name}; did you mean ${meant}?`);
+}
+
+function checkAbsentColumns(table: TableSchema, columns: readonly string[] = []): void {
+  for (const name of columns) {
+    const meant = findColumn(table, name) === undefined ? meantName(name, [...table.columns.keys()]) : undefined;
+    if (meant !== undefined)
+      throw new ValueError(table.name, name, `is not a column of this table; did you mean ${meant}?`);
+  }
+}
+
+function meantName(given: string, names: readonly string[]): string | undefined {
+  const plain = (text: string): string => text.replace(/[-_]/g, "").toLowerCase();
+  return names.find((each) => plain(each) === plain(given)) ?? nearestWord(given, names);
 }
 
 function wishOf(name: string, table: TableSchema | undefined, wish: unknown): TableWish {

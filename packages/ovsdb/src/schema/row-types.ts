@@ -291,7 +291,7 @@ type ColumnMutators<Ty, Next> =
     ? MapMutators<Key<Ty>, Inner<Ty>, Next>
     : Kind<Ty> extends "scalar"
       ? NumberMutators<Ty, Next>
-      : SetMutators<Key<Ty>, Next> & NumberMutators<Ty, Next>;
+      : SetMutators<Key<Ty>, Next> & Omit<NumberMutators<Ty, Next>, Kind<Ty> extends "set" ? "add" : never>;
 /** Columns that have a mutator at all: numbers, sets, optionals and maps that are mutable. */
 type MutatorNames<Cols extends { readonly [column: string]: ColumnLiteral }> = {
   [C in MutableNames<Cols>]: Kind<Cols[C]["type"]> extends "scalar"

@@ -1,18 +1,17 @@
 import { ValueError } from "../error/index.ts";
-import { argumentError } from "../safety.ts";
-import { checkSafetyOptions } from "../util/safety-options.ts";
 import type { Json, JsonObject } from "../wire/json.ts";
 import type { Operation, OperationEncoder as Encoder } from "../operation/encoder.ts";
 import { queryOf } from "../operation/dropped-condition.ts";
 import { checkScope, TransactionScope } from "../value/scope.ts";
 import { isNamedUuid, isUuid, type Uuid, uuidOfRow } from "../value/uuid.ts";
+import { requireTargets } from "./expectations.ts";
 import type { LaidOperation, OperationRole } from "./layout.ts";
 import { recordMutations, type RowRecorder } from "./mutations.ts";
 import { References, referringColumns } from "./references.ts";
 import { type RowExpectationLike, rowExpectation } from "./rows.ts";
 import { Survival } from "./survival.ts";
 import { answered, InsertedRow, PendingCount, PendingRows } from "./symbols.ts";
-import { rejectDryRun, wrongCall } from "./wrong-call.ts";
+import { checkColumns, rejectExtra, wrongCall } from "./wrong-call.ts";
 
 /** How many operations one transaction may have; ovsdb-server itself has no limit but its memory. */
 export const OPERATIONS_MAX = 1_000_000;
@@ -28,39 +27,19 @@ export type InsertOptions = {
 
 /** The number of rows that an operation changes. */
 export class RowsTouched extends PendingCount {
-  readonly #builder: TransactionBuilder;
-  readonly #operation: LaidOperation;
-  readonly #where: Json[];
-  constructor(builder: TransactionBuilder, operation: LaidOperation, where: Json[]) {
-    super(operation, builder.scope);
-    this.#builder = builder;
-    this.#operation = operation;
-    this.#where = where;
-  }
-
-  /**
-   * `transact` rejects with `ExpectationError` if another number of rows is changed. The server checks "at least one"
-   * and "none", and commits nothing if they are not met. Other numbers are known only after the commit; `error.details`
-   * says so.
-   */
-  expect(rows: RowExpectationLike): this {
-    if (typeof rows !== "number") {
-      if (rows === undefined || rows === null) throw wrongCall("the number of rows is missing", "expect({ min: 1 })");
-      checkSafetyOptions("expect", rows, { options: { min: "number", max: "number" } }, argumentError);
-    }
-    const expectation = rowExpectation(rows);
-    this.#operation.expectation = expectation;
-    const table = this.#operation.table;
-    if (table !== undefined && (expectation.min >= 1 || expectation.max === 0)) {
-      const until = expectation.min >= 1 ? "!=" : "==";
-      this.#builder.add(
-        "expect",
-        { op: "wait", table, timeout: 0, where: this.#where, columns: ["_uuid"], until, rows: [] },
-        { expectation, before: this.#operation },
-      );
-    }
+  /** See `Touched.expect`. */
+  expect(rows: RowExpectationLike, extra?: never): this {
+    rejectExtra(extra, "expect({ min: 1, max: 5 })");
+    const operation = this.operation as LaidOperation;
+    if (this.scope?.isOpen !== true) throw alreadySent(operation.table);
+    operation.expectation = rowExpectation(rows);
     return this;
   }
+}
+
+function alreadySent(table: string | undefined): ValueError {
+  const reason = "the transaction was already sent; add operations only inside the function given to transact";
+  return new ValueError(table, undefined, reason);
 }
 
 /** The rows that meet a condition. Each method adds one operation. */
@@ -68,18 +47,21 @@ export class Selection {
   readonly #builder: TransactionBuilder;
   readonly #encoder: Encoder;
   readonly #table: string;
+  readonly #given: unknown;
   readonly #where: Json[];
-  constructor(builder: TransactionBuilder, encoder: Encoder, table: string, where: Json[]) {
+  constructor(builder: TransactionBuilder, encoder: Encoder, table: string, where: unknown) {
     this.#builder = builder;
     this.#encoder = encoder;
     this.#table = table;
-    this.#where = where;
+    this.#given = where;
+    this.#where = builder.scope.run(() => encoder.where(table, where));
   }
 
   /** Sets columns. A member that is `undefined` clears an optional column; a missing member leaves its column alone. */
   update(row: object, extra?: never): RowsTouched {
-    rejectDryRun(extra);
-    if (row === undefined || row === null) throw wrongCall("the new values are missing", "update({ column: value })");
+    const usage = "update({ column: value })";
+    rejectExtra(extra, usage);
+    checkColumns(row, usage);
     const encoded = this.#builder.scope.run(() => this.#encoder.updateRow(this.#table, row));
     if (Object.keys(row).length === 0) {
       throw new ValueError(
@@ -93,9 +75,9 @@ export class Selection {
 
   /** Changes columns relative to their present value on the server. */
   mutate(write: (row: RowRecorder) => unknown, extra?: never): RowsTouched {
-    rejectDryRun(extra);
-    if (typeof write !== "function")
-      throw wrongCall("mutate needs a function", "mutate((row) => row.column.insert(value))");
+    const usage = "mutate((row) => row.column.insert(value))";
+    rejectExtra(extra, usage);
+    if (typeof write !== "function") throw wrongCall("mutate needs a function", usage);
     const mutations = this.#builder.scope.run(() => recordMutations(this.#table, this.#encoder, write));
     if (mutations.length === 0) {
       throw new ValueError(
@@ -108,7 +90,7 @@ export class Selection {
   }
 
   delete(extra?: never): RowsTouched {
-    rejectDryRun(extra);
+    rejectExtra(extra, "tx.where(table, condition).delete()");
     return this.#touch("delete", {});
   }
 
@@ -125,8 +107,18 @@ export class Selection {
   }
 
   #touch(op: "update" | "mutate" | "delete", members: JsonObject): RowsTouched {
+    this.#rejectMissingValues();
     const operation = { op, table: this.#table, where: this.#where, ...members };
-    return new RowsTouched(this.#builder, this.#builder.add("caller", operation), this.#where);
+    return new RowsTouched(this.#builder.add("caller", operation), this.#builder.scope);
+  }
+
+  /** With `{ tag: request.tag }`, a request without a tag would change all untagged rows. */
+  #rejectMissingValues(): void {
+    if (typeof this.#given !== "object" || Object.values(this.#given as object).some((value) => value !== undefined))
+      return;
+    const [column] = Object.keys(this.#given as object);
+    const remedy = `if you mean all rows in which it is empty, write [["${column}", "==", undefined]]`;
+    throw new ValueError(this.#table, column, `is undefined in the condition of a write; ${remedy}`);
   }
 }
 
@@ -149,9 +141,9 @@ export class TransactionBuilder {
   insert(table: string, row: object, options?: InsertOptions): InsertedRow {
     const usage = "tx.insert(table, { column: value })";
     if (typeof table !== "string") throw wrongCall("the table must be a name", usage);
-    if (row === undefined || row === null) throw wrongCall("the row is missing", usage);
-    if (row instanceof Promise) throw wrongCall("the row is a promise; await it before the transaction", usage);
-    rejectDryRun(options);
+    checkColumns(row, usage);
+    if (options !== undefined && (typeof options !== "object" || Object.keys(options).some((name) => name !== "uuid")))
+      rejectExtra(options, usage);
     const uuidName = `row${this.#nextId}`;
     const json = this.scope.run(() => this.#encoder.insert(table, row, { uuid: options?.uuid, uuidName }));
     const inserted = new InsertedRow(this.add("caller", json), table, uuidName, this.scope);
@@ -160,13 +152,14 @@ export class TransactionBuilder {
   }
 
   /** `where` is an object of equal columns, a list of `[column, function, value]`, or `true` for every row. */
-  where(table: string, where: unknown): Selection {
-    const clauses = this.scope.run(() => this.#encoder.where(table, where));
-    return new Selection(this, this.#encoder, table, clauses);
+  where(table: string, where: unknown, extra?: never): Selection {
+    rejectExtra(extra, "tx.where(table, { column: value, column: value })");
+    return new Selection(this, this.#encoder, table, where);
   }
 
   /** One row by its uuid; `table` is a name or a replica's table. */
-  row(table: string | { readonly name: string }, row: unknown): Selection {
+  row(table: string | { readonly name: string }, row: unknown, extra?: never): Selection {
+    rejectExtra(extra, "tx.row(table, uuid).update({ column: value })");
     if (table === undefined || table === null) throw wrongCall("the table is missing", "tx.row(table, uuid)");
     const uuid = uuidOfRow(row);
     const name = typeof table === "string" ? table : table.name;
@@ -178,8 +171,9 @@ export class TransactionBuilder {
   select(
     table: string,
     options: { readonly where?: unknown; readonly columns?: readonly string[] } = {},
+    extra?: never,
   ): PendingRows<Record<string, unknown>> {
-    const { where, columns } = queryOf(this.#encoder, table, options);
+    const { where, columns } = queryOf(this.#encoder, table, options, extra);
     return this.where(table, where).select(columns);
   }
 
@@ -227,24 +221,13 @@ export class TransactionBuilder {
   }
 
   /** @internal */
-  add(
-    role: OperationRole,
-    json: Operation,
-    more: { readonly expectation?: LaidOperation["expectation"]; readonly before?: LaidOperation } = {},
-  ): LaidOperation {
+  add(role: OperationRole, json: Operation): LaidOperation {
     const { op, table } = json;
-    if (!this.scope.isOpen)
-      throw new ValueError(
-        table,
-        undefined,
-        "the transaction was already sent; add operations only inside the function given to transact",
-      );
+    if (!this.scope.isOpen) throw alreadySent(table);
     if (this.operations.length >= OPERATIONS_MAX)
       throw new ValueError(table, undefined, `a transaction can have at most ${OPERATIONS_MAX} operations; split it`);
-    const operation: LaidOperation = { id: this.#nextId++, role, op, table, json, expectation: more.expectation };
-    // An expectation applies right before its operation, because earlier operations may have made the rows.
-    if (more.before === undefined) this.operations.push(operation);
-    else this.operations.splice(this.operations.lastIndexOf(more.before), 0, operation);
+    const operation: LaidOperation = { id: this.#nextId++, role, op, table, json, expectation: undefined };
+    this.operations.push(operation);
     return operation;
   }
 
@@ -260,28 +243,21 @@ export class TransactionBuilder {
     if (typeof result === "object") this.scope.run(() => answered(result, checkScope));
   }
 
-  /** @internal Runs a function on a closed builder, and returns the operations that it adds. They are not kept. */
-  tryOut(build: () => void): LaidOperation[] {
-    const count = this.operations.length;
-    this.scope.isOpen = true;
-    try {
-      build();
-      return this.operations.slice(count);
-    } finally {
-      this.scope.isOpen = false;
-      this.operations.length = count;
-    }
-  }
-
   /**
-   * ovsdb-server deletes a row of a non-root table at once if no strong reference points to it. An insert would then
-   * return the uuid of a row that never exists. Returns undefined if all inserted rows plainly exist after the commit.
+   * ovsdb-server deletes a row of a non-root table at once if no strong reference points to it. So each such row needs a parent, and
+   * the parent must exist. Returns undefined if all inserted rows plainly exist after the commit.
    *
    * @internal
    *
    * @throws ValueError for the first inserted row without a reference in this transaction.
    */
   checkReferences(): Survival | undefined {
+    const references = this.#referencesToInserted();
+    requireTargets(this.operations, this.#encoder.schema, references);
+    return references && new Survival(references);
+  }
+
+  #referencesToInserted(): References | undefined {
     if (this.#inserted.length === 0) return undefined;
     const dependent = this.#inserted.filter(({ table }) => !this.#encoder.isRoot(table));
     if (dependent.length === 0 && !this.operations.some(({ op }) => op === "delete")) return undefined;
@@ -296,6 +272,6 @@ export class TransactionBuilder {
         `no row refers to the inserted row, so ovsdb-server would delete it at once; in the same transaction, add it to ${columns.join(" or ")}`,
       );
     }
-    return new Survival(references);
+    return references;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Decides what became of one request: committed, failed or unknown. "failed", "unguarded" and "unwitnessed" mean that the
+ * Decides what became of one request: committed, failed or unknown. "failed" and "unguarded" mean that the
  * request has committed nothing, so they need a reply that proves it.
  */
 import {
@@ -10,9 +10,9 @@ import {
   type OvsdbError,
 } from "../error/index.ts";
 import { isJsonObject, type Json, type JsonObject } from "../wire/json.ts";
-import { type InsertGuard, isFirstRun, judgeRefusal, refusesUuid } from "./insert-guard.ts";
+import { type InsertGuard, judgeRefusal, refusesUuid } from "./insert-guard.ts";
 import { judgeReply, refusedExpectation, type Verdict } from "./judge.ts";
-import type { LaidOperation } from "./layout.ts";
+import { callerIndex, type LaidOperation } from "./layout.ts";
 
 export type SentTransaction = {
   /** In the order on the wire. */
@@ -30,13 +30,15 @@ export type Decision =
   | { readonly type: "failed"; readonly error: unknown; readonly failed?: LaidOperation | undefined }
   /** The server does not support the guard. The transaction can run again without it. */
   | { readonly type: "unguarded" }
-  /** The row that was to show the commit would not exist. The transaction can run again without that check. */
-  | { readonly type: "unwitnessed" }
   | { readonly type: "unknown"; readonly why: string; readonly cause: unknown };
 
 /** Returns whether the operations can change data. */
 export function changesData(operations: readonly LaidOperation[]): boolean {
-  return operations.some(({ op }) => op === "insert" || op === "update" || op === "mutate" || op === "delete");
+  return operations.some(isChange);
+}
+
+export function isChange({ op }: LaidOperation): boolean {
+  return op === "insert" || op === "update" || op === "mutate" || op === "delete";
 }
 
 /** Decides by the server's reply. */
@@ -52,12 +54,6 @@ export function decideByReply(sent: SentTransaction, reply: Json): Decision {
       why: `transact: ${error.message}; the transaction may or may not have been committed`,
       cause: error,
     };
-  }
-  if (verdict.failed?.role === "witness") {
-    if (isFirstRun(error.details)) return { type: "unwitnessed" };
-    const why =
-      "transact: the parent of an inserted row is missing, but the server may already have committed this transaction in an earlier attempt";
-    return { type: "unknown", why, cause: error };
   }
   if (guard === undefined) return verdict;
   if (refusesUuid(guard, error)) return { type: "unguarded" };
@@ -95,7 +91,7 @@ function explain(operations: readonly LaidOperation[], verdict: Verdict): Verdic
   if (verdict.type !== "failed" || verdict.failed === undefined) return verdict;
   const { failed, error: cause } = verdict;
   if (cause.code !== "TIMED_OUT" || failed.op !== "wait") return verdict;
-  const index = operations.indexOf(failed);
+  const index = callerIndex(operations, operations.indexOf(failed));
   if (failed.role === "expect") return { type: "failed", error: refusedExpectation(failed, index), failed };
   if (failed.role === "keep") {
     const details = `nothing was committed: your function returns an inserted row that would not exist after the commit. Check that its parent ${failed.table} row exists, and that the transaction does not remove the new row`;

@@ -3,7 +3,6 @@ import { ValueError } from "../error/index.ts";
 import { type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { Operation, OperationEncoder } from "../operation/encoder.ts";
 import { type Place, writesColumn } from "./written.ts";
-import { MarkedMaps } from "./marked-maps.ts";
 import { checkScope } from "../value/scope.ts";
 import { isNamedUuid, isUuid, uuidOfRow } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
@@ -27,7 +26,7 @@ import {
 } from "./searches.ts";
 import { Survival } from "./survival.ts";
 import type { InsertedRow } from "./symbols.ts";
-import { rejectDryRun, wrongCall } from "./wrong-call.ts";
+import { checkColumns, rejectExtra, wrongCall } from "./wrong-call.ts";
 
 export type { ReadableTable };
 
@@ -58,7 +57,6 @@ export class EditBuilder extends TransactionBuilder {
   readonly #searches = new Map<string, Search>();
   /** The rows that were given out. */
   readonly #known = new WeakMap<object, KnownRow>();
-  readonly #maps = new MarkedMaps();
   /** Searches that found nothing, and that the server verifies when it checks its indexes at the commit. */
   readonly #leftToIndex: Search[] = [];
   #isCoarse = false;
@@ -68,12 +66,7 @@ export class EditBuilder extends TransactionBuilder {
   constructor(encoder: OperationEncoder) {
     super(encoder);
     this.#encoder = encoder;
-    this.#own = new OwnWrites(encoder, this.#maps);
-  }
-
-  /** Call it when the edit's function has returned. */
-  unmarkMaps(): void {
-    this.#maps.unmark();
+    this.#own = new OwnWrites(encoder);
   }
 
   /** See `Edit.read`. */
@@ -93,7 +86,8 @@ export class EditBuilder extends TransactionBuilder {
   }
 
   /** See `Edit.readWhere`. */
-  readWhere(table: ReadableTable, where: unknown): readonly Row[] {
+  readWhere(table: ReadableTable, where: unknown, extra?: never): readonly Row[] {
+    rejectExtra(extra, "tx.readWhere(replica.Table, { column: value, column: value })");
     if (table === undefined || table === null)
       throw wrongCall("the table is not in the replica", "tx.readWhere(replica.Table, where)");
     if (typeof table.get !== "function")
@@ -129,13 +123,15 @@ export class EditBuilder extends TransactionBuilder {
 
   /** See `Edit.update`. */
   update(row: object, patch: Readonly<Record<string, unknown>>, extra?: never): RowsTouched | undefined {
-    if (patch === undefined || patch === null || patch instanceof Promise)
-      throw wrongCall("the new values are missing, or are a promise", "tx.update(row, { column: value })");
-    rejectDryRun(extra);
+    const usage = "tx.update(row, { column: value })";
+    checkColumns(patch, usage);
+    rejectExtra(extra, usage);
     const { table, id, read } = this.#knownRow(row);
     const changed: Record<string, unknown> = {};
     for (const [column, value] of Object.entries(patch)) {
-      if (this.#encoder.isAbsentDefault(table, column, value)) continue;
+      // A copy of the row, as in `{ ...row, name }`, has its uuid too.
+      const isOwnUuid = column === "_uuid" && value === (row as Row)._uuid;
+      if (isOwnUuid || this.#encoder.isAbsentDefault(table, column, value)) continue;
       const json = this.#encode(table, column, value);
       const has = this.#own.has(table, id, column, json, read?.row);
       if (has === false) changed[column] = value;
@@ -148,7 +144,8 @@ export class EditBuilder extends TransactionBuilder {
 
   /** See `Edit.delete`. */
   delete(row: object, extra?: never): RowsTouched {
-    return this.row(this.#knownRow(row).table, (row as Row)._uuid).delete(extra);
+    rejectExtra(extra, "tx.delete(row)");
+    return this.row(this.#knownRow(row).table, (row as Row)._uuid).delete();
   }
 
   override insert(table: string, row: object, options?: InsertOptions): InsertedRow {
@@ -158,12 +155,8 @@ export class EditBuilder extends TransactionBuilder {
   }
 
   /** @internal */
-  override add(
-    role: OperationRole,
-    json: Operation,
-    more?: { readonly expectation?: LaidOperation["expectation"]; readonly before?: LaidOperation },
-  ): LaidOperation {
-    const operation = super.add(role, json, more);
+  override add(role: OperationRole, json: Operation): LaidOperation {
+    const operation = super.add(role, json);
     if (json.op === "update" || json.op === "mutate" || json.op === "delete") this.#own.change(json);
     return operation;
   }
@@ -302,7 +295,7 @@ export class EditBuilder extends TransactionBuilder {
     const row = new Proxy(view.row, {
       get: (target, column) => {
         note(target, column);
-        return this.#maps.mark(Reflect.get(target, column));
+        return Reflect.get(target, column);
       },
       set: (_target, column) => refuseAssignment(table.name, column),
       deleteProperty: (_target, column) => refuseAssignment(table.name, column),

@@ -2,8 +2,8 @@ import { errorFromResult, ExpectationError, type OvsdbError, ProtocolError } fro
 import { isJsonObject, type Json, type JsonObject, stringifyJson } from "../wire/json.ts";
 import type { OperationEncoder as Encoder } from "../operation/encoder.ts";
 import { isUuid } from "../value/uuid.ts";
-import { type LaidOperation, nameOperation } from "./layout.ts";
-import { expectationHolds, type RowExpectation } from "./rows.ts";
+import { callerIndex, type LaidOperation, nameOperation } from "./layout.ts";
+import type { RowExpectation } from "./rows.ts";
 import { InsertedRow, type Pending, PendingCount, PendingRows } from "./symbols.ts";
 
 /** What a reply to `transact` means (RFC 7047 §4.1.3). */
@@ -25,7 +25,7 @@ export function judgeReply(operations: readonly LaidOperation[], reply: Json): V
     const result = results[position];
     if (!isJsonObject(result) || result["error"] === undefined || result["error"] === null) continue;
     const failed = operations[position];
-    const place = { index: position, op: failed?.op, table: failed?.table };
+    const place = { index: callerIndex(operations, position), op: failed?.op, table: failed?.table };
     return { type: "failed", error: errorFromResult(result, { operation: place }), failed };
   }
   if (results.length < operations.length)
@@ -62,31 +62,15 @@ const ANSWERS: { readonly [op: string]: ((result: JsonObject) => boolean) | unde
   abort: isEmpty,
 };
 
-/** Returns an error for the first expectation that a committed transaction does not meet. */
-export function unmetExpectation(
-  operations: readonly LaidOperation[],
-  results: ReadonlyMap<number, JsonObject>,
-): ExpectationError | undefined {
-  for (let index = 0; index < operations.length; index++) {
-    const operation = operations[index] as LaidOperation;
-    if (operation.role !== "caller" || operation.expectation === undefined) continue;
-    const count = results.get(operation.id)?.["count"];
-    if (typeof count !== "number" || expectationHolds(operation.expectation, count)) continue;
-    const details = "the transaction was committed anyway, because this row count can only be checked after the commit";
-    const fields = { operation: { index, op: operation.op, table: operation.table }, details };
-    const mismatch = describeMismatch(operation, operation.expectation, count, String(count));
-    return new ExpectationError(boundFor(operation.expectation, count), count, fields, mismatch);
-  }
-  return undefined;
-}
-
-/** Returns the error for an expectation that the server has checked: too few rows, or some where none were expected. */
+/** Returns the error for an "expect" operation that the server has refused. */
 export function refusedExpectation(operation: LaidOperation, index: number): ExpectationError {
-  const expectation = operation.expectation ?? { min: 1, max: 1 };
-  const actual = expectation.min >= 1 ? 0 : 1;
+  const { json, expectation = { min: 1, max: 1 } } = operation;
+  // If no row may match, the server does not say how many do.
+  const isCounted = json["until"] === "!=";
+  const actual = isCounted ? (json["rows"] as readonly Json[]).length : 1;
   const fields = { operation: { index, op: operation.op, table: operation.table }, details: "nothing was committed" };
-  const mismatch = describeMismatch(operation, expectation, actual, actual === 0 ? "0" : "at least 1");
-  return new ExpectationError(expectation.min, actual, fields, mismatch);
+  const mismatch = describeMismatch(operation, expectation, actual, isCounted ? String(actual) : "at least 1");
+  return new ExpectationError(boundFor(expectation, actual), actual, fields, mismatch);
 }
 
 /** A longer condition is cut in a message. */

@@ -7,7 +7,9 @@ export type OperationRole =
   | "caller"
   /** A `wait` with timeout 0 that holds a value which was read (`verify` in the C client). */
   | "verify"
-  /** A `wait` with timeout 0 that makes sure that an operation will find rows. */
+  /** A `wait` with timeout 0 that makes sure that an operation matches the rows which the client has counted. */
+  | "count"
+  /** A `wait` with timeout 0 that fails if an operation matches an unexpected number of rows. */
   | "expect"
   /** Checks or advances the client's write key. */
   | "sequence"
@@ -15,8 +17,6 @@ export type OperationRole =
   | "guard"
   /** A `wait` with timeout 0 that makes sure that an inserted row, whose uuid the caller gets, will exist. */
   | "keep"
-  /** The same for a row that only the guard needs. If it fails, the transaction is sent without it. */
-  | "witness"
   /** The `assert` of a lock. */
   | "lock";
 
@@ -29,6 +29,11 @@ export interface LaidOperation {
   readonly table: string | undefined;
   readonly json: JsonObject;
   expectation: RowExpectation | undefined;
+}
+
+/** Returns the index among the caller's operations of the one at this position, or of the one that a check there precedes. */
+export function callerIndex(operations: readonly LaidOperation[], position: number): number {
+  return operations.slice(0, position).filter(({ role }) => role === "caller").length;
 }
 
 /** Names an operation for an error message: `operation 3 (mutate Logical_Switch)`. */
@@ -52,8 +57,8 @@ const RANK: Record<OperationRole, number> = {
   guard: 0,
   lock: 1,
   verify: 2,
+  count: 3,
   expect: 3,
   caller: 3,
   keep: 4,
-  witness: 4,
 };

@@ -1,3 +1,5 @@
+import { ValueError } from "../error/index.ts";
+import { synchronous } from "../safety.ts";
 import type { Json } from "../wire/json.ts";
 import type { OperationEncoder as Encoder } from "../operation/encoder.ts";
 import type { Mutator } from "../schema/row-types.ts";
@@ -41,9 +43,16 @@ export function recordMutations(table: string, encoder: Encoder, write: (row: Ro
       }
       return recorder;
     },
+    set: (_target, column) => refuseAssignment(table, column),
+    deleteProperty: (_target, column) => refuseAssignment(table, column),
   });
-  write(row);
+  synchronous(write(row), "mutate");
   return mutations;
+}
+
+function refuseAssignment(table: string, column: string | symbol): never {
+  const remedy = "call one of the column's methods, such as insert or set, or use update";
+  throw new ValueError(table, String(column), `an assignment in mutate changes nothing; ${remedy}`);
 }
 
 function columnRecorder(
@@ -53,7 +62,8 @@ function columnRecorder(
   mutations: Json[],
   row: () => RowRecorder,
 ): ColumnRecorder {
-  const isMap = encoder.columnKind(table, column) === "map";
+  const kind = encoder.columnKind(table, column);
+  const isMap = kind === "map";
   const push = (mutator: Mutator, value: unknown): RowRecorder => {
     mutations.push(encoder.mutation(table, column, mutator, value));
     return row();
@@ -64,13 +74,20 @@ function columnRecorder(
     return isCollection ? only : values;
   };
   const entry = (key: unknown, value: unknown): Map<unknown, unknown> => new Map([[key, value]]);
-  return {
-    add: (value) => push("+=", value),
+  const refuse = (reason: string): never => {
+    throw new ValueError(table, column, reason);
+  };
+  const recorder: ColumnRecorder = {
+    // OVSDB would add the number to every element, unlike `Set.prototype.add`.
+    add: (value) => (kind === "set" ? refuse("a set has no add; write insert(element)") : push("+=", value)),
     subtract: (value) => push("-=", value),
     multiply: (value) => push("*=", value),
     divide: (value) => push("/=", value),
     modulo: (value) => push("%=", value),
-    insert: (...values) => push("insert", isMap ? values[0] : members(values)),
+    insert(...values) {
+      if (isMap && values.length > 1) refuse("insert takes one map; write set(key, value) for each entry");
+      return push("insert", isMap ? values[0] : members(values));
+    },
     delete: (...values) => push("delete", members(values)),
     set(key, value) {
       push("delete", isMap ? [key] : key);
@@ -78,4 +95,6 @@ function columnRecorder(
     },
     setIfAbsent: (key, value) => push("insert", entry(key, value)),
   };
+  const assignment = (): never => refuseAssignment(table, column);
+  return new Proxy(recorder, { set: assignment, deleteProperty: assignment });
 }

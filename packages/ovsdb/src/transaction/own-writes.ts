@@ -5,7 +5,6 @@ import { columnOf } from "../operation/condition.ts";
 import type { TableSchema } from "../schema/schema.ts";
 import type { OperationEncoder } from "../operation/encoder.ts";
 import { valueSetOf } from "../value/collections.ts";
-import type { MarkedMaps } from "./marked-maps.ts";
 import { isNamedUuid } from "../value/uuid.ts";
 import type { Row } from "../value/row-codec.ts";
 import type { Value } from "../value/value.ts";
@@ -71,13 +70,11 @@ const NONE: ReadonlySet<string> = new Set();
  */
 export class OwnWrites {
   readonly #encoder: OperationEncoder;
-  readonly #maps: MarkedMaps;
   readonly #tables = new Map<string, OwnTable>();
   #now = 0;
 
-  constructor(encoder: OperationEncoder, maps: MarkedMaps) {
+  constructor(encoder: OperationEncoder) {
     this.#encoder = encoder;
-    this.#maps = maps;
   }
 
   /** Takes note of an insert. */
@@ -135,7 +132,7 @@ export class OwnWrites {
       const get = (): unknown => {
         if (value === UNCLEAR) throw unclear(table, column);
         const json = value instanceof Mutated ? this.#calculate(table, column, value, source) : value;
-        return this.#maps.mark(this.#valueOf(table, column, json));
+        return this.#valueOf(table, column, json);
       };
       Object.defineProperty(row, column, { get, enumerable: true, configurable: true });
     }

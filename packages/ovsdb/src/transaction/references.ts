@@ -57,6 +57,8 @@ export class References {
   readonly #changed = new Map<string, Set<string>>();
   /** Tables whose rows may lose a reference. */
   readonly #released = new Set<string>();
+  /** The operations that may take rows of a table from their parents. */
+  readonly #releasers = new Map<string, Set<LaidOperation>>();
   #hasAllReleased = false;
   #now = 0;
 
@@ -80,6 +82,17 @@ export class References {
     if (this.#removals.size === 0) return false;
     return [column, `${table} ${column.name} ${target}`].some(
       (each) => this.#removals.get(each)?.mayFollow(row, at) === true,
+    );
+  }
+
+  /** Whether the server may delete the target without this reference, because it is new or loses its parent in another operation. */
+  mayDependOn({ operation, target, targetTable }: Holder): boolean {
+    if (this.inserted.has(target)) return this.schema.tables.get(targetTable)?.isRoot === false;
+    return (
+      this.#releasers
+        .get(targetTable)
+        ?.values()
+        .some((other) => other !== operation) === true
     );
   }
 
@@ -125,7 +138,7 @@ export class References {
       this.#grown.add(table);
     } else if (op === "delete") {
       this.#remove(table, row, at);
-      this.#releaseAll(table);
+      this.#releaseAll(table, operation);
       return;
     }
     const strong = strongColumns(this.schema.tables.get(table));
@@ -155,7 +168,7 @@ export class References {
     value: Json,
   ): void {
     const at = ++this.#now;
-    if (how !== "insert") this.#release(column);
+    if (how !== "insert") this.#release(column, operation);
     const isReplaced = how === "update" || (how === "delete" && column.type.value !== undefined);
     if (isReplaced) this.#remove(column, row, at);
     if (isReplaced && how === "delete") return;
@@ -178,13 +191,17 @@ export class References {
     last.note(row, at);
   }
 
-  #release({ type }: ColumnSchema): void {
-    for (const base of [type.key, type.value])
-      if (isStrong(base) && this.schema.tables.get(base.refTable)?.isRoot === false) this.#released.add(base.refTable);
+  #release({ type }: ColumnSchema, by?: LaidOperation): void {
+    for (const base of [type.key, type.value]) {
+      if (!isStrong(base) || this.schema.tables.get(base.refTable)?.isRoot !== false) continue;
+      this.#released.add(base.refTable);
+      if (by !== undefined)
+        this.#releasers.set(base.refTable, (this.#releasers.get(base.refTable) ?? new Set()).add(by));
+    }
   }
 
-  #releaseAll(table: string): void {
-    for (const column of this.schema.tables.get(table)?.columns.values() ?? []) this.#release(column);
+  #releaseAll(table: string, by?: LaidOperation): void {
+    for (const column of this.schema.tables.get(table)?.columns.values() ?? []) this.#release(column, by);
   }
 
   #rowOf(where: readonly Json[]): string | undefined {

@@ -1,7 +1,7 @@
 /**
  * Which inserted rows exist after the commit. The server answers every insert with a uuid, also if a later operation
- * deletes the row, or if no strong reference to it is left at the commit. Such a uuid must not reach the caller, and the
- * absence of such a row says nothing about a transaction whose reply was lost.
+ * deletes the row, or if no strong reference to it is left at the commit. Such a uuid must not reach the caller, and
+ * such a row cannot show that a transaction was committed.
  *
  * Most rows are certain from the operations alone. For others, a `wait` at the end of the transaction holds exactly if
  * the row will exist. The rest, such as rows with parents in two tables, can only be looked up after the commit.
@@ -41,24 +41,28 @@ export class Survival {
     this.references = references;
   }
 
-  /**
-   * `returned` has the ids of the inserts whose uuids the caller gets: their rows must exist. With `needsWitness`, one row
-   * is checked even if the caller gets none, so that its absence proves that nothing was committed.
-   */
-  plan(returned: ReadonlySet<number>, needsWitness: boolean): SurvivalPlan {
+  /** `returned` has the ids of the inserts whose uuids the caller gets: their rows must exist. */
+  plan(returned: ReadonlySet<number>): SurvivalPlan {
     const rows = [...this.references.inserted.values()];
     const checks = new Map<Check, LaidOperation>();
-    const add = (check: Check, role: "keep" | "witness"): void => {
+    const add = (check: Check): void => {
       if (checks.has(check)) return;
       const { table, where } = check;
       const json = { op: "wait", table, timeout: 0, where, columns: ["_uuid"], until: "!=", rows: [] };
-      checks.set(check, { id: FIRST_CHECK_ID - checks.size, role, op: "wait", table, json, expectation: undefined });
+      checks.set(check, {
+        id: FIRST_CHECK_ID - checks.size,
+        role: "keep",
+        op: "wait",
+        table,
+        json,
+        expectation: undefined,
+      });
     };
     const unclear: Insertion[] = [];
     for (const row of rows) {
       const proof = returned.has(row.operation.id) ? this.#proof(row, 0) : "certain";
       if (proof === "unclear") unclear.push(row);
-      else if (proof !== "certain") add(proof, "keep");
+      else if (proof !== "certain") add(proof);
     }
     const isSure = (row: Insertion): boolean => {
       const proof = this.#proof(row, 0);
@@ -70,10 +74,6 @@ export class Survival {
     // A few rows represent all, so the others are examined only if these are of no use.
     const few = witnesses.slice(0, ASKED_ROWS_MAX);
     const asked = few.some((row) => this.#proof(row, 0) !== "unclear") ? few : witnesses;
-    if (needsWitness && !asked.some(isSure)) {
-      const proof = asked.map((row) => this.#proof(row, 0)).find((each) => typeof each === "object");
-      if (proof !== undefined) add(proof, "witness");
-    }
     const sure = new Set(asked.filter(isSure).map(({ operation }) => operation.id));
     return { checks: [...checks.values()], sure, unclear };
   }
@@ -91,15 +91,6 @@ export class Survival {
     if (typeof proof === "string") return proof === "certain";
     const parent = proof.by === undefined ? undefined : onlyRow(proof.where);
     return parent !== undefined && exists(proof.table, parent[1].toLowerCase());
-  }
-
-  /** Returns a row that was lost because no parent matched, although no `expect` allowed for that. */
-  firstOrphan(results: ReadonlyMap<number, JsonObject>): Insertion | undefined {
-    const isMiss = ({ operation }: Holder): boolean =>
-      operation.expectation === undefined && results.get(operation.id)?.["count"] === 0;
-    for (const row of this.references.inserted.values())
-      if (!this.#isRoot(row.table) && this.references.holders.get(row.name)?.every(isMiss)) return row;
-    return undefined;
   }
 
   #proof(row: Insertion, depth: number): Proof {

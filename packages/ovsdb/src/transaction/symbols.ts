@@ -1,3 +1,4 @@
+import { ValueError } from "../error/index.ts";
 import type { TransactionScope } from "../value/scope.ts";
 import type { Uuid } from "../value/uuid.ts";
 
@@ -16,10 +17,34 @@ export abstract class Pending<Answer> {
     this.operation = operation;
     this.scope = scope;
   }
+
+  /** @internal A placeholder must not become text or a number, as in a template string or a comparison. */
+  [Symbol.toPrimitive](): never {
+    throw notKnownYet();
+  }
+}
+
+function notKnownYet(): ValueError {
+  const remedy = "return it from the function and use the resolved value, or read rows with db.edit";
+  return new ValueError(
+    undefined,
+    undefined,
+    `the result of an operation is not known inside its transaction; ${remedy}`,
+  );
 }
 
 /** Rows that a `select` inside the transaction will return. */
-export class PendingRows<Row> extends Pending<readonly Row[]> {}
+export class PendingRows<Row> extends Pending<readonly Row[]> {
+  /** @internal `if (!rows.length)` would always hold. */
+  get length(): never {
+    throw notKnownYet();
+  }
+
+  /** @internal */
+  get 0(): never {
+    throw notKnownYet();
+  }
+}
 
 /** How many rows an `update`, `mutate` or `delete` will have touched. */
 export class PendingCount extends Pending<number> {}
@@ -36,6 +61,11 @@ export class InsertedRow<Table extends string = string> extends Pending<Uuid<Tab
     super(operation, scope);
     this.table = table;
     this.namedUuid = namedUuid;
+  }
+
+  /** @internal Without it, `row._uuid` would be `undefined`, which clears an optional reference. */
+  get _uuid(): this {
+    return this;
   }
 }
 

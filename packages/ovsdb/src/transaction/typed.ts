@@ -28,8 +28,9 @@ export type NewRow<T extends string> = InsertedRow<T> & NamedUuid<T>;
 /** The number of rows that an operation changes. If the function returns it, `transact` resolves with the number. */
 export interface Touched extends PendingCount {
   /**
-   * `transact` rejects with `ExpectationError` if another number of rows is changed. With `0` or `{ min: 1 }` nothing
-   * is committed then. Other numbers are known only after the commit; `error.details` says so.
+   * If another number of rows matches, nothing is committed, and `transact` rejects with `ExpectationError`. The default is
+   * `{ min: 1 }` for an update or mutation of a row by its uuid, or of the parent of a new or moved row. Bounds other than
+   * "at least one" and "none" take a second request, unless the row is given by its uuid.
    */
   expect(rows: RowExpectationLike): this;
 }
@@ -111,8 +112,8 @@ export interface Transaction<S extends AnySchema = AnySchema> {
  * });
  * ```
  *
- * An edit that inserts rows is never applied twice. For others, ovsdb-server may do so when the cluster is slow; pass
- * `{ once: true }` where that matters, for example when you count. Its outcome is then certain only with `{ lock }` too.
+ * An edit that inserts rows is never applied twice. For others, ovsdb-server may do so when the cluster is slow; set
+ * `retryWrites` where that matters, for example when you count.
  */
 export interface Edit<S extends AnySchema = AnySchema> extends Transaction<S> {
   /**

@@ -1,6 +1,9 @@
 /** The sets and maps that decoded columns hold. Rows share them, so the methods that would change them throw. */
 
-/** The property with which an edit marks the maps that its function reads. The encoder refuses it as a key. */
+/**
+ * Every map with entries has this property. `{ ...row.vips, key: value }`, `Object.assign` and `Object.entries` copy a map's own
+ * properties and none of its entries, so writing their result would erase the column. The encoder refuses it by this key.
+ */
 export const MAP_MARK_KEY = "(this is a Map; read it with get or for…of)";
 
 /** A `Set` that `JSON.stringify` writes as an array instead of `{}`. */
@@ -21,6 +24,7 @@ export class ValueMap<Key, Element> extends Map<Key, Element> {
   declare readonly put: (key: Key, element: Element) => this;
   /** `Map.prototype.delete`, for the code that builds the map. */
   declare readonly drop: (key: Key) => boolean;
+  readonly [MAP_MARK_KEY]?: true = true;
 
   toJSON(): unknown {
     return Object.fromEntries(this);
@@ -43,6 +47,10 @@ defineMethods(ValueSet.prototype, {
   add: refuseSetChange,
   delete: refuseSetChange,
   clear: refuseSetChange,
+  // In a template string, a set looks like an array, and not like `[object Set]`.
+  toString(this: Set<unknown>): string {
+    return [...this].join();
+  },
 });
 defineMethods(ValueMap.prototype, {
   put: Map.prototype.set,
@@ -50,7 +58,10 @@ defineMethods(ValueMap.prototype, {
   set: refuseMapChange,
   delete: refuseMapChange,
   clear: refuseMapChange,
-  // Hides an edit's mark from `console.log`.
+  toString(this: Map<unknown, unknown>): string {
+    return Array.from(this, ([key, value]) => `${key}=${value}`).join();
+  },
+  // Hides the mark from `console.log`.
   [Symbol.for("nodejs.util.inspect.custom")](this: Map<unknown, unknown>): Map<unknown, unknown> {
     return new Map(this);
   },
@@ -63,7 +74,7 @@ Reflect.deleteProperty(RowKeyedMap.prototype, "constructor");
 
 /** The empty set and the empty map that all empty columns share. */
 export const EMPTY_SET: ReadonlySet<never> = Object.freeze(new ValueSet<never>());
-export const EMPTY_MAP: ReadonlyMap<never, never> = Object.freeze(new ValueMap<never, never>());
+export const EMPTY_MAP: ReadonlyMap<never, never> = Object.freeze(unmarked(new ValueMap<never, never>()));
 
 /** Returns a new set with these elements. The constructor cannot take them, because it would call `add`. */
 export function valueSetOf<Element>(elements: Iterable<Element>): ValueSet<Element> {
@@ -76,6 +87,12 @@ export function valueSetOf<Element>(elements: Iterable<Element>): ValueSet<Eleme
 export function valueMapOf<Key, Element>(entries: ReadonlyMap<Key, Element>): ValueMap<Key, Element> {
   const map = new ValueMap<Key, Element>();
   for (const key of entries.keys()) map.put(key, entries.get(key) as Element);
+  return map;
+}
+
+/** A copy of an empty map loses nothing. */
+function unmarked<Given extends object>(map: Given): Given {
+  Reflect.deleteProperty(map, MAP_MARK_KEY);
   return map;
 }
 

@@ -194,6 +194,7 @@ function encodeSet(place: Place, type: ColumnType, encodeKey: AtomEncoder, value
   const seen = new Set<unknown>();
   const atoms: Json[] = [];
   for (const element of value as Iterable<unknown>) {
+    rejectMark(place, element);
     const atom = encodeKey(element);
     const identity = identityOf(atom);
     if (seen.has(identity)) refuse(place, element, "is in the set twice", "give each element once");
@@ -215,8 +216,7 @@ function encodeMap(
   const seen = new Set<unknown>();
   const pairs: Json[] = [];
   for (const [key, inner] of entries) {
-    if (key === MAP_MARK_KEY)
-      throw usedAsObject(place, "an object spread, Object.assign and Object.entries omit the entries of a Map");
+    rejectMark(place, key);
     const atom = encodeKey(key);
     const identity = identityOf(atom);
     if (seen.has(identity)) refuse(place, key, "is a key of the map twice", "give each key once");
@@ -244,6 +244,14 @@ function mapEntries(place: Place, type: ColumnType, value: unknown): Iterable<[u
   if (type.key.type === "string" && isJsonObject(value) && isPlain(value)) return Object.entries(value);
   const remedy = type.key.type === "string" ? "give a Map or a plain object" : "give a Map";
   return refuse(place, value, "is not a map", `${remedy}; an empty one clears the column`);
+}
+
+function rejectMark(place: Place, key: unknown): void {
+  if (key === MAP_MARK_KEY)
+    throw usedAsObject(
+      place,
+      "an object spread, Object.assign, Object.keys and Object.entries omit the entries of a Map",
+    );
 }
 
 function usedAsObject({ table, column }: Place, problem: string): ValueError {

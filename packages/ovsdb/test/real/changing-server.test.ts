@@ -65,10 +65,12 @@ describe("a real server that changes", () => {
     expect(await sizeWith({ up: true })).toBe(0);
     expect(await sizeWith([["count", "<", 1]])).toBe(1);
     expect(
-      await sizeWith([
-        ["count", "!=", 0],
-        ["name", "==", "h1"],
-      ]),
+      await sizeWith({
+        anyOf: [
+          ["count", "!=", 0],
+          ["name", "==", "h1"],
+        ],
+      } as never),
     ).toBe(1);
     await using lab = await db.replicate({ Host: true, Port: true });
     await db.edit(lab, (tx) => {

@@ -70,7 +70,7 @@ test.each([
     if (how.includes("read")) tx.read(family.Switch, parent);
     const rows = how.includes("missing") ? tx.where("Switch", { name: "none" }) : tx.row("Switch", parent);
     if (how.includes("replaces")) rows.update({ ports });
-    else rows.mutate((m) => m.ports.insert(...ports));
+    else rows.mutate((m) => m.ports.insert(...ports)).expect({ min: 0 });
     return ROWS - missing.length;
   });
   expect([found, scansOf(last as never)]).toEqual([1, scans]);

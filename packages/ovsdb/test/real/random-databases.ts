@@ -166,12 +166,13 @@ class World implements AsyncDisposable {
           });
         } else if (verb === "update") {
           const row = this.#row(table, false);
-          if (Object.keys(row).length > 0) tx.row(table, uuid).update(row);
-        } else if (verb === "mutate") this.#mutate(tx as never, table, uuid);
+          // An earlier operation may have deleted the row.
+          if (Object.keys(row).length > 0) tx.row(table, uuid).update(row).expect({ min: 0 });
+        } else if (verb === "mutate") Object(this.#mutate(tx as never, table, uuid)).expect({ min: 0 });
         else if (verb === "delete") tx.row(table, uuid).delete();
         else {
           const [name, type] = this.#plainColumn(table);
-          tx.where(table, { [name]: this.#gen(() => fittingValue(type)) }).delete();
+          tx.where(table, [[name, "==", this.#gen(() => fittingValue(type))]]).delete();
         }
       }
     });
@@ -191,24 +192,29 @@ class World implements AsyncDisposable {
     },
     table: string,
     uuid: string,
-  ): void {
+  ): unknown {
     const [name, type] = this.#plainColumn(table);
     const value = this.#gen(() => fittingValue(type));
     const isNumber = type.key.type === "integer" || type.key.type === "real";
     if (type.max > 1)
-      tx.row(table, uuid).mutate((m) =>
-        (m[name] as unknown as Record<string, (value: Value) => unknown>)[this.#gen(anyOf, "insert", "delete")]?.(
-          value,
-        ),
-      );
-    else if (isNumber && type.value === undefined) {
+      return tx
+        .row(table, uuid)
+        .mutate((m) =>
+          (m[name] as unknown as Record<string, (value: Value) => unknown>)[this.#gen(anyOf, "insert", "delete")]?.(
+            value,
+          ),
+        );
+    if (isNumber && type.value === undefined) {
       const verb = this.#gen(anyOf, "add", "subtract", "multiply", "divide");
-      tx.row(table, uuid).mutate((m) =>
-        (m[name] as unknown as Record<string, (value: number) => unknown>)[verb]?.(
-          this.#gen(fc.integer, { min: 1, max: 3 }),
-        ),
-      );
-    } else tx.row(table, uuid).update({ [name]: value });
+      return tx
+        .row(table, uuid)
+        .mutate((m) =>
+          (m[name] as unknown as Record<string, (value: number) => unknown>)[verb]?.(
+            this.#gen(fc.integer, { min: 1, max: 3 }),
+          ),
+        );
+    }
+    return tx.row(table, uuid).update({ [name]: value });
   }
 
   /** Past the client, with operations that it would not write like that. */
@@ -246,7 +252,7 @@ class World implements AsyncDisposable {
     ];
     await (
       this.#replicas[3] as { replica: { setConditions(conditions: unknown): Promise<void> } }
-    ).replica.setConditions({ A: [clause, false] });
+    ).replica.setConditions({ A: { anyOf: [clause, false] } });
     this.#filter = [name, clause[1], wire(type, clause[2])];
   }
 

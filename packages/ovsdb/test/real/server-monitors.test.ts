@@ -43,10 +43,12 @@ describe("conditions", () => {
   test("are alternatives, as the server has them; what would mean both is refused at the call", async () => {
     await using lab = await db.replicate({
       T: {
-        where: [
-          ["name", "==", "a"],
-          ["level", "==", 0],
-        ],
+        where: {
+          anyOf: [
+            ["name", "==", "a"],
+            ["level", "==", 0],
+          ],
+        },
       },
     });
     expect(lab.T.size).toBe(11);
@@ -96,10 +98,12 @@ describe("conditions", () => {
       })();
       for (let round = 1; round <= 12; round++) {
         const asked = lab.setConditions({
-          T: [
-            ["level", "<", round % 7],
-            ["level", ">", 8],
-          ],
+          T: {
+            anyOf: [
+              ["level", "<", round % 7],
+              ["level", ">", 8],
+            ],
+          },
         });
         if (round % 4 === 0) proxy.cut();
         await asked;

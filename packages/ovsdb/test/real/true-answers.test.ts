@@ -14,11 +14,10 @@ import {
   type Transaction,
   type TransactOptions,
 } from "../../src/index.ts";
-import { warningChannel } from "../../src/runtime/edge/diagnostics.ts";
 import { OperationEncoder } from "../../src/operation/encoder.ts";
 import { TransactionBuilder } from "../../src/transaction/builder.ts";
 import { stringifyJson } from "../../src/wire/json.ts";
-import { Family, type Old, programs, runSteps } from "../support/family.ts";
+import { type Bounds, Family, type Old, programs, runSteps } from "../support/family.ts";
 
 type Fault = "none" | "request lost" | "reply lost" | "run twice";
 
@@ -78,16 +77,25 @@ const settle = <T>(promise: Promise<T>): Promise<{ value?: T; error?: OvsdbError
     (error: OvsdbError) => ({ error }),
   );
 
+/** Whether the counts in the server's reply to the bare operations are within their bounds. */
+function meetsBounds({ operations }: TransactionBuilder, reply: readonly unknown[]): boolean {
+  return operations.every(({ expectation }, position) => {
+    const { count } = Object(reply[position]);
+    return expectation === undefined || (count >= expectation.min && count <= expectation.max);
+  });
+}
+
 describe("random transactions", { timeout: 120_000 }, () => {
   test("no answer contradicts the server, whether the request or the reply is lost", async () => {
     const told = new Set<unknown>();
     const fault = fc.constantFrom<Fault>("none", "request lost", "reply lost");
     const option = fc.constantFrom<TransactOptions>({}, { once: true }, { retryWrites: true });
+    const bounds = fc.constantFrom(undefined, { min: 0 }, { max: 1 });
     await fc.assert(
-      fc.property(programs, fault, fc.nat(3), option, async (steps, drawn, skip, options) => {
+      fc.property(programs, fault, fc.nat(3), option, bounds, async (steps, drawn, skip, options, rows) => {
         const old = await reset();
         await using db = await openWith(drawn, skip === 3 ? 1 : 0);
-        const { value, error } = await settle(db.transact((tx) => runSteps(tx, steps, old), options));
+        const { value, error } = await settle(db.transact((tx) => runSteps(tx, steps, old, () => rows), options));
         if (error instanceof OutcomeUnknownError) {
           const { committed = "unknown" } = (await error.resolve?.()) ?? {};
           told.add(committed);
@@ -107,36 +115,48 @@ describe("random transactions", { timeout: 120_000 }, () => {
     expect([...told]).toEqual(expect.arrayContaining([true, false]));
   });
 
-  test("what the server alone commits with all returned rows is committed, and a dry run refuses nothing of that", async () => {
+  test("what the server alone commits within its bounds and with all returned rows is committed, and nothing else", async () => {
+    const some = fc.constantFrom<Bounds>(
+      { min: 0 },
+      { min: 1 },
+      { max: 0 },
+      { max: 1 },
+      { min: 1, max: 1 },
+      { min: 2 },
+    );
     await fc.assert(
-      fc.property(programs, async (steps) => {
+      fc.property(programs, fc.array(some, { maxLength: 5 }), async (steps, bounds) => {
+        const boundsOf = (position: number): Bounds => bounds[position] ?? { min: 0 };
         const builder = new TransactionBuilder(new OperationEncoder(Family.parsed));
-        const asked = runSteps(builder as never, steps, await reset());
+        const asked = runSteps(builder as never, steps, await reset(), boundsOf);
         const reply = (await witness.transactRaw(builder.operations.map(({ json }) => json))) as { uuid?: string[] }[];
-        let works = (await counted()) === 1;
+        let works = (await counted()) === 1 && meetsBounds(builder, reply);
         for (const { table, uuid } of works ? asked : []) {
           const position = builder.operations.indexOf((uuid as { operation: never }).operation);
           works &&= await exists(table, reply[position]?.uuid?.[1]);
         }
         const old = await reset();
         const run = (options: TransactOptions) =>
-          settle(witness.transact((tx) => runSteps(tx as never, steps, old), options));
+          settle(witness.transact((tx) => runSteps(tx as never, steps, old, boundsOf), options));
         const [dry, real] = [await run({ dryRun: true }), await run({})];
         // A row without any strong reference is refused before anything is sent.
         if (real.error?.code === "VALUE") return;
         expect(real.error === undefined).toBe(works);
         if (works) expect(dry.error).toBeUndefined();
+        if (!meetsBounds(builder, reply)) expect([await counted(), dry.error === undefined]).toEqual([0, false]);
       }),
       { numRuns: sampleSize(300), seed: 26 },
     );
   });
 });
 
-/** Adds a port to the parents with these names, and counts. */
+/** Adds a port to the parents with these names, which may be missing, and counts. */
 const addPort = (parents: Record<string, string>) => (tx: Transaction) => {
   const port = tx.insert("Port", { name: "new" });
   for (const [table, name] of Object.entries(parents))
-    tx.where(table, { name }).mutate((m) => m["ports"]?.insert(port));
+    tx.where(table, { name })
+      .mutate((m) => m["ports"]?.insert(port))
+      .expect({ min: 0 });
   tx.where("Counter", true).mutate((m) => m["count"]?.add(1));
   return port;
 };
@@ -156,10 +176,10 @@ describe("a new port", () => {
     await using db = await openWith(fault);
     const { error } = await settle(db.transact((tx) => void addPort({ Switch: name })(tx), options));
     expect(await (error as OutcomeUnknownError).resolve?.()).toMatchObject({ committed });
-    expect(await counted()).toBe(committed === true ? 1 : 0);
+    expect(await counted()).toBe(fault === "reply lost" ? 1 : 0);
   });
 
-  test("without a parent is refused if it is returned, and dropped with a warning if not", async () => {
+  test("whose parent may be missing is refused if it is returned, and dropped if not", async () => {
     await reset();
     await using db = await openWith("none");
     const add = addPort({ Switch: "none" });
@@ -168,11 +188,7 @@ describe("a new port", () => {
       details: expect.stringMatching(/^nothing was committed/),
     });
     expect(await counted()).toBe(0);
-    const warnings: unknown[] = [];
-    const take = (event: unknown): void => void warnings.push(event);
-    warningChannel.subscribe(take);
-    await db.transact((tx) => void add(tx)).finally(() => warningChannel.unsubscribe(take));
-    expect(warnings).toMatchObject([{ message: expect.stringMatching(/Port .*expect\(\{ min: 1 \}\)/) }]);
+    await db.transact((tx) => void add(tx));
     expect(await counted()).toBe(1);
   });
 

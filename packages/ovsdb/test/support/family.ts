@@ -76,8 +76,15 @@ export const programs: fc.Arbitrary<Step[]> = fc.array(step, { minLength: 1, max
 
 const NO_UUID = "5e7d3c1a-0000-4000-8000-000000000001";
 
-/** Adds the steps, and counts the transaction. Returns the rows that the steps ask for. */
-export function runSteps(tx: Transaction, steps: readonly Step[], old: Old): { table: Table; uuid: unknown }[] {
+export type Bounds = { readonly min?: number; readonly max?: number };
+
+/** Adds the steps, and counts the transaction. Returns the rows that the steps ask for. `boundsOf` gives each step's `expect`. */
+export function runSteps(
+  tx: Transaction,
+  steps: readonly Step[],
+  old: Old,
+  boundsOf: (position: number) => Bounds | undefined,
+): { table: Table; uuid: unknown }[] {
   const made: Record<Table, never[]> = { Switch: [], Group: [], Port: [] };
   const returned: { table: Table; uuid: unknown }[] = [];
   const select = ({ table, by, which }: Extract<Step, { do: "link" }>["parent"]) => {
@@ -87,27 +94,34 @@ export function runSteps(tx: Transaction, steps: readonly Step[], old: Old): { t
     return tx.row(table, fresh ?? (by === "no uuid" ? NO_UUID : old[table]));
   };
   const portOf = (which: number): unknown => made.Port[which % (made.Port.length + 1)] ?? old.Port;
-  const link = ({ parent, how }: Pick<Extract<Step, { do: "link" }>, "parent" | "how">, child: unknown): void => {
+  const link = ({ parent, how }: Pick<Extract<Step, { do: "link" }>, "parent" | "how">, child: unknown) => {
     const rows = select(parent);
-    if (how === "update") rows.update({ ports: [child] });
-    else if (how === "slot" && parent.table === "Switch") rows.mutate((m) => m["slots"]?.setIfAbsent("a", child));
-    else if (how === "weak" && parent.table === "Switch") rows.mutate((m) => m["watched"]?.insert(child));
-    else if (how === "expect") rows.mutate((m) => m["ports"]?.insert(child)).expect({ min: 1 });
-    else rows.mutate((m) => m["ports"]?.insert(child));
+    if (how === "update") return rows.update({ ports: [child] });
+    if (how === "slot" && parent.table === "Switch") return rows.mutate((m) => m["slots"]?.setIfAbsent("a", child));
+    if (how === "weak" && parent.table === "Switch") return rows.mutate((m) => m["watched"]?.insert(child));
+    if (how === "expect") return void rows.mutate((m) => m["ports"]?.insert(child)).expect({ min: 1 });
+    return rows.mutate((m) => m["ports"]?.insert(child));
   };
-  for (const [position, each] of steps.entries()) {
+  const run = (each: Step, position: number) => {
     if (each.do === "port" || each.do === "root") {
       const table = each.do === "root" ? each.table : "Port";
       const row = tx.insert(table, { name: each.do === "port" && each.isTaken ? "old" : `new${position}` });
-      if (each.do === "port") link(each, row);
+      const linked = each.do === "port" ? link(each, row) : undefined;
       made[table].push(row as never);
       if (each.isReturned) returned.push({ table, uuid: row });
-    } else if (each.do === "link") link(each, portOf(each.which));
-    else if (each.do === "unlink") select(each.parent).mutate((m) => m["ports"]?.delete(portOf(each.which)));
-    else if (each.do === "clear") select(each.parent).update({ ports: [] });
-    else if (each.do === "rename")
-      select(each.parent).update({ name: each.which === 0 ? "none" : `renamed${position}` });
-    else select(each.parent).delete();
+      return linked;
+    }
+    if (each.do === "link") return link(each, portOf(each.which));
+    const rows = select(each.parent);
+    if (each.do === "unlink") return rows.mutate((m) => m["ports"]?.delete(portOf(each.which)));
+    if (each.do === "clear") return rows.update({ ports: [] });
+    return each.do === "rename"
+      ? rows.update({ name: each.which === 0 ? "none" : `renamed${position}` })
+      : rows.delete();
+  };
+  for (const [position, each] of steps.entries()) {
+    const [touched, bounds] = [run(each, position), boundsOf(position)];
+    if (bounds !== undefined) touched?.expect(bounds);
   }
   tx.where("Counter", true).mutate((m) => m["count"]?.add(1));
   return returned;

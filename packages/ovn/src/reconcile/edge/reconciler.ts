@@ -237,7 +237,7 @@ export class Reconciler {
         drafts.write(tx);
         if (wait !== undefined) tx.where(GLOBAL, true).mutate((row) => row["nb_cfg"]?.add(1));
       },
-      { ...left(), lock, retryWrites: true },
+      { ...left(), ...(lock && { lock }), retryWrites: true },
     );
   }
 

@@ -167,8 +167,10 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     options: SelectOptions<S, T, C> | SelectByRows<S, T, C> = {},
   ): Promise<readonly RowOf<S, T, C>[]> {
     const { signal, timeoutMs } = options;
+    // biome-ignore lint/complexity/noArguments: a call without type checks can have an argument too many.
+    const extra: unknown = arguments[2];
     const ask = (tx: Transaction<S>): unknown =>
-      tx.select(table, queryOf(this.#host.encoder(), table, options) as never);
+      tx.select(table, queryOf(this.#host.encoder(), table, options, extra) as never);
     const run = (onSent: OnSent): Promise<unknown> =>
       transact(new Call(this.#host, { signal, timeoutMs }, onSent), ask as never);
     return (await traced(this.#host, "select", run)) as readonly RowOf<S, T, C>[];

@@ -10,7 +10,6 @@ import type { DatabaseSchema } from "../../schema/schema.ts";
 import type { Conditions, Input, LifecycleEvent, MonitoredTables } from "../../session/index.ts";
 import type { Clock } from "../../runtime/edge/clock.ts";
 import { publishWarning } from "../../runtime/edge/diagnostics.ts";
-import { warnIfAmbiguous } from "./ambiguous-condition.ts";
 import { MonitorHost } from "./monitor-host.ts";
 import type { Limits } from "../../database/edge/options.ts";
 import { patientTimer, type WaitOptions, within } from "../../runtime/edge/wait.ts";
@@ -256,7 +255,6 @@ export class Replicas {
   }
 
   #withCondition(table: string, wish: TableWish, where: unknown): TableWish {
-    warnIfAmbiguous(table, where);
     return { ...wish, where: resolveAnyOf(this.#host.encoder().schema, table, where) };
   }
 

@@ -18,6 +18,7 @@ export class Call {
   readonly #timeoutMs: number;
   readonly #deadlineMs: number;
   #ticket: Ticket | undefined;
+  #isAside = false;
 
   constructor(host: TransactHost, options: TransactOptions, onSent?: OnSent) {
     this.host = host;
@@ -45,16 +46,17 @@ export class Call {
 
   /**
    * Runs a write after this client's earlier writes with a key. A write with a key also holds up the later ones until it has
-   * ended. Without an earlier write, `write` starts synchronously. With `canOverlap`, it may start during the previous write, and
-   * must then wait for {@link earlier} itself.
+   * ended. Without an earlier write, `write` starts synchronously. An "overlapping" write may start during the previous one,
+   * and must then wait for {@link earlier} itself. With "alone", a write without a key holds up the later ones too.
    */
-  async inTurn<T>(write: () => Promise<T>, canOverlap: boolean = false): Promise<T> {
+  async inTurn<T>(write: () => Promise<T>, turn?: "overlapping" | "alone"): Promise<T> {
+    const canOverlap = turn === "overlapping";
     const ticket = this.host.writes.add({ urgentMs: this.#deadlineMs - this.#timeoutMs / 2, canOverlap });
     this.#ticket = ticket;
     try {
       if (ticket.ready !== undefined) await this.waitFor(ticket.ready, "writes");
       const result = write();
-      if (this.mode === "plain") ticket.pass();
+      if (this.mode === "plain" && turn !== "alone") ticket.pass();
       return await result;
     } finally {
       ticket.end();
@@ -79,7 +81,12 @@ export class Call {
 
   /** Lets later writes overtake this one. */
   stepAside(): void {
+    this.#isAside = true;
     this.#ticket?.pass();
+  }
+
+  get isAside(): boolean {
+    return this.#isAside;
   }
 
   /** Waits for other calls of this client. @throws if they leave this call too little time. */

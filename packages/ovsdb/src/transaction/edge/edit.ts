@@ -1,5 +1,6 @@
-import { ConflictError, ConstraintError, ValueError } from "../../error/index.ts";
+import { ConflictError, ConstraintError } from "../../error/index.ts";
 import type { Freshness } from "../../replica/replica.ts";
+import { synchronous } from "../../safety.ts";
 import { followAbort, unfollowAbort } from "../../util/abort.ts";
 import { EditBuilder } from "../edit-builder.ts";
 import { type Answered, answered } from "../symbols.ts";
@@ -73,7 +74,7 @@ async function editUntilCommitted<T>(
     options.signal?.throwIfAborted();
     const builder = new EditBuilder(host.encoder());
     if (options.lock !== undefined) builder.assertLock(options.lock.name);
-    const result = runChange(builder, change);
+    const result = synchronous(change(builder), "edit");
     // Rows in the result are read here: what that throws, or adds to the verification, must come before the commit.
     const value = answered(result, (pending) => pending) as T;
     const waiting = takesTurns ? host.edits.take(turn, builder.contestedKeys()) : undefined;
@@ -106,20 +107,6 @@ async function editUntilCommitted<T>(
       const details = `the edit conflicted with another writer on every attempt (attempts: ${attempt}); make the edit smaller, or raise ${isExhausted ? "attempts" : "timeoutMs"}`;
       if (isExhausted || call.isTooLate) throw new ConflictError(attempt, details, { cause: error });
     }
-  }
-}
-
-function runChange<T>(builder: EditBuilder, change: Change<T>): T {
-  try {
-    const result = change(builder);
-    if (typeof (result as { then?: unknown } | undefined)?.then !== "function") return result;
-    throw new ValueError(
-      undefined,
-      undefined,
-      "the function given to edit must not be async, because each attempt must see one consistent replica state; await what you need before calling edit",
-    );
-  } finally {
-    builder.unmarkMaps();
   }
 }
 

@@ -21,8 +21,11 @@ export type TransactOptions = {
   readonly timeoutMs?: number | undefined;
   /** While no server can be used: "wait" (default) within the limit, or "reject" immediately. */
   readonly whileDown?: "wait" | "reject" | undefined;
-  /** Commits only while this lock is held, and rejects with `NotOwnerError` otherwise. The server checks it too. */
-  readonly lock?: Lock | undefined;
+  /**
+   * Commits only while this lock is held, and rejects with `NotOwnerError` otherwise. The server checks it too. `undefined`, which
+   * `tryLock` returns, is a lock that is not held.
+   */
+  readonly lock?: Lock;
   /**
    * Like `retryWrites`, but by itself it does not send the write again. After a lost reply, `OutcomeUnknownError.resolve` says for
    * certain whether it was committed. The call is refused if the database has no place for a write key.
@@ -36,8 +39,8 @@ export type TransactOptions = {
    * advances a key that only this client changes; see `OpenOptions.writeKeys`. Default: the client's `retryWrites`.
    *
    * - The call rejects with `OutcomeUnknownError` if no majority answers within `timeoutMs`, or if the key is lost meanwhile.
-   * - If the lost request was committed, inserted rows have their uuids, row counts are `NaN`, and an upper bound of `expect` is
-   *   not checked. A call that returns selected rows rejects with an `OutcomeUnknownError` that resolves to `true`.
+   * - If the lost request was committed, inserted rows have their uuids, and row counts are `NaN`. A call that returns selected
+   *   rows rejects with an `OutcomeUnknownError` that resolves to `true`.
    * - Later writes overtake a transaction while its `waitUntil` waits.
    */
   readonly retryWrites?: boolean | undefined;

@@ -46,15 +46,19 @@ function paramsOf({ host, options: { comment } }: Call, { operations, dryRun }: 
   return params;
 }
 
-/** Runs operations that end in `abort`. An error before that is the transaction's own. */
-export async function probe(call: Call, operations: readonly JsonObject[]): Promise<readonly Json[]> {
-  const { host, options } = call;
-  const reply = (await host.call("transact", [host.database, ...operations], call.leftMs, {
+/** Sends operations that end in `abort`, and returns the reply. */
+export function sendAborting({ host, options, leftMs }: Call, operations: readonly JsonObject[]): Promise<Json> {
+  return host.call("transact", [host.database, ...operations], leftMs, {
     signal: options.signal,
     whileDown: options.whileDown,
     holding: options.lock?.signal,
     triesMax: DRY_RUN_TRIES,
-  })) as readonly Json[];
+  });
+}
+
+/** Runs operations that end in `abort`. An error before that is the transaction's own. */
+export async function probe(call: Call, operations: readonly JsonObject[]): Promise<readonly Json[]> {
+  const reply = (await sendAborting(call, operations)) as readonly Json[];
   const laid: LaidOperation[] = operations.slice(0, -1).map((json, id) => ({
     id,
     role: "caller",

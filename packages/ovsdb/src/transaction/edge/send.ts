@@ -8,8 +8,10 @@ import type { Request } from "./request.ts";
 import { newWriteKey } from "./write-key.ts";
 
 export function send(call: Call, request: Request): Promise<Sent> {
-  if (call.mode === "plain" || !needsKey(call, request.operations)) return sendPlain(call, request);
-  return request.operations.some(canBlock) ? sendBlocking(call, request) : sendKeyed(call.host.key, call, request);
+  const mayBlock = request.operations.some(canBlock);
+  if (call.mode !== "plain" && needsKey(call, request.operations))
+    return mayBlock ? sendBlocking(call, request) : sendKeyed(call.host.key, call, request);
+  return sendPlain(call, mayBlock ? steppingAside(call, request) : request);
 }
 
 /**
@@ -34,20 +36,30 @@ export function canBlock({ op, json }: LaidOperation): boolean {
  */
 async function sendBlocking(call: Call, request: Request): Promise<Sent> {
   const { host } = call;
+  const sent = call.isAside ? undefined : await sendUnlessBlocked(call, request);
+  if (sent !== undefined) return sent;
+  const key = newWriteKey(host.clock);
+  const result = await sendKeyed(key, call, steppingAside(call, request));
+  await dropKey(key, host, call.leftMs);
+  return result;
+}
+
+/** Returns undefined if the transaction would have had to wait. */
+async function sendUnlessBlocked(call: Call, request: Request): Promise<Sent | undefined> {
   const operations = request.operations.map((each) =>
     canBlock(each) ? { ...each, json: { ...each.json, timeout: 0 } } : each,
   );
-  const sent = await sendKeyed(host.key, call, { ...request, operations });
+  const sent = await sendKeyed(call.host.key, call, { ...request, operations });
   const isBlocked =
     sent.type === "failed" && request.operations.some((each) => each.id === sent.failed?.id && canBlock(each));
-  if (!isBlocked) return sent;
-  // The server must have the request before a later write changes the rows.
+  return isBlocked ? undefined : sent;
+}
+
+/** The server must have the request before a later write changes the rows. */
+function steppingAside(call: Call, request: Request): Request {
   const onSent: Request["onSent"] = (connection) => {
     request.onSent(connection);
     call.stepAside();
   };
-  const key = newWriteKey(host.clock);
-  const result = await sendKeyed(key, call, { ...request, onSent });
-  await dropKey(key, host, call.leftMs);
-  return result;
+  return { ...request, onSent };
 }

@@ -1,22 +1,18 @@
 /** Runs one transaction, from the caller's function to its answer. */
-import { ValueError } from "../../error/index.ts";
-import {
-  publishTransaction,
-  publishWarning,
-  transactionChannel,
-  warningChannel,
-} from "../../runtime/edge/diagnostics.ts";
+import { publishTransaction, publishWarning, transactionChannel } from "../../runtime/edge/diagnostics.ts";
 import type { SentOn } from "../../session/edge/calls.ts";
-import type { JsonObject } from "../../wire/json.ts";
+import { synchronous } from "../../safety.ts";
 import { TransactionBuilder } from "../builder.ts";
 import { commitError, explainRefusal } from "../commit-checks.ts";
 import { changesData } from "../decision.ts";
+import { needsCount, withExpectations } from "../expectations.ts";
 import { guardInserts } from "../insert-guard.ts";
-import { answerOf, unmetExpectation } from "../judge.ts";
+import { answerOf } from "../judge.ts";
 import { inWireOrder, type LaidOperation } from "../layout.ts";
-import type { Survival, SurvivalPlan } from "../survival.ts";
+import type { SurvivalPlan } from "../survival.ts";
 import { answered, type Answered, type Pending, PendingCount } from "../symbols.ts";
 import type { Call } from "./call.ts";
+import { findMatches } from "./find-matches.ts";
 import type { TransactHost } from "./host.ts";
 import type { Sent } from "./plain-write.ts";
 import { probe } from "./request.ts";
@@ -31,7 +27,10 @@ export function transact<T>(call: Call, build: (tx: TransactionBuilder) => T): P
   const { builder, value } = buildTransaction(call, build);
   const isWrite = call.options.dryRun !== true && changesData(builder.operations);
   const run = (): Promise<Answered<T>> => commit(call, builder, value);
-  return isWrite ? call.inTurn(run, call.mode !== "plain" && !builder.operations.some(canBlock)) : run();
+  if (!isWrite) return run();
+  // Later writes must not be sent between the requests of this one.
+  if (builder.operations.some(needsCount)) return call.inTurn(run, "alone");
+  return call.inTurn(run, call.mode === "plain" || builder.operations.some(canBlock) ? undefined : "overlapping");
 }
 
 /** Runs the builder function, and returns the closed builder with the function's value. */
@@ -42,14 +41,7 @@ export function buildTransaction<T>(
   options.signal?.throwIfAborted();
   const builder = new TransactionBuilder(host.encoder());
   if (options.lock !== undefined) builder.assertLock(options.lock.name);
-  const value = build(builder);
-  if (typeof (value as { then?: unknown } | undefined)?.then === "function") {
-    throw new ValueError(
-      undefined,
-      undefined,
-      "the function given to transact must not be async; await what you need before calling transact",
-    );
-  }
+  const value = synchronous(build(builder), "transact");
   builder.close(value);
   return { builder, value };
 }
@@ -66,19 +58,20 @@ export async function commit<T>(call: Call, builder: TransactionBuilder, value: 
   if (survival !== undefined) answered(value, ({ operation }) => returned.add(operation.id));
   const dryRun = options.dryRun === true;
   const isGuarded = options.once !== false && !dryRun;
-  let needsWitness = isGuarded && (call.mode === "plain" || host.keyPlace() === undefined);
   const laid = inWireOrder(builder.operations);
-  // Each of the two repetitions happens once for a server. Nothing was committed before them.
-  for (;;) {
-    const rows = survival && { survival, ...survival.plan(returned, needsWitness) };
-    const operations = rows === undefined ? laid.slice() : laid.concat(rows.checks);
+  const rows = survival?.plan(returned);
+  const isCounted = laid.some(needsCount);
+  // Nothing was committed before a repetition.
+  for (let attempt = 1; ; attempt++) {
+    const matches = isCounted ? await findMatches(call, laid, attempt) : undefined;
+    const operations = withExpectations(laid, matches).concat(rows?.checks ?? []);
     const mayGuard = isGuarded && host.sentOn()?.refusesUuid !== true;
     const guard = mayGuard ? guardInserts(operations, () => host.clock.randomUuid(), rows?.sure) : undefined;
     const report = new Report(call, operations.length);
     const sent = await send(call, { operations, guard, dryRun, onSent: report.onSent });
-    if (sent.type === "unwitnessed") needsWitness = false;
-    else if (sent.type === "unguarded") noteUnguarded(host, report.on);
-    else return await answer(call, { sent, operations, rows, report }, value);
+    if (sent.type === "unguarded") noteUnguarded(host, report.on);
+    else if (sent.type !== "failed" || sent.failed?.role !== "count")
+      return await answer(call, { sent, operations, rows, report }, value);
   }
 }
 
@@ -110,9 +103,9 @@ class Report {
 }
 
 type Ended = {
-  readonly sent: Exclude<Sent, { type: "unwitnessed" | "unguarded" }>;
+  readonly sent: Exclude<Sent, { type: "unguarded" }>;
   readonly operations: readonly LaidOperation[];
-  readonly rows: (SurvivalPlan & { readonly survival: Survival }) | undefined;
+  readonly rows: SurvivalPlan | undefined;
   readonly report: Report;
 };
 
@@ -128,12 +121,9 @@ async function answer<T>(call: Call, { sent, operations, rows, report }: Ended, 
   const dryRun = options.dryRun === true;
   const error = dryRun ? await commitError(encoder, operations, results, (asked) => probe(call, asked)) : undefined;
   report.publish(error === undefined ? "committed" : "failed");
-  const unmet = error ?? unmetExpectation(operations, results);
-  if (unmet !== undefined) throw unmet;
-  if (rows !== undefined && !dryRun) {
-    if (rows.unclear.length > 0) await lookUp(host, rows.unclear, results, call.leftMs, options);
-    if (warningChannel.hasSubscribers) warnOfOrphan(host, rows.survival, results);
-  }
+  if (error !== undefined) throw error;
+  if (rows !== undefined && rows.unclear.length > 0 && !dryRun)
+    await lookUp(host, rows.unclear, results, call.leftMs, options);
   if (sent.type === "committed") return answered(value, (pending) => answerOf(pending, results, encoder));
   return answered(value, (pending: Pending<unknown>) => {
     if (pending instanceof PendingCount) return Number.NaN;
@@ -148,16 +138,6 @@ function noteUnguarded(host: TransactHost, on: SentOn | undefined): void {
   on.refusesUuid = true;
   publishWarning(
     `${on.endpoint} refuses inserts with a chosen uuid, as ovsdb-server before 2.13 does. This server may apply a transaction twice when the cluster is slow, and the outcome cannot be checked after a lost reply. Upgrade to Open vSwitch 2.13 or newer`,
-    undefined,
-    host.clientName,
-  );
-}
-
-function warnOfOrphan(host: TransactHost, survival: Survival, results: ReadonlyMap<number, JsonObject>): void {
-  const orphan = survival.firstOrphan(results);
-  if (orphan === undefined) return;
-  publishWarning(
-    `an inserted ${orphan.table} row was garbage-collected, because the operation that adds it to a parent matched no rows; add expect({ min: 1 }) to that operation, or expect({ min: 0 }) if this is intended`,
     undefined,
     host.clientName,
   );

@@ -1,9 +1,11 @@
 /** Inserts a row, or updates the one that has its key, also when other clients do the same. */
 import { ConflictError, ValueError } from "../../error/index.ts";
 import { pause } from "../../runtime/edge/wait.ts";
+import { synchronous } from "../../safety.ts";
 import type { TransactionBuilder } from "../builder.ts";
 import type { InsertedRow } from "../symbols.ts";
 import { planUpsert, type UpsertPlan } from "../upsert.ts";
+import { checkColumns } from "../wrong-call.ts";
 import { Call } from "./call.ts";
 import type { TransactOptions } from "./host.ts";
 import { buildTransaction, commit, transact } from "./transact.ts";
@@ -18,6 +20,7 @@ type Options = TransactOptions & {
 /** Resolves with the row's uuid. */
 export function upsert(call: Call, table: string, row: object): Promise<unknown> {
   const { key, onInsert }: Options = call.options;
+  checkColumns(row, "upsert(table, { column: value })");
   const plan = planUpsert(call.host.encoder(), table, row as Readonly<Record<string, unknown>>, key);
   const run = (): Promise<unknown> => upsertUntilCommitted(call, plan, onInsert);
   return call.options.dryRun === true ? run() : call.inTurn(run);
@@ -41,7 +44,7 @@ async function upsertUntilCommitted(call: Call, plan: UpsertPlan, onInsert: Opti
       tx.add("verify", host.encoder().wait(table, { where, columns: ["_uuid"], until: "==", rows, timeout: 0 }));
       if (existing === undefined) {
         const inserted = tx.insert(table, row);
-        onInsert?.(tx, inserted);
+        synchronous(onInsert?.(tx, inserted), "onInsert");
         return inserted;
       }
       const changes = plan.changesFor(existing);

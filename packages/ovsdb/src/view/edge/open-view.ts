@@ -13,7 +13,7 @@ export type ViewOptions<S extends AnySchema, T extends TableName<S>> = Replicate
    * The rows of the view, as in `tx.where`: all clauses must hold. It can name columns that are not in the shape, and it does
    * not apply to rows behind references. Default: all rows.
    */
-  readonly where?: OrRows<WhereOf<S, T>> | undefined;
+  readonly where?: OrRows<WhereOf<S, T>>;
 };
 
 /** See `Database.view`. All tables of a view share one monitor, so that an update brings their changes together. */
