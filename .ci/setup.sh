@@ -33,7 +33,7 @@ templates=usr/share/prometheus/alertmanager
 [ -e "/$templates" ] || as_root install -D -m 644 -t "/$templates" "$tools/prometheus/$templates"/*.tmpl
 
 release="$tools/ovs-trixie"
-if [ ! -e "$release/complete" ]; then
+if [ ! -e "$release/complete" ] || [ ! -x "$release/usr/bin/ovn-trace" ]; then
   echo "Unpacking Open vSwitch and OVN of Debian 13 to $release …"
   rm -rf "$release"
   { as_root apt-get update -qq && packages/testkit/unpack-debian.sh trixie "$release" && touch "$release/complete"; } >/dev/null ||

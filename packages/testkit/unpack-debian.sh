@@ -22,7 +22,7 @@ rm -r apt
 
 cp -r packages/usr/share/{ovn,openvswitch} usr/share/
 cp packages/usr/{sbin/ovsdb-server,lib/openvswitch-switch/ovs-vswitchd} usr/sbin/
-cp packages/usr/bin/{ovsdb-{tool,client},ovs-{appctl,vsctl},ovn-{northd,controller,nbctl,sbctl,appctl}} usr/bin/
+cp packages/usr/bin/{ovsdb-{tool,client},ovs-{appctl,vsctl},ovn-{northd,controller,nbctl,sbctl,appctl,trace}} usr/bin/
 libraries=("$PWD"/packages/usr/lib/*-linux-gnu)
 for program in usr/{bin,sbin}/*; do
   patchelf --set-interpreter "${libraries[0]}"/ld-linux-*.so.? --force-rpath --set-rpath "${libraries[0]}" "$program"

@@ -13,6 +13,7 @@ export {
   type Release,
   type SouthboundDatabase,
 } from "./edge/open.ts";
+export { checkAddress, checkMatch, type CheckMatchOptions } from "./expressions/check.ts";
 export { type DesiredRow, type DesiredState, DesiredStateError } from "./reconcile/desired.ts";
 export type { KeepStateOptions, KeptState } from "./reconcile/edge/keep.ts";
 export {

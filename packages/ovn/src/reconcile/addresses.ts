@@ -7,7 +7,7 @@ export type Network = Ip & { readonly length: number };
 const MAC = String.raw`^\s*(?:0x)?[0-9a-f]+(?::(?:0x)?[0-9a-f]+){5}`;
 const WHOLE_MAC = new RegExp(`${MAC}$`, "i");
 const LEADING_MAC = new RegExp(MAC, "i");
-const STRICT_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
+export const STRICT_IPV4: RegExp = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 
 export function isMac(text: string): boolean {
   return WHOLE_MAC.test(text);

@@ -8,6 +8,11 @@ import type { TextEntry } from "./tables.ts";
 /** The address sets that ovn-northd makes in the Southbound database, besides those of port groups. */
 export const RESERVED_SET: RegExp = /^(?:svc_monitor_mac|_rtr_lb_\d+_ip[46])$/;
 
+/** Returns the width of the addresses in a {@link RESERVED_SET}, if it is known. */
+export function widthOfReservedSet(name: string): number | undefined {
+  return name === "svc_monitor_mac" ? 48 : undefined;
+}
+
 const NONE: readonly string[] = [];
 const IN_MATCH = /[$@][\w.]+|"(?:[^"\\]|\\.)*"/g;
 

@@ -12,6 +12,7 @@ import { quoted, type Shape } from "./shape.ts";
 import { findStrangers, removeStrangers } from "./strangers.ts";
 import { GLOBAL } from "./tables.ts";
 import { validate } from "./validate.ts";
+import { validateMatches } from "./validate-matches.ts";
 
 /** `drafts` is valid until the inventory changes. */
 export type Planned = Lists & { readonly drafts: Drafts };
@@ -49,6 +50,7 @@ export function makePlan(
   followRenames(planning);
   checkMoves(planning);
   validate(planning);
+  validateMatches(planning);
   return { drafts, ...describe(planning, strangers) };
 }
 

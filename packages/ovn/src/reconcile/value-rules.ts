@@ -1,4 +1,5 @@
-/** What ovn-nbctl refuses in one row, although the schema allows it. A value that some release accepts is accepted. */
+/** What ovn-nbctl refuses or OVN ignores in one row, although the schema allows it. A value that some release accepts is accepted. */
+import { addressFault } from "../expressions/addresses.ts";
 import { isMac, isPortAddress, parseEndpoint, parseIp, parseNetwork } from "./addresses.ts";
 
 /** A row as it is after the plan. */
@@ -133,6 +134,7 @@ export const VALUE_RULES: Readonly<Record<string, readonly Rule[]>> = {
           .find(Boolean),
     ],
   ],
+  Address_Set: [[["addresses"], (row) => row.added("addresses").values().map(addressFault).find(Boolean)]],
   DHCP_Options: [value("cidr", parseNetwork, A_NETWORK)],
   Meter: [
     never(

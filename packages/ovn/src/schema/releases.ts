@@ -23,7 +23,7 @@ export type ReleaseFacts = {
   readonly changes: readonly string[];
 };
 
-function compareVersions(a: string, b: string): number {
+export function compareVersions(a: string, b: string): number {
   return a.localeCompare(b, "en", { numeric: true });
 }
 

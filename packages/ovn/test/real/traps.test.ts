@@ -250,8 +250,8 @@ describe.skipIf(realOvs() === "skip")("with ovn-northd", () => {
 
   test("a match that is nonsense is translated too, so waiting proves no validity", async () => {
     await using ovn = await startOvn();
-    const acls = [{ ...rule, match: "no such field", action: "drop" } as const];
-    await ovn.nb.apply({ owner, Logical_Switch: [{ name: "web", acls }] }, { wait: "sb" });
+    await ovn.nbctl("ls-add", "web", "--", "acl-add", "web", "to-lport", "1", "no such field", "drop");
+    await ovn.nb.apply({ owner }, { wait: "sb" });
     await using sb = await openSouthbound({ remote: ovn.remote });
     const flows = await sb.select("Logical_Flow", { columns: ["match"] });
     expect(flows.some(({ match }) => match.includes("no such field"))).toBe(true);

@@ -73,8 +73,8 @@ const loose = fc.record({
   Port_Group: rows("name", ["pg1", "pg2"], {}, { ports: some(...PORTS, "x-port"), acls }),
   Address_Set: fc
     .tuple(
-      rows("name", ["as1"], {}, { addresses: fc.oneof(some("a1", "a2"), one(MANY, MANY.slice(1))) }),
-      rows("name", ["x-as"], { $existing: one(true), addresses: some("a1", "a2") }),
+      rows("name", ["as1"], {}, { addresses: fc.oneof(some("192.0.2.1", "192.0.2.2"), one(MANY, MANY.slice(1))) }),
+      rows("name", ["x-as"], { $existing: one(true), addresses: some("192.0.2.1", "192.0.2.2") }),
     )
     .map((lists) => lists.flat()),
   Load_Balancer: rows(
