@@ -77,7 +77,8 @@ export class UnavailableError extends OvsdbError {
       const cause = detail.startsWith(prefix) ? detail.slice(prefix.length) : detail;
       return `\n  ${prefix}${reason}${cause === "" ? "" : ` (${cause})`}`;
     });
-    if (reasons.some(({ reason }) => reason === "refused-follower"))
+    const kinds = new Set(reasons.map(({ reason }) => reason));
+    if (kinds.has("refused-follower") && !kinds.has("wrong-cluster"))
       list.push(
         '\nList every member in remote so that the leader can be found, or pass server: "any" to use a follower.',
       );

@@ -6,6 +6,8 @@ import { type Json, stringifyJson } from "../wire/json.ts";
 import { parseJsonExact } from "../wire/json-parse.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import { parseSchema } from "../schema/parse.ts";
+import { checkContinuity } from "./continuity.ts";
+import { monitorGlobalRow } from "./global-row.ts";
 import { activeLink, giveUp, hangUp, keepOnly, refuse } from "./links.ts";
 import { askForLocks } from "./locks.ts";
 import { request } from "./messages.ts";
@@ -62,7 +64,7 @@ export function onServerUpdate(state: SessionState, link: LinkState, updates: Js
     return noteProgress(state, link);
   state.linksTouched = true;
   if (link.phase === "greeting") link.phase = "watching";
-  link.deadlineMs = Number.POSITIVE_INFINITY;
+  if (link.continuity !== "checking") link.deadlineMs = Number.POSITIVE_INFINITY;
 }
 
 /** A short way through {@link onServerUpdate} for the update that each commit causes. Returns false if it does not apply. */
@@ -164,7 +166,10 @@ export function judgeLinks(state: SessionState, nowMs: number): void {
       link.behindSinceMs = undefined;
       verdict = verdictOn(state, link);
     }
-    if (verdict.fit) return activate(state, link, nowMs, verdict.newCluster);
+    if (verdict.fit) {
+      if (checkContinuity(state, link, verdict.newCluster)) return activate(state, link, nowMs, verdict.newCluster);
+      continue;
+    }
     refuse(state, link.at, verdict.reason, verdict.detail);
     // Waiting on this connection does not change these reasons.
     const isFinal =
@@ -219,6 +224,7 @@ function activate(state: SessionState, link: LinkState, nowMs: number, newCluste
   noteProgress(state, link);
   keepOnly(state, link, nowMs);
   state.out.push({ type: "lifecycle", event: { type: "connected", endpoint: link.at.name } });
+  monitorGlobalRow(state, link);
   askForLocks(state, link);
   takeSchema(state, link, link.row?.schema ?? "");
 }

@@ -7,6 +7,7 @@ export type {
   MonitoredTable,
   MonitoredTables,
   ReloadReason,
+  SampledRow,
   SessionOptions,
   SessionState,
   SessionStatus,

@@ -95,6 +95,7 @@ export function dialDue(state: SessionState, nowMs: number): void {
       slowMs: 0,
       isSilent: false,
       behindSinceMs: undefined,
+      continuity: "unchecked",
       rows: new Map(),
       row: undefined,
       rowSchema: undefined,

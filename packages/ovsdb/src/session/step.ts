@@ -1,66 +1,37 @@
 /** The session machine. It takes inputs and returns effects. */
-import { ClosedError, errorFromResult, OvsdbError, ProtocolError } from "../error/index.ts";
-import { IndexUpdate } from "../wire/commit-messages.ts";
-import { type Json, stringifyJson } from "../wire/json.ts";
-import {
-  echoReply,
-  ErrorObject,
-  errorValue,
-  messageKind,
-  paramsOf,
-  type JsonRpcMessage,
-  type NotificationObject,
-  type SuccessObject,
-} from "../wire/message.ts";
+import { ClosedError, OvsdbError, ProtocolError } from "../error/index.ts";
+import type { Json } from "../wire/json.ts";
 import { formatEndpoint } from "../connection/remote.ts";
-import {
-  greet,
-  isServerMonitor,
-  onServerMonitorCanceled,
-  judgeLinks,
-  onIndexUpdate,
-  onLegacySchema,
-  onSchemaChecked,
-  onServerMonitorError,
-  onServerReply,
-  onServerUpdate,
-  takeSchema,
-} from "./greet.ts";
+import { greet, judgeLinks } from "./greet.ts";
 import { call, cancel } from "./calls.ts";
+import { onSample } from "./continuity.ts";
 import { activeLink, dialDue, endLink, hangUp, newEndpoint, nextDialMs, reasonOf, refuse, shuffled } from "./links.ts";
-import { dropLock, onLockError, onLockNotification, onLockReply, wantLock } from "./locks.ts";
-import { notify, request } from "./messages.ts";
+import { dropLock, wantLock } from "./locks.ts";
+import { notify } from "./messages.ts";
 import {
   checkSchema,
   dropMonitor,
-  endDoubts,
   monitorOf,
   newMonitor,
-  onConditionsReply,
   onContradiction,
-  onMonitorCanceled,
-  onMonitorError,
-  onMonitorReply,
-  onUpdate,
   releaseReplies,
-  reportReply,
   restartMonitor,
   startMonitor,
   useTables,
   wantConditions,
 } from "./monitors.ts";
+import { onMessage } from "./receive.ts";
 import { noteSynced, reportStatus } from "./status.ts";
 import {
   type Effect,
   type Input,
   type LinkState,
-  type Pending,
   PROGRESS_BYTES,
   type SessionOptions,
   type SessionState,
   ZERO_ID,
 } from "./types.ts";
-import { expireLinks, forgiveLateness, linkDeadlineMs, noteNotification, noteSignOfLife } from "./time.ts";
+import { expireLinks, forgiveLateness, linkDeadlineMs, noteSignOfLife } from "./time.ts";
 
 /** Returns the state of a session that has not started. */
 export function createSession(options: SessionOptions, nowMs: number): SessionState {
@@ -81,6 +52,7 @@ export function createSession(options: SessionOptions, nowMs: number): SessionSt
     links: new Map(),
     active: undefined,
     cluster: undefined,
+    globalRow: undefined,
     schemaText: undefined,
     monitors: new Map(),
     locks: new Map(),
@@ -176,6 +148,11 @@ function take(state: SessionState, nowMs: number, input: Input): void {
       if (active.row?.model !== "clustered") checkSchema(state, active);
       return;
     }
+    case "sample": {
+      const link = state.links.get(input.link);
+      if (link !== undefined) onSample(state, link, input.rows);
+      return;
+    }
     case "monitor": {
       const monitor = newMonitor(state, input.monitor, input.tables);
       state.monitors.set(input.monitor, monitor);
@@ -222,7 +199,12 @@ function take(state: SessionState, nowMs: number, input: Input): void {
   }
 }
 
-function fromLink(state: SessionState, link: LinkState, nowMs: number, input: Extract<Input, { link: number }>): void {
+function fromLink(
+  state: SessionState,
+  link: LinkState,
+  nowMs: number,
+  input: Extract<Input, { type: "opened" | "bytes" | "message" | "lost" }>,
+): void {
   if (input.type === "lost") {
     const why = input.error?.message ?? "the server closed the connection";
     refuse(state, link.at, reasonOf(input.error), why, input.error);
@@ -254,118 +236,6 @@ function guarded(state: SessionState, link: LinkState, nowMs: number, run: () =>
         : new ProtocolError(`a message could not be handled: ${String(cause)}`, { cause });
     refuse(state, link.at, "protocol", error.message, error);
     hangUp(state, link, nowMs, { deliberate: false, why: error.message, error });
-  }
-}
-
-function onMessage(state: SessionState, link: LinkState, message: JsonRpcMessage): void {
-  const kind = messageKind(message);
-  if (kind === "request") {
-    const reply = echoReply(message);
-    if (reply !== undefined) state.out.push({ type: "send", link: link.id, message: reply });
-    return;
-  }
-  if (kind === "notification") {
-    noteNotification(state, link);
-    return onNotification(state, link, message as NotificationObject);
-  }
-  const { id } = message as SuccessObject;
-  const pending = typeof id === "number" ? link.pending.get(id) : undefined;
-  if (pending === undefined || typeof id !== "number") {
-    if (id === "echo") return;
-    throw new ProtocolError(
-      `the server sent a reply to a request that was never sent, id ${stringifyJson((id ?? null) as Json).slice(0, 100)}`,
-    );
-  }
-  link.pending.delete(id);
-  link.owed.delete(id);
-  link.answeredMs = state.nowMs;
-  if (pending.kind === "monitor") link.progressMs = state.nowMs;
-  if (message instanceof ErrorObject) return onError(state, link, pending, errorFromResult(errorValue(message)));
-  onResult(state, link, id, pending, (message as SuccessObject).result as Json);
-}
-
-function onResult(state: SessionState, link: LinkState, id: number, pending: Pending, result: Json): void {
-  if (pending.kind !== "call" && pending.kind !== "probe" && pending.kind !== "ignored") state.linksTouched = true;
-  switch (pending.kind) {
-    case "server-monitor":
-      return onServerReply(state, link, result);
-    case "legacy-schema":
-      return onLegacySchema(link, result);
-    case "schema":
-      return takeSchema(state, link, stringifyJson(result));
-    case "schema-check":
-      return onSchemaChecked(state, link, stringifyJson(result));
-    case "monitor":
-      return onMonitorReply(state, link, id, pending, result);
-    case "conditions":
-      return onConditionsReply(state, link, pending);
-    case "lock":
-      return onLockReply(state, pending.name, pending.generation, result);
-    case "call":
-      if (state.calls.get(pending.token)?.method === "convert") checkSchema(state, link);
-      if (state.calls.delete(pending.token)) reportReply(state, { type: "reply", token: pending.token, result });
-      return;
-    case "probe":
-    case "ignored":
-      return;
-    default:
-      pending satisfies never;
-  }
-}
-
-function onError(state: SessionState, link: LinkState, pending: Pending, error: OvsdbError): void {
-  if (pending.kind !== "call") state.linksTouched = true;
-  switch (pending.kind) {
-    case "server-monitor":
-      return onServerMonitorError(state, link);
-    case "monitor":
-      return onMonitorError(state, link, pending, error);
-    case "call":
-      if (state.calls.delete(pending.token)) reportReply(state, { type: "replyError", token: pending.token, error });
-      return;
-    case "legacy-schema":
-    case "schema":
-    case "conditions":
-      throw new ProtocolError(`${link.at.name} refused a standard OVSDB request: ${error.message}`, {
-        cause: error,
-      });
-    case "schema-check":
-      link.unconfirmed = false;
-      return endDoubts(state);
-    case "lock":
-      return onLockError(state, pending.name, pending.generation, error);
-    case "probe":
-    case "ignored":
-      return;
-    default:
-      pending satisfies never;
-  }
-}
-
-function onNotification(state: SessionState, link: LinkState, message: NotificationObject): void {
-  if (message instanceof IndexUpdate && onIndexUpdate(state, link, message)) return;
-  const params = paramsOf(message);
-  switch (message.method) {
-    case "update":
-    case "update2":
-    case "update3":
-      if (isServerMonitor(params[0])) return onServerUpdate(state, link, params[1] ?? null);
-      return onUpdate(state, message.method, params);
-    case "monitor_canceled":
-      state.linksTouched = true;
-      if (isServerMonitor(params[0])) {
-        onServerMonitorCanceled(state, link);
-      } else if (onMonitorCanceled(state, params[0]) && link.id === state.active && !link.schemaPending) {
-        // The new schema can still be on its way in `_Server`. The present one is requested.
-        link.schemaPending = true;
-        request(state, link, "get_schema", [state.options.database], { kind: "schema" });
-      }
-      return;
-    case "locked":
-    case "stolen":
-      return onLockNotification(state, message.method, params[0]);
-    default:
-      state.out.push({ type: "notification", method: message.method, params });
   }
 }
 

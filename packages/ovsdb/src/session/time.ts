@@ -132,7 +132,8 @@ export function expireLinks(state: SessionState, nowMs: number): void {
   for (const link of [...state.links.values()]) {
     const isActive = link.id === state.active;
     if (link.deadlineMs <= nowMs) {
-      const { connectMs, greetMs } = state.options.limits;
+      const { connectMs, greetMs, snapshotMs } = state.options.limits;
+      const answerLimitMs = link.continuity === "checking" ? snapshotMs : greetMs;
       const isDialing = link.phase === "dialing";
       giveUp(
         state,
@@ -140,7 +141,7 @@ export function expireLinks(state: SessionState, nowMs: number): void {
         nowMs,
         isDialing
           ? `no connection within ${connectMs} ms`
-          : `connected, but the server did not answer the initial requests within ${greetMs} ms`,
+          : `connected, but the server did not answer the initial requests within ${answerLimitMs} ms`,
       );
     } else if (isActive && confirmMs(state, link) <= nowMs) {
       giveUp(state, link, nowMs, `the server did not confirm its schema within ${state.options.limits.greetMs} ms`);

@@ -40,6 +40,16 @@ export type MonitoredTables = { readonly [table: string]: MonitoredTable };
 /** `[]` means every row, as on the wire. */
 export type Conditions = { readonly [table: string]: readonly Json[] };
 
+/** The global row of an OVN database. `mac` is its `svc_monitor_mac` option, which survives a change of the UUID. */
+export type GlobalRow = { readonly table: string; readonly uuid: string; readonly mac: string | undefined };
+
+/** A row of a replica. `where` finds it under another UUID, and is empty if the row has no suitable values. */
+export type SampledRow = {
+  readonly table: string;
+  readonly uuid: string;
+  readonly where: readonly (readonly [column: string, operator: string, value: Json])[];
+};
+
 export type Input =
   | { readonly type: "start" }
   | { readonly type: "opened"; readonly link: number }
@@ -50,6 +60,8 @@ export type Input =
   | { readonly type: "woke" }
   /** The caller has taken the schema. `monitors` are its monitors, adapted to the schema. */
   | { readonly type: "schemaTaken"; readonly monitors: ReadonlyMap<number, MonitoredTables> }
+  /** The answer to `sampleWanted`. */
+  | { readonly type: "sample"; readonly link: number; readonly rows: readonly SampledRow[] }
   | { readonly type: "monitor"; readonly monitor: number; readonly tables: MonitoredTables }
   | { readonly type: "conditions"; readonly monitor: number; readonly conditions: Conditions }
   | { readonly type: "unmonitor"; readonly monitor: number }
@@ -134,6 +146,7 @@ export type Effect =
       readonly lastId: string | undefined;
       readonly cause: "update" | "condition";
     }
+  | { readonly type: "sampleWanted"; readonly link: number }
   | { readonly type: "monitorFailed"; readonly monitor: number; readonly error: OvsdbError }
   | { readonly type: "conditionsAcked"; readonly monitor: number; readonly seqno: number }
   | { readonly type: "reply"; readonly token: number; readonly result: Json }
@@ -170,6 +183,10 @@ export type Pending =
   | { readonly kind: "server-monitor" }
   | { readonly kind: "legacy-schema" }
   | { readonly kind: "schema" }
+  | { readonly kind: "global-row" }
+  | { readonly kind: "global-check" }
+  /** One row from any of the first `proofs` operations is enough. Each further one searches for a row of `tables`. */
+  | { readonly kind: "sample-check"; readonly proofs: number; readonly tables: readonly string[] }
   /** Verifies that the schema has not changed. It is sent after the requests that depend on the schema. */
   | { readonly kind: "schema-check" }
   | { readonly kind: "monitor"; readonly monitor: number; readonly generation: number; readonly method: MonitorMethod }
@@ -210,6 +227,8 @@ export type LinkState = {
   isSilent: boolean;
   /** Since when the server has been behind the highest log index that was seen. */
   behindSinceMs: number | undefined;
+  /** The progress of the check that the server continues the known data. */
+  continuity: "unchecked" | "checking" | "passed";
   /** All rows of `_Server`. `row` is the one of this database. */
   readonly rows: Map<string, ServerRow>;
   row: ServerRow | undefined;
@@ -296,6 +315,8 @@ export type SessionState = {
   active: number | undefined;
   /** The cluster as last accepted, and the highest index seen in it. */
   cluster: { cid: string; minIndex: number } | undefined;
+  /** The global row as last seen on a server in use. */
+  globalRow: GlobalRow | undefined;
   schemaText: string | undefined;
   readonly monitors: Map<number, MonitorState>;
   readonly locks: Map<string, LockEntry>;

@@ -29,6 +29,8 @@ export function deliver(effect: Exclude<Effect, { type: "dial" | "hangUp" | "sen
       return to.replicas.get(effect.monitor)?.onSnapshot(effect);
     case "update":
       return to.replicas.get(effect.monitor)?.onUpdate(effect.version, effect.updates, effect.lastId, effect.cause);
+    case "sampleWanted":
+      return to.replicas.sample(effect.link);
     case "monitorFailed":
       return to.replicas.failed(effect.monitor, effect.error);
     case "conditionsAcked":

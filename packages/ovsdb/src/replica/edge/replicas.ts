@@ -3,6 +3,7 @@ import { ClosedError, type OvsdbError, TimeoutError, type UnavailableError, Valu
 import type { OperationEncoder } from "../../operation/encoder.ts";
 import { type OrAnyOfWithRows, resolveAnyOf } from "../any-of.ts";
 import { Replica } from "../replica.ts";
+import { sampleRows } from "../sample.ts";
 import { planSelection, type SelectionPlan, type TableWish } from "../selection.ts";
 import { faceOf, type ReplicaOf, type SelectionOf } from "../typed-replica.ts";
 import type { TableName, WhereOf } from "../../schema/row-types.ts";
@@ -185,6 +186,13 @@ export class Replicas {
       if (waiter.seqno <= seqno) waiter.resolve();
       else held.ackWaiters.push(waiter);
     }
+  }
+
+  /** Gives the session a sample of the rows, which it compares with the server on this link. */
+  sample(link: number): void {
+    const replicas = this.#held.values().map(({ host }) => host.replica);
+    const stores = replicas.flatMap((replica) => replica.tables.keys().map((table) => replica.store(table)));
+    this.#host.feed({ type: "sample", link, rows: stores.flatMap(sampleRows).toArray() });
   }
 
   linkLost(): void {

@@ -1,5 +1,5 @@
 /** Carries the sessions of a server: connections in, replies out, and the time. */
-import { isKeyPreparation } from "@ovnha/client/internal";
+import { isContinuityCheck, isKeyPreparation } from "@ovnha/client/internal";
 import {
   type AcceptedConnection,
   type Clock,
@@ -121,7 +121,8 @@ export class Clients implements Disposable {
     const params = (message.params ?? []) as readonly Json[];
     const id = "id" in message ? (message.id as Json) : undefined;
     // The fault is meant for the program's write, and not for the requests with which the client prepares it.
-    const fault = method === "transact" && !isKeyPreparation(params) ? this.fault : undefined;
+    const fault =
+      method === "transact" && !isKeyPreparation(params) && !isContinuityCheck(params) ? this.fault : undefined;
     if (fault !== undefined) {
       this.fault = undefined;
       // Earlier replies are not lost.
