@@ -2,7 +2,7 @@
 import { checkSafetyOptions } from "@ovnha/client/util/safety-options";
 import { ELECTION_TIMER_MAX_MS, ELECTION_TIMER_MIN_MS } from "@ovnha/raft/internal";
 import { ClusterError } from "../error.ts";
-import { readStatusAnswer } from "../status/parse.ts";
+import { readStatusAnswer } from "../status/exact.ts";
 import type { StatusAnswer } from "../status/types.ts";
 import {
   type CoverageCounter,

@@ -1,7 +1,7 @@
 /** Finds a line of a log behind whatever precedes it, and writes it as a log file of Open vSwitch has it. */
 import { FINDINGS } from "../findings/index.ts";
 import { LINE_CHARACTERS_MAX, limitLine } from "../observe/log-lines.ts";
-import { NO_YEAR, timeIn } from "./clean.ts";
+import { NO_YEAR, timeIn } from "../input/clean.ts";
 
 export type LogLine = { readonly prefix: string; readonly text: string; readonly atMs: number | undefined };
 

@@ -1,6 +1,6 @@
 /** Recognizes the lines of programs that are not part of Open vSwitch by their form: Go, Python, the journal and containers. */
 import { limitLine } from "../observe/log-lines.ts";
-import { NO_YEAR, timeIn } from "./clean.ts";
+import { NO_YEAR, timeIn } from "../input/clean.ts";
 import type { LogLine } from "./log-line.ts";
 import { ERROR } from "./unexplained.ts";
 import { reportsMissingSchema } from "../notices/missing-schema.ts";

@@ -1,11 +1,18 @@
 /** Sorts the lines of a paste into statuses, logs, error messages and the rest. */
 import { ClusterError } from "../error.ts";
+import { limitLine } from "../observe/log-lines.ts";
 import { MEMBERS_MAX } from "../site/targets.ts";
-import { findStatusLines, isExact, readable, type StatusLine, whyListIsCut } from "../status/find.ts";
-import { isAfter } from "../status/layout.ts";
-import { parseClusterStatus } from "../status/parse.ts";
-import type { ClusterStatus } from "../status/types.ts";
-import { type CleanLine, cleanLines, originIn, unwrap } from "./clean.ts";
+import { type CleanLine, cleanLines, originIn, unwrap } from "../input/clean.ts";
+import {
+  type Block,
+  type BlockReader,
+  following,
+  isEmpty,
+  isTelling,
+  readBlock,
+  takeStatus,
+} from "../status/blocks.ts";
+import { whyListIsCut } from "../status/find.ts";
 import { type Program, programIn } from "./clients.ts";
 import { meaningOf } from "./errors.ts";
 import { findLogLine, isKnownToFindings, type LogLine, logNamedIn } from "./log-line.ts";
@@ -31,19 +38,13 @@ export type Found = {
   readonly ignored: PasteReport["ignored"][number][];
 };
 
-/** The lines of one status so far. */
-type Block = { readonly lines: (StatusLine & { readonly index: number })[]; storage?: string };
-
-type Reader = {
+type Reader = BlockReader & {
   readonly source: string;
-  readonly lines: readonly CleanLine[];
   readonly found: Found;
-  readonly blocks: Block[];
-  /** The status that the next line of each origin continues, and its log of each program, the latest first. */
-  readonly openBlocks: Map<string, Block>;
+  /** The answer about its storage that follows a status. */
+  readonly storages: Map<Block, string>;
+  /** The logs of each origin, one for each program, the latest first. */
   readonly openLogs: Map<string, FoundLog[]>;
-  /** The indexes of the lines that were recognized. */
-  readonly used: Set<number>;
   /** The log that the last command or heading named. */
   logName: string | undefined;
 };
@@ -52,25 +53,24 @@ const STATUSES_MAX = 2_000;
 const LOGS_MAX = 200;
 const ERRORS_MAX = 100;
 const RANGES_MAX = 1_000;
-/** Into how many more lines a mail program may have broken one. */
-const WRAPPED_MAX = 6;
 /** The threads of one process write their lines slightly out of order. An older line begins another log. In ms. */
 const DISORDER_MS = 5_000;
 
 /** Adds what one text contains to `found`. */
 export function readPaste({ name: source, text, excerpt }: PastedText, found: Found): void {
   const { earlierLines = [], wholeFrom = 1 } = excerpt ?? {};
-  const lines = cleanLines(text).map((line) => ({
+  const lines = cleanLines(text, limitLine).map((line) => ({
     ...line,
     number: earlierLines[line.number - 1] ?? line.number - 1 - earlierLines.length + wholeFrom,
   }));
   const reader: Reader = {
     ...{ source, lines, found, blocks: [], logName: undefined },
-    ...{ openBlocks: new Map(), openLogs: new Map(), used: new Set() },
+    ...{ openBlocks: new Map(), openLogs: new Map(), used: new Set(), storages: new Map() },
+    isLogLine: (line) => findLogLine(line)?.atMs !== undefined,
   };
   for (const [index, line] of lines.entries()) {
-    if (reader.used.has(index) || takeLog(reader, index, line) || takeStatus(reader, index, line)) continue;
-    takeOther(reader, index, line);
+    if (reader.used.has(index) || takeLog(reader, index, line)) continue;
+    if (!takeStatus(reader, index, withReadableMasks(line.text))) takeOther(reader, index, line);
   }
   for (const block of reader.blocks) finish(reader, block);
   takeOtherLogs(reader);
@@ -103,19 +103,6 @@ function unwrapClientError(reader: Reader, index: number, text: string): ReturnT
     if (hasNote(joined)) return { text: joined, added: turn + 1 };
   }
   return undefined;
-}
-
-/** Returns the lines after one that may be its rest. */
-function following({ lines }: Reader, index: number): string[] {
-  const rest: string[] = [];
-  for (const [turn, { text, hasFence }] of lines.slice(index + 1, index + 1 + WRAPPED_MAX).entries()) {
-    if (hasFence || isEmpty(text) || text.length > 200) break;
-    if (findLogLine(text)?.atMs !== undefined || findStatusLines(text).lines.length > 0) break;
-    // The nickname above the next status could be taken for more digits of a number.
-    if (/^[> ]*\w{4} ?$/.test(text) && lines[index + turn + 2]?.text.includes("Name:") === true) break;
-    rest.push(text);
-  }
-  return rest;
 }
 
 function use({ used }: Reader, index: number, added = 0): void {
@@ -167,39 +154,6 @@ function shortestKnown(text: string, rest: readonly string[]): ReturnType<typeof
   return undefined;
 }
 
-/** These lines can be right although they lack their end. Other lines are only joined if they are wrong alone. */
-const OPEN_ENDED: ReadonlySet<string> = new Set(["server", "connections", "remotesForJoining"]);
-
-function takeStatus(reader: Reader, index: number, { text }: CleanLine): boolean {
-  const { prefix, lines } = findStatusLines(withReadableMasks(text));
-  const origin = lines.length === 0 ? "" : originIn(prefix);
-  let isTaken = false;
-  for (const line of lines) {
-    const { name } = line;
-    const mayGoOn = line === lines.at(-1) && (OPEN_ENDED.has(name) || readable(line) === undefined);
-    const start = text.endsWith(" ") ? `${line.text} ` : line.text;
-    const joined = mayGoOn ? unwrap(start, following(reader, index), (all) => isExact({ name, text: all })) : undefined;
-    const read = joined?.text ?? readable(line);
-    if (read === undefined) continue;
-    let block = reader.openBlocks.get(origin);
-    const last = block?.lines.at(-1)?.name;
-    if (block === undefined || last === undefined || !continues(last, name)) {
-      block = { lines: [] };
-      reader.blocks.push(block);
-      reader.openBlocks.set(origin, block);
-    }
-    block.lines.push({ name, text: read, index });
-    if (joined !== undefined) use(reader, index + 1, joined.added - 1);
-    isTaken = true;
-  }
-  return isTaken;
-}
-
-function continues(last: StatusLine["name"], name: StatusLine["name"]): boolean {
-  if (name === "server") return last === "servers" || last === "server";
-  return isAfter(name, last) || (name === "adding" && last === "adding");
-}
-
 /** The answer to `ovsdb-server/get-db-storage-status`. */
 const STORAGE = /(?:^|[ >:-])(status: (?:ok ?$|(?:ovsdb|I\/O|syntax) error.*))/;
 
@@ -212,7 +166,7 @@ function takeOther(reader: Reader, index: number, { text, number, hasFence }: Cl
   const joined = isBroken ? unwrap(text, following(reader, index).slice(0, 2), isError) : undefined;
   const meaning = meaningOf(joined?.text ?? text);
   if (block !== undefined && storage?.[1] !== undefined) {
-    block.storage = storage[1];
+    reader.storages.set(block, storage[1]);
     use(reader, index);
   } else if (meaning !== undefined) {
     if (found.errors.length < ERRORS_MAX) found.errors.push({ source, line: number, ...meaning });
@@ -226,46 +180,20 @@ function takeOther(reader: Reader, index: number, { text, number, hasFence }: Cl
   reader.openLogs.delete("");
 }
 
-/** Other programs also print "Name:" or "Status:". Only `cluster/status` prints these. */
-const TELLING: ReadonlySet<string> = new Set(["clusterId", "serverId", "role", "log", "uncommitted", "server"]);
-/** These lines cannot be read if they lack their end. */
-const CLOSED: ReadonlySet<string> = new Set(["clusterId", "serverId", "state", "role", "log", "servers", "server"]);
-
-function finish(reader: Reader, { lines, storage }: Block): void {
+function finish(reader: Reader, block: Block): void {
   const { source, found } = reader;
-  const [first, last] = [lines[0], lines.at(-1)];
-  if (first === undefined || last === undefined || first.name === "server") return;
-  if (lines.length < 2 || !lines.some(({ name }) => TELLING.has(name))) return;
+  const { lines } = block;
+  if (!isTelling(block)) return;
   if (lines.length > MEMBERS_MAX + 30) refuse(source, `cluster/status output with more than ${MEMBERS_MAX} servers`);
-  const texts = (CLOSED.has(last.name) ? lines : lines.slice(0, -1)).map(({ text }) => text);
-  const parsed = withSelf(parseClusterStatus(texts.join("\n")));
-  const cut = whyListIsCut(parsed, last.index === reader.lines.length - 1);
-  const { servers, layout: _layout, ...rest } = parsed;
-  const nickname = servers?.find(({ isSelf }) => isSelf)?.nickname ?? parsed.serverId?.short;
-  const status = {
-    ...rest,
-    ...(nickname === undefined ? {} : { nickname }),
-    ...(cut === undefined && servers !== undefined ? { servers } : {}),
-  };
+  const { status: read, firstIndex } = readBlock(reader, block);
+  const cut = whyListIsCut(read, lines.at(-1)?.lastIndex === reader.lines.length - 1);
+  const { servers: _servers, ...rest } = read;
+  const status = cut === undefined ? read : rest;
   for (const { index } of lines) use(reader, index);
-  const hasNickname =
-    nickname !== undefined && reader.lines[first.index - 1]?.text.trimEnd().endsWith(nickname) === true;
-  if (hasNickname) use(reader, first.index - 1);
-  const line = reader.lines[first.index - Number(hasNickname)]?.number ?? 1;
-  if (found.statuses.push({ source, line, status, cut, storage }) > STATUSES_MAX)
+  use(reader, firstIndex);
+  const line = reader.lines[firstIndex]?.number ?? 1;
+  if (found.statuses.push({ source, line, status, cut, storage: reader.storages.get(block) }) > STATUSES_MAX)
     refuse(source, `more than ${STATUSES_MAX} cluster/status outputs`);
-}
-
-/** People shorten the lines of the servers. The id and the address also show which one is the server itself. */
-function withSelf(status: ClusterStatus): ClusterStatus {
-  const { servers, serverId, address } = status;
-  if (servers === undefined || servers.some(({ isSelf }) => isSelf)) return status;
-  const marked = servers.map((one) => ({ ...one, isSelf: one.short === serverId?.short && one.address === address }));
-  return { ...status, servers: marked };
-}
-
-function isEmpty(text: string): boolean {
-  return /^[> ]*$/.test(text);
 }
 
 function noteIgnored({ source, lines, used, found: { ignored } }: Reader): void {

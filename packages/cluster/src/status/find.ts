@@ -1,4 +1,4 @@
-/** Finds the lines of `cluster/status` in other text, and notices a status that was cut. `parse.ts` reads them. */
+/** Finds the lines of `cluster/status` in other text, and notices a status that was cut. `exact.ts` reads them. */
 import { type Draft, formOf, LABELS, type Labelled } from "./forms.ts";
 import { PHASES, readServer } from "./scan.ts";
 import type { ClusterStatus, ServerLine } from "./types.ts";
@@ -47,14 +47,33 @@ export function readable({ name, text }: StatusLine): string | undefined {
   return isRead ? bare : undefined;
 }
 
-/** Returns whether the server can have printed exactly this line. */
-export function isExact(line: StatusLine): boolean {
-  if (readable(line) !== line.text) return false;
-  if (line.name === "adding" || line.name === "removing")
-    return PHASES.has(line.text.slice(line.text.lastIndexOf("(") + 1, -1));
-  const { rest, votedFor = "", address = "" } = (line.name === "server" && readServer(line.text, 0)) || {};
-  // Only the path of a Unix socket can have blanks.
-  return rest === undefined && !votedFor.includes(" ") && (address.startsWith("unix:") || !address.includes(" "));
+/** Without their end, these lines cannot be read. A server's line can, but `whyListIsCut` examines it. */
+const CLOSED: ReadonlySet<string> = new Set([
+  ...["clusterId", "serverId", "state", "adding", "removing", "role"],
+  ...["electionStarted", "electionWon", "log", "servers", "server"],
+]);
+
+/** Returns whether a readable line shows that it has its end. */
+export function isClosed({ name, text }: StatusLine): boolean {
+  return CLOSED.has(name) || /^(?:Leader|Vote): (?:self|unknown|[0-9a-f]{4})$/.test(text);
+}
+
+/**
+ * Returns whether the server can have printed exactly this line. The name of a Unix socket can contain blanks, but in a joined
+ * line, such a blank more likely comes from the line break.
+ */
+export function isExact({ name, text }: StatusLine): boolean {
+  if (readable({ name, text }) !== text || /unix:[^ )]* (?!(?:tcp|ssl|unix):)/.test(text)) return false;
+  if (/\S(?:tcp|ssl|unix):/.test(text)) return false;
+  if (name === "state") return !text.includes("(") || text.endsWith("(election timeout)");
+  if (name === "connections") return /^Connections:(?: \(?(?:->|<-)[^ <>]+)*$/.test(text);
+  if (name === "remotesForJoining") return /^Remotes for joining:(?: (?:(?:tcp|ssl):\S+:\d+|unix:\S+))*$/.test(text);
+  const isChange = name === "adding" || name === "removing";
+  if (!isChange && name !== "server") return true;
+  if (!/^(?:\w+ server )?\S+ \([0-9a-f]{4} at \S+\)/.test(text)) return false;
+  if (isChange) return PHASES.has(text.slice(text.lastIndexOf("(") + 1, -1));
+  const { rest, votedFor = "" } = readServer(text, 0) ?? {};
+  return rest === undefined && !votedFor.includes(" ");
 }
 
 /**
@@ -64,11 +83,23 @@ export function isExact(line: StatusLine): boolean {
  * `isAtEnd`: the text ends in the last line of the status, without a line break.
  */
 export function whyListIsCut(status: ClusterStatus, isAtEnd: boolean): string | undefined {
-  const { servers, connections, state, serverId, adding, removing } = status;
+  const { servers, connections, serverId } = status;
   if (servers === undefined) return 'the "Servers:" list is missing';
   if (status.role === undefined || (connections === undefined && serverId === undefined))
     return "the first lines are missing";
-  if (state === "joining cluster" && servers.length === 0) return undefined;
+  const cut = servers.find((server) => lacksEnd(status, server, isAtEnd && server === servers.at(-1)));
+  return whyListIsIncomplete(status) ?? (cut && `the line for server ${cut.short} is truncated`);
+}
+
+/** Returns why a server may be missing from the list, or undefined. */
+export function whyListIsIncomplete(status: ClusterStatus): string | undefined {
+  const { servers, connections, state, serverId, adding, removing } = status;
+  if (servers === undefined) return undefined;
+  if (status.role === undefined && connections === undefined) return "the first lines are missing";
+  if (connections === undefined && (status.unapplied ?? status.disconnections) !== undefined)
+    return 'the "Connections:" line is missing';
+  // A joining server learns the list with its first log entries.
+  if (state === "joining cluster" && servers.length === 0 && (status.log?.end ?? 0) <= 1) return undefined;
   const self = servers.find(({ isSelf }) => isSelf);
   const isOnItsWay = state === "leaving cluster" || state === "left cluster" || removing?.short === serverId?.short;
   if (self === undefined && !(isOnItsWay && serverId !== undefined))
@@ -84,8 +115,7 @@ export function whyListIsCut(status: ClusterStatus, isAtEnd: boolean): string | 
   const named = links.find(({ nickname }) => nickname !== "0000" && others.every((one) => one.nickname !== nickname));
   if (named !== undefined || links.length > others.length)
     return `"Connections:" includes ${named?.nickname ?? "a server"}, which is missing from the "Servers:" list`;
-  const cut = servers.find((server) => lacksEnd(status, server, isAtEnd && server === servers.at(-1)));
-  return cut === undefined ? undefined : `the line for server ${cut.short} is truncated`;
+  return undefined;
 }
 
 function lacksEnd({ role, disconnections, servers }: ClusterStatus, server: ServerLine, isAtEnd: boolean): boolean {

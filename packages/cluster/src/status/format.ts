@@ -1,7 +1,7 @@
 /** Writes a status as text. The parser checks each result. */
 import { ClusterError } from "../error.ts";
+import { parseExactStatus } from "./exact.ts";
 import { usualLayout } from "./layout.ts";
-import { parseClusterStatus } from "./parse.ts";
 import type { ClusterStatus, PeerConnection, LineName, MembershipChange, PrintedId, ServerLine } from "./types.ts";
 
 /**
@@ -19,16 +19,21 @@ export function formatClusterStatus(status: ClusterStatus): string {
 /** Why the text would not be parsed as this status. */
 function problemOf(status: ClusterStatus, text: string): string | undefined {
   try {
-    const read = parseClusterStatus(text);
+    const read = parseExactStatus(text);
     // A broken line becomes an unknown line, which is not the field with the mistake.
     const path =
       differs({ ...status, unknownLines: [], adding: [] }, { ...read, unknownLines: [], adding: [] }, "") ??
-      differs(status, read, "");
+      differs(withoutLineNumbers(status), withoutLineNumbers(read), "");
     return path === undefined ? undefined : `${path} would be parsed differently`;
   } catch (error) {
     if (error instanceof ClusterError) return error.message;
     throw error;
   }
+}
+
+/** The numbers change if the parser has joined or omitted lines. */
+function withoutLineNumbers(status: ClusterStatus): object {
+  return { ...status, unknownLines: status.unknownLines.map(({ text }) => text) };
 }
 
 function formatLines(status: ClusterStatus): string {

@@ -41,13 +41,6 @@ function rest(line: string, at: number): string {
   return line.slice(afterBlank(line, at));
 }
 
-/** A nickname, without a remark that a person has added to copied text. The name of a Unix socket can contain blanks. */
-function who(line: string, at: number): string {
-  const text = rest(line, at);
-  const remark = text.search(/\s(?:[(#<←]|\/\/)/);
-  return remark < 0 ? text : text.slice(0, remark).trimEnd();
-}
-
 function afterBlank(line: string, at: number): number {
   return line[at] === " " ? at + 1 : at;
 }
@@ -141,10 +134,10 @@ const FORMS: readonly LineForm[] = [
   form("term", "Term:", NUMBER, integer, (draft, value) => {
     draft.term = value;
   }),
-  form("leader", "Leader:", TEXT, who, (draft, value) => {
+  form("leader", "Leader:", TEXT, rest, (draft, value) => {
     draft.leader = value;
   }),
-  form("vote", "Vote:", TEXT, who, (draft, value) => {
+  form("vote", "Vote:", TEXT, rest, (draft, value) => {
     draft.vote = value;
   }),
   form("electionStarted", "Last Election started ", '"N ms ago, reason: WORD"', electionStarted, (draft, value) => {

@@ -143,9 +143,9 @@ export type ClusterStatus = {
   readonly connections?: readonly PeerConnection[];
   /** How many links were closed. New connections to members do not count. Release 2.15 and later. */
   readonly disconnections?: number;
-  /** Absent without a `Servers:` line, and empty while joining. In no particular order. */
+  /** Absent if the list is missing or may be incomplete, and empty while joining. In no particular order. */
   readonly servers?: readonly ServerLine[];
-  /** Lines that are not part of a status, repeated or cut. */
+  /** Lines that are not part of the status, or cannot be read. */
   readonly unknownLines: readonly UnknownLine[];
   /** The order of the lines, if it is not that of release 2.15 and later. */
   readonly layout?: readonly LineName[];

@@ -167,7 +167,6 @@ describe("parseClusterStatus", () => {
     ],
     ["e40d (e40d at tcp:[fd2e::81]:9643) last msg 18446744073709551615 ms ago", { lastMessageMs: -1 }],
     ["e40d (e40d at tcp:h:1) lag=7 (new)", { address: "tcp:h:1", rest: " lag=7 (new)" }],
-    ["e40d (e40d at tcp:h:1) next_index=5 match_index=x", { nextIndex: 5, rest: " match_index=x" }],
   ])("reads the server %j", (line, expected) => {
     const text = `${FULL}    ${line}\n`;
     expect(parseClusterStatus(text).servers?.at(-1)).toMatchObject(expected);
@@ -187,21 +186,17 @@ describe("parseClusterStatus", () => {
       expect(parseClusterStatus(text)).toEqual(plain);
   });
 
-  it("reads every capture that was cut at its end, and loses none of its lines", () => {
-    const lines = FULL.trimEnd().split("\n");
-    for (let length = FULL.indexOf("Name:") + 5; length <= FULL.length; length++) {
-      const text = FULL.slice(0, length);
-      const status = parseClusterStatus(text);
-      const written = formatClusterStatus(status).split("\n");
-      // All but the last line are whole; the last is a shorter value, or kept as it is.
-      const whole = text.endsWith("\n") ? text.trimEnd().split("\n").length : text.split("\n").length - 1;
-      expect(written.slice(0, whole)).toEqual(lines.slice(0, whole));
-    }
+  it("omits a last value that may have been cut, and keeps the lines before it", () => {
+    const before = (part: string): ClusterStatus => parseClusterStatus(FULL.slice(0, FULL.indexOf(part)));
+    expect(before("2\nLeader")).toMatchObject({ address: "tcp:10.0.0.1:6643", role: "leader" });
+    expect(before("2\nLeader")).not.toHaveProperty("term");
+    expect(before("    a508 (")).toMatchObject({ term: 42, disconnections: 6 });
+    expect(before("    a508 (")).not.toHaveProperty("servers");
   });
 
   it("reads every capture that was cut at its beginning", () => {
     const lines = FULL.trimEnd().split("\n");
-    for (let first = 1; first < lines.indexOf("Servers:"); first++) {
+    for (let first = 1; first < lines.indexOf("Disconnections: 6"); first++) {
       const text = `${lines.slice(first).join("\n")}\n`;
       const status = parseClusterStatus(text);
       expect(status.servers).toHaveLength(3);
@@ -249,11 +244,10 @@ describe("formatClusterStatus", () => {
     ["a fraction", { uncommitted: 0.5 }, "committed: 0.5"],
     ["a layout without the term", { layout: ["nickname", "name"] as const }, "clusterId"],
     ["an unknown line that is a known one", { unknownLines: [{ line: 1, text: "Role: leader" }] }, ""],
-    ["an unknown line out of reach", { unknownLines: [{ line: 99, text: "status: ok" }] }, "unknownLines[0].line"],
     [
       "a server without an address",
       { servers: [{ nickname: "a", short: "a", address: "a", isSelf: false }] },
-      "servers",
+      "a (a at a)",
     ],
   ])("refuses %s", (_what, change, place) => {
     expect(() => formatClusterStatus({ ...status, ...change })).toThrow(

@@ -3,14 +3,14 @@ import { sampleSize } from "@ovnha/testkit/sample-size";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ClusterError, formatClusterStatus, parseClusterStatus } from "../../src/core.ts";
-import { readStatusAnswer } from "../../src/status/parse.ts";
+import { parseExactStatus, readStatusAnswer } from "../../src/status/exact.ts";
 import { SAMPLES } from "@ovnha/testkit/status-samples";
 import { anyStatus } from "../support/statuses.ts";
 
 /** A status, or an error that names a line of the text; anything else is thrown. */
-function readOrRefuse(text: string): "status" | "refused" {
+function readOrRefuse(text: string, parse: (text: string) => unknown = parseClusterStatus): "status" | "refused" {
   try {
-    parseClusterStatus(text);
+    parse(text);
     return "status";
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
@@ -26,7 +26,7 @@ describe("properties of cluster/status", () => {
   it("formatting, then parsing, is the identity on any status", async () => {
     await fc.assert(
       fc.property(anyStatus, (status) => {
-        expect(parseClusterStatus(formatClusterStatus(status))).toEqual(status);
+        expect(parseExactStatus(formatClusterStatus(status))).toEqual(status);
       }),
       { numRuns: sampleSize(600) },
     );
@@ -44,7 +44,7 @@ describe("properties of cluster/status", () => {
           expect(error).toMatchObject({ code: "INVALID_VALUE" });
           return;
         }
-        expect(parseClusterStatus(text)).toEqual(odd);
+        expect(parseExactStatus(text)).toEqual(odd);
       }),
       { numRuns: sampleSize(600) },
     );
@@ -77,9 +77,9 @@ describe("properties of cluster/status", () => {
     const text = fc.array(fc.constantFrom(...lines), { minLength: 1, maxLength: 30 }).map((parts) => parts.join("\n"));
     await fc.assert(
       fc.property(text, (given) => {
-        if (readOrRefuse(given) === "refused") return;
-        const status = parseClusterStatus(given);
-        expect(parseClusterStatus(formatClusterStatus(status))).toEqual(status);
+        if (readOrRefuse(given, parseExactStatus) === "refused") return;
+        const status = parseExactStatus(given);
+        expect(parseExactStatus(formatClusterStatus(status))).toEqual(status);
       }),
       { numRuns: sampleSize(600) },
     );
@@ -92,7 +92,7 @@ describe("properties of cluster/status", () => {
         fc.array(fc.stringMatching(/^[a-z]{1,8}: [a-z]{0,8}$/), { maxLength: 5 }),
         (status, foreign) => {
           const text = formatClusterStatus(status) + foreign.map((line) => `${line}\n`).join("");
-          const read = parseClusterStatus(text);
+          const read = parseExactStatus(text);
           expect(read.unknownLines.map((line) => line.text)).toEqual(foreign);
           expect({ ...read, unknownLines: [] }).toEqual(status);
         },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type ClusterStatus, formatClusterStatus, parseClusterStatus } from "../../src/core.ts";
-import { readStatusAnswer } from "../../src/status/parse.ts";
+import { readStatusAnswer } from "../../src/status/exact.ts";
 import { LAB_SAMPLES, type Sample, type SampleFacts, SAMPLES } from "@ovnha/testkit/status-samples";
 
 function factsOf(status: ClusterStatus): SampleFacts {
@@ -81,7 +81,7 @@ describe("outputs of real servers", () => {
       expect(around.unknownLines.slice(-3).map(({ line }) => line)).toEqual(
         plain.unknownLines.length === 0 ? [first + 1, first + 2, first + 3] : expect.anything(),
       );
-      expect({ ...around, unknownLines: [] }).toEqual({ ...plain, unknownLines: [] });
+      expect({ ...around, unknownLines: [] }).toEqual({ ...plain, unknownLines: [], layout: undefined });
     }
   });
 });

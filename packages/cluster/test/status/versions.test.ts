@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type ClusterStatus, formatClusterStatus, parseClusterStatus } from "../../src/core.ts";
-import { readStatusAnswer } from "../../src/status/parse.ts";
+import { readStatusAnswer } from "../../src/status/exact.ts";
 
 type Facts = {
   readonly sid: string;

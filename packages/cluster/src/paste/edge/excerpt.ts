@@ -3,7 +3,7 @@ import { textOfBytes } from "@ovnha/client/util/text";
 import { limitLine } from "../../observe/log-lines.ts";
 import type { PastedText } from "../types.ts";
 import { ERROR, FAILURE, WARNING } from "../unexplained.ts";
-import { withoutEscapes } from "../escapes.ts";
+import { withoutEscapes } from "../../input/escapes.ts";
 
 /** How many lines are kept from the start of a status on. */
 const STATUS_LINES = 50;

@@ -8,7 +8,7 @@ import { ClusterError } from "../../error.ts";
 import { LINE_CHARACTERS_MAX } from "../../observe/log-lines.ts";
 import { refuse } from "../read.ts";
 import { FAILURE } from "../unexplained.ts";
-import { withoutEscapes } from "../escapes.ts";
+import { withoutEscapes } from "../../input/escapes.ts";
 
 /** A path, or a stream with a name. */
 export type Source = { readonly name: string; readonly content?: AsyncIterable<Uint8Array> | undefined };

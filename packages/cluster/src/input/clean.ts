@@ -1,5 +1,4 @@
 /** Undoes what terminals, mail, tickets and web pages do to text. */
-import { limitLine } from "../observe/log-lines.ts";
 import { panesOf, withoutMailEncoding, withoutRecord } from "./envelopes.ts";
 import { withoutEscapes, withoutRawEscapes } from "./escapes.ts";
 
@@ -25,16 +24,31 @@ const NAMED: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', a
 /** One element of a list in JSON or YAML, as Ansible prints `stdout_lines`. */
 const LISTED_STRING = /^\s*(?:- )?(["'])(.*)\1,?\s*$/;
 
-/** Returns the lines of a text. Control characters are written as `\u001B`, so the lines are safe to print. */
-export function cleanLines(text: string): CleanLine[] {
+/**
+ * Returns the lines of a text. Control characters are written as `\u001B`, so the lines are safe to print. `limit` shortens a
+ * line that is too long; by default, such a line becomes empty.
+ */
+export function cleanLines(
+  text: string,
+  limit: (line: string, charactersMax: number) => string = dropLong,
+): CleanLine[] {
   // UTF-16 that was decoded as UTF-8 has a NUL beside each ASCII character.
-  const lines = withoutRawEscapes(text.replaceAll("\0", "")).split(/\r{0,2}\n|[\r\u2028]/);
+  const lines = splitLines(withoutRawEscapes(text.replaceAll("\0", "")));
   return withoutMailEncoding(lines).flatMap((line, index) => {
     if (line === undefined) return [];
     const whole = withoutEscapes(withoutRecord(line));
     const parts = HAS_WRITTEN_BREAKS.test(whole) ? whole.split(WRITTEN_BREAK) : panesOf(whole);
-    return parts.map((part) => cleanLine(limitLine(part, LINE_CHARACTERS_MAX), index + 1));
+    return parts.map((part) => cleanLine(limit(part, LINE_CHARACTERS_MAX), index + 1));
   });
+}
+
+function dropLong(line: string, charactersMax: number): string {
+  return line.length > charactersMax ? "" : line;
+}
+
+/** Splits a text at any kind of line break. */
+export function splitLines(text: string): string[] {
+  return text.split(/\r{0,2}\n|[\r\u2028]/);
 }
 
 function cleanLine(raw: string, number: number): CleanLine {
@@ -120,7 +134,12 @@ export function unwrap(
     const parts = following.slice(0, added);
     // Mail is broken between words and quoted again. A terminal breaks anywhere, and a blank at the break may be lost.
     const words = parts.map((part) => part.replace(/^[> ]+/, "").trimEnd());
-    const joined = [[text.trimEnd(), ...words].join(" "), text + parts.join(""), `${text} ${parts.join("")}`];
+    const joined = [
+      [text.trimEnd(), ...words].join(" "),
+      text + parts.join(""),
+      `${text} ${parts.join("")}`,
+      text + words.join(""),
+    ];
     const right = joined.map((one) => one.replace(/ +/g, " ").trimEnd()).find(isRight);
     if (right !== undefined) return { text: right, added };
   }

@@ -17,6 +17,8 @@ const RAW = new RegExp(
     // Control strings, such as window titles and hyperlinks.
     String.raw`(?:\x1B[\]PX^_k]|[\x90\x98\x9D-\x9F])[^\x07\x1B\x90-\x9F\n]{0,8192}(?:\x07|\x1B\\|\x9C)`,
     String.raw`(?:\x1B\[|\x9B)${CONTROL_SEQUENCE}`,
+    // The text was cut inside a sequence, whose digits must not become part of a number.
+    String.raw`\x1B(?:\[[0-?]{0,80})?(?=\r?\n|$)`,
     String.raw`\x1B${SHORT_SEQUENCE}`,
     String.raw`[\x07\x0E\x0F]`,
   ].join("|"),
