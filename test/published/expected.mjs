@@ -84,7 +84,7 @@ export const EXPECTED = {
   "library-backup-3": { prints: /^continuous verified .*^Switches at \d+/ms, servers: true },
   "library-backup-4": { prints: /^site\.yaml has no offsite key$/m, servers: true },
   "library-ovsdb-tool-1": { prints: /^OVN_Northbound tcp:\S+\nconsistent: true$/m, servers: true },
-  "library-ovsdb-tool-2": { prints: /nightly-OVN_Southbound-.* has schema \d/, servers: true },
+  "library-ovsdb-tool-2": { prints: /copy-OVN_Southbound\.db has schema \d/, servers: true },
   "library-ovsdb-tool-3": { prints: /^m2 will listen on tcp:10\.0\.0\.2:6643$/m, servers: true },
   "library-status-1": { prints: /^follower 5 \{ start: 2, end: 15 \} 3$/m },
   "library-status-3": { prints: /^candidate 812 unknown undefined$/m },

@@ -118,10 +118,10 @@ describe.each(versions)("files of ovsdb-server %s", (version) => {
     }
   });
 
-  test("what was never committed is left out of a standalone file", async () => {
+  test("what was never committed can be left out of a standalone file", async () => {
     for (const name of ["a", "cut-off"]) {
       const target = join(folder, `${name}-committed.db`);
-      await clusterToStandalone(at(name), target);
+      await clusterToStandalone(at(name), target, { includeUncommitted: false });
       expect(rowsOf((await replay(target)).content)).toEqual(served(name));
       expect(existsSync(target)).toBe(true);
     }

@@ -116,13 +116,10 @@ const COMPARISONS: Record<Method, Comparison> = {
 
 /** The inputs on which the engines differ. docs/library/ovsdb-tool.md explains each of them. */
 const DIFFERENCES: { [method in Method]?: { [kind in Difference]?: readonly string[] } } = {
-  createCluster: { "only native succeeds": ["sb", "left", "uncommitted", "nb-torn", "sb-torn"] },
+  createCluster: { "only native succeeds": ["sb", "left", "uncommitted"] },
   joinCluster: { "only native succeeds": ["serverId"] },
-  convert: { "only native succeeds": ["nb-torn nb.schema"] },
   // The logs of "left" and "uncommitted" contain a schema change.
-  clusterToStandalone: ovsHas("3.1.2")
-    ? { "only native succeeds": ["sb-torn"], "different results": ["uncommitted"] }
-    : { "only native succeeds": ["sb-torn", "left", "uncommitted"] },
+  clusterToStandalone: ovsHas("3.1.2") ? {} : { "only native succeeds": ["left", "uncommitted"] },
   isClustered: { "only the binary succeeds": ["nb-stub", "sb-stub"] },
   isStandalone: { "only the binary succeeds": ["nb-stub", "sb-stub"] },
   checkCluster: { "different results": ["joining", "sb-torn"], "only the binary succeeds": ["missing"] },
@@ -154,6 +151,22 @@ describe.skipIf(realOvs() === "skip" || !ovsHas("3.1.0"))("the engines differ on
     at = await writeSampleFiles();
     writeFileSync(at("header"), await native.raftHeader(at("sb")));
   });
+
+  test.each(["clusterToStandalone", "createCluster"])(
+    "%s keeps the entries that may be acknowledged",
+    async (method) => {
+      const [source, target] = [at("uncommitted"), join(temporaryFolder(), "new.db")];
+      if (method === "createCluster")
+        await native.createCluster({ target, contents: source, localAddress: ADDRESSES.localAddress });
+      else await native.clusterToStandalone({ target, source });
+      const rowsOf = async (file: string, includeUncommitted: boolean): Promise<string[]> => {
+        const { content } = await replay(file, { includeUncommitted });
+        return [...content.tables.values()].flatMap((table) => [...table.uuids()]).sort();
+      };
+      expect(await rowsOf(source, true)).not.toEqual(await rowsOf(source, false));
+      expect(await rowsOf(target, false)).toEqual(await rowsOf(source, true));
+    },
+  );
 
   test.each(Object.keys(COMPARISONS) as Method[])("%s", async (method) => {
     const { inputs, call } = COMPARISONS[method];

@@ -45,11 +45,11 @@ export type Content = {
 
 /** Copies the rows from another file, with their UUIDs. */
 export type FromFile = {
-  /** A standalone or clustered file. Of a clustered one, only entries up to its commit index are read. */
+  /** A standalone or clustered file. */
   readonly source: string;
   /**
-   * Also reads the entries behind the commit index. Set this when you recover from the best file (see `rank`): a crash may
-   * have lost the last commit index, and a leader with this log would have committed these entries. Default: false.
+   * Also reads the entries behind the commit index. They may be acknowledged writes: a follower learns of a commit late, and
+   * a crash may have lost the last commit index. Default: true.
    */
   readonly includeUncommitted?: boolean | undefined;
   /** The comment of the transaction. Default: `created from NAME`. */

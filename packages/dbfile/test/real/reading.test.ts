@@ -162,7 +162,7 @@ describe("files of random histories", () => {
       for (const { files, cutOff, gone } of made) {
         for (const file of [...files, cutOff?.file ?? "", gone?.file ?? ""]) {
           const target = join(folder(), "standalone.db");
-          const { index, records } = await clusterToStandalone(file, target);
+          const { index, records } = await clusterToStandalone(file, target, { includeUncommitted: false });
           const replayed = await replay(file);
           expect(replayed.index).toBe(index);
           expect(await fileRows(target)).toEqual(rowsOf(replayed.content));
@@ -196,16 +196,18 @@ describe("files of random histories", () => {
       }
     });
 
-    test("what a leader wrote alone is left out, unlike by ovsdb-tool, and counted", async () => {
+    test("what a leader wrote alone is kept, as by ovsdb-tool, unless only committed entries are wanted", async () => {
       for (const { cutOff } of made) {
         if (cutOff === undefined) throw new Error("every history cuts a leader off");
         const names = async (file: string): Promise<unknown[]> =>
           Object.values((await fileRows(file))["Node"] ?? {}).map(({ name }) => name?.[0]);
         const dir = folder();
-        const { uncommitted } = await clusterToStandalone(cutOff.file, join(dir, "ours.db"));
+        const { uncommitted } = await clusterToStandalone(cutOff.file, join(dir, "ours.db"), {
+          includeUncommitted: false,
+        });
         expect(uncommitted).toBeGreaterThan(0);
         expect(await names(join(dir, "ours.db"))).not.toContain(`"${cutOff.name}"`);
-        await clusterToStandalone(cutOff.file, join(dir, "all.db"), { includeUncommitted: true });
+        await clusterToStandalone(cutOff.file, join(dir, "all.db"));
         expect(await names(join(dir, "all.db"))).toContain(`"${cutOff.name}"`);
       }
     });
@@ -253,7 +255,7 @@ describe("files of random histories", () => {
         const good: string[] = [];
         for await (const record of readRecords(source)) if (record.type !== "damage") good.push(JSON.stringify(record));
         expect(good).toEqual(whole.slice(0, good.length));
-        expect(await fileRows(target)).toEqual(rowsOf((await replay(source)).content));
+        expect(await fileRows(target)).toEqual(rowsOf((await replay(source, { includeUncommitted: true })).content));
       });
       await fc.assert(property, { numRuns: realOvs() === "present" ? 60 : 20, endOnFailure: true });
     });

@@ -35,6 +35,9 @@ export const NATIVE_COMMANDS: ReadonlySet<string> = new Set([
   ..."db-raft-header rejoin-cluster".split(" "),
 ]);
 
+const TORN_REMEDY =
+  "if a server is writing the file, try again; if it is a copy, copy it again; after a crash, start its server, or use @ovnha/ovsdb/dbfile to skip the incomplete record";
+
 /** Returns the native engine. */
 export function nativeTool(): OvsdbTool {
   return {
@@ -50,9 +53,9 @@ export function nativeTool(): OvsdbTool {
       translated(contents, async () => {
         const member = { path: target, localAddress, electionTimerMs, signal: call?.signal };
         const isDatabase = (await firstBytes(contents)).startsWith("OVSDB ");
-        await createCluster(
-          isDatabase ? { ...member, source: contents } : { ...member, schema: await schemaOf(contents) },
-        );
+        if (!isDatabase) return void (await createCluster({ ...member, schema: await schemaOf(contents) }));
+        refuseDamage(contents, await about(contents, call), "use an intact file");
+        await createCluster({ ...member, source: contents });
       }),
 
     joinCluster: ({ target, database, localAddress, remoteAddresses, clusterId, serverId }, call) =>
@@ -91,12 +94,8 @@ export function nativeTool(): OvsdbTool {
         const made = await clusterToStandalone(source, target, { signal: call?.signal });
         const notices: string[] = [];
         if (about.format === "clustered" && about.left) notices.push(`${source}: the server left the cluster`);
-        if (made.uncommitted > 0)
-          notices.push(`${source}: skipped ${entryCount(made.uncommitted)} that may not be committed`);
         if (made.overwritten > 0)
           notices.push(`${source}: skipped ${entryCount(made.overwritten)} that a later leader replaced`);
-        if (made.damage !== undefined)
-          notices.push(`${source}: skipped the incomplete last record: ${made.damage.message}`);
         return { notices };
       }),
 
@@ -168,10 +167,13 @@ async function unsupported(subcommand: string): Promise<never> {
   });
 }
 
-/** A copy would lack every transaction after the damage. An incomplete last record is only an interrupted write. */
+/** A copy would lack every transaction after the damage. A file that was copied only in part looks like an interrupted write. */
 function refuseDamage(path: string, { damage }: Inspection, remedy: string): void {
-  if (damage?.isTorn === false)
-    throw new BackupError("DAMAGED", `${path} is damaged: ${damage.message}`, { path, remedy });
+  if (damage === undefined) return;
+  throw new BackupError("DAMAGED", `${path} is damaged: ${damage.message}`, {
+    path,
+    remedy: damage.isTorn ? TORN_REMEDY : remedy,
+  });
 }
 
 function about(file: string, call: CallOptions | undefined): Promise<Inspection> {

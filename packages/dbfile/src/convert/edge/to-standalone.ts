@@ -15,8 +15,13 @@ import { RecordCopier } from "../../record/edge/record-copier.ts";
 import type { EntryPlaces } from "../../survey/entry-places.ts";
 import { WINDOW_BYTES } from "../../record/record-reader.ts";
 
-export type ToStandaloneOptions = ReplayOptions &
+export type ToStandaloneOptions = Omit<ReplayOptions, "includeUncommitted"> &
   OpenFileOptions & {
+    /**
+     * Also copies the entries that are not marked as committed, as ovsdb-tool does. A follower stores an acknowledged write
+     * before it learns of the commit. Default: true.
+     */
+    readonly includeUncommitted?: boolean | undefined;
     /**
      * Writes what ovsdb-tool writes: every entry in the order of the file, including overwritten and uncommitted ones.
      * `"3.1.0"` writes what that release writes: before 2.17.7, 3.0.5, 3.1.2 and 3.2, ovsdb-tool ignored schemas in the log.
@@ -48,9 +53,10 @@ export async function clusterToStandalone(
     refuseStandalone(survey.format, file.path);
     refuseJoining(survey);
     const clustered = survey as ClusterSurvey;
-    const work = planTranslation(clustered, (of) => file.reread(of), options);
+    const limits = { ...options, includeUncommitted: options.includeUncommitted ?? true };
+    const work = planTranslation(clustered, (of) => file.reread(of), limits);
     const plan =
-      quickPlan(clustered, (offset) => file.recordAt(offset), options) ?? (await runPaced(work, options.signal));
+      quickPlan(clustered, (offset) => file.recordAt(offset), limits) ?? (await runPaced(work, options.signal));
     return await translate(file, target, clustered, plan, options);
   });
 }

@@ -16,7 +16,7 @@ import { replay } from "../../replay/edge/replay.ts";
  * @throws DbFileError `DAMAGED` if complete records are lost, so that a new cluster never starts without them
  */
 export async function readContent(
-  { source, includeUncommitted, comment, dateMs }: FromFile,
+  { source, includeUncommitted = true, comment, dateMs }: FromFile,
   signal: AbortSignal | undefined,
 ): Promise<Content & { readonly damage: Damage | undefined }> {
   using file = await openDbFile(source, { signal });

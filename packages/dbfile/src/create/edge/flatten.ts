@@ -19,8 +19,10 @@ import { refuseLostSnapshot } from "../../survey/lost-snapshot.ts";
 import { createStandalone } from "./create.ts";
 import { whileSyncing } from "./while-syncing.ts";
 
-export type FlattenOptions = RowsOptions &
+export type FlattenOptions = Omit<RowsOptions, "includeUncommitted"> &
   OpenFileOptions & {
+    /** Also copies the entries that are not marked as committed, which may be acknowledged writes. Default: true. */
+    readonly includeUncommitted?: boolean | undefined;
     /** The comment of the transaction. */
     readonly comment?: string | undefined;
     /** Called before the new file is written. If it throws, there is none. */
@@ -33,17 +35,17 @@ export type Flattened = Omit<CountedRows, "bytes"> & { readonly schemaVersion: s
 const PIECE_BYTES = 1 << 20;
 
 /**
- * Writes the rows that `replay` would return into a new standalone file with one transaction. The file appears only after its
+ * Writes the rows of a file into a new standalone file with one transaction. The file appears only after its
  * values, references and indexes were checked. Memory is that of `countRows` and `quickCheck`; if the latter gives up, that of
  * `createStandalone`.
  *
  * @throws DbFileError as `replay` and `createStandalone` do. After an error there is no file.
  */
 export async function flatten(source: DbFileOrPath, path: string, options: FlattenOptions = {}): Promise<Flattened> {
-  const { comment, signal, accept } = options;
+  const { comment, signal, accept, includeUncommitted = true } = options;
   await refuseTaken(path);
   const write = (file: DbFile): Promise<Flattened> =>
-    withRows(file, options, async ({ rows, index, dateMs, skipped, stoppedBy }) => {
+    withRows(file, { ...options, includeUncommitted }, async ({ rows, index, dateMs, skipped, stoppedBy }) => {
       accept?.({ index, stoppedBy });
       refuseLostSnapshot(file.path, await file.survey({ signal }));
       const { schema } = rows;

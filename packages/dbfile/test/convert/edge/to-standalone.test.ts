@@ -46,7 +46,7 @@ const entry = (index: number, data: Json): Json => ({ term: 3, index, data, eid:
 
 describe("clusterToStandalone", () => {
   test("copies what is committed, byte for byte", async () => {
-    const result = await translate(CLUSTER);
+    const result = await translate(CLUSTER, { includeUncommitted: false });
     expect(readFileSync(target)).toEqual(fileBytes("JSON", [SCHEMA, insertOne, insertTwo, changeOne]));
     expect(statSync(target).mode & 0o777).toBe(0o640);
     expect(result).toMatchObject({
@@ -65,8 +65,8 @@ describe("clusterToStandalone", () => {
     expect(readdirSync(folder)).toEqual(["standalone.db"]);
   });
 
-  test("with what may be committed, or up to a moment", async () => {
-    await translate(CLUSTER, { includeUncommitted: true });
+  test("copies what may be committed by default, or stops at a moment", async () => {
+    await translate(CLUSTER);
     expect(readFileSync(target)).toEqual(fileBytes("JSON", [SCHEMA, insertOne, insertTwo, changeOne, deleteTwo]));
     target = join(folder, "earlier.db");
     expect(await translate(CLUSTER, { index: 11 })).toMatchObject({ index: 11, eid: HEADER.prev_eid });
