@@ -49,9 +49,11 @@ function readIntact(text: string): ClusterStatus | undefined {
   if (!text.endsWith("\n") || ALTERED.test(text)) return undefined;
   try {
     const status = parseExactStatus(text);
-    const { nickname, serverId, servers, unknownLines } = status;
-    const own = servers?.find(({ isSelf }) => isSelf)?.nickname ?? serverId?.short;
-    const isIntact = unknownLines.length === 0 && nickname === own && servers?.every(({ rest }) => rest === undefined);
+    const { nickname, servers, unknownLines } = status;
+    const self = servers?.find(({ isSelf }) => isSelf);
+    if (self === undefined) return undefined;
+    const isIntact =
+      unknownLines.length === 0 && nickname === self.nickname && servers?.every(({ rest }) => rest === undefined);
     return isIntact ? withoutCutEnds(status, false) : undefined;
   } catch (error) {
     if (error instanceof ClusterError) return undefined;

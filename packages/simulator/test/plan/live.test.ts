@@ -25,7 +25,7 @@ Vote: aaaa
 Election timer: 5000
 Log: [2, 30]
 Entries not yet committed: 0
-Connections: ->aaaa <-aaaa
+Connections: ${role === "leader" ? "->bbbb <-bbbb" : "->aaaa <-aaaa"}
 Servers:
 ${servers.join("\n")}
 `;
@@ -147,9 +147,9 @@ test("statuses that do not belong together are refused", () => {
   const southbound = status("bbbb", [["OVN_Northbound", "OVN_Southbound"]]);
   expect(() => liveCluster([one, southbound])).toThrow("OVN_Northbound, OVN_Southbound");
   expect(() => liveCluster([])).toThrow(ScenarioError);
-  expect(() => liveCluster([status("aaaa", [[/Server ID: .*/, "Server ID: eeee (eeee0000)"]])])).toThrow(
-    "outside the Raft configuration",
-  );
+  const servers = one.servers?.map((server) => ({ ...server, isSelf: false })) ?? [];
+  const outsider = { ...one, serverId: { short: "eeee", uuid: "eeee0000" }, servers };
+  expect(() => liveCluster([outsider])).toThrow("outside the Raft configuration");
 });
 
 describe("an observation", () => {

@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterStatus, parseClusterStatus } from "@ovnha/cluster/core";
+import type { ClusterStatus } from "@ovnha/cluster/core";
+import { readStatusAnswer } from "@ovnha/cluster/internal/core";
 import type { StopHow } from "../../scenario/types.ts";
 import { command } from "./commands.ts";
 import type { Launched, Launching } from "./launcher.ts";
@@ -134,7 +135,8 @@ export class RealMember {
   /** Undefined if it is down, frozen, or does not answer. */
   async status(): Promise<MemberStatus | undefined> {
     if (!this.server.isRunning || this.server.isPaused) return undefined;
-    const found = await this.ctl("cluster/status", DATABASE).then(parseClusterStatus, () => undefined);
+    const answer = await this.ctl("cluster/status", DATABASE).then(readStatusAnswer, () => undefined);
+    const found = answer?.type === "status" ? answer.status : undefined;
     if (found?.serverId === undefined) return undefined;
     const status = summaryOf(found, found.serverId.uuid);
     this.#identity = { sid: status.sid, cid: status.cid || undefined };
