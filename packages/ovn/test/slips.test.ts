@@ -42,7 +42,11 @@ test.each<[string, (tx: Unchecked) => unknown, string]>([
   ["expect with text", (tx) => tx.where(T, true).delete().expect("1"), "number of rows is missing"],
   ["expect with NaN", (tx) => tx.where(T, true).delete().expect({ max: Number.NaN }), "no number of rows"],
   ["expect with two numbers", (tx) => tx.where(T, true).delete().expect(2, 3), "argument too many"],
-  ["add on a set", (tx) => tx.where("Logical_Switch_Port", true).mutate((row) => row.addresses.add("x")), "insert("],
+  [
+    "add on a set",
+    (tx) => tx.where("Logical_Switch_Port", true).mutate((row: Unchecked) => row.addresses.add("x")),
+    "insert(",
+  ],
 ])("a transaction refuses %s", (_slip, build, text) => expectRefusal(() => db.transact(build), text));
 
 test.each<[string, (row: Unchecked) => unknown, string]>([
@@ -82,6 +86,11 @@ test.each<[string, (options: unknown) => unknown]>([
   await expect(call({ lock: undefined })).rejects.toMatchObject({ code: "NOT_OWNER" });
   await using lock = await db.lock("writer");
   await expectRefusal(() => call(lock), "such as { lock }");
+});
+
+test("transactRaw does not ignore a lock", async () => {
+  await using lock = await db.lock("writer");
+  await expectRefusal(() => db.transactRaw([{ op: "delete", table: T, where: [] }], { lock }), '"assert"');
 });
 
 test("an edit accepts a copy of the row as the new values", async () => {

@@ -46,9 +46,12 @@ export function checkUpsertOptions(options: unknown): void {
   checkSafetyOptions("upsert", options, { options: { key: "array" } }, argumentError);
 }
 
-/** Refuses a dry run of a raw request that can write. Any unknown method counts as a write. */
+/** Refuses a dry run or a lock for a raw request that can write. Any unknown method counts as a write. */
 export function checkRequestOptions(method: string, params: readonly Json[], options: unknown): void {
-  checkSafetyOptions(method, options, { writes: canWrite(method, params) }, argumentError);
+  const writes = canWrite(method, params);
+  checkSafetyOptions(method, options, { writes }, argumentError);
+  if (writes && "lock" in Object(options))
+    throw argumentError(`${method}: a raw request has no option lock, so nothing was done; add an "assert" operation`);
 }
 
 /** Returns whether a raw request can change data. */

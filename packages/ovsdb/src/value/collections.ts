@@ -24,7 +24,11 @@ export class ValueMap<Key, Element> extends Map<Key, Element> {
   declare readonly put: (key: Key, element: Element) => this;
   /** `Map.prototype.delete`, for the code that builds the map. */
   declare readonly drop: (key: Key) => boolean;
-  readonly [MAP_MARK_KEY]?: true = true;
+
+  constructor() {
+    super();
+    (this as Record<string, unknown>)[MAP_MARK_KEY] = true;
+  }
 
   toJSON(): unknown {
     return Object.fromEntries(this);

@@ -124,7 +124,7 @@ async function foldsChanges(story: Story, options: ChangesOptions = {}): Promise
     replica
       .table("Port")
       .rows()
-      .filter(options.where ?? (() => true)),
+      .filter(typeof options.where === "function" ? options.where : () => true),
   );
 }
 

@@ -124,6 +124,8 @@ describe("the network", () => {
     ["dropReplyAfterCommit", 1, ["a"]],
   ] as const)("after %s the client finds out the outcome", async (fault, committedBefore, names) => {
     const { clock, cluster, db, settledNames, first } = await start();
+    // The first write with a key takes a commit of its own to prepare the keys' place.
+    await clock.until(db.transact((tx) => tx.where("Item", true).delete(), { once: true }));
     const { index } = first;
     cluster.delay(20);
     cluster[fault]();
