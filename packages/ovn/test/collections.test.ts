@@ -41,12 +41,9 @@ test.each<[string, (map: object) => object]>([
   ["Object.assign", (map) => Object.assign({}, map, { "192.0.2.2:80": "10.0.0.2:80" })],
   ["Object.entries", (map) => Object.fromEntries(Object.entries(map).filter(([key]) => key !== "192.0.2.1:80"))],
   ["a Map of Object.entries", (map) => new Map(Object.entries(map))],
-  ["an assignment", (map) => Object.assign(map, { key: "value" })],
 ])("%s of a map is refused, wherever it was read and wherever it is written", async (_idiom, copy) => {
-  // An assignment changes the map that it gets, so these are not the rows of the other tests.
-  await using replica = await db.replicate({ Load_Balancer: true });
   await using view = await db.view("Load_Balancer", { vips: true });
-  for (const [row] of [await db.select("Load_Balancer"), replica.Load_Balancer.rows(), view.rows()]) {
+  for (const [row] of [await db.select("Load_Balancer"), nb.Load_Balancer.rows(), view.rows()]) {
     const vips = copy(row!.vips) as never;
     const writes = [
       () => db.transact((tx) => tx.row("Load_Balancer", web()).update({ vips })),

@@ -39,6 +39,9 @@ test.each<[string, (tx: Unchecked) => unknown, string]>([
   ["a test of a length", (tx) => !tx.select(T, { where: web }).length && insert(tx), "not known inside"],
   ["a test of a first row", (tx) => tx.select(T, { where: web })[0] ?? insert(tx), "not known inside"],
   ["expect without a bound", (tx) => tx.where(T, true).delete().expect({}), "number of rows is missing"],
+  ["another bound", (tx) => tx.where(T, true).delete().expect({ min: 1, atMost: 1 }), "is not a bound"],
+  ["an operator in a condition", (tx) => tx.where(T, { name: { in: ["web"] } }).delete(), "write clauses"],
+  ["an assignment to a new row", (tx) => Object.assign(insert(tx), { name: "x" }), "not extensible"],
   ["expect with text", (tx) => tx.where(T, true).delete().expect("1"), "number of rows is missing"],
   ["expect with NaN", (tx) => tx.where(T, true).delete().expect({ max: Number.NaN }), "no number of rows"],
   ["expect with two numbers", (tx) => tx.where(T, true).delete().expect(2, 3), "argument too many"],
@@ -56,6 +59,8 @@ test.each<[string, (row: Unchecked) => unknown, string]>([
     (row) => Object.assign(row.other_config.set("a", "b").other_config, { c: "d" }),
     "assignment",
   ],
+  ["a test of a column", (row) => row.name === "db" || row.other_config.set("a", "b"), "cannot read"],
+  ["a test of a size", (row) => row.other_config.size > 5 || row.other_config.set("a", "b"), "cannot read"],
   ["two maps", (row) => row.other_config.insert({ a: "b" }, { c: "d" }), "one map"],
   ["an async function", async (row) => row.other_config.set("a", "b"), "must not be async"],
   [
@@ -86,6 +91,24 @@ test.each<[string, (options: unknown) => unknown]>([
   await expect(call({ lock: undefined })).rejects.toMatchObject({ code: "NOT_OWNER" });
   await using lock = await db.lock("writer");
   await expectRefusal(() => call(lock), "such as { lock }");
+});
+
+test.each<[string, () => unknown, string]>([
+  ["expect as an option", () => db.transact((tx: Unchecked) => tx.where(T, true).delete(), { expect: 1 }), "no option"],
+  ["where as an option", () => db.transact((tx: Unchecked) => tx.where(T, true).delete(), { where: web }), "no option"],
+  ["values among the options of upsert", () => db.upsert("Address_Set", web, { addresses: [] }), "in the row"],
+  ["prune in apply", () => db.apply({ owner: "me" }, { prune: false }), "no option"],
+  ["a table among the options of apply", () => db.apply({ owner: "me" }, { [T]: [web] }), "desired state"],
+  ["a member in remove", () => db.change("me", (ovn: Unchecked) => ovn.addressSet("a").remove("::1")), "delete(name)"],
+  ["columns beside a name", () => db.change("me", (ovn: Unchecked) => ovn.switch("a", web).ensure()), "too many"],
+])("%s is refused", (_slip, call, text) => expectRefusal(call, text));
+
+test("a map can be read like an object, and a set like an array", async () => {
+  await db.transact((tx: Unchecked) => tx.insert("Address_Set", { name: "two", addresses: ["::1", "::2"] }));
+  const [{ addresses }] = await db.select("Address_Set", { where: { name: "two" } });
+  expect([addresses.length, addresses[1], addresses[2]]).toEqual([2, "::2", undefined]);
+  expect(nb[T].filter((row: Unchecked) => row.other_config.mtu !== "1400")).toMatchObject([{ name: "db" }]);
+  expect(() => Object.assign(nb[T].find(web).other_config, { mtu: "9000" })).toThrow("must not be changed");
 });
 
 test("transactRaw does not ignore a lock", async () => {

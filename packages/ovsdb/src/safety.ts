@@ -20,7 +20,11 @@ export function checkTransactionOptions(call: string, options: unknown, extra?: 
     throw argumentError(
       `${call}: the options must be an object such as { lock } or { dryRun: true }, so nothing was done`,
     );
+  if (Object(options).lock instanceof Promise) throw argumentError(`${call}: the lock is a promise; await it first`);
   checkSafetyOptions(call, options, TRANSACTION, argumentError);
+  const limiting = Object.entries(options).find(([name, value]) => limitsRows(name, value) && !("overflow" in options));
+  if (limiting !== undefined)
+    throw argumentError(`${call}: there is no option ${limiting[0]} to limit the rows, so nothing was done`);
   if ("lock" in options && !options.lock) {
     const remedy = "check the result of tryLock first, or leave the option out to write without a lock";
     throw new NotOwnerError(`${call}: the lock is ${options.lock}, so nothing was done; ${remedy}`);
@@ -32,6 +36,12 @@ export function checkTransactionOptions(call: string, options: unknown, extra?: 
     throw argumentError(`${call}: invalid option "timeoutMs", so nothing was done; its type must be number`);
 }
 
+/** With such options, other libraries write to fewer rows. Ignoring them would write to more rows than were meant. */
+function limitsRows(name: string, value: unknown): boolean {
+  if (name === "where" || name === "filter") return value instanceof Object;
+  return name === "prune" ? value === false : (name === "expect" || name === "limit") && value !== undefined;
+}
+
 /** Returns what a function of the program has returned. @throws ValueError if that is a promise, which nobody would await. */
 export function synchronous<T>(result: T, taker: string): T {
   if (typeof (result as { then?: unknown } | null | undefined)?.then !== "function") return result;
@@ -40,10 +50,16 @@ export function synchronous<T>(result: T, taker: string): T {
   throw argumentError(`the function given to ${taker} must not be async; await what you need before the call`);
 }
 
-/** Without its `key`, an upsert would use a unique index, and could change another row. */
-export function checkUpsertOptions(options: unknown): void {
+/** Without its `key`, an upsert would use a unique index, and could change another row. Values among its options would be lost. */
+export function checkUpsertOptions(options: object, columns: ReadonlyMap<string, unknown>): void {
   checkTransactionOptions("upsert", options);
   checkSafetyOptions("upsert", options, { options: { key: "array" } }, argumentError);
+  const isValue = (name: string): boolean => /^(update|create|\$?set)$/.test(name) || columns.has(name);
+  const stray = "signal" in options || "timeoutMs" in options ? undefined : Object.keys(options).find(isValue);
+  if (stray !== undefined && !["key", "comment"].includes(stray))
+    throw argumentError(
+      `upsert: ${JSON.stringify(stray)} is not an option; give all columns in the row, as in upsert(table, row)`,
+    );
 }
 
 /** Refuses a dry run or a lock for a raw request that can write. Any unknown method counts as a write. */

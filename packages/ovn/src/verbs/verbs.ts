@@ -89,7 +89,8 @@ class Verbs implements SwitchVerbs, RouterVerbs {
     return child;
   }
 
-  ensure(columns: object = {}): this {
+  ensure(columns: object = {}, extra?: never): this {
+    rejectExtra(extra);
     if (!isRecord(columns)) throw new ValueError(undefined, undefined, `the argument with the columns ${NOT_PLAIN}`);
     for (const [name, value] of Object.entries(columns)) {
       const before = this.#row[name];
@@ -102,27 +103,38 @@ class Verbs implements SwitchVerbs, RouterVerbs {
   }
 
   remove(options: { readonly ifExists?: boolean | undefined } = {}): void {
+    if (!isRecord(options) || Object.keys(options).some((name) => name !== "ifExists")) {
+      const remedy = "to take out a member, write delete(name), or port(name).remove()";
+      throw new ValueError(
+        undefined,
+        undefined,
+        `remove deletes the whole row, and has only the option ifExists; ${remedy}`,
+      );
+    }
     this.#row[MODE] = options.ifExists ? "remove if exists" : "remove";
   }
 
-  port(name: string): Verbs {
+  port(name: string, extra?: never): Verbs {
+    rejectExtra(extra);
     return this.child("ports", { name });
   }
 
-  acl(key: AclKey): Verbs {
+  acl(key: AclKey, extra?: never): Verbs {
+    rejectExtra(extra);
     return this.child("acls", key);
   }
 
-  nat(key: NatKey): Verbs {
+  nat(key: NatKey, extra?: never): Verbs {
+    rejectExtra(extra);
     return this.child("nat", key);
   }
 
-  attach(loadBalancer: string): this {
-    return this.#amend("load_balancer", [loadBalancer], true);
+  attach(...names: string[]): this {
+    return this.#amend("load_balancer", names, true);
   }
 
-  detach(loadBalancer: string): this {
-    return this.#amend("load_balancer", [loadBalancer], false);
+  detach(...names: string[]): this {
+    return this.#amend("load_balancer", names, false);
   }
 
   add(...names: string[]): this {
@@ -166,17 +178,34 @@ class Verbs implements SwitchVerbs, RouterVerbs {
   }
 }
 
+function rejectExtra(extra: unknown): void {
+  if (extra !== undefined)
+    throw new ValueError(
+      undefined,
+      undefined,
+      "there is an argument too many; give the columns as one object to ensure",
+    );
+}
+
 /** Calls `write`, and returns the partial desired state that its verbs describe. */
 export function recordVerbs(owner: string, write: (ovn: OvnVerbs) => unknown): unknown {
   const state: Row = { owner };
   const root = new Verbs(state);
+  const row = (table: string, key: object, extra?: never): Verbs => {
+    rejectExtra(extra);
+    return root.child(table, key);
+  };
+  const named =
+    (table: string) =>
+    (name: string, extra?: never): Verbs =>
+      row(table, { name }, extra);
   const result = write({
-    switch: (name) => root.child("Logical_Switch", { name }),
-    router: (name) => root.child("Logical_Router", { name }),
-    loadBalancer: (name) => root.child("Load_Balancer", { name }),
-    portGroup: (name) => root.child("Port_Group", { name }),
-    addressSet: (name) => root.child("Address_Set", { name }),
-    row: (table, key) => root.child(table, key),
+    switch: named("Logical_Switch"),
+    router: named("Logical_Router"),
+    loadBalancer: named("Load_Balancer"),
+    portGroup: named("Port_Group"),
+    addressSet: named("Address_Set"),
+    row,
   });
   if (result instanceof Promise)
     throw new ValueError(

@@ -85,7 +85,7 @@ export function encodeClause(table: TableSchema, clause: unknown): Json {
       { table: table.name, column: undefined },
       JSON.stringify(clause) ?? clause,
       "is not a clause",
-      "write [column, function, value]",
+      "write a list of clauses, as in [[column, function, value]]",
     );
   }
   const [name, relation, value] = clause as [unknown, unknown, unknown];
@@ -111,6 +111,9 @@ function encodeArgument(place: Place, column: ColumnSchema, relation: string, va
     }
     return valueEncoder(place, { ...type, min: 1 })(value);
   }
+  const isOneValue = value !== undefined && (type.key.type === "uuid" || typeof value !== "object" || value === null);
+  if (kind === "scalar" && !isOneValue)
+    refuse(place, value, "is not one value", 'for other comparisons, write clauses such as [["name", "!=", "web"]]');
   if (kind === "scalar" || relation === "==" || relation === "!=") return valueEncoder(place, type)(value);
   if (kind === "optional" && value === undefined) return ["set", []];
   const relaxed: ColumnType = { ...type, min: 0, max: relation === "excludes" ? Number.POSITIVE_INFINITY : type.max };

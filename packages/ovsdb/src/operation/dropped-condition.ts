@@ -20,13 +20,12 @@ const OPTIONS: ReadonlySet<string> = new Set([
   ...["writeKeys", "clientName", "transport", "clock"],
 ]);
 /** With these, other libraries narrow a query further. */
-const NARROWING = /^(and|andWhere|filters?|limit|take|first)$/;
+const NARROWING = /^(and|andWhere|not|limit|take|first)$/i;
 
 /** Throws if `options` is a condition, or may have one under another name. `usage` is the correct call. */
 export function rejectDroppedCondition(table: TableSchema, options: unknown, usage: string): void {
   const problem = findProblem(table, options);
-  if (problem !== undefined)
-    throw new ValueError(table.name, undefined, `${problem}; write ${usage}, or where: true for all rows`);
+  if (problem !== undefined) throw new ValueError(table.name, undefined, `${problem}; write ${usage}`);
 }
 
 function findProblem(table: TableSchema, options: unknown): string | undefined {
@@ -35,17 +34,20 @@ function findProblem(table: TableSchema, options: unknown): string | undefined {
     return "something else is in place of the options, so every row would be selected";
   // Without `overflow`, a `limit` would be meant for the number of rows.
   const names = Object.keys(options).filter((name) => name !== "limit" || !("overflow" in options));
+  const narrowing = names.find((name) => NARROWING.test(name));
+  if (narrowing !== undefined) return `there is no option ${narrowing}, so too many rows would be selected`;
   const isColumn = (name: string): boolean => findColumn(table, name) !== undefined;
   if (!("where" in options)) {
     const stray = names.find((name) => isColumn(name) || !OPTIONS.has(name));
     if (stray === undefined) return undefined;
     const what = isColumn(stray) ? "a column and not an option" : "not an option";
-    return `${JSON.stringify(stray)} is ${what}, so every row would be selected`;
+    return `${JSON.stringify(stray)} is ${what}, so every row would be selected, which needs where: true`;
   }
   const { where } = options;
-  if (where === undefined || where === null) return `where is ${where}, so every row would be selected`;
+  if (where === undefined || where === null)
+    return `where is ${where}, so every row would be selected, which needs where: true`;
   if (where === true || names.some((name) => SHARED.includes(name))) return undefined;
-  const stray = names.find((name) => !OPTIONS.has(name) && (isColumn(name) || NARROWING.test(name)));
+  const stray = names.find((name) => !OPTIONS.has(name) && (isColumn(name) || name === "filter"));
   return stray && `${JSON.stringify(stray)} is not a part of where, so too many rows would be selected`;
 }
 

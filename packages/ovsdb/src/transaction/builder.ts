@@ -55,6 +55,8 @@ export class Selection {
     this.#table = table;
     this.#given = where;
     this.#where = builder.scope.run(() => encoder.where(table, where));
+    // An assignment to a column would write nothing.
+    Object.freeze(this);
   }
 
   /** Sets columns. A member that is `undefined` clears an optional column; a missing member leaves its column alone. */

@@ -47,7 +47,19 @@ export function recordMutations(table: string, encoder: Encoder, write: (row: Ro
     deleteProperty: (_target, column) => refuseAssignment(table, column),
   });
   synchronous(write(row), "mutate");
+  const changed = new Set(mutations.map((mutation) => (mutation as readonly Json[])[0]));
+  for (const column of recorders.keys()) if (!changed.has(column)) refuseRead(table, column);
   return mutations;
+}
+
+/** The function runs once, in the client, so a test such as `if (row.enabled)` would hold for every row. */
+function refuseRead(table: string, column: string): never {
+  const remedy = "put the test into the condition of tx.where, or read the rows with db.edit";
+  throw new ValueError(
+    table,
+    column,
+    `mutate cannot read a column, and changes it only with methods such as insert, delete and set; ${remedy}`,
+  );
 }
 
 function refuseAssignment(table: string, column: string | symbol): never {
@@ -96,5 +108,7 @@ function columnRecorder(
     setIfAbsent: (key, value) => push("insert", entry(key, value)),
   };
   const assignment = (): never => refuseAssignment(table, column);
-  return new Proxy(recorder, { set: assignment, deleteProperty: assignment });
+  const get = (target: ColumnRecorder, name: string | symbol): unknown =>
+    name in target || typeof name === "symbol" ? Reflect.get(target, name) : refuseRead(table, column);
+  return new Proxy(recorder, { get, set: assignment, deleteProperty: assignment });
 }

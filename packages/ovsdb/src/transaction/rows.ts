@@ -17,6 +17,8 @@ export function rowExpectation(like: RowExpectationLike): RowExpectation {
   const given: Exclude<RowExpectationLike, number> = typeof like === "number" ? { min: like, max: like } : Object(like);
   const usage = "expect(1) or expect({ min: 1, max: 5 })";
   if (given.min === undefined && given.max === undefined) throw wrongCall("the number of rows is missing", usage);
+  const stray = Object.keys(given).find((name) => name !== "min" && name !== "max");
+  if (stray !== undefined) throw wrongCall(`${JSON.stringify(stray)} is not a bound`, usage);
   const { min = 0, max = Number.POSITIVE_INFINITY } = given;
   const isCount = (bound: number): boolean => Number.isInteger(bound) && bound >= 0;
   if (!isCount(min) || !(isCount(max) || max === Number.POSITIVE_INFINITY) || min > max)

@@ -61,6 +61,8 @@ export class InsertedRow<Table extends string = string> extends Pending<Uuid<Tab
     super(operation, scope);
     this.table = table;
     this.namedUuid = namedUuid;
+    // An assignment to a column would write nothing.
+    Object.freeze(this);
   }
 
   /** @internal Without it, `row._uuid` would be `undefined`, which clears an optional reference. */

@@ -1,4 +1,5 @@
 /** The sets and maps that decoded columns hold. Rows share them, so the methods that would change them throw. */
+import { answerOtherProperties, readElement, readEntry } from "./collection-properties.ts";
 
 /**
  * Every map with entries has this property. `{ ...row.vips, key: value }`, `Object.assign` and `Object.entries` copy a map's own
@@ -60,8 +61,12 @@ defineMethods(ValueMap.prototype, {
   put: Map.prototype.set,
   drop: Map.prototype.delete,
   set: refuseMapChange,
+  getOrInsert: refuseMapChange,
+  getOrInsertComputed: refuseMapChange,
   delete: refuseMapChange,
   clear: refuseMapChange,
+  // Lets the constructor assign the mark.
+  [MAP_MARK_KEY]: undefined,
   toString(this: Map<unknown, unknown>): string {
     return Array.from(this, ([key, value]) => `${key}=${value}`).join();
   },
@@ -75,6 +80,9 @@ defineMethods(ValueMap.prototype, {
 Reflect.deleteProperty(ValueSet.prototype, "constructor");
 Reflect.deleteProperty(ValueMap.prototype, "constructor");
 Reflect.deleteProperty(RowKeyedMap.prototype, "constructor");
+
+answerOtherProperties<ReadonlySet<unknown>>(ValueSet.prototype, readElement, refuseSetChange);
+answerOtherProperties<ReadonlyMap<unknown, unknown>>(ValueMap.prototype, readEntry, refuseMapChange);
 
 /** The empty set and the empty map that all empty columns share. */
 export const EMPTY_SET: ReadonlySet<never> = Object.freeze(new ValueSet<never>());

@@ -48,6 +48,8 @@ const story = kinds.chain((columns) =>
   }),
 );
 
+const MAY_BE_DELETED = { min: 0 };
+
 describe("a replica beside a real server", () => {
   it("holds, row by row, what the server holds after any writes of any clients", async () => {
     await fc.assert(
@@ -77,19 +79,30 @@ describe("a replica beside a real server", () => {
             uuids.push(made);
           } else if (verb === "delete") await client.transact((tx) => tx.row("Node", target).delete());
           else if (verb === "update")
-            await client.transact((tx) => tx.row("Node", target).update({ id: index, ...row }));
+            await client.transact((tx) =>
+              tx
+                .row("Node", target)
+                .update({ id: index, ...row })
+                .expect(MAY_BE_DELETED),
+            );
           else if (verb === "link" && columns.includes("weak"))
             await client.transact((tx) =>
-              tx.row("Node", target).update({ weak: uuids.slice(0, pick % 4).filter((_uuid, at) => at % 2 === 0) }),
+              tx
+                .row("Node", target)
+                .update({ weak: uuids.slice(0, pick % 4).filter((_uuid, at) => at % 2 === 0) })
+                .expect(MAY_BE_DELETED),
             );
           else
             await client.transact((tx) =>
-              tx.row("Node", target).mutate((m) => {
-                let chain = m["id"]?.add(1);
-                if (columns.includes("set")) chain = m["set"]?.insert(seed % 7).set?.delete(pick % 3);
-                if (columns.includes("map")) chain = m["map"]?.set("k", seed % 5).map?.delete("a");
-                return chain;
-              }),
+              tx
+                .row("Node", target)
+                .mutate((m) => {
+                  let chain = m["id"]?.add(1);
+                  if (columns.includes("set")) chain = m["set"]?.insert(seed % 7).set?.delete(pick % 3);
+                  if (columns.includes("map")) chain = m["map"]?.set("k", seed % 5).map?.delete("a");
+                  return chain;
+                })
+                .expect(MAY_BE_DELETED),
             );
         }
         await Promise.all([replica.synced(), filtered.synced()]);

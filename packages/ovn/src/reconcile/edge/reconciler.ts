@@ -98,6 +98,9 @@ export class Reconciler {
         "lock must be what `await nb.lock(name)` returns; only keep takes a name",
       );
     checkTransactionOptions("apply", options);
+    const table = Object.keys(options).find((name) => this.database.server.schema.tables.has(name));
+    if (table !== undefined)
+      throw argumentError(`${table} is among the options; put it into the desired state, beside owner`);
     if (wait !== undefined && wait !== "sb" && wait !== "hv")
       throw new ValueError(undefined, undefined, `wait is ${JSON.stringify(wait)}; give "sb" or "hv"`);
     const left = this.#limit(options);

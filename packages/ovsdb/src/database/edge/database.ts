@@ -222,7 +222,7 @@ export class Database<S extends AnySchema = AnySchema> implements AsyncDisposabl
     row: OrRows<InsertOf<S, T>>,
     options: UpsertOptions<S, T> = {},
   ): Promise<Uuid<T>> {
-    checkUpsertOptions(options);
+    checkUpsertOptions(options, this.#host.encoder().table(table).columns);
     const run = (onSent: OnSent): Promise<unknown> => upsert(new Call(this.#host, options, onSent), table, row);
     return (await traced(this.#host, "upsert", run)) as Uuid<T>;
   }
