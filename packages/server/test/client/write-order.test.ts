@@ -41,6 +41,22 @@ test("writes of every kind commit in the order of their calls, and a failure aff
   );
 });
 
+test.each(["lose request", "lose reply"] as const)(
+  'writes with whileDown "reject" keep their order after the fault %s',
+  async (fault) => {
+    const { open, counter, server } = await stage();
+    const db = await open();
+    await increment(db);
+    server.breakNext(fault);
+    const append = (digit: number) =>
+      db.transact((tx) => tx.where("Host", true).mutate((row) => row.n.multiply(10).n.add(digit)), {
+        whileDown: "reject",
+      });
+    await Promise.all([2, 3, 4, 5].map(append));
+    expect(await counter()).toBe(12345);
+  },
+);
+
 test("a plain or raw write does not overtake earlier writes with a key", async () => {
   const { open, counter, server } = await stage();
   const db = await open();

@@ -90,9 +90,13 @@ export class Call {
   }
 
   /** Waits for other calls of this client. @throws if they leave this call too little time. */
-  async waitFor(others: Promise<void>, what: string): Promise<void> {
+  async waitFor(
+    others: Promise<void>,
+    what: string,
+    whileDown: TransactOptions["whileDown"] = this.options.whileDown,
+  ): Promise<void> {
     const { host, options } = this;
-    const unavailable = options.whileDown === "reject" ? host.unavailable() : undefined;
+    const unavailable = whileDown === "reject" ? host.unavailable() : undefined;
     if (unavailable !== undefined) throw unavailable;
     const late = (): Error =>
       host.unavailable() ??

@@ -103,7 +103,9 @@ async function attemptBehind(
     key.sequence.committed(write);
     return decision;
   }
-  const late = await call.waitFor(earlier, "writes").catch((error): Attempt => ({ type: "failed", error }));
+  // A write whose request is out may be sent again, so it must await its turn even without a server.
+  const whileDown = decision === undefined ? options.whileDown : "wait";
+  const late = await call.waitFor(earlier, "writes", whileDown).catch((error): Attempt => ({ type: "failed", error }));
   if (decision === undefined) return late ?? attemptWrite(key, call, write, request);
 
   // If a write ahead has failed, the condition of this request can never hold.
