@@ -1,5 +1,6 @@
 /** A transaction whose operations match the wrong rows commits nothing. */
 import type { Transaction } from "@ovnha/client";
+import { startProxy } from "@ovnha/testkit";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { type Northbound, openNorthbound } from "../../src/index.ts";
 import { namesOf, startNorthbound } from "../support/ovn.ts";
@@ -39,6 +40,14 @@ test.each<[string, (tx: Tx) => unknown]>([
     (tx) => tx.where(SWITCH, { name: "b" }).mutate((row) => row.acls.insert(tx.insert("ACL", DROP))),
   ],
   [
+    "a rule for a missing switch, with only an upper bound",
+    (tx) =>
+      tx
+        .where(SWITCH, { name: "b" })
+        .mutate((row) => row.acls.insert(tx.insert("ACL", DROP)))
+        .expect({ max: 1 }),
+  ],
+  [
     "a rule for two switches, of which one is missing",
     (tx) => {
       const acl = tx.insert("ACL", DROP);
@@ -60,6 +69,33 @@ test.each<[string, (tx: Tx) => unknown]>([
     await expect(call).rejects.toMatchObject(REFUSED);
   }
   expect([await namesOf(nb, SWITCH), await namesOf(nb, PORT)]).toEqual([["a"], ["vm1"]]);
+});
+
+test("a row that is moved out of a removed parent requires its new parent", async () => {
+  const chassis = await nb.transact((tx) => {
+    const inserted = tx.insert("Gateway_Chassis", { name: "gw", chassis_name: "host1" });
+    const uplink = tx.insert("Logical_Router_Port", {
+      name: "up",
+      networks: ["10.0.0.1/24"],
+      gateway_chassis: [inserted],
+    });
+    tx.insert("Logical_Router", { name: "old", ports: [uplink] });
+    return inserted;
+  });
+  const move = nb.transact((tx) => {
+    tx.where("Logical_Router_Port", { name: "missing" }).mutate((row) => row.gateway_chassis.insert(chassis));
+    tx.where("Logical_Router", { name: "old" }).delete();
+  });
+  await expect(move).rejects.toMatchObject(REFUSED);
+  expect(await namesOf(nb, "Gateway_Chassis")).toEqual(["gw"]);
+});
+
+test("with retryWrites, a counted write survives a connection that breaks during the count", async () => {
+  await using proxy = await startProxy(ovn.remote);
+  await using db = await openNorthbound({ remote: proxy.remote, retryWrites: true });
+  const dropped = proxy.dropAfterRequest('"abort"');
+  expect(await db.transact((tx) => tx.where(SWITCH, { name: "a" }).delete().expect(1))).toBe(1);
+  await dropped;
 });
 
 test("other operations may match no row", async () => {

@@ -21,8 +21,9 @@ const SOME: RowExpectation = { min: 1, max: Number.POSITIVE_INFINITY };
 const FIRST_ID = -(2 ** 28);
 
 /**
- * Without an `expect`, an update or a mutation must match a row if it names that row by its uuid, or if it gives a parent to a row
- * that the server would otherwise delete: a new one, or one that another operation takes from its parent.
+ * Without an `expect`, an update or a mutation must match a row if it names that row by its uuid. Without a lower bound, it must
+ * also if it gives a parent to a row that the server would otherwise delete: a new one, or one that another operation takes from
+ * its parent.
  */
 export function requireTargets(
   operations: readonly LaidOperation[],
@@ -30,14 +31,16 @@ export function requireTargets(
   known: References | undefined,
 ): void {
   const isOpen = ({ op, expectation }: LaidOperation): boolean =>
-    (op === "update" || op === "mutate") && expectation === undefined;
+    (op === "update" || op === "mutate") &&
+    (expectation === undefined || (expectation.lacksMin === true && expectation.max > 0));
   for (const operation of operations)
-    if (isOpen(operation) && onlyRow(whereOf(operation)) !== undefined) operation.expectation = SOME;
+    if (isOpen(operation) && onlyRow(whereOf(operation)) !== undefined) operation.expectation ??= SOME;
   if (operations.length < 2 || !operations.some(isOpen)) return;
   const references = known ?? new References(operations, schema);
   for (const holders of references.holders.values())
     for (const holder of holders)
-      if (isOpen(holder.operation) && references.mayDependOn(holder)) holder.operation.expectation = SOME;
+      if (isOpen(holder.operation) && references.mayDependOn(holder))
+        holder.operation.expectation = { min: 1, max: (holder.operation.expectation ?? SOME).max };
 }
 
 /** Whether a `wait` cannot check the expectation of this operation without a survey. */

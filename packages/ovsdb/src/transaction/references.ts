@@ -195,8 +195,11 @@ export class References {
     for (const base of [type.key, type.value]) {
       if (!isStrong(base) || this.schema.tables.get(base.refTable)?.isRoot !== false) continue;
       this.#released.add(base.refTable);
-      if (by !== undefined)
-        this.#releasers.set(base.refTable, (this.#releasers.get(base.refTable) ?? new Set()).add(by));
+      const releasers = this.#releasers.get(base.refTable) ?? new Set();
+      if (by === undefined || releasers.has(by)) continue;
+      this.#releasers.set(base.refTable, releasers.add(by));
+      // A row that the server deletes releases its own children.
+      this.#releaseAll(base.refTable, by);
     }
   }
 

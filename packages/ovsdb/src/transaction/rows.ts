@@ -6,6 +6,8 @@ import { wrongCall } from "./wrong-call.ts";
 export interface RowExpectation {
   readonly min: number;
   readonly max: number;
+  /** The caller has given only `max`. */
+  readonly lacksMin?: boolean;
 }
 
 /** `3` means exactly three rows; `{ min }`, `{ max }` or both bound the count from one side or from both. */
@@ -23,7 +25,7 @@ export function rowExpectation(like: RowExpectationLike): RowExpectation {
   const isCount = (bound: number): boolean => Number.isInteger(bound) && bound >= 0;
   if (!isCount(min) || !(isCount(max) || max === Number.POSITIVE_INFINITY) || min > max)
     throw wrongCall(`no number of rows is from ${min} to ${max}`, usage);
-  return { min, max };
+  return { min, max, lacksMin: given.min === undefined };
 }
 
 /** Returns whether a number of rows is within the bounds. */

@@ -120,7 +120,7 @@ describe("random transactions", { timeout: 120_000 }, () => {
       { min: 0 },
       { min: 1 },
       { max: 0 },
-      { max: 1 },
+      { min: 0, max: 1 },
       { min: 1, max: 1 },
       { min: 2 },
     );

@@ -20,12 +20,10 @@ import type { TransactHost } from "./host.ts";
 import { type Sent, sendPlain } from "./plain-write.ts";
 import { sendUntilPromotion } from "./promotion.ts";
 import { mustRead, readKey } from "./read-keys.ts";
-import { type Request, sendOnce } from "./request.ts";
+import { BROKEN_CONNECTIONS_MAX, type Request, sendOnce } from "./request.ts";
 import { resolverOf } from "./resolve.ts";
 import type { WriteKey } from "./write-key.ts";
 
-/** The write itself may be what ends the servers, so it must not visit every member of a large cluster. */
-const BROKEN_CONNECTIONS_MAX = 3;
 /** A server that refuses the condition again and again has not caught up yet. */
 const REFUSED_PAUSE_MS = 50;
 

@@ -10,6 +10,8 @@ import type { Call } from "./call.ts";
 
 /** A dry run commits nothing, but the server does the work of a write, so it can end a server too. */
 const DRY_RUN_TRIES = 1;
+/** A write with `retryWrites` may be what ends the servers, so it must not visit every member of a large cluster. */
+export const BROKEN_CONNECTIONS_MAX: number = 3;
 
 export type Request = SentTransaction & {
   readonly onSent: (connection: SentOn | undefined) => void;
@@ -47,12 +49,12 @@ function paramsOf({ host, options: { comment } }: Call, { operations, dryRun }: 
 }
 
 /** Sends operations that end in `abort`, and returns the reply. */
-export function sendAborting({ host, options, leftMs }: Call, operations: readonly JsonObject[]): Promise<Json> {
+export function sendAborting({ host, options, leftMs, mode }: Call, operations: readonly JsonObject[]): Promise<Json> {
   return host.call("transact", [host.database, ...operations], leftMs, {
     signal: options.signal,
     whileDown: options.whileDown,
     holding: options.lock?.signal,
-    triesMax: DRY_RUN_TRIES,
+    triesMax: mode === "retry" ? BROKEN_CONNECTIONS_MAX : DRY_RUN_TRIES,
   });
 }
 
