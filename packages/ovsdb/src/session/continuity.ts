@@ -5,7 +5,7 @@
 import { parseSchema } from "../schema/parse.ts";
 import { isJsonObject, type Json, type JsonObject } from "../wire/json.ts";
 import { parseJsonExact } from "../wire/json-parse.ts";
-import { isSameGlobalRow, selectGlobalRow } from "./global-row.ts";
+import { isSameInstallation, selectGlobalRow } from "./global-row.ts";
 import { hangUp, refuse } from "./links.ts";
 import { request } from "./messages.ts";
 import { clusterId } from "./server-row.ts";
@@ -44,11 +44,13 @@ function read(state: SessionState, link: LinkState, selects: readonly JsonObject
   request(state, link, "transact", [state.options.database, ...selects, COMMENT], pending);
 }
 
-/** Takes the server's global row. The sample is compared only if that row differs, because each comparison scans a table. */
+/** Takes the server's global row. The sample is compared only if that row leaves a doubt, because each comparison scans a table. */
 export function onGlobalCheck(state: SessionState, link: LinkState, reply: Json): void {
   const [row] = rowsOf(reply, 0);
-  if (state.globalRow !== undefined && isSameGlobalRow(state.globalRow, row)) pass(link);
-  else state.out.push({ type: "sampleWanted", link: link.id });
+  const isSame = state.globalRow && isSameInstallation(state.globalRow, row);
+  if (isSame === undefined) state.out.push({ type: "sampleWanted", link: link.id });
+  else if (isSame) pass(link);
+  else fail(state, link, lacksKnownRows(state));
 }
 
 /** Takes a sample of the replicas' rows, and searches the server for them. */
@@ -92,10 +94,7 @@ export function onSampleCheck(
 ): void {
   const isFound = (operation: number): boolean => rowsOf(reply, operation).length > 0;
   for (let operation = 0; operation < proofs; operation++) if (isFound(operation)) return pass(link);
-  if (tables.length === 0) {
-    const missing = state.globalRow === undefined ? "rows" : `${state.globalRow.table} row`;
-    return fail(state, link, `it lacks the previous ${missing}`);
-  }
+  if (tables.length === 0) return fail(state, link, lacksKnownRows(state));
   const results = tables.map((table, turn) => ({ table, isFound: isFound(proofs + turn) }));
   const found = results.filter((row) => row.isFound).length;
   const hasMostOfEachTable = Map.groupBy(results, ({ table }) => table)
@@ -105,6 +104,10 @@ export function onSampleCheck(
   const isOlderBackup = hasMostOfEachTable && link.row?.index !== undefined && link.row.index < found;
   if (found === tables.length || isOlderBackup) pass(link);
   else fail(state, link, `it has only ${found} of ${tables.length} rows sampled from the replicas`);
+}
+
+function lacksKnownRows({ globalRow }: SessionState): string {
+  return `it lacks the previous ${globalRow === undefined ? "rows" : `${globalRow.table} row`}`;
 }
 
 /** Returns the rows of one operation's result; none if the operation failed. */

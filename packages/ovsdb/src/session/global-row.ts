@@ -42,37 +42,51 @@ export function onGlobalUpdate(state: SessionState, link: LinkState, updates: Js
   if (!isJsonObject(rows)) return;
   const known = state.globalRow?.uuid;
   const isDeleted = known !== undefined && known in rows && newRow(rows[known]) === undefined;
-  if (isDeleted && link.row?.model === "relay") {
-    // A relay keeps its connections when its source is wiped. The next connection checks its data.
-    state.linksTouched = true;
-    return hangUp(state, link, state.nowMs, { deliberate: true, why: `the relay has lost the ${table} row` });
-  }
+  if (isDeleted && link.row?.model === "relay") return leaveRelay(state, link, `the relay has lost the ${table} row`);
   if (isDeleted) state.globalRow = undefined;
   for (const [uuid, update] of Object.entries(rows)) {
     const row = newRow(update);
-    if (row !== undefined && isUuid(uuid)) state.globalRow = { table, uuid, mac: macOf(table, row) };
+    if (row !== undefined && isUuid(uuid)) state.globalRow = { table, uuid, mac: macOf(row) };
   }
+}
+
+/** The server has replaced its database. A relay starts with an empty one, and loads whatever its source has now. */
+export function onGlobalMonitorCanceled(state: SessionState, link: LinkState): void {
+  if (link.row?.model === "relay") leaveRelay(state, link, "the relay has replaced its database");
+  else monitorGlobalRow(state, link);
+}
+
+/** A relay keeps its connections when its source is wiped. The next connection checks its data. */
+function leaveRelay(state: SessionState, link: LinkState, why: string): void {
+  state.linksTouched = true;
+  hangUp(state, link, state.nowMs, { deliberate: true, why });
 }
 
 function newRow(update: Json | undefined): JsonObject | undefined {
   return isJsonObject(update) && isJsonObject(update["new"]) ? update["new"] : undefined;
 }
 
-/** Returns the `select` operation whose rows {@link isSameGlobalRow} takes. */
+/** Returns the `select` operation whose rows {@link isSameInstallation} takes. */
 export function selectGlobalRow({ table }: GlobalRow): JsonObject {
   return { op: "select", table, where: [], columns: ["_uuid", "options"] };
 }
 
-/** Returns whether a selected row is the known one, or a copy of it under another UUID. */
-export function isSameGlobalRow({ table, uuid, mac }: GlobalRow, row: Json | undefined): boolean {
-  if (!isJsonObject(row)) return false;
-  return Object(row["_uuid"])[1] === uuid || (mac !== undefined && macOf(table, row) === mac);
+/**
+ * Returns whether a selected row belongs to the known installation, or undefined if the row does not show that.
+ *
+ * `ovsdb-client restore` changes the UUID, but keeps the address that ovn-northd draws at random for a new Northbound. In
+ * Southbound, the same address proves nothing, because ovn-northd copies it into a wiped database too.
+ */
+export function isSameInstallation({ table, uuid, mac }: GlobalRow, row: Json | undefined): boolean | undefined {
+  if (Object(Object(row)._uuid)[1] === uuid) return true;
+  if (mac === undefined) return undefined;
+  if (macOf(row) !== mac) return false;
+  return table === "NB_Global" ? true : undefined;
 }
 
-/** ovn-northd draws this address at random for a new Northbound. It proves nothing in Southbound, where it is only a copy. */
-function macOf(table: string, row: JsonObject): string | undefined {
-  const entries: unknown = Object(row["options"])[1];
-  if (table !== "NB_Global" || !Array.isArray(entries)) return undefined;
+function macOf(row: Json | undefined): string | undefined {
+  const entries: unknown = Object(Object(row).options)[1];
+  if (!Array.isArray(entries)) return undefined;
   const mac: unknown = entries.find((entry) => Object(entry)[0] === "svc_monitor_mac")?.[1];
   return typeof mac === "string" ? mac : undefined;
 }

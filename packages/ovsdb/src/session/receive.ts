@@ -24,7 +24,7 @@ import {
   takeSchema,
 } from "./greet.ts";
 import { onGlobalCheck, onSampleCheck } from "./continuity.ts";
-import { isGlobalMonitor, monitorGlobalRow, onGlobalReply, onGlobalUpdate } from "./global-row.ts";
+import { isGlobalMonitor, onGlobalMonitorCanceled, onGlobalReply, onGlobalUpdate } from "./global-row.ts";
 import { onLockError, onLockNotification, onLockReply } from "./locks.ts";
 import { request } from "./messages.ts";
 import {
@@ -150,7 +150,7 @@ function onNotification(state: SessionState, link: LinkState, message: Notificat
       if (isServerMonitor(params[0])) {
         onServerMonitorCanceled(state, link);
       } else if (isGlobalMonitor(params[0])) {
-        monitorGlobalRow(state, link);
+        onGlobalMonitorCanceled(state, link);
       } else if (onMonitorCanceled(state, params[0]) && link.id === state.active && !link.schemaPending) {
         // The new schema can still be on its way in `_Server`. The present one is requested.
         link.schemaPending = true;

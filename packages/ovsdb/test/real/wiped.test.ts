@@ -1,6 +1,6 @@
 /** A client whose Northbound database is wiped, refilled or restored while it runs. */
 import { execFile } from "node:child_process";
-import { copyFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import {
@@ -13,6 +13,7 @@ import {
   runCommand,
   SCHEMAS,
   startCluster,
+  startProcess,
   startStandalone,
   temporaryFolder,
   waitFor,
@@ -29,6 +30,9 @@ const nbctl = (remote: string, ...args: readonly string[]): Promise<string> =>
   runCommand("ovn-nbctl", ["--timeout=30", `--db=${remote}`, ...args]);
 const addSwitches = (remote: string, names: readonly string[]): Promise<string> =>
   nbctl(remote, ...names.flatMap((name) => ["--", "ls-add", name]));
+/** Does what ovn-northd does when it first sees a database. */
+const setMac = (remote: string, digit: number): Promise<string> =>
+  nbctl(remote, "set", "NB_Global", ".", `options:svc_monitor_mac="0a:00:00:00:00:0${digit}"`);
 
 async function filledCluster(): Promise<OvsdbCluster> {
   const cluster = await startCluster({ schema: SCHEMAS.northbound, members: 1 });
@@ -43,22 +47,30 @@ async function recreate(cluster: OvsdbCluster, source: string = SCHEMAS.northbou
   await cluster.bootstrap(source);
 }
 
-async function wipeStandalone(server: OvsdbServer): Promise<void> {
+async function wipeStandalone(server: OvsdbServer, schema: string = SCHEMAS.northbound): Promise<void> {
   const [file = ""] = server.spec.databases;
   await server.kill();
   rmSync(file);
-  await createFile(file, SCHEMAS.northbound);
+  await createFile(file, schema);
   await server.start();
 }
 
-async function backUp(remote: string): Promise<string> {
-  const file = join(temporaryFolder(), "backup.db");
-  writeFileSync(file, await ovsdbClient(["backup", remote, DATABASE]));
+function newerSchema(): string {
+  const file = join(temporaryFolder(), "newer.ovsschema");
+  const { name, tables } = JSON.parse(readFileSync(SCHEMAS.northbound, "utf8"));
+  const more = { Newer: { isRoot: true, columns: { name: { type: "string" } } } };
+  writeFileSync(file, JSON.stringify({ name, version: "99.0.0", tables: { ...tables, ...more } }));
   return file;
 }
 
-async function restore(remote: string, file: string): Promise<void> {
-  await promisify(execFile)("sh", ["-c", 'ovsdb-client restore "$0" "$1" <"$2"', remote, DATABASE, file]);
+async function backUp(remote: string, database: string = DATABASE): Promise<string> {
+  const file = join(temporaryFolder(), "backup.db");
+  writeFileSync(file, await ovsdbClient(["backup", remote, database]));
+  return file;
+}
+
+async function restore(remote: string, file: string, database: string = DATABASE): Promise<void> {
+  await promisify(execFile)("sh", ["-c", 'ovsdb-client restore "$0" "$1" <"$2"', remote, database, file]);
 }
 
 async function openClient(remote: string, hasReplica: boolean, options: Partial<OpenOptions> = {}) {
@@ -71,6 +83,7 @@ async function openClient(remote: string, hasReplica: boolean, options: Partial<
   return {
     db,
     switches,
+    deleted,
     [Symbol.asyncDispose]: () => db.close(),
     /** Waits for two further connections, so that one complete check has seen the present data. */
     async expectNoWrite(evidence: RegExp): Promise<void> {
@@ -126,14 +139,57 @@ describe.skipIf(realOvs() === "skip").concurrent("a new cluster", () => {
   test("is recognized without a replica by the address that ovn-northd has drawn", async () => {
     await using cluster = await filledCluster();
     await using client = await openClient(cluster.remote, false);
-    await nbctl(cluster.remote, "set", "NB_Global", ".", 'options:svc_monitor_mac="0a:00:00:00:00:01"');
+    await setMac(cluster.remote, 1);
     await client.db.select("NB_Global");
     const backup = await backUp(cluster.remote);
     await recreate(cluster);
-    await nbctl(cluster.remote, "set", "NB_Global", ".", 'options:svc_monitor_mac="0a:00:00:00:00:02"');
+    await setMac(cluster.remote, 2);
     await client.expectRefusal(/NB_Global/);
     await restore(cluster.remote, backup);
     await client.expectToFollow();
+  });
+
+  test.for([20, 30])("is refused if one transaction has refilled %i of 30 rows", async (count) => {
+    await using cluster = await filledCluster();
+    await setMac(cluster.remote, 1);
+    await using client = await openClient(cluster.remote, true);
+    const backup = await backUp(cluster.remote);
+    await recreate(cluster);
+    await addSwitches(cluster.remote, NAMES.slice(0, count));
+    await client.expectRefusal(/lacks the previous NB_Global row/);
+    await setMac(cluster.remote, 2);
+    await client.expectRefusal(/lacks the previous NB_Global row/);
+    await restore(cluster.remote, backup);
+    await client.expectToFollow();
+  });
+
+  test("of Southbound is refused after ovn-northd has refilled it, until it is restored", async () => {
+    await using north = await startStandalone({ schemas: [SCHEMAS.northbound] });
+    await using south = await startCluster({ schema: SCHEMAS.southbound, members: 1 });
+    const args = [`--ovnnb-db=${north.remote}`, `--ovnsb-db=${south.remote}`];
+    const refill = async (names: readonly string[]): Promise<void> => {
+      using _northd = startProcess(
+        "ovn-northd",
+        [...args, `--unixctl=${north.dir}/northd.ctl`],
+        join(north.dir, "northd"),
+      );
+      for (const name of names) await nbctl(north.remote, "--wait=sb", "ls-add", name);
+      await nbctl(north.remote, "--wait=sb", "sync");
+    };
+    await refill(NAMES);
+    await using db = await openDatabase("OVN_Southbound", { remote: south.remote, backoff: BACKOFF });
+    const datapaths = (await db.replicate({ Datapath_Binding: true })).table("Datapath_Binding");
+    const uuids = (): string[] => [...datapaths].map(({ _uuid }) => _uuid);
+    const before = uuids();
+    const backup = await backUp(south.remote, "OVN_Southbound");
+    await recreate(south, SCHEMAS.southbound);
+    await refill([]);
+    const { attempts } = db.status;
+    await waitFor(() => db.status.attempts > attempts + 1 || db.status.state === "ready", { what: "a check" });
+    expect(uuids()).toEqual(before);
+    expect(db.status.reasons[0]?.detail).toMatch(/only \d+ of 30 rows/);
+    await restore(south.remote, backup, "OVN_Southbound");
+    expect(await db.select("Datapath_Binding")).toHaveLength(NAMES.length);
   });
 
   test("is accepted empty if the program names its ID", async () => {
@@ -203,6 +259,24 @@ describe.skipIf(realOvs() === "skip").concurrent("a server without a cluster ID"
       if (fate === "keeps running") return await client.expectNoWrite(/the database looks wiped/);
       await relay.start();
       await client.expectRefusal(/the database looks wiped/);
+    },
+  );
+
+  test.skipIf(!ovsHas("2.16.0")).for(["wiped", "converted"])(
+    "reports no false deletion as a relay that gets a new schema from a %s source",
+    async (fate) => {
+      await using source = await startStandalone({ schemas: [SCHEMAS.northbound] });
+      await addSwitches(source.remote, NAMES);
+      await using relay = await startStandalone({ relayOf: { database: DATABASE, remotes: source.remote } });
+      await using client = await openClient(relay.remote, true, { server: "relay-ok" });
+      if (fate === "wiped") {
+        await wipeStandalone(source, newerSchema());
+        return await client.expectRefusal(/the database looks wiped/);
+      }
+      await ovsdbClient(["convert", source.remote, newerSchema()]);
+      await addSwitches(source.remote, ["later"]);
+      await waitFor(() => client.switches?.size === NAMES.length + 1, { what: "the converted rows" });
+      expect(client.deleted).toEqual([]);
     },
   );
 });
