@@ -64,7 +64,8 @@ export function isClosed({ name, text }: StatusLine): boolean {
  */
 export function isExact({ name, text }: StatusLine): boolean {
   if (readable({ name, text }) !== text || /unix:[^ )]* (?!(?:tcp|ssl|unix):)/.test(text)) return false;
-  if (/\S(?:tcp|ssl|unix):/.test(text)) return false;
+  // Some editors end each part of a wrapped line with a backslash.
+  if (/\S(?:tcp|ssl|unix):|\\/.test(text)) return false;
   if (name === "state") return !text.includes("(") || text.endsWith("(election timeout)");
   if (name === "connections") return /^Connections:(?: \(?(?:->|<-)[^ <>]+)*$/.test(text);
   if (name === "remotesForJoining") return /^Remotes for joining:(?: (?:(?:tcp|ssl):\S+:\d+|unix:\S+))*$/.test(text);

@@ -102,9 +102,13 @@ const NEW_FIELD = /^ (?!next_index|match_index)\w+=/;
 function withoutCutEnds(status: ClusterStatus, isUnfinished: boolean): ClusterStatus {
   const { servers, disconnections } = status;
   if (servers === undefined) return status;
+  // A narrow window cuts the end off every line.
+  const mayBeNarrow = servers.every(({ lastMessageMs }) => lastMessageMs === undefined);
   // An editor adds a line break to cut text. Only before 2.15 did the line of another server usually end in a number.
   const mayGoOn = (server: ServerLine): boolean =>
-    server === servers.at(-1) && (isUnfinished || server.isSelf || disconnections !== undefined);
+    server.isSelf
+      ? mayBeNarrow || server === servers.at(-1)
+      : disconnections !== undefined || (isUnfinished && server === servers.at(-1));
   const isWhole = ({ nextIndex, rest, lastMessageMs }: ServerLine): boolean =>
     rest === undefined && (nextIndex === undefined || lastMessageMs !== undefined);
   return { ...status, servers: servers.map((one) => (isWhole(one) ? one : withoutCutEnd(one, status, mayGoOn(one)))) };
@@ -113,14 +117,15 @@ function withoutCutEnds(status: ClusterStatus, isUnfinished: boolean): ClusterSt
 /** Omits what may be incomplete at the end of a server's line. `mayGoOn`: the line may have lost digits. */
 function withoutCutEnd(server: ServerLine, { log }: ClusterStatus, mayGoOn: boolean): ServerLine {
   const { nextIndex, matchIndex, rest, ...others } = server;
-  const isFollowed = rest !== undefined || server.lastMessageMs !== undefined;
+  const hasNewField = rest !== undefined && NEW_FIELD.test(rest);
+  const isFollowed = hasNewField || server.lastMessageMs !== undefined;
   // No server has acknowledged more than the log, so a number that cannot take another digit is complete.
   const isLongest = matchIndex === 0 || 10 * (matchIndex ?? 0) >= (log?.end ?? Number.POSITIVE_INFINITY);
   return {
     ...others,
     ...(nextIndex !== undefined && (isFollowed || matchIndex !== undefined) && { nextIndex }),
-    ...(matchIndex !== undefined && (isFollowed || isLongest || !mayGoOn) && { matchIndex }),
-    ...(rest !== undefined && NEW_FIELD.test(rest) && { rest }),
+    ...(matchIndex !== undefined && (isFollowed || isLongest || (!mayGoOn && rest === undefined)) && { matchIndex }),
+    ...(hasNewField && { rest }),
   };
 }
 

@@ -68,6 +68,27 @@ test("output without its last line break keeps its servers", () => {
     expect(parseClusterStatus(text.trimEnd()).servers?.length, text).toBe(parseClusterStatus(text).servers?.length);
 });
 
+test("an index is not shortened by a narrow window, or by a mark of truncation", () => {
+  for (const text of TEXTS) {
+    const whole = parseClusterStatus(text);
+    for (const { index, 0: found } of text.matchAll(/_index=\d(?=\d)/g)) {
+      const head = text.slice(0, index + found.length);
+      expect(wrongIn(`${head} [truncated]\n`, whole), head).toEqual([]);
+      const narrow = eachLine(text, (line) => line.slice(0, head.length - head.lastIndexOf("\n") - 1));
+      // Before 2.15, a lagging follower's line looks the same.
+      if (whole.disconnections !== undefined) expect(wrongIn(narrow, whole), narrow).toEqual([]);
+    }
+  }
+});
+
+test("the backslash at the end of a wrapped line is not part of a value", () => {
+  for (const text of TEXTS)
+    for (const width of [50, 56, 72]) {
+      const wrapped = text.replace(new RegExp(`.{${width}}(?=.)`, "g"), "$&\\\n");
+      expect(wrongIn(wrapped, parseClusterStatus(text)), wrapped).toEqual([]);
+    }
+});
+
 test("text that is cut, wrapped and decorated has no wrong value", async () => {
   const share = fc.option(fc.nat(2_000), { nil: undefined, freq: 3 });
   await fc.assert(
