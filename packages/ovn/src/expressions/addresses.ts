@@ -1,5 +1,6 @@
 /** The elements of an address set. OVN reads each like a constant in a match, and skips what it cannot read. */
 import { STRICT_IPV4 } from "../reconcile/addresses.ts";
+import { asLines } from "./hints.ts";
 import { type Constant, readConstant, type Token, tokenize } from "./tokens.ts";
 
 /** Returns why OVN would ignore an element of an address set, or a part of it. */
@@ -9,9 +10,10 @@ export function addressFault(address: string): string | undefined {
   const quoted = JSON.stringify(address);
   const constant =
     first.kind === "number" ? readConstant(first.text) : "give an IP address, a network or a MAC address";
-  if (typeof constant === "string") return `OVN would ignore ${quoted}: ${constant}`;
+  if (typeof constant === "string") return `OVN would ignore ${quoted}:${asLines(constant)}`;
   if (second?.kind === "end") return undefined;
-  return `OVN would read only ${first.text} of ${quoted}; give each address or network as its own element`;
+  const reason = `OVN reads only ${first.text}; give each address or network as its own element`;
+  return `OVN would ignore a part of ${quoted}:${asLines(reason)}`;
 }
 
 /** Returns the width that a field needs for all addresses that OVN can read, and 0 if there are none. */

@@ -29,7 +29,7 @@ const SYMBOLS: ReadonlyMap<string, string> = new Map([
   ["-", RANGE],
   ["..", RANGE],
   ["[", "write a set in braces, such as {80, 443}"],
-  [",", "write a set in braces, such as {80, 443}, and join conditions with && or ||"],
+  [",", "write a set in braces, such as {80, 443}, and join conditions with &&"],
   [":", "compare a port separately, such as tcp.dst == 80"],
   [";", "remove it"],
   ["/", "write a prefix length directly after its address"],
@@ -39,8 +39,8 @@ const SYMBOLS: ReadonlyMap<string, string> = new Map([
   ["'", QUOTES],
   ["“", QUOTES],
   ["”", QUOTES],
-  ["$", 'the name of an address set must follow, and begin with a letter, "_" or "."'],
-  ["@", 'the name of a port group must follow, and begin with a letter, "_" or "."'],
+  ["$", 'write an address set as $name, where the name begins with a letter or "_"'],
+  ["@", 'write a port group as @name, where the name begins with a letter or "_"'],
 ]);
 
 /** Returns the advice for a token that cannot be where it is. */
@@ -64,11 +64,16 @@ export function hintForField(token: Token): string {
 export function hintForReference(text: string, references: readonly string[]): string {
   const [sign, name] = [text.charAt(0), text.slice(1)];
   if (sign === "$" && references.includes(`@${name}`))
-    return `write $${name}_ip4 or $${name}_ip6 for the addresses of the port group, or @${name} for its ports`;
+    return `write $${name}_ip4 or $${name}_ip6 for the addresses of the port group`;
   if (sign === "@" && references.includes(`$${name}`)) return `write $${name} for the address set`;
   const nearest = nearestWord(
     text,
     references.filter((other) => other.startsWith(sign)),
   );
   return nearest === undefined ? "create it first, or in the same transaction" : `did you mean ${nearest}?`;
+}
+
+/** Puts a fault and its correction each on an indented line of its own. */
+export function asLines(reason: string): string {
+  return `\n  ${reason.replaceAll("; ", ";\n  ")}`;
 }

@@ -65,8 +65,9 @@ export function needsOneOf(groups: readonly string[], match: string, scope: Scop
   }
 }
 
-/** A chassis replaces a template variable by any text, which can also complete the word before it. */
+/** A chassis replaces a template variable by any text, which can also complete a name before it, but not a faulty constant. */
 function dependsOnTemplate(tokens: readonly Token[], token: Token): boolean {
+  if (token.kind === "number" && typeof readConstant(token.text) === "string") return false;
   const index = tokens.indexOf(token);
   const nearby = tokens.slice(Math.max(0, index - 1), index + (token.kind === "invalid" ? 1 : 2));
   return nearby.some(({ kind }) => kind === "template");
@@ -189,6 +190,8 @@ class Parser {
     const { text } = start;
     const values = this.#values(undefined);
     if ((text === "0" || text === "1") && !RELATIONS.includes(this.#next.text)) return true;
+    if (start.kind === "string" && this.#next.kind === "end")
+      refuse(start, "a string is not a condition; remove the quotes around it");
     if (ENDS.includes(this.#next.text))
       refuse(start, "a value needs a field; write several values as a set, such as tcp.dst == {80, 443}");
     const first = this.#relation(not);
@@ -250,9 +253,11 @@ class Parser {
   #value(operand: Operand | undefined): Value {
     const token = this.#next;
     const { kind, text } = token;
-    if (operand?.bits === 48 && this.#tokens[this.#position + 1]?.text === "-" && text.length === 2)
+    const hasDashes = text.length === 2 && this.#tokens[this.#position + 1]?.text === "-";
+    if (operand?.bits === 48 && (hasDashes || /^\p{AHex}{4}(?:\.\p{AHex}{4}){2}$/u.test(text)))
       refuse(token, "write a MAC address with colons, such as 02:00:00:00:00:01");
     if (kind === "number") {
+      if (operand?.field?.kind === "port") checkType(operand.token.text, operand.field, token);
       const constant = readConstant(text);
       return typeof constant === "string" ? refuse(token, constant) : { token: this.#take(), constant };
     }
@@ -322,7 +327,9 @@ function checkType(name: string, field: Field, token: Token): void {
 }
 
 function whyTooWide(name: string, { bits }: Field, { token, constant }: Value, width: number): string {
-  const remedy = name.startsWith("ip4.") && width === 128 ? `; use ${name.replace("4", "6")} for IPv6` : "";
+  // With only the other field, the rule would parse, but no longer match the IPv4 addresses of the set.
+  const addresses = constant === undefined ? "IPv6 addresses, in a set of their own" : "IPv6";
+  const remedy = name.startsWith("ip4.") && width === 128 ? `; use ${name.replace("4", "6")} for ${addresses}` : "";
   if (constant?.form === "decimal") return `${token.text} is too large; ${name} is at most ${2n ** BigInt(bits) - 1n}`;
   const what = constant === undefined ? `an address in ${token.text}` : token.text;
   return `${name} has ${bits} bits, but ${what} has ${width}${remedy}`;

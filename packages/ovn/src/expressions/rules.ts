@@ -1,5 +1,6 @@
 /** Checks the match of a rule in the form in which ovn-northd passes it on, and shows the place of a fault. */
 import { compareVersions } from "../schema/releases.ts";
+import { asLines } from "./hints.ts";
 import { type Fault, findFault, type Scope } from "./parser.ts";
 import { type Token, tokenize } from "./tokens.ts";
 
@@ -38,7 +39,7 @@ function syntaxFault(rule: Rule, scope: Scope): Fault | undefined {
   if (fault !== undefined) return fault;
   if (after === "") {
     const token = { ...inFlow.token, start: inFlow.token.start - before.length };
-    return { token, reason: "this version of ovn-northd needs parentheses around the whole match of a reject rule" };
+    return { token, reason: "this ovn-northd misreads a reject rule; put the whole match in parentheses" };
   }
   const last = tokenize(match).at(-2) as Token;
   const start = match.indexOf("//", last.start + last.text.length);
@@ -68,5 +69,5 @@ export function describeFault(match: string, { token, reason }: Fault): string {
   const excerpt = match.slice(from, from + EXCERPT_LENGTH).replace(/[\s\p{Cc}]/gu, " ");
   const marks = "^".repeat(Math.max(1, Math.min(token.text.length, from + EXCERPT_LENGTH - token.start)));
   const indent = " ".repeat(before.length + token.start - from);
-  return `OVN would ignore this rule: ${reason}\n  ${before}${excerpt}${after}\n  ${indent}${marks}`;
+  return `OVN would ignore this rule:\n  ${before}${excerpt}${after}\n  ${indent}${marks}${asLines(reason)}`;
 }

@@ -1,5 +1,6 @@
 /** Refuses a plan that writes a rule that OVN would ignore, or that makes OVN ignore a rule that works. */
 import { widthOfAddress, widthOfAddresses } from "../expressions/addresses.ts";
+import { asLines } from "../expressions/hints.ts";
 import { needsOneOf } from "../expressions/parser.ts";
 import { describeFault, RULE_TABLES, type RuleTable, ruleFault } from "../expressions/rules.ts";
 import { tokenize } from "../expressions/tokens.ts";
@@ -73,10 +74,11 @@ function checkUsers({ matching, drafts }: Planning, scope: MatchScope, draft: Dr
     const fault = ruleFault(rule, scope);
     if (fault === undefined || ruleFault(rule, before) !== undefined) continue;
     const [wantedRule, cause] = [byStored.get(user), byStored.get(stored)];
-    const loss = `this plan takes away the ${stored.shape.name} ${quoted(stored.key)}, so OVN would ignore the rule`;
+    const loss = `this plan takes away the ${stored.shape.name} ${quoted(stored.key)}`;
+    const remedy = asLines("OVN would ignore that rule; change or remove it too");
     const reason = isGone
-      ? `${loss} ${JSON.stringify(rule.match)}; change or remove that rule too`
-      : `a stored rule uses this set. With the new addresses, ${fault}`;
+      ? `${loss}.\nA stored rule uses it:\n  ${JSON.stringify(rule.match)}${remedy}`
+      : `a stored rule uses this set.\nWith the new addresses, ${fault}`;
     if (isGone && wantedRule !== undefined) matching.refuse(wantedRule, "match", reason);
     if (cause !== undefined) matching.refuse(cause, isGone ? undefined : "addresses", reason);
   }

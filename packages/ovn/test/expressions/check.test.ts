@@ -25,7 +25,13 @@ describe("checkMatch", () => {
     ["tcp.dst == 70000", "at most 65535"],
     ["ip4.src == 10.0.0.300", "not an IPv4 address"],
     ['ip4.src == "10.0.0.1"', "remove the quotes"],
-    ["ip4.src == $six", "use ip6.src"],
+    ["ip4.src == ::1", "use ip6.src"],
+    ["ip4.src == $six", "a set of their own"],
+    ["eth.src == 0200.0000.0001", "with colons"],
+    ["inport == 3f2b1c9e-0d7a-4c11-9d55-6f1d2a3b4c5d", "double quotes"],
+    ['"ip4 && tcp"', "remove the quotes"],
+    ["ip4.src == 10.0.0.^host", "not an IPv4 address"],
+    ["ip4.src == 10.0.0.0/^length", "a mask must follow"],
     ["ip4.src == $client", "did you mean $clients?"],
     ["ip4.src == clients", "write $clients"],
     ["ip4.src == $my-clients", 'with "-" in its name'],
@@ -40,11 +46,12 @@ describe("checkMatch", () => {
     [`${"(".repeat(50_000)}1`, "at most 100 levels"],
   ] as const)("corrects slip %#", ([match, advice]) => {
     expect(() => checkMatch(match, SITE)).toThrow(advice);
+    expect(() => checkMatch(match, SITE)).not.toThrow(/.{81}/);
   });
 
   test.for([
     "ip4.src == {$named, $web_ip4, $_rtr_lb_3_ip4} && eth.src != $svc_monitor_mac",
-    "ip4.src == ^source && tcp.dst == {^port, 80}",
+    "ip4.src == ^source && tcp.dst == {^port, 80} && ip6.dst == fd00::^host",
     "^condition && ^field == 1 && tcp.^side == 2 && ip4.src == $set_^zone && udp.dst ^relation 5",
   ])("accepts %s", (match) => {
     expect(checkMatch(match, SITE)).toBe(match);
@@ -54,9 +61,11 @@ describe("checkMatch", () => {
     const ports = "tcp.dst == 1 || ".repeat(20);
     expect(() => checkMatch(`${ports}udp.dts == 53 || ${ports}0`)).toThrow(
       [
-        'ACL.match: OVN would ignore this rule: "udp.dts" is not a field; did you mean udp.dst?',
+        "ACL.match: OVN would ignore this rule:",
         "  … || tcp.dst == 1 || tcp.dst == 1 || udp.dts == 53 || tcp.dst == 1 || tcp…",
         "                                       ^^^^^^^",
+        '  "udp.dts" is not a field;',
+        "  did you mean udp.dst?",
       ].join("\n"),
     );
   });
@@ -88,6 +97,9 @@ describe("checkAddress", () => {
 
   test.for(["", "10.0.0.300", "10.0.0.0/33", "db.example.org", "10.0.0.1-10.0.0.9", "10.0.0.1,10.0.0.2", "[::1]"])(
     "refuses %j",
-    (address) => expect(() => checkAddress(address)).toThrow("Address_Set.addresses: OVN would"),
+    (address) => {
+      expect(() => checkAddress(address)).toThrow("Address_Set.addresses: OVN would");
+      expect(() => checkAddress(address)).not.toThrow(/.{81}/);
+    },
   );
 });

@@ -50,7 +50,9 @@ test("a change of a set must not disable a rule that works", async () => {
   await expect(nb.change("me", (verbs) => verbs.addressSet("clients").remove())).rejects.toThrow(removal);
   const renamed = { Address_Set: [{ name: "users", $renamedFrom: "clients" }] };
   await expect(nb.apply({ ...rules, ...renamed })).rejects.toThrow(removal);
-  await expect(nb.change("other", (verbs) => verbs.addressSet("clients").add("::1"))).rejects.toThrow("use ip6.src");
+  await expect(nb.change("other", (verbs) => verbs.addressSet("clients").add("::1"))).rejects.toThrow(
+    "a set of their own",
+  );
   await nb.apply({ ...withRules("ip6.src == $clients"), ...clients("::1") });
   await nb.apply({ ...withRules("ip4.src == $users"), ...renamed });
   await nb.apply({ owner: "me" });
