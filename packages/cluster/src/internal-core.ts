@@ -38,6 +38,7 @@ export { findProfile, PROFILES } from "./site/profiles.ts";
 export { databasesOf, HERE, runnerAt, type RunnerSpec, type Site, type SiteMember } from "./site/site.ts";
 export { DATABASE_OF, databaseName, type MemberAccess, targetsOf } from "./site/targets.ts";
 export { readStatusAnswer } from "./status/exact.ts";
+export { whyListIsCut } from "./status/find.ts";
 export { type FindingCause, groupByCause } from "./verdict/causes.ts";
 export { weightOf } from "./verdict/to-findings.ts";
 export { remember } from "./verdict/track.ts";

@@ -53,15 +53,15 @@ ${servers.join("\n")}
 
 const plan = (...args: readonly string[]): Promise<Ran> => run("sim", "plan", "--seeds", "2", "--down", "2s", ...args);
 
-test("the leader goes last though only a follower was asked, and steps name ids and addresses", async () => {
-  const { code, out } = await plan("--status", status("bbbb"));
+test("the leader goes last, and steps name ids and addresses", async () => {
+  const { code, out } = await plan("--status", status("aaaa"));
   expect(code).toBe(0);
   expect(out).toContain("aaaa, bbbb, cccc; leader aaaa; 0 unresponsive servers; election timer 2000 ms");
   expect(out).toContain("bbbb, cccc, aaaa with SIGTERM");
   expect(out).toContain("1. ovnha restart NAME-OF-bbbb\n");
   expect(out).toMatch(/steps on bbbb at tcp:10\.0\.0\.2:6643, then on cccc .* on aaaa .*\n {5}kill -TERM/s);
   expect(out).not.toMatch(/\bm\d\b/);
-  const json = JSON.parse((await plan("--json", "--status", status("bbbb"))).out) as { live: { labels: object } };
+  const json = JSON.parse((await plan("--json", "--status", status("aaaa"))).out) as { live: { labels: object } };
   expect(json.live.labels).toMatchObject({ m2: "m2 (bbbb at tcp:10.0.0.2:6643)" });
 });
 
@@ -105,11 +105,12 @@ test("a ghost is kicked by its id, in a step of its own that no gate for whole c
   expect([before, kick, each, first]).toEqual([before, kick, each, first].toSorted((a, b) => a - b));
 });
 
-test("without the leader's own answer no id is named for a kick", async () => {
+test("without the leader's own answer, neither a restart nor a kick is advised", async () => {
   const files = (["bbbb", "cccc"] as const).map((id) => status(id, { ghost: true }));
-  const { out } = await plan("--status", ...files);
-  expect(out).toMatch(/# .*each stale server ID\n.*cluster\/kick OVN_Northbound ID\n/);
-  expect(out).not.toContain("cluster/kick OVN_Northbound 9f9f");
+  const { code, out } = await plan("--status", ...files);
+  expect(code).toBe(1);
+  expect(out).toMatch(/^Do not restart any member yet. Get the leader's/);
+  expect(out).not.toMatch(/cluster\/kick|kill -TERM/);
 });
 
 test("commands are those of the database that was asked; of two, the worse or that of --db", async () => {

@@ -1,7 +1,7 @@
 /** Pasted `cluster/status` text: what it shows, and a story that begins with such a cluster. */
 import { type DatabaseVerdict, explainPaste, type Health, type PasteReport } from "@ovnha/cluster/core";
-import { isBlocked, liveCluster, spareOf } from "../plan/live.ts";
-import { REPAIR_FIRST, tooFewMembers } from "../plan/rule.ts";
+import { blockedAnswer, isBlocked, liveCluster, spareOf } from "../plan/live.ts";
+import { tooFewMembers } from "../plan/rule.ts";
 import { ScenarioError } from "../scenario/error.ts";
 import { FIRST_CHOICES, IF_ONLY_DOWN, type Story } from "./story.ts";
 
@@ -94,7 +94,7 @@ function startOf(
   const silentIds = silent.filter(({ isGhost }) => !isGhost).map(({ short }) => short);
   const downIds = silentIds.filter((short) => inactive.every(({ id }) => id !== short));
   const counts = { members: active, ghosts: silent.length };
-  const refusal = isBlocked(live) ? REPAIR_FIRST : tooFewMembers(counts);
+  const refusal = isBlocked(live) ? blockedAnswer(blockers) : tooFewMembers(counts);
   const advice = [
     `${spareOf(live)}.`,
     ...staleIds.map((id) => `Server ID ${id} is stale: a server with a different ID now uses its address.`),

@@ -10,7 +10,7 @@ import {
   type PasteReport,
   type Voter,
 } from "@ovnha/cluster/core";
-import { statusOf } from "@ovnha/cluster/internal/core";
+import { statusOf, whyListIsCut } from "@ovnha/cluster/internal/core";
 import { plural } from "@ovnha/client/util/plural";
 import { majority } from "@ovnha/raft/internal";
 import { ScenarioError } from "../scenario/error.ts";
@@ -47,7 +47,7 @@ export type LiveCluster = {
   readonly leader: string | undefined;
   /** While a member is inactive, no other member may be restarted. */
   readonly inactive: readonly Inactive[];
-  /** The other diagnosed faults that rule out a restart, such as a missing leader or stalled writes. */
+  /** What else rules out a restart: a fault such as stalled writes, or the lack of the leader's own status. */
   readonly blockers: readonly string[];
   /** The unresponsive server ids. Empty without the leader's own status: a kick needs the leader's confirmation. */
   readonly ghostIds: readonly string[];
@@ -82,6 +82,10 @@ const BLOCKING: ReadonlySet<FindingCode> = new Set([
   "views-differ",
 ]);
 
+/** The blocker of a cluster without a known fault. A follower that stores nothing looks healthy to all but the leader. */
+export const NEEDS_LEADER =
+  "Only the leader's complete cluster/status output shows whether the cluster tolerates a failure";
+
 /**
  * Describes a running cluster for `planWait`, in the state that the diagnosis reports. Takes the result of `observe` or of
  * `explainPaste`, or statuses from `parseClusterStatus`, one for each member.
@@ -103,7 +107,7 @@ export function liveCluster(seen: Observation | Diagnosis | readonly ClusterStat
   const [worst] = all
     .filter((verdict) => membersOf(diagnosis, verdict).length > 0 && verdict.quorum.state !== "not-applicable")
     .map((verdict) => describe(diagnosis, verdict))
-    .sort((a, b) => rank(a) - rank(b));
+    .sort((a, b) => rank(a) - rank(b) || a.toleranceLeft - b.toleranceLeft);
   if (worst === undefined)
     throw new ScenarioError(
       "there is no cluster/status output of a clustered database; pass the output of its members",
@@ -120,6 +124,13 @@ export function isBlocked({
   readonly blockers?: readonly string[] | undefined;
 }): boolean {
   return inactive.length + blockers.length > 0;
+}
+
+/** Returns the answer to every plan for a cluster that {@link isBlocked}. */
+export function blockedAnswer(blockers: readonly string[] = []): string {
+  return blockers.includes(NEEDS_LEADER)
+    ? "Do not restart any member yet. Get the leader's cluster/status output first."
+    : "Do not restart any member now. Repair the cluster first, because a restart could stop all writes.";
 }
 
 function diagnose(seen: Observation | Diagnosis | readonly ClusterStatus[]): Diagnosis {
@@ -189,6 +200,11 @@ function describe(diagnosis: Diagnosis, verdict: DatabaseVerdict): LiveCluster {
   });
   const leader = running.find(({ voter }) => isLeader(voter));
   const active = voters.filter(({ liveness }) => liveness !== "silent").length;
+  const leaderStatus = leader && ownStatus(leader.voter);
+  const hasLeaderStatus = leaderStatus?.role === "leader" && whyListIsCut(leaderStatus, false) === undefined;
+  const faults = blockersOf(verdict, pasted, active);
+  // With a fault, or with fewer than three members, the leader's status would not change the answer.
+  const needsLeader = !hasLeaderStatus && faults.length + inactive.length === 0 && running.length >= 3;
   const inSite = diagnosis.statuses === undefined ? running : [];
   return {
     database: statuses.find(({ name }) => name !== undefined)?.name,
@@ -206,8 +222,8 @@ function describe(diagnosis: Diagnosis, verdict: DatabaseVerdict): LiveCluster {
     ),
     leader: leader?.member,
     inactive,
-    blockers: blockersOf(verdict, pasted, active),
-    ghostIds: leader && ownStatus(leader.voter)?.role === "leader" ? ghosts.map(({ short }) => short) : [],
+    blockers: needsLeader ? [NEEDS_LEADER] : faults,
+    ghostIds: hasLeaderStatus ? ghosts.map(({ short }) => short) : [],
     withoutStatus: voters
       .filter((voter) => ownStatus(voter) === undefined)
       .map((voter) => ({
@@ -276,6 +292,7 @@ function refuseMixed(statuses: readonly ClusterStatus[]): void {
 
 /** How many more members can fail before writes stop, in a sentence. */
 export function spareOf(live: Pick<LiveCluster, "members" | "ghosts" | "active" | "inactive" | "blockers">): string {
+  if (live.blockers.includes(NEEDS_LEADER)) return NEEDS_LEADER;
   const { active } = live;
   const configured = live.members + live.ghosts;
   const needed = majority(configured);

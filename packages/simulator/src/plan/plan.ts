@@ -5,7 +5,7 @@ import { durationMs } from "../scenario/duration.ts";
 import { ScenarioError } from "../scenario/error.ts";
 import { summarize, type Sweep } from "../search/sweep.ts";
 import { completePlan, type CompletePlan, type Wait, whatIf } from "./what-if.ts";
-import { isBlocked, spareOf } from "./live.ts";
+import { blockedAnswer, isBlocked, NEEDS_LEADER, spareOf } from "./live.ts";
 import {
   capitalized,
   endsAsTolerant,
@@ -14,7 +14,6 @@ import {
   needsCondition,
   NO_FIXED_WAIT,
   type RuleQuestion,
-  REPAIR_FIRST,
   ruleText,
   SEEDS,
   smallestWait,
@@ -196,6 +195,7 @@ function answerOf(question: Plan, found: Pick<RestartAdvice, "meetsTarget" | "sm
 /** Returns why a cluster must be repaired before any restart, in sentences without the last full stop. */
 function whyBlocked(question: Plan): string {
   const { inactive = [], blockers = [], labels = {}, active = question.members - inactive.length } = question;
+  if (blockers.includes(NEEDS_LEADER)) return NEEDS_LEADER;
   const each = inactive.map(
     ({ member, why }) => `${labels[member] ?? member} is not participating in the cluster: ${why}`,
   );
@@ -207,7 +207,7 @@ function whyBlocked(question: Plan): string {
 function blocked(question: Plan, base: Base, targetMs: number): RestartAdvice {
   const never = Number.POSITIVE_INFINITY;
   return {
-    answer: REPAIR_FIRST,
+    answer: blockedAnswer(question.blockers),
     asked: { ...base, word: "blocked", outageMs: { p50: never, p90: never, p99: never, max: never }, fatalShare: 0 },
     targetMs,
     meetsTarget: false,

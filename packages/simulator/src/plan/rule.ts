@@ -134,9 +134,6 @@ export async function smallestWaits(question: RuleQuestion, downsMs: readonly nu
   return { answer: `No fixed wait ensures that ${ruleText(question)}.`, smallestWaitsMs };
 }
 
-export const REPAIR_FIRST =
-  "Do not restart any member now. Repair the cluster first, because a restart could stop all writes.";
-
 export const INTERRUPTED = "The search was interrupted before it found an answer. Run it again.";
 
 /** The waits, the kicks that `smallestWait` assumes, the rule, and what the down time must include. It begins in lower case. */

@@ -5,7 +5,7 @@ import { ScenarioError } from "../scenario/error.ts";
 import type { Scenario, Step } from "../scenario/scenario.ts";
 import { DATABASE_BYTES, type StopHow } from "../scenario/types.ts";
 import type { StepAction } from "../verbs/table.ts";
-import { type Inactive, isBlocked } from "./live.ts";
+import { blockedAnswer, type Inactive, isBlocked } from "./live.ts";
 
 /**
  * The time between two restarts: milliseconds from stop to stop, or a condition. `healthy` waits until the whole cluster is
@@ -106,9 +106,7 @@ function ghostSteps({ members, ghosts, kickGhosts }: CompletePlan): Step[] {
 /** Returns the scenario of a restart plan, for `simulate` and `sweep`. Throws `ScenarioError` for an invalid plan. */
 export function whatIf(given: RestartPlan): Scenario {
   if (isBlocked(given))
-    throw new ScenarioError(
-      "the cluster has a fault that a simulation cannot start from; run `ovnha doctor`, and repair the cluster first",
-    );
+    throw new ScenarioError(`a simulation cannot start from this cluster's state. ${blockedAnswer(given.blockers)}`);
   const plan = completePlan(given);
   const { members, ghosts, electionTimerMs, order, how, downMs, wait, wipe, kick, profile, outageMs } = plan;
   const gateMs = 20 * electionTimerMs + 20_000;

@@ -1,7 +1,7 @@
 /** The planner and the page start from what the diagnosis reports, on every recorded status. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { explainPaste } from "@ovnha/cluster/core";
+import { explainPaste, parseClusterStatus } from "@ovnha/cluster/core";
 import { expect, test } from "vitest";
 import { heatMap, liveCluster, planWait, ScenarioError } from "../../src/index.ts";
 import { explain } from "../../src/page/paste.ts";
@@ -39,7 +39,9 @@ test.each(SAMPLES)("%s", async (name) => {
   if (report.statuses.length === 1)
     expect(liveCluster(report.statuses.map(({ status }) => status))).toMatchObject({ active, toleranceLeft });
 
-  const isTolerant = toleranceLeft > 0 && (state === "yes" || state === "presumed") && verdict.health !== "critical";
+  const isKnown = verdict.health === "ok" || verdict.health === "warning";
+  const hasLeader = report.statuses.some(({ status, cut }) => status.role === "leader" && cut === undefined);
+  const isTolerant = toleranceLeft > 0 && (state === "yes" || state === "presumed") && isKnown && hasLeader;
   const { meetsTarget, instead } = await planWait({ ...live, ...HARMLESS });
   expect(meetsTarget).toBe(isTolerant);
   // Only the removal of unresponsive IDs can give the cluster its tolerance back.
@@ -57,15 +59,30 @@ test("of two databases, the planner gets the one that is worse off", () => {
   expect(liveCluster(report, "OVN_Northbound").toleranceLeft).toBe(1);
 });
 
+test("a follower's output does not get a plan approved, because it hides a follower that stores nothing", async () => {
+  const [follower, leader] = [
+    read("lab/lab-write-errors-member-view.txt"),
+    read("lab/lab-write-errors-leader-view.txt"),
+  ];
+  expect(liveCluster(explainPaste(leader)).toleranceLeft).toBe(0);
+  const cutLeader = parseClusterStatus(read("lab/lab-three-healthy-leader.txt").replace(/ ms ago\n$/, ""));
+  for (const seen of [explainPaste(follower), [parseClusterStatus(follower)], [cutLeader]]) {
+    const advice = await planWait({ ...liveCluster(seen), ...HARMLESS });
+    expect(advice).toMatchObject({ meetsTarget: false, instead: undefined, steps: [] });
+    expect(advice.answer).not.toContain("Repair");
+  }
+  expect(explain(follower).starts).toEqual([]);
+});
+
 test("no table is simulated for a cluster that needs a repair", async () => {
   const live = liveCluster(explainPaste(read("lab/lab-timer-change-pending.txt")));
-  await expect(heatMap({ ...live, waits: [5000], downsMs: [1000], seeds: 1 })).rejects.toThrow("repair the cluster");
+  await expect(heatMap({ ...live, waits: [5000], downsMs: [1000], seeds: 1 })).rejects.toThrow("Repair the cluster");
 });
 
 test.each([
   ["lab/lab-kicked-member.txt", "bad", "has left the cluster"],
   ["lab/lab-not-clustered.txt", "bad", "standalone server"],
-  ["lab/lab-three-healthy-follower.txt", "neutral", "tolerates 1 more failure"],
+  ["lab/lab-three-healthy-follower.txt", "neutral", "Only the leader's complete cluster/status output"],
   ["lab/lab-three-healthy-leader.txt", "good", "tolerates 1 more failure"],
 ])("the page explains %s", (name, tone, text) => {
   expect(explain(read(name))).toMatchObject({ tone, lines: expect.arrayContaining([expect.stringContaining(text)]) });
