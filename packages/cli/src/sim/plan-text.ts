@@ -1,6 +1,6 @@
 /** How `ovnha sim plan` prints its advice. */
 import type { LiveCluster, PlanVariant, RestartAdvice } from "@ovnha/simulator/core";
-import { stopCommand } from "@ovnha/simulator/internal/core";
+import { isBlocked, stopCommand } from "@ovnha/simulator/internal/core";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, duration, print } from "../terminal/text.ts";
 import { printManual } from "./plan-manual.ts";
@@ -54,9 +54,7 @@ function printLive(terminal: Terminal, live: LiveCluster, timerMs?: number): voi
   const about = `${names.join(", ")}; leader ${leader}; ${inactive}${count(live.ghosts, "unresponsive server")}; ${timer}`;
   const database = live.database === undefined ? "" : `; database ${live.database}`;
   print(terminal, `${dim(`cluster/status: ${about}${database}`)}\n`);
-  for (const { id, isAlive, why } of live.withoutStatus) {
-    // The reason for the refusal describes an inactive member.
-    if (live.inactive.some((each) => each.id === id)) continue;
+  for (const { id, isAlive, why } of isBlocked(live) ? [] : live.withoutStatus) {
     const meaning = isAlive
       ? "The simulation treats this server as running."
       : "The simulation treats this server as down or stale. If it is running, pass its cluster/status output too.";
@@ -78,9 +76,8 @@ export function printAdvice(terminal: Terminal, found: RestartAdvice, about: Abo
   const word = asked.word === "fatal" ? "FATAL" : asked.word;
   // "safe" and "brief" speak only of writes. They would read as approval of a plan that breaks another part of the rule.
   const isMisleading = !found.meetsTarget && (word === "safe" || word === "brief");
-  say(
-    `Result  ${bold(paint(isMisleading ? "not recommended" : word))}: ${isMisleading ? found.why : MEANINGS[asked.word]}`,
-  );
+  const meaning = live !== undefined && isBlocked(live) ? "nothing was simulated" : MEANINGS[asked.word];
+  say(`Result  ${bold(paint(isMisleading ? "not recommended" : word))}: ${isMisleading ? found.why : meaning}`);
   if (!found.meetsTarget && !isMisleading) say(`Why     ${found.why}`);
   if (fatalStep !== undefined)
     say(`Fatal   restart number ${fatalStep} (${nameIn(live, asked.order[fatalStep - 1] ?? "")})`);

@@ -110,7 +110,7 @@ test("without the leader's own answer, neither a restart nor a kick is advised",
   const { code, out } = await plan("--status", ...files);
   expect(code).toBe(1);
   expect(out).toMatch(/^Do not restart any member yet. Get the leader's/);
-  expect(out).not.toMatch(/cluster\/kick|kill -TERM/);
+  expect(out).not.toMatch(/cluster\/kick|kill -TERM|never becomes ready|simulation treats/);
 });
 
 test("commands are those of the database that was asked; of two, the worse or that of --db", async () => {
