@@ -101,7 +101,8 @@ export class WriteQueue {
       if (this.#line.delete(entry)) this.#advance();
     };
     return {
-      ready,
+      // An invited write starts at once, so that the server has work while the program makes further calls.
+      ready: entry.start === undefined ? undefined : ready,
       earlier: () => {
         const [first] = this.#line;
         return first === entry || !this.#line.has(entry)
