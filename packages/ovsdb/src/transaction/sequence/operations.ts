@@ -41,10 +41,12 @@ function condition(place: KeyPlace, { key, from, found }: KeyChange): JsonObject
   return [insertEntry(place, [key, ""]), holds([key, ""], [EPOCH, epoch]), removeKey(place, key)];
 }
 
-function storeValue(place: KeyPlace, { key, to, dead }: KeyChange): JsonObject {
+function storeValue(place: KeyPlace, { key, from, to, dead }: KeyChange): JsonObject {
   const { column } = place;
+  // The server parses a set only after it has failed to parse a map. In a shared row, the transaction may have changed the value.
+  const old = place.isOwnRow && from !== undefined ? ["map", [[key, from]]] : ["set", [key]];
   const mutations: Json[] = [
-    [column, "delete", ["set", [key]]],
+    [column, "delete", old],
     [column, "insert", ["map", [[key, to]]]],
   ];
   // With its value, a key is removed only if its client has not written meanwhile.
