@@ -32,7 +32,7 @@ export class Sandbox implements AsyncDisposable {
   }
 
   /** Resolves when a member leads and all others follow. After an error, nothing is left behind. */
-  static async start(options: Omit<StartClusterOptions, "folder">): Promise<Sandbox> {
+  static async start(options: Omit<StartClusterOptions, "folder"> & { readonly members: number }): Promise<Sandbox> {
     const folder = mkdtempSync(join(tmpdir(), "ovnha-"));
     const remove = (): void => {
       process.off("exit", remove);
@@ -42,7 +42,10 @@ export class Sandbox implements AsyncDisposable {
     process.on("exit", remove);
     let cluster: RunningCluster | undefined;
     try {
-      cluster = await startCluster({ ...options, folder });
+      // Every local user can connect to a port, so the rows of a backup are served only in the private folder.
+      const sockets = Array.from({ length: options.members }, (_, at) => `punix:${join(folder, `member${at}.sock`)}`);
+      const listen = options.listen ?? (options.from === undefined ? undefined : sockets);
+      cluster = await startCluster({ ...options, listen, folder });
       const names = (await cluster.member(0).appctl("ovsdb-server/list-dbs")).split("\n");
       const sandbox = new Sandbox(cluster, names.find((name) => name !== "_Server") ?? "", folder, remove);
       mkdirSync(join(folder, "backups"));

@@ -32,7 +32,8 @@ const INSTALLED = ["/usr/share/ovn/ovn-nb.ovsschema", "/usr/local/share/ovn/ovn-
 const HELP = `
 The members run in this process; Open vSwitch is not needed. The default schema
 is the Northbound schema of the installed OVN, or else a built-in one. All
-files are removed on exit. Example for a script:
+files are removed on exit. Without --listen, the members use free ports, or
+with --from, Unix sockets that only you can open. Example for a script:
   ovnha sandbox --foreground --members 1 --schema my.ovsschema --listen punix:db`;
 
 export function define(command: Command, { terminal }: CommandContext): void {
@@ -40,7 +41,7 @@ export function define(command: Command, { terminal }: CommandContext): void {
     .addOption(option("--members <number>", "the number of cluster members", integer(1, MEMBERS_MAX), "3"))
     .addOption(new Option("--schema <file>", "start empty, with this .ovsschema file").conflicts("from"))
     .option("--from <backup>", "start with the rows of a backup or a database file")
-    .option("--listen <remotes...>", "ptcp:PORT[:IP] or punix:PATH, one for each member (default: free ports)", passive)
+    .option("--listen <remotes...>", "ptcp:PORT[:IP] or punix:PATH, one for each member", passive)
     .addOption(new Option("--foreground", 'print only "ready", and keep running').conflicts("json"))
     .option("--json", "print the addresses and the site file path as JSON, and keep running")
     .addHelpText("after", HELP)

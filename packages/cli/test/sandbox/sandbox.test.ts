@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, writeFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { unixctl } from "@ovnha/cluster";
 import { openDatabase } from "@ovnha/client";
@@ -71,12 +71,14 @@ test("in a pipe it prints a line for each change, and its control socket takes t
   await expect(control.call("wipe", ["member0"])).rejects.toThrow("no other member");
 });
 
-test("a backup of one sandbox starts the next", async () => {
+test("a backup of one sandbox starts the next, which only its user can reach", async () => {
   await using first = await sandbox("--members", "1");
   await addSwitch(first.remote, "red");
   const taken = await run("backup", "take", "--site", first.site, "--gzip", "--json");
   await using second = await sandbox("--members", "1", "--from", JSON.parse(taken.out).backups[0].path);
   expect(await switchesOf(second.remote)).toEqual(["red"]);
+  expect(second.remote).toBe(`unix:${dirname(second.site)}/member0.sock`);
+  expect(statSync(dirname(second.site)).mode & 0o077).toBe(0);
 });
 
 test.each([
