@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import type { CommandContext } from "../command.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
-import { checkWritable, writeOutput } from "../terminal/files.ts";
+import { checkWritable, writeOutput } from "./output-file.ts";
 import { readScenario, SCENARIO_HELP } from "./scenario.ts";
 
 const HELP = `
@@ -24,7 +24,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
         throw new UsageError("cannot print an HTML page to a terminal; write it to a file with --write simulator.html");
       // The file is overwritten, so it must not be the scenario or anything else that was named by mistake.
       if (write?.endsWith(".html") === false) throw new UsageError(`--write ${write}: the name must end in .html`);
-      checkWritable("--write", write);
+      await checkWritable("--write", write);
       const page = simulatorPage({ scenario: name === undefined ? undefined : await readScenario(name) });
       if (write !== undefined) writeOutput(write, page);
       terminal.out(write === undefined ? page : `Open this in a browser: ${pathToFileURL(write)}\n`);

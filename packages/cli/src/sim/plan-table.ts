@@ -12,7 +12,7 @@ import {
   waitText,
 } from "@ovnha/simulator/internal/core";
 import { EXIT } from "../terminal/exit.ts";
-import { writeOutput } from "../terminal/files.ts";
+import { writeOutput } from "./output-file.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";

@@ -8,7 +8,7 @@ import { type KubernetesFlags, placeIn } from "../site/kubernetes.ts";
 import { quoted, siteArguments } from "../site/site.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
-import { checkWritable, writeOutput } from "../terminal/files.ts";
+import { checkWritable, writeOutput } from "./output-file.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -36,7 +36,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--write <file>", "write a scenario (.yaml), page (.html) or table (.svg)")
     .option("--json", "print JSON")
     .action(async (order: readonly string[], options: PlanOptions & KubernetesFlags) => {
-      checkWritable("--write", options.write);
+      await checkWritable("--write", options.write);
       if (options.db !== undefined && !Array.isArray(options.status))
         throw new UsageError("--db requires --status FILE; add --status FILE, or omit --db");
       const live = options.status === undefined ? undefined : await readLive(options.status, options, terminal);

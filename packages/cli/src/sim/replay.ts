@@ -7,7 +7,7 @@ import type { CommandContext } from "../command.ts";
 import { integer } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
-import { checkWritable } from "../terminal/files.ts";
+import { checkWritable } from "./output-file.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
@@ -43,7 +43,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--save <file>", "with --shrink: write the reduced schedule")
     .option("--json", "print JSON")
     .action(async (name: string, options: Options) => {
-      checkWritable("--save", options.save);
+      await checkWritable("--save", options.save);
       const { towards } = options;
       if (towards !== undefined && !OUTCOMES.includes(towards))
         throw new UsageError(`--towards ${towards}: unknown outcome; use ${OUTCOMES.join(", ")}`);

@@ -7,7 +7,7 @@ import type { CommandContext } from "../command.ts";
 import { integer, time } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
-import { checkWritable, writeOutput } from "../terminal/files.ts";
+import { checkWritable, writeOutput } from "./output-file.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -44,7 +44,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
       for (const file of options.write ?? []) {
         if (!/\.(html|mmd|ndjson)$/.test(file))
           throw new UsageError(`--write ${file}: the name must end in .html, .mmd or .ndjson`);
-        checkWritable("--write", file);
+        await checkWritable("--write", file);
       }
       const scenario = await readScenario(name);
       end(

@@ -1,7 +1,7 @@
 /** The smallest schedule that fails: how it is saved and printed. */
 import { type Scenario, type Shrunk, storyOf } from "@ovnha/simulator/core";
 import { formatScenario } from "@ovnha/simulator/internal/core";
-import { writeOutput } from "../terminal/files.ts";
+import { writeOutput } from "./output-file.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
 import { count, print } from "../terminal/text.ts";
 import { printNext } from "./next-command.ts";

@@ -6,7 +6,7 @@ import type { CommandContext } from "../command.ts";
 import { integer, option, time } from "../terminal/arguments.ts";
 import { UsageError } from "../terminal/errors.ts";
 import { EXIT } from "../terminal/exit.ts";
-import { checkWritable } from "../terminal/files.ts";
+import { checkWritable } from "./output-file.ts";
 import { printJson } from "../terminal/json.ts";
 import { breathe, withProgress } from "../terminal/progress.ts";
 import { colours, type Terminal } from "../terminal/terminal.ts";
@@ -38,7 +38,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action(async (name: string | undefined, options: SweepOptions) => {
-      checkWritable("--save", options.save);
+      await checkWritable("--save", options.save);
       if (options.everyState !== undefined) {
         if (name !== undefined) throw new UsageError(`--every-state does not take a scenario; omit ${name}`);
         return end(await (await import("./every-state.ts")).visitStates(terminal, options));

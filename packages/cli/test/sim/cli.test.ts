@@ -12,6 +12,22 @@ const file = (name: string): string => join(folder, name);
 const sim = (...args: readonly string[]): ReturnType<typeof run> => run("sim", ...args);
 const textOf = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 
+test.each([
+  ["again.html", "run", "s1", "--until", "5s"],
+  ["again.mmd", "run", "s1", "--until", "5s"],
+  ["again.ndjson", "run", "s1", "--until", "5s"],
+  ["again.yaml", "plan", "--down", "6s", "--wait", "8s", "--seeds", "1"],
+  ["again.svg", "plan", "--down", "6s", "--wait", "8s,9s", "--seeds", "1"],
+])("--write replaces its own %s, and no other file", async (name, ...args) => {
+  const write = () => sim(...args, "--write", file(name));
+  const { code } = await write();
+  expect([code < 64, (await write()).code]).toEqual([true, code]);
+  const edited = `# Mine\n${readFileSync(file(name), "utf8")}`;
+  writeFileSync(file(name), edited);
+  expect(await write()).toMatchObject({ code: 64, err: expect.stringContaining("Remove it") });
+  expect(readFileSync(file(name), "utf8")).toBe(edited);
+});
+
 test("a scenario that real servers cannot run is refused, also where there are none", async () => {
   vi.stubEnv("PATH", "");
   onTestFinished(() => void vi.unstubAllEnvs());
