@@ -24,7 +24,7 @@ export function define(command: Command, { terminal, end }: CommandContext): voi
     .argument("<file>", "a database file or a backup")
     .argument("[table]", "a table name, such as Logical_Router (default: count the rows in each table)")
     .argument("[row]", "a row name or UUID prefix (default: all rows)")
-    .option("--at <time>", 'show the data at this time, such as "2026-12-27 09:00" (UTC)', moment)
+    .option("--at <time>", 'show the data at this time, such as "2026-12-27 09:00 UTC"', moment)
     .option("--json", "print JSON")
     .addHelpText("after", HELP)
     .action((path: string, table: string | undefined, row: string | undefined, flags: Flags) =>

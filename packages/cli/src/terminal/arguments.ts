@@ -22,14 +22,23 @@ export function time(text: string): number {
   throw new InvalidArgumentError("Expected a duration with a unit, such as 500ms, 40s, 1m30s, 36h or 30d.");
 }
 
-/** Returns the milliseconds since 1970 of `10m ago`, or of a date and a time. Without a zone it is UTC, as in all our output. */
+/** Returns the milliseconds since 1970 of `10m ago`, or of a date and a time. Only on a machine that uses UTC may the zone be missing. */
 export function moment(text: string): number {
   const agoMs = text.endsWith("ago") ? parseDuration(text.slice(0, -"ago".length).trim()) : undefined;
   if (agoMs !== undefined) return Date.now() - agoMs;
-  const ms = parseTimestamp(text);
-  if (ms !== undefined) return ms;
+  const timestamp = parseTimestamp(text);
+  if (timestamp === undefined)
+    throw new InvalidArgumentError(
+      'Expected a time such as "10m ago", "2026-12-27 09:01:39 UTC" or "2026-12-27 10:01 +01:00".',
+    );
+  if (timestamp.hasZone) return timestamp.ms;
+  // Our output and the servers' logs use UTC, and the operator's clock does not, so either may be meant.
+  const clock = new Date(timestamp.ms).toISOString().replace(/(\.000)?Z$/, "");
+  const local = new Date(clock);
+  if (local.getTime() === timestamp.ms) return timestamp.ms;
+  const offset = /[+-]\d{4}/.exec(local.toTimeString())?.[0];
   throw new InvalidArgumentError(
-    'Expected a time such as "10m ago" or "2026-12-27 09:01:39". Times are UTC unless you add an offset such as +01:00.',
+    `The time needs a zone. Write ${clock}Z for UTC, or ${clock}${offset} for local time.`,
   );
 }
 

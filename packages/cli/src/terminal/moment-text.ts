@@ -5,7 +5,7 @@ const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "
 const FRACTION = String.raw`(?:[.,](?<fraction>\d{1,9}))?`;
 const CLOCK = String.raw`(?<hour>\d\d?):(?<minute>\d\d)(?::(?<second>\d\d)${FRACTION})?(?: (?<half>[ap]m))?`;
 /** Other zone names are ambiguous: CST is used in both China and America. */
-const ZONE = String.raw`(?: ?(?:z|utc|gmt|(?<zoneHours>[+-]\d\d)(?::?(?<zoneMinutes>\d\d))?))?`;
+const ZONE = String.raw`(?: ?(?<zone>z|utc|gmt|(?<zoneHours>[+-]\d\d)(?::?(?<zoneMinutes>\d\d))?))?`;
 
 const FORMATS = [
   // 2026-12-11 9:01, 2026-12-11T09:01:39.123456789Z
@@ -20,8 +20,8 @@ const FORMATS = [
   String.raw`[a-z]{3},? (?<day>\d\d?) (?<month>[a-z]{3}) (?<year>\d{4}) ${CLOCK}${ZONE}`,
 ];
 
-/** Returns a timestamp in ms since 1970, or undefined if it is not valid. The default zone is UTC. Fractions are rounded down. */
-export function parseTimestamp(text: string): number | undefined {
+/** Returns a timestamp in ms since 1970, or undefined if it is not valid. Without a zone, it is read as UTC. Fractions are rounded down. */
+export function parseTimestamp(text: string): { readonly ms: number; readonly hasZone: boolean } | undefined {
   const plain = text.trim().replace(/\s+/g, " ").toLowerCase();
   const fields = FORMATS.map((format) => new RegExp(`^${format}$`).exec(plain)?.groups).find(Boolean);
   if (fields === undefined) return undefined;
@@ -33,7 +33,8 @@ export function parseTimestamp(text: string): number | undefined {
   const clock = `${twoDigits(hour24)}:${minute}:${second}.${fraction.padEnd(3, "0").slice(0, 3)}`;
   const ms = Date.parse(`${date}T${clock}${zoneHours}:${zoneMinutes}`);
   // Date.parse takes February 30 for a day of March.
-  return !Number.isNaN(ms) && new Date(`${date}T00:00Z`).toISOString().startsWith(date) ? ms : undefined;
+  const isValid = !Number.isNaN(ms) && new Date(`${date}T00:00Z`).toISOString().startsWith(date);
+  return isValid ? { ms, hasZone: fields["zone"] !== undefined } : undefined;
 }
 
 function twoDigits(value: string | number): string {

@@ -1,8 +1,9 @@
 import { InvalidArgumentError } from "commander";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { moment } from "../../src/terminal/arguments.ts";
 
-afterEach(() => vi.useRealTimers());
+beforeEach(() => void vi.stubEnv("TZ", "UTC"));
+afterEach(() => void vi.useRealTimers().unstubAllEnvs());
 
 test.each([
   ["2026-12-27T09:01:39.250Z", "2026-12-27T09:01:39.250Z"],
@@ -37,3 +38,13 @@ test.each([
   "Fri Dec 11 09:01:39 CST 2026",
   "Fri Dez 11 09:01:39 UTC 2026",
 ])("%j is refused", (text) => expect(() => moment(text)).toThrow(InvalidArgumentError));
+
+test.each([
+  ["America/New_York", "2026-12-27", "-0500"],
+  ["Europe/London", "2026-07-01", "+0100"],
+])("in %s, a time on %s needs a zone, and both suggestions work", (zone, day, offset) => {
+  vi.stubEnv("TZ", zone);
+  const [utc, local] = [`${day}T09:01:00Z`, `${day}T09:01:00${offset}`];
+  expect(() => moment(`${day} 9:01`)).toThrow(`Write ${utc} for UTC, or ${local} for local time.`);
+  expect([moment(utc), moment(local)]).toEqual([Date.parse(utc), Date.parse(`${day}T09:01`)]);
+});

@@ -33,7 +33,7 @@ export function ambiguous(table: string, wanted: string, rows: readonly FoundRow
 /** The row was deleted, but no file has it at the moment that was asked for. */
 export function notAtThatTime(table: string, wanted: string, atMs: number): UndeleteBlocker {
   const text = `${table} ${wanted} was found, but no file has its state at ${timeText(atMs)}`;
-  const remedy = "omit --at to restore the row's last state, or specify a later time (UTC unless you add a zone)";
+  const remedy = "omit --at to restore the row's last state, or specify a later time";
   return { code: "NOT_FOUND", text, remedy };
 }
 
