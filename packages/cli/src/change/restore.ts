@@ -19,7 +19,7 @@ import { ACCEPTABLE, withAlternative } from "@ovnha/operations/internal";
 import { type Command, Option } from "commander";
 import { showingAddresses } from "../backup/bucket.ts";
 import { chooseIn, noBackupFolder } from "../backup/folder.ts";
-import { Inputs } from "../backup/input.ts";
+import { INPUT_FILE, Inputs } from "../backup/input.ts";
 import { upload } from "../backup/upload.ts";
 import { memoryOf } from "../site/memory.ts";
 import type { CommandContext } from "../command.ts";
@@ -239,22 +239,36 @@ async function siteFor(paths: readonly string[], flags: Flags, terminal: Termina
   if (found !== undefined) return found;
   const copy = await siteCopy(paths);
   if (copy !== undefined) return readSite(copy);
+  return (await orKubeOvn(new UsageError(whyNoSite(paths)), terminal)).site;
+}
+
+function whyNoSite(paths: readonly string[]): string {
   const download = paths.find(isDownload);
-  const nothing = new UsageError(
-    download !== undefined
-      ? `no site file found. ovnha does not use the copy in the bucket, because a site file contains commands. Download the site.yaml object of ${download} with any S3 client, review its commands and ssh settings, and pass it with --site`
-      : `no site file found in the default locations or next to ${paths[0]}. List the cluster's members in a site file, and pass it with --site`,
-  );
-  return (await orKubeOvn(nothing, terminal)).site;
+  const review = "review its commands and ssh settings, and pass it with --site";
+  if (download !== undefined)
+    return `no site file found. ovnha does not use the copy in the bucket, because a site file contains commands. Download the site.yaml object of ${download} with any S3 client, ${review}`;
+  if (paths.some(isPiped))
+    return `no site file found. ovnha does not use a copy from standard input, because a site file contains commands. Extract one with \`tar -x --wildcards '*.site.yaml'\`, ${review}`;
+  return `no site file found in the default locations or next to ${paths[0]}. List the cluster's members in a site file, and pass it with --site`;
 }
 
 function isDownload(path: string): boolean {
   return resolve(path).includes(`/${BUCKET_COPIES}/`);
 }
 
+/** The private copy of standard input says nothing about who could write to the archive. */
+function isPiped(path: string): boolean {
+  return resolve(path).split("/").includes(INPUT_FILE);
+}
+
 async function siteCopy(paths: readonly string[]): Promise<string | undefined> {
   for (const path of paths)
-    if (!isChartBackup(path) && !isDownload(path) && (await aboutFile(`${path}.site.yaml`)) !== undefined)
+    if (
+      !isChartBackup(path) &&
+      !isDownload(path) &&
+      !isPiped(path) &&
+      (await aboutFile(`${path}.site.yaml`)) !== undefined
+    )
       return `${path}.site.yaml`;
   return undefined;
 }

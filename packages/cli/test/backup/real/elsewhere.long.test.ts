@@ -134,12 +134,17 @@ describe.skipIf(realOvs() !== "present")("an archive in a pipe", { timeout: 180_
     expect(await once(child, "exit")).toEqual([130, null]);
   });
 
-  test("a restore needs --yes and no site file, and is resumed without the pipe", async () => {
+  test("a restore needs --yes and a site file from elsewhere, and is resumed without the pipe", async () => {
     for (const index of lab.folders.keys()) await lab.service("stop", index);
     for (const home of lab.folders) rmSync(join(home, "db.db"));
     const NO_SITE = { OVNHA_SITE: undefined };
-    must('cat "$ARCHIVE" | ovnha restore - --dry-run', NO_SITE);
-    expect(sh('cat "$ARCHIVE" | ovnha restore -', NO_SITE)).toMatchObject({
+    expect(sh('cat "$ARCHIVE" | ovnha restore - --dry-run', NO_SITE)).toMatchObject({
+      code: 64,
+      err: expect.stringContaining("--wildcards"),
+    });
+    must(`mkdir -m 700 ~/copy && cat "$ARCHIVE" | tar -C ~/copy -x --wildcards '*.site.yaml'`);
+    must('cat "$ARCHIVE" | ovnha restore - --dry-run --site "$(ls ~/copy/*.site.yaml | head -n 1)"', NO_SITE);
+    expect(sh('cat "$ARCHIVE" | ovnha restore -')).toMatchObject({
       code: 1,
       err: expect.stringContaining("--yes"),
     });
